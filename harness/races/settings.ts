@@ -1,6 +1,7 @@
 /** The settings of the workload `api`, and the patterns by which they name operations and fields. */
 
 import { z } from "zod";
+import type { Capabilities } from "../check/checkers/instruments.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
 import { nameOf } from "./call.ts";
@@ -98,8 +99,8 @@ export function withinUs({ within = "3s" }: Settings): number {
   return parseDuration(within)!;
 }
 
-export function staleForUs(settings: Settings, isRealTime = false): number {
-  return parseDuration(settings["stale-for"] ?? (isRealTime ? "1s" : "5m"))!;
+export function staleForUs(settings: Settings, { controlTime }: Capabilities): number {
+  return parseDuration(settings["stale-for"] ?? (controlTime ? "5m" : "1s"))!;
 }
 
 /** Whether one of the patterns names the operation "POST /api/orders/{id}". A pattern may leave out the method and the start of the path. */

@@ -1,6 +1,6 @@
 /** The simulator under the direction of a script, in the place of operations at fixed times. */
 
-import type { Instruments, Step } from "../check/checkers/instruments.ts";
+import { type Instruments, inSimulation, type Step } from "../check/checkers/instruments.ts";
 import type { RecordedOperation, Settled } from "../check/checkers/recording.ts";
 import type { Interruption, RunDriver, Script } from "../check/checkers/reruns.ts";
 import type { NodeId } from "../protocol.ts";
@@ -71,10 +71,10 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     } else cluster.disconnect(id, from, to, "both");
     interruptions.push({ node: from, atUs, ...(kind === "kill" && { restartedAtUs: cluster.nowUs }) });
   };
-  const isRealTime = instruments?.awaitQuiet !== undefined;
+  const can = instruments?.can ?? inSimulation;
   const driver: RunDriver = {
     instruments,
-    isRealTime,
+    can,
     interruptions,
     get nowUs() {
       return cluster.nowUs;
@@ -106,7 +106,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       schedule = new Schedule(
         operations.map(({ id }, i) => [id, preemptions[i] ?? []]),
         (id) => instruments.stateOf(id),
-        !isRealTime,
+        can.seeInside,
       );
       instruments.follow(schedule);
       for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs; ) {
@@ -129,7 +129,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     wait: (forUs) => runUntil(cluster.nowUs + Math.max(0, forUs)),
     pause(forUs) {
       instruments?.awaitQuiet?.(forUs);
-      driver.wait(isRealTime ? 0 : forUs);
+      driver.wait(can.controlTime ? forUs : 0);
     },
     awaitHeal() {
       runUntil(Math.max(cluster.nowUs, healAtUs));
@@ -141,7 +141,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       cluster.restart("restart", node, "process");
     },
     jumpClocks(byUs) {
-      for (const node of isRealTime ? [] : cluster.servers) cluster.jumpClock("clocks", node, byUs);
+      for (const node of can.controlTime ? cluster.servers : []) cluster.jumpClock("clocks", node, byUs);
     },
   };
   try {

@@ -2,6 +2,19 @@
 
 import type { NodeId } from "../../protocol.ts";
 
+/** What seedquake can do with a running app, apart from sending and holding requests and restoring databases. */
+export interface Capabilities {
+  /** Time is virtual, so waiting costs nothing and clocks can be set ahead. */
+  readonly controlTime: boolean;
+  /** The same requests and the same schedule always give the same execution. */
+  readonly repeatExactly: boolean;
+  /** It sees the timers, files and outgoing calls of each request. Otherwise it sees only what reaches a database. */
+  readonly seeInside: boolean;
+}
+
+export const inSimulation: Capabilities = { controlTime: true, repeatExactly: true, seeInside: true };
+export const onRealProcesses: Capabilities = { controlTime: false, repeatExactly: false, seeInside: false };
+
 /** An SQL statement, a Redis command or an outgoing call that a request made. Statements that touch no data, such as BEGIN, are not steps. */
 export interface Step {
   readonly kind: "sql" | "command" | "call";
@@ -63,8 +76,8 @@ export interface Snapshot {
   readonly isPartial?: true;
   /** Whether the system has a database. */
   readonly hasDatabase: boolean;
-  /** The clock cannot be set ahead, so no variation shows which values follow it. */
-  readonly hasRealClock?: true;
+  /** Those of the instruments that took it. */
+  readonly can: Capabilities;
   readonly background?: BackgroundJobs;
 }
 
@@ -86,6 +99,7 @@ export interface Variation {
 }
 
 export interface Instruments {
+  readonly can: Capabilities;
   /** What one start of the system costs, counted in tries of a small app. */
   readonly startCost: number;
   /** On real processes: how long the programs have computed or slept, in ms. Unlike real time, it does not grow with the machine's load. */

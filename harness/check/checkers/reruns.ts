@@ -1,7 +1,7 @@
 /** Further runs of the system under test, which a checker or a workload may ask for, and the scripts that direct them. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { Instruments, Preemption } from "./instruments.ts";
+import type { Capabilities, Instruments, Preemption } from "./instruments.ts";
 import type { Op, RecordedOperation, Recording, Settled } from "./recording.ts";
 import type { Violation } from "./violation.ts";
 
@@ -43,8 +43,8 @@ export interface RunDriver {
   readonly instruments: Instruments | undefined;
   /** The faults that preemptions have caused so far. */
   readonly interruptions: readonly Interruption[];
-  /** Whether its nodes are real processes. Waiting then costs real time, and `jumpClocks` does nothing. */
-  readonly isRealTime: boolean;
+  /** Without `controlTime`, waiting costs real time and `jumpClocks` does nothing. */
+  readonly can: Capabilities;
   wait(forUs: number): void;
   /** Leaves the system alone so that it can finish its work. In real time, this ends as soon as the system is quiet. */
   pause(forUs: number): void;

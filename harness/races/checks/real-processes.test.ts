@@ -1,13 +1,13 @@
 /** When an execution on real processes gets no verdict, and which of its tables are compared. */
 
 import { expect, it } from "vitest";
-import type { Snapshot } from "../../check/checkers/instruments.ts";
+import { onRealProcesses, type Snapshot } from "../../check/checkers/instruments.ts";
 import { differencesOfTables } from "../compare/tables.ts";
 import { strictEquality } from "../compare/values.ts";
 import type { Execution } from "../runner/sequence.ts";
 import { whyNoVerdict } from "./real-processes.ts";
 
-const empty: Snapshot = { clockMs: 0, tables: {}, omitted: {}, hasDatabase: true, hasRealClock: true };
+const empty: Snapshot = { clockMs: 0, tables: {}, omitted: {}, hasDatabase: true, can: onRealProcesses };
 const job = (writes: string[], ambiguous: string[] = []) => ({ background: { statements: [], writes, ambiguous } });
 const execution = (state: Partial<Snapshot>, status = 200, hasTimedOut = false): Execution =>
   ({

@@ -7,7 +7,7 @@ import { isNamed, type Settings } from "../settings.ts";
 /** Undefined if there is no such reason. `isExplained`: a serial ordering has the same outcome. */
 export function whyNoVerdict(execution: Execution, isExplained: boolean, { ignore }: Settings): string | undefined {
   const { state, activities, attempts, firstFaultUs } = execution;
-  if (state?.hasRealClock !== true) return undefined;
+  if (state === undefined || state.can.seeInside) return undefined;
   if (state.isPartial)
     return "a database could not be read after the requests; a transaction that is left open may have locked a table";
   for (const [id, { hasTimedOut }] of Number.isFinite(firstFaultUs) ? [] : activities)

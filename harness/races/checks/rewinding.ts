@@ -3,7 +3,7 @@
 import { type Difference, mayBeGenerated, placeOf, rawDifferences } from "../compare/generated-values.ts";
 import { areEqualBy, timeOf } from "../compare/rules.ts";
 import type { Scalar } from "../compare/values.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import type { Execution, RequestSequence } from "../runner/sequence.ts";
 
 /** Whether a difference may come from state in memory. Times, tokens and other ids that are texts do not show any. */
@@ -21,7 +21,7 @@ function maySignifyState(difference: Difference): boolean {
  * `logInLength`: how many requests at its beginning log in. The rest is then repeated in the same session too, as a search does.
  */
 export function* checkRewinding(
-  runner: ScriptedRunner,
+  runner: AppRunner,
   sequence: RequestSequence,
   afterStart?: Execution,
   logInLength = 0,

@@ -6,7 +6,7 @@
 import { isRead } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
 import { type Difference, type GeneratedValues, placeOf, rawDifferences } from "../compare/generated-values.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { type Execution, type ExecutionOptions, type Pace, type RequestSequence, responseTo } from "../runner/sequence.ts";
 import { staleForUs } from "../settings.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
@@ -55,7 +55,7 @@ export interface SerialCheckerOptions {
 /** Judges executions of the same requests. It keeps the serial executions that it has made. */
 export class SerialChecker {
   readonly comparer: Comparer;
-  private readonly runner: ScriptedRunner;
+  private readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
   private readonly options: SerialCheckerOptions;
   private readonly executions: Map<string, Execution>;
@@ -66,7 +66,7 @@ export class SerialChecker {
   private left = { executions: 0, prefixes: 0 };
 
   constructor(
-    runner: ScriptedRunner,
+    runner: AppRunner,
     evidence: GeneratedValues,
     options: SerialCheckerOptions,
     executions = new Map<string, Execution>(),
@@ -197,7 +197,7 @@ export class SerialChecker {
     const hasQueue = observed.requests.some(({ answer }) => answer?.status === 202);
     const searches: Search[] = [];
     let late = observed;
-    if ((hasQueue || closest.steps === undefined) && staleForUs(this.runner.settings) > 0) {
+    if ((hasQueue || closest.steps === undefined) && staleForUs(this.runner.settings, this.runner.can) > 0) {
       const again = yield* patiently();
       if (again.execution.stop === undefined && (hasQueue || differ(again.execution, observed.execution))) late = again;
     }

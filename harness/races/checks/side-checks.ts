@@ -17,7 +17,8 @@ import {
 } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
 import { type Difference, GeneratedValues } from "../compare/generated-values.ts";
-import { type Experiment, execute, ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
+import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { type RequestSequence, responseOf, responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
 import { asIfSerial, observedIn } from "./as-if-serial.ts";
@@ -119,7 +120,7 @@ export const idempotent = sideCheck(
 
 /** What the final reads show of the repetition, apart from values that differ between two executions anyway. */
 function* effectOfRepetition(
-  runner: ScriptedRunner,
+  runner: AppRunner,
   twice: RequestSequence,
   once: RequestSequence,
 ): Experiment<Difference | undefined> {

@@ -2,6 +2,7 @@
 
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { inSimulation } from "../../check/checkers/instruments.ts";
 import type { Execution } from "../runner/sequence.ts";
 import { Comparer } from "./comparer.ts";
 import { GeneratedValues, placeOf } from "./generated-values.ts";
@@ -15,7 +16,7 @@ function execution(tables: Record<string, object[]>, clockMs = startMs): Executi
     name,
     { kind: "sql", key: "id", rows: rows.map((row) => JSON.stringify(row)) },
   ]);
-  const state = { clockMs, tables: Object.fromEntries(entries), omitted: {}, hasDatabase: true };
+  const state = { clockMs, tables: Object.fromEntries(entries), omitted: {}, hasDatabase: true, can: inSimulation };
   return {
     attempts: new Map(),
     activities: new Map(),

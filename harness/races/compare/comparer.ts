@@ -89,7 +89,8 @@ export class Comparer {
 
   private equalityOf(source: string, found: Execution, expected: Execution): Equality {
     const { ordered } = this.settings;
-    const hasRealClock = found.state?.hasRealClock === true;
+    // Where clocks cannot be set ahead, no variation shows which values follow them.
+    const mayBeTime = found.state?.can.controlTime === false;
     const spans = Number.isFinite(found.firstFaultUs) ? undefined : ([spanOf(found), spanOf(expected)] as const);
     return {
       isIgnored: (field) => this.isIgnored(source, field),
@@ -98,7 +99,7 @@ export class Comparer {
         (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
       areEqual: (field, own, other) => {
         const rule = this.evidence.rules.get(placeOf({ source, field }));
-        if (rule === undefined && hasRealClock && typeof own === "string" && Number.isNaN(Number(own)))
+        if (rule === undefined && mayBeTime && typeof own === "string" && Number.isNaN(Number(own)))
           return areEqualBy({ kind: "time" }, own, other, spans);
         if (rule?.kind !== "reference" || own == null || other == null) return areEqualBy(rule, own, other, spans);
         return this.contentsOf(found.state!, rule.table, own) === this.contentsOf(expected.state!, rule.table, other);

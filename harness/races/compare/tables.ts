@@ -38,7 +38,7 @@ export function differencesOfTables(
     const store = (own ?? other)!.kind;
     const isMissing = own === undefined || other === undefined;
     if (own === other || [found, expected].some(({ omitted }) => Object.hasOwn(omitted, source))) return [];
-    const isUnopened = store === "sql" && found.hasRealClock !== true;
+    const isUnopened = store === "sql" && found.can.seeInside;
     if (isMissing && (isUnopened || (store !== "call" && (isUnread(found) || isUnread(expected))))) return [];
     const total = { found: own?.rows.length ?? 0, expected: other?.rows.length ?? 0 };
     const [rows, otherRows] =

@@ -3,7 +3,7 @@
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { describeCall, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { isListed } from "../settings.ts";
 import { type LogIn, type RequestTemplate, users } from "./builder.ts";
 import { readApi } from "./document.ts";
@@ -45,7 +45,7 @@ const aboutTheServer =
 /** The work that exploring may take, in the lab's unit: in all, and for each operation. */
 const allowance = { base: 600, perOperation: 25 } as const;
 
-export function* discoverRequests(runner: ScriptedRunner, reruns: Reruns): Experiment<Discovery> {
+export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment<Discovery> {
   const { settings } = runner;
   const trials = new Trials(runner);
   const notes: string[] = [];
@@ -74,7 +74,7 @@ export function* discoverRequests(runner: ScriptedRunner, reruns: Reruns): Exper
   if (typeof read === "string") notes.push(read);
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
-  if (runner.isLive) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
+  if (!runner.can.seeInside) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
 
   const recordings: Takes[] = [];
   let logIns: Takes = new Map();

@@ -3,7 +3,8 @@
 import { parse } from "yaml";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { describeResponse, isSuccess } from "../call.ts";
-import { type Experiment, execute, ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type Experiment, execute } from "../runner/runner.ts";
+import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
 import { type Api, readOpenApi, whyNoOpenApi } from "./openapi.ts";

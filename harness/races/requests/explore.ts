@@ -1,7 +1,7 @@
 /** Learns by trial how each operation of a schema is sent with success: which values it takes, from which responses, and after which writes. */
 
 import { isRead, isServerError, pathOf } from "../call.ts";
-import type { Experiment } from "../runner/scripted-runner.ts";
+import type { Experiment } from "../runner/runner.ts";
 import {
   type Bindings,
   bindingChoicesOf,

@@ -2,7 +2,7 @@
 
 import { isRead } from "../call.ts";
 import { harmOf } from "../harm.ts";
-import type { Experiment } from "../runner/scripted-runner.ts";
+import type { Experiment } from "../runner/runner.ts";
 import { bindingChoicesOf, type Knowledge, templateOf } from "./bindings.ts";
 import { SequenceBuilder } from "./builder.ts";
 import type { Endpoint } from "./openapi.ts";

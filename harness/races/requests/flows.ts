@@ -1,7 +1,7 @@
 /** Records the app's flows, and finds the setup requests that each recorded request needs. */
 
 import type { Command } from "../http.ts";
-import { type Experiment, execute } from "../runner/scripted-runner.ts";
+import { type Experiment, execute } from "../runner/runner.ts";
 import { type RequestTemplate, users } from "./builder.ts";
 import type { Exchange } from "./har.ts";
 import type { Takes } from "./recorded.ts";

@@ -1,7 +1,7 @@
 /** Finds the limit of a write: how often in a row it succeeds before the app refuses it. */
 
 import { isSuccess } from "../call.ts";
-import type { Experiment } from "../runner/scripted-runner.ts";
+import type { Experiment } from "../runner/runner.ts";
 import { responseTo } from "../runner/sequence.ts";
 import { hasBindings, isAmount } from "./bindings.ts";
 import type { RequestTemplate } from "./builder.ts";

@@ -1,7 +1,7 @@
 /** Finds in a schema how a user signs up and logs in, and how the token is sent. */
 
 import { type Call, isRead, referenceTo } from "../call.ts";
-import type { Experiment } from "../runner/scripted-runner.ts";
+import type { Experiment } from "../runner/runner.ts";
 import { type Bindings, bindingChoicesOf, type Knowledge, kindOfSlot, type Source, templateOf } from "./bindings.ts";
 import { type LogIn, SequenceBuilder } from "./builder.ts";
 import type { Api, Endpoint } from "./openapi.ts";

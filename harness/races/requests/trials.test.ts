@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ScriptedRunner } from "../runner/scripted-runner.ts";
+import type { AppRunner } from "../runner/runner.ts";
 import type { Execution } from "../runner/sequence.ts";
 import type { RequestTemplate } from "./builder.ts";
 import { findState } from "./flows.ts";
@@ -16,7 +16,7 @@ const post = (url: string, ...after: RequestTemplate[]): RequestTemplate => ({
 it("keeps an earlier write without which a form redirects to another page", () => {
   const [basket, newsletter] = [post("/basket"), post("/newsletter")];
   const order = post("/order", basket, newsletter);
-  const experiment = findState(new Trials({} as ScriptedRunner), order, new Set());
+  const experiment = findState(new Trials({} as AppRunner), order, new Set());
   for (let next = experiment.next(); next.done !== true; ) {
     const { actions } = Object(next.value).sequence as { readonly actions: readonly { id: string; call: { url: string } }[] };
     const location = actions.some(({ call }) => call.url === "/basket") ? `/orders/${actions.length}` : "/basket";

@@ -2,7 +2,7 @@
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { type ApiResponse, describeCall, describeResponse, isSuccess } from "../call.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { type Added, type LogIn, type RequestTemplate, SequenceBuilder, type Style } from "./builder.ts";
 
@@ -42,11 +42,11 @@ export class Trials {
   /** The user whose requests are tried; undefined if the app has none. */
   user: string | undefined;
   logIn: LogIn | undefined;
-  private readonly runner: ScriptedRunner;
+  private readonly runner: AppRunner;
   private readonly made = new Map<string, Execution>();
   private maxCost = Number.POSITIVE_INFINITY;
 
-  constructor(runner: ScriptedRunner) {
+  constructor(runner: AppRunner) {
     this.runner = runner;
   }
 

@@ -22,7 +22,7 @@ const maxRealWaitUs = 2_000_000;
 
 /** Leaves out the waits that would take too long in real time. */
 export function affordable(driver: RunDriver, allUs: readonly number[]): number[] {
-  return allUs.filter((waitUs) => !driver.isRealTime || waitUs <= maxRealWaitUs);
+  return allUs.filter((waitUs) => driver.can.controlTime || waitUs <= maxRealWaitUs);
 }
 
 export function settle(driver: RunDriver, longerUs: number): void {

@@ -52,14 +52,13 @@ export class RunningApp {
   }
 
   /** Undefined if the state of the start could not be restored. */
-  execute({ actions, last }: RequestSequence, executionOptions: ExecutionOptions): Execution | undefined {
+  execute({ actions, last }: RequestSequence, options: ExecutionOptions): Execution | undefined {
     const { driver, session } = this;
-    const { pace = "usual", variation = 0 } = executionOptions;
-    const keys =
-      this.canRewind && variation === 0 && executionOptions.random === undefined ? keysOf(actions, executionOptions) : [];
-    for (const [key, { beganUs }] of executionOptions.keeps === undefined ? this.checkpoints : [])
+    const { pace = "usual", variation = 0 } = options;
+    const keys = this.canRewind && variation === 0 && options.random === undefined ? keysOf(actions, options) : [];
+    for (const [key, { beganUs }] of options.keeps === undefined ? this.checkpoints : [])
       if (driver.nowUs - beganUs > maxCheckpointAgeUs) this.checkpoints.delete(key);
-    const usable = executionOptions.repeatsSetUp === true ? keys.slice(0, executionOptions.keeps ?? 0) : keys;
+    const usable = options.repeatsSetUp === true ? keys.slice(0, options.keeps ?? 0) : keys;
     const skipped = usable.findLastIndex((key) => this.checkpoints.has(key)) + 1;
     const from = this.checkpoints.get(keys[skipped - 1] ?? "") ?? this.start;
     if (this.isUsed) {
@@ -70,12 +69,12 @@ export class RunningApp {
     const beganUs = skipped > 0 ? from!.beganUs : driver.nowUs;
     const known = from?.activities ?? new Map<string, Activity>();
     const interruptionsBefore = driver.interruptions.length;
-    if (skipped === 0 && (variation > 0 || executionOptions.hasGaps === true)) driver.instruments?.shiftSequences(1 + variation);
+    if (skipped === 0 && (variation > 0 || options.hasGaps === true)) driver.instruments?.shiftSequences(1 + variation);
     if (variation > 0) {
       driver.jumpClocks(variation * clockShiftUs);
       this.checkpoints.clear();
     }
-    driver.instruments?.vary({ random: executionOptions.random, ...(variation > 0 && { delayMs: 2 + variation }) });
+    driver.instruments?.vary({ random: options.random, ...(variation > 0 && { delayMs: 2 + variation }) });
 
     for (const [i, action] of actions.entries()) {
       if (i < skipped) continue;
@@ -85,20 +84,20 @@ export class RunningApp {
       // A session in the app's memory may have ended since the state was saved.
       if (skipped > 0 && !("group" in action) && answers[0]?.status === 401) {
         this.checkpoints.clear();
-        return this.execute({ actions, last }, executionOptions);
+        return this.execute({ actions, last }, options);
       }
       const hasFailed = !answers.every(isSuccess);
-      if (hasFailed && executionOptions.isTrial === true) break;
+      if (hasFailed && options.isTrial === true) break;
       if (hasFailed) keys.length = 0;
       if (i < keys.length) this.checkpoints.set(keys[i]!, this.checkpoint(beganUs, known));
     }
     // Durations such as the age of a thing must vary too.
-    if (!driver.isRealTime) driver.wait(variation * longerWaitUs);
+    if (driver.can.controlTime) driver.wait(variation * longerWaitUs);
     const interruptions = driver.interruptions.slice(interruptionsBefore);
-    const longerUs = pace === "patient" ? staleForUs(this.settings, driver.isRealTime) : 0;
+    const longerUs = pace === "patient" ? staleForUs(this.settings, driver.can) : 0;
     const mayExpire = longerUs > 0 || interruptions.length > 0 || actions.some((action) => "restart" in action);
     const ending =
-      executionOptions.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
+      options.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
     const attempts = attemptsIn(session.history);
     return {
       ...ending,
@@ -122,7 +121,7 @@ export class RunningApp {
       // The app gets the time to finish, or work that it acknowledges and only then stores would be lost here too.
       driver.pause(driver.settleUs);
       driver.restart(action.restart);
-      if (driver.isRealTime) driver.awaitServers("all");
+      if (!driver.can.controlTime) driver.awaitServers("all");
       driver.pause(driver.settleUs);
     } else {
       let answer = responseIn(session.send(action));
@@ -138,7 +137,13 @@ export class RunningApp {
 
   private checkpoint(beganUs: number, known: ReadonlyMap<string, Activity> = new Map()): Checkpoint {
     const { session } = this;
-    const snapshot = this.driver.instruments?.snapshot() ?? { clockMs: 0, tables: {}, omitted: {}, hasDatabase: false };
+    const snapshot = this.driver.instruments?.snapshot() ?? {
+      clockMs: 0,
+      tables: {},
+      omitted: {},
+      hasDatabase: false,
+      can: this.driver.can,
+    };
     return { snapshot, session: session.save(), activities: this.activitiesOf(attemptsIn(session.history), known), beganUs };
   }
 

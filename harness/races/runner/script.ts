@@ -43,8 +43,8 @@ function playTimed(
   isPatient: boolean,
 ): Settled["unanswered"] {
   const session = new Session(driver, settings);
-  const longerUs = isPatient ? staleForUs(settings, driver.isRealTime) : 0;
-  if (driver.isRealTime) driver.pause(driver.settleUs);
+  const longerUs = isPatient ? staleForUs(settings, driver.can) : 0;
+  if (!driver.can.controlTime) driver.pause(driver.settleUs);
   let lost: readonly Call[] = [];
   let hasHealed = false;
   for (const batch of batchesOf(operations)) {

@@ -1,21 +1,14 @@
 /**
- * Runs an experiment: a generator that asks for one execution after another. The lab starts the app as seldom as it can, so an experiment
- * need not know whether a course was executed after a start or after a rewind.
+ * The runner for the simulation and for live runs. It executes sequences inside scripted runs of the scenario's world, and starts the app
+ * as seldom as it can: an experiment need not know whether a sequence followed a start or a rewind.
  */
 
+import { type Capabilities, inSimulation } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Settings } from "../settings.ts";
+import { type AppRunner, type Experiment, overlapsIn, stoppedExecution } from "./runner.ts";
 import { RunningApp } from "./running-app.ts";
-import { type Execution, type ExecutionOptions, type RequestSequence, responseOf } from "./sequence.ts";
-
-/** A course to execute, or a function that makes a run of its own. */
-type Job = { readonly sequence: RequestSequence; readonly executionOptions: ExecutionOptions } | (() => Execution);
-
-export type Experiment<Result> = Generator<Job, Result, Execution>;
-
-export function* execute(sequence: RequestSequence, executionOptions: ExecutionOptions = {}): Experiment<Execution> {
-  return yield { sequence, executionOptions };
-}
+import { type Execution, responseOf } from "./sequence.ts";
 
 /** A run keeps its history and its disks in memory, so the app is started again after this many events. */
 const maxEventsPerStart = 300_000;
@@ -24,15 +17,10 @@ const eventsPerTry = 150;
 /** On real processes this much work of the app counts as one try, and a start counts as this many. */
 const realTime = { workMsPerTry: 50, startCost: 50 } as const;
 
-export class ScriptedRunner {
-  /** False once it is known that the app keeps state which a rewind does not reach. */
+export class ScriptedRunner implements AppRunner {
   rewinds: boolean;
-  /** The work so far, counted in tries of a small app. */
   cost = 0;
-  starts = 0;
-  /** Whether the app runs on real processes. Known after its first start. */
-  isLive = false;
-  /** On real processes: each operation and database in which another request has overlapped it, as in "POST /orders db". */
+  can: Capabilities = inSimulation;
   readonly overlaps = new Set<string>();
   readonly settings: Settings;
   private readonly reruns: Reruns;
@@ -53,48 +41,36 @@ export class ScriptedRunner {
         next = experiment.next(first());
         continue;
       }
-      this.starts++;
       let isExecuting = true;
       const { stop } = this.reruns.calm(
         (driver) => {
-          this.isLive = driver.isRealTime;
+          this.can = driver.can;
           const app = new RunningApp(driver, this.settings, this.rewinds);
-          this.cost += driver.isRealTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
+          this.cost += !driver.can.controlTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
           for (let job = first; ; ) {
             const { events, instruments } = driver;
             const workMs = instruments?.workMs ?? 0;
             isExecuting = true;
-            const execution = app.execute(job.sequence, job.executionOptions);
+            const execution = app.execute(job.sequence, job.options);
             isExecuting = false;
-            this.cost += driver.isRealTime
+            this.cost += !driver.can.controlTime
               ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
               : 0.5 + (driver.events - events) / (2 * eventsPerTry);
-            for (const [id, { overlappedIn = [] }] of execution?.activities ?? [])
-              for (const database of overlappedIn) this.overlaps.add(`${execution!.attempts.get(id)!.input.f} ${database}`);
+            for (const overlap of execution === undefined ? [] : overlapsIn(execution)) this.overlaps.add(overlap);
             if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
             next = experiment.next(execution);
             if (next.done === true || typeof next.value === "function") return [];
             job = next.value;
             const needsStart =
-              !this.rewinds || !app.canRewind || job.executionOptions.bootSeed !== undefined || driver.events > maxEventsPerStart;
+              !this.rewinds || !app.canRewind || job.options.bootSeed !== undefined || driver.events > maxEventsPerStart;
             if (needsStart || this.reruns.isInterrupted()) return [];
           }
         },
-        { seed: first.executionOptions.bootSeed ?? 1 + (first.executionOptions.variation ?? 0) },
+        { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0) },
       );
       if (!isExecuting) continue;
-      const ended = {
-        sentence: stop?.sentence ?? "the run ended early",
-        isCrash: stop !== undefined && stop.family !== "budget",
-      };
-      next = experiment.next({
-        attempts: new Map(),
-        activities: new Map(),
-        tookMs: 0,
-        restarts: [],
-        firstFaultUs: Number.POSITIVE_INFINITY,
-        stop: ended,
-      });
+      const isCrash = stop !== undefined && stop.family !== "budget";
+      next = experiment.next(stoppedExecution({ sentence: stop?.sentence ?? "the run ended early", isCrash }));
     }
     return next.value;
   }

@@ -3,7 +3,7 @@
 import type { Preemption, Step } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { idempotencyKeyOf } from "../call.ts";
-import type { Experiment, ScriptedRunner } from "../runner/scripted-runner.ts";
+import type { AppRunner, Experiment } from "../runner/runner.ts";
 import { callOf, preemptionsOf } from "../runner/sequence.ts";
 import type { RacePlan } from "./candidates.ts";
 import type { Findings } from "./findings.ts";
@@ -36,7 +36,7 @@ function interrupted(plan: RacePlan, point: Preemption): RacePlan {
 
 /** Tries the first point of each write before the second of any. Returns how many points were tried, and what was left out. */
 export function* searchFaults(
-  runner: ScriptedRunner,
+  runner: AppRunner,
   singles: readonly Single[],
   findings: Findings,
   reruns: Reruns,

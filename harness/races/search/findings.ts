@@ -8,7 +8,7 @@ import { observe, withoutExempt } from "../checks/observed.ts";
 import { SerialChecker } from "../checks/serial-checker.ts";
 import { describeVerdict, violationOf } from "../checks/verdicts.ts";
 import type { GeneratedValues } from "../compare/generated-values.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
 import type { RacePlan } from "./candidates.ts";
 
@@ -37,11 +37,11 @@ export class Findings {
   readonly writtenByReads = new Set<string>();
   /** The operations that never succeed, by their response and steps. Only the first of each list has a finding. */
   readonly alwaysFailing = new Map<string, string[]>();
-  private readonly runner: ScriptedRunner;
+  private readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
   private readonly reruns: Reruns;
 
-  constructor(runner: ScriptedRunner, evidence: GeneratedValues, reruns: Reruns) {
+  constructor(runner: AppRunner, evidence: GeneratedValues, reruns: Reruns) {
     this.runner = runner;
     this.evidence = evidence;
     this.reruns = reruns;
@@ -73,7 +73,7 @@ export class Findings {
     }
     if (doubt !== undefined) return { status: "unknown", reason: doubt };
     // On real processes the schedule may have gone differently the second time, so that is no pass.
-    if (execution.state?.hasRealClock === true)
+    if (!this.runner.can.repeatExactly)
       return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
     this.warnings.add(`a try of ${found.f} that failed after a rewind passed after a fresh start, and is not reported`);
     return { status: "held" };
@@ -157,7 +157,7 @@ export class Findings {
     const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
     // A search on real processes takes minutes, so there it is announced like wrong data.
     const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
-    return { kind: "server-error", f: callOf(failed).f, sentence, ...(this.runner.isLive && { violation }) };
+    return { kind: "server-error", f: callOf(failed).f, sentence, ...(!this.runner.can.controlTime && { violation }) };
   }
 }
 

@@ -6,7 +6,7 @@ import { isRead, isSuccess } from "../call.ts";
 import type { SerialChecker } from "../checks/serial-checker.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { noActivity } from "../requests/trials.ts";
-import type { Experiment, ScriptedRunner } from "../runner/scripted-runner.ts";
+import type { AppRunner, Experiment } from "../runner/runner.ts";
 import { callOf, plannedRequestOf, preemptionsOf, responseTo } from "../runner/sequence.ts";
 import { isListed } from "../settings.ts";
 import type { Candidates, RacePlan } from "./candidates.ts";
@@ -52,7 +52,7 @@ const plansPerVisit = 6;
 const costAfterFinding = 150;
 const maxKeptPlans = 6;
 
-function pairsOf({ known }: Discovery, runner: ScriptedRunner): Pair[] {
+function pairsOf({ known }: Discovery, runner: AppRunner): Pair[] {
   const byOperation = new Map<string, WorkingRequest[]>();
   for (const one of known)
     if (!isListed(runner.settings.exempt, one.template.f))
@@ -98,7 +98,7 @@ function scheduled(plan: RacePlan, interleaving: Interleaving): RacePlan {
 
 /** `budget`: in the lab's unit. `maxMembers`: how many requests can overlap. */
 export function* searchRaces(
-  runner: ScriptedRunner,
+  runner: AppRunner,
   discovery: Discovery,
   candidates: Candidates,
   findings: Findings,

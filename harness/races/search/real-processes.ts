@@ -5,7 +5,7 @@ import type { PairCoverage } from "../../check/coverage.ts";
 import type { NodeId } from "../../protocol.ts";
 import { isRead } from "../call.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { preemptionsOf, sequenceOf } from "../runner/sequence.ts";
 import type { Candidates } from "./candidates.ts";
 import { conflict, footprintOf } from "./conflicts.ts";
@@ -30,7 +30,7 @@ export function notesOnRealProcesses(state: Snapshot | undefined): string[] {
 /** Takes back the pass of each pair whose requests were in fact executed one after the other. */
 export function* withoutEmptyPasses(
   races: Races,
-  runner: ScriptedRunner,
+  runner: AppRunner,
   { known }: Discovery,
   candidates: Candidates,
 ): Experiment<Races> {

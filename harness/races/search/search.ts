@@ -9,7 +9,8 @@ import { GeneratedValues, listPlaces, placeOf } from "../compare/generated-value
 import type { Rule } from "../compare/rules.ts";
 import { type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { hasEffect } from "../requests/trials.ts";
-import { type Experiment, execute, ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
+import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { sequenceOf } from "../runner/sequence.ts";
 import { isListed, type Settings } from "../settings.ts";
 import { Candidates, planOf, type RacePlan } from "./candidates.ts";
@@ -49,7 +50,7 @@ export function searchOf(reruns: Reruns): SearchResult {
     : reruns.keepOnDisk(`faults ${JSON.stringify(points)}`, () => withFaults(races, reruns));
 }
 
-function* search(runner: ScriptedRunner, reruns: Reruns): Experiment<SearchResult> {
+function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
   const { settings } = runner;
   const discovery = yield* discoverRequests(runner, reruns);
   const candidates = new Candidates(discovery, settings, reruns.clients);
@@ -57,11 +58,11 @@ function* search(runner: ScriptedRunner, reruns: Reruns): Experiment<SearchResul
   const findings = new Findings(runner, evidence, reruns);
   const notes: string[] = [];
   const writes = discovery.known.filter(({ template }) => !isRead(template));
-  const { isLive } = runner;
+  const { seeInside } = runner.can;
   if (writes.length > 0) {
     const tour = sequenceOf(candidates.tour());
     const afterStart = yield* execute(tour, { bootSeed: 1 });
-    if (isLive) notes.push(...notesOnRealProcesses(afterStart.state));
+    if (!seeInside) notes.push(...notesOnRealProcesses(afterStart.state));
     const logIn = discovery.trials.newBuilder();
     logIn.logIn(discovery.trials.user);
     const kept = yield* checkRewinding(runner, tour, afterStart, logIn.all.length);
@@ -80,12 +81,12 @@ function* search(runner: ScriptedRunner, reruns: Reruns): Experiment<SearchResul
     budgetOf(settings, writes.length),
     reruns.clients.length,
   );
-  const races = isLive ? yield* withoutEmptyPasses(searched, runner, discovery, candidates) : searched;
+  const races = seeInside ? searched : yield* withoutEmptyPasses(searched, runner, discovery, candidates);
   for (const { builder, execution } of discovery.broken)
     findings.addSerialError(planOf(builder, reruns.clients), execution, true);
   if (reruns.clients.length > 1 && findings.all.length === 0)
     notes.push(...(yield* searchTornReads(runner, discovery, candidates, budgetOf(settings, writes.length) / 5)));
-  const idle = runner.rewinds && !isLive ? idleWritesOf(discovery) : [];
+  const idle = runner.rewinds && seeInside ? idleWritesOf(discovery) : [];
   if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
   // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
   const operations = operationsOf(discovery, races.pairs, settings).map(

@@ -7,7 +7,7 @@ import { isRead, isSuccess } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
 import { type Difference, GeneratedValues } from "../compare/generated-values.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
-import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import {
   callOf,
   type Execution,
@@ -26,7 +26,7 @@ const maxPoints = 3;
 
 /** Returns the warnings. `budget`: in the lab's unit. */
 export function* searchTornReads(
-  runner: ScriptedRunner,
+  runner: AppRunner,
   { known }: Discovery,
   candidates: Candidates,
   budget: number,
@@ -53,12 +53,7 @@ function describe(torn: ReadonlyMap<string, string>): string[] {
 }
 
 /** What a rewind does not restore, such as the memory of a stand-in, can look like read skew. So it is confirmed from fresh starts. */
-function* isTorn(
-  runner: ScriptedRunner,
-  candidates: Candidates,
-  write: WorkingRequest,
-  read: WorkingRequest,
-): Experiment<boolean> {
+function* isTorn(runner: AppRunner, candidates: Candidates, write: WorkingRequest, read: WorkingRequest): Experiment<boolean> {
   const [plan] = candidates.ofPair([write], [read], false);
   const [writing, reading] = plan?.filter((one) => preemptionsOf(one) !== undefined) ?? [];
   if (plan === undefined || writing === undefined || reading === undefined) return false;

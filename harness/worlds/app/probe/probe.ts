@@ -1,6 +1,14 @@
 /** The instruments of one run of a hosted app. Processes report to it, and a script uses it to look at and control them. */
 
-import type { Activity, Instruments, Snapshot, Step, Table, Variation } from "../../../check/checkers/instruments.ts";
+import {
+  type Activity,
+  type Instruments,
+  inSimulation,
+  type Snapshot,
+  type Step,
+  type Table,
+  type Variation,
+} from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
@@ -33,6 +41,7 @@ interface Saved {
 type Writers = { readonly request: string | undefined; readonly segment: number }[];
 
 export class Probe implements Instruments, Interleaver, ProbeHooks {
+  readonly can = inSimulation;
   readonly snapshots: Snapshot[] = [];
   readonly activities = new Activities();
   randomCalls = 0;
@@ -189,6 +198,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
       tables,
       omitted,
       hasDatabase: this.stores.size > 0,
+      can: this.can,
       ...([...states.values()].includes(undefined) && ({ isPartial: true } as const)),
     };
     this.saved.set(snapshot, { states, calls: [...this.calls] });

@@ -1,6 +1,14 @@
 /** The instruments of one run on real processes. They live in the thread of the run, and work through the gate in its supervisor. */
 
-import type { Activity, Instruments, Observations, Snapshot, Table, Variation } from "../../../check/checkers/instruments.ts";
+import {
+  type Activity,
+  type Instruments,
+  type Observations,
+  onRealProcesses,
+  type Snapshot,
+  type Table,
+  type Variation,
+} from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 import { Activities } from "../../app/probe/activities.ts";
@@ -19,7 +27,8 @@ const maxSettleMs = 2_000;
 type Held = Extract<GateNews, { readonly kind: "held" }>;
 
 export class LiveProbe implements Instruments, Interleaver {
-  /** The lab measures the time that a start takes. */
+  readonly can = onRealProcesses;
+  /** The runner has a fixed cost for a start of real processes. */
   readonly startCost = 0;
   readonly randomCalls = 0;
   workMs = 0;
@@ -108,7 +117,7 @@ export class LiveProbe implements Instruments, Interleaver {
       tables,
       omitted,
       hasDatabase: this.stores.size > 0,
-      hasRealClock: true,
+      can: this.can,
       background: this.background,
       ...([...states.values()].includes(undefined) && { isPartial: true }),
     };
