@@ -1,19 +1,19 @@
 /** api: clients send an app's own HTTP requests in small overlapping groups, and the app itself says what is right. */
 
 import * as fc from "fast-check";
-import type { Reruns } from "../check/checkers/reruns.ts";
-import type { NodeId } from "../protocol.ts";
-import { type ApiResponse, type Call, describeCall, describeResponse, isRecord } from "../races/call.ts";
-import { asIfSerial } from "../races/checks/as-if-serial.ts";
-import { matchesSchema } from "../races/checks/matches-schema.ts";
-import { idempotent, noServerErrors } from "../races/checks/side-checks.ts";
-import { scriptOf } from "../races/runner/script.ts";
-import { isScheduled } from "../races/runner/sequence.ts";
-import { aimAtFaults, generateRequests } from "../races/search/random-timing.ts";
-import { searchOf } from "../races/search/search.ts";
-import { type Settings, settingsSchema, withinUs } from "../races/settings.ts";
-import { checkTimed } from "./timed.ts";
-import type { PlannedOperation, Workload } from "./workload.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import type { NodeId } from "../../protocol.ts";
+import { type ApiResponse, type Call, describeCall, describeResponse, isRecord } from "../../races/call.ts";
+import { asIfSerial } from "../../races/checks/as-if-serial.ts";
+import { matchesSchema } from "../../races/checks/matches-schema.ts";
+import { idempotent, noServerErrors } from "../../races/checks/side-checks.ts";
+import { scriptOf } from "../../races/runner/script.ts";
+import { isScheduled } from "../../races/runner/sequence.ts";
+import { aimAtFaults, generateRequests } from "../../races/search/random-timing.ts";
+import { searchOf } from "../../races/search/search.ts";
+import { type Settings, settingsSchema, withinUs } from "../../races/settings.ts";
+import { checkTimed } from "../timed.ts";
+import type { PlannedOperation, Workload } from "../workload.ts";
 
 export const api: Workload<Settings> = {
   name: "api",
