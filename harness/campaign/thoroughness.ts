@@ -10,13 +10,17 @@ const fewestRuns = 6;
 /** Strategies whose runs depend on each other: many of them tell less than as many draws. */
 const dependent: ReadonlySet<string> = new Set(["coverage", "exhaustive", "crash-points"]);
 
+/** Whether each seed generates its run independently of the others. */
+export function hasIndependentRuns(scenario: Scenario): boolean {
+  return scenario.explicit === undefined && !enumerates(scenario) && !dependent.has(strategyOf(scenario));
+}
+
 /**
  * What runs without a violation rule out. Each seed draws a run of its own, so a bug that fails a share p of all runs stays hidden in n of them
  * with a probability of (1 - p)^n. That is 5 % for p = 3 / n. How likely the next runs are to find something does not follow from it: that
  * depends on how many rare bugs there are.
  */
 export function thoroughnessOf(scenario: Scenario, quietRuns: number): Campaign["thoroughness"] {
-  const isDrawn = scenario.explicit === undefined && !enumerates(scenario) && !dependent.has(strategyOf(scenario));
-  if (!isDrawn || scenario.expect.kind !== "valid" || quietRuns < fewestRuns) return undefined;
+  if (!hasIndependentRuns(scenario) || scenario.expect.kind !== "valid" || quietRuns < fewestRuns) return undefined;
   return { oneIn: Math.floor(quietRuns / 3), certaintyPercent: 95 };
 }

@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { Campaign, Failure } from "../campaign/campaign.ts";
+import type { Coverage } from "../check/coverage.ts";
 import {
   type BaselineEntry,
   baselineText,
   compareWithBaseline,
   describeBaselineEntry,
+  describeRates,
   failuresOf,
   isKnown,
   readBaseline,
@@ -91,6 +93,7 @@ describe("a suite against its baseline", () => {
       file,
       known: new Set([violated]),
       fixed: [gone],
+      uncompared: "no counts",
     });
   });
 
@@ -102,10 +105,11 @@ describe("a suite against its baseline", () => {
   it("is rewritten with the current failures in a stable order, keeping other scenarios and the user's notes", () => {
     const old = [{ ...stale, note: "issue 412" }, gone, elsewhere];
     const now = updateBaseline(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
-    expect(now).toEqual([elsewhere, { ...stale, note: "issue 412" }, { ...stale, check: "liveness" }]);
+    const counts = { failed: 3, runs: violated.runs };
+    expect(now).toEqual([elsewhere, { ...stale, ...counts, note: "issue 412" }, { ...stale, ...counts, check: "liveness" }]);
     expect(updateBaseline(now.toReversed(), [])).toEqual(now);
     expect(readBaseline(baselineText(now), file)).toEqual(now);
-    const bare = now.map(({ signature: _story, ...rest }) => rest);
+    const bare = now.map(({ signature: _story, failed: _failed, runs: _runs, ...rest }) => rest);
     expect(baselineText(bare)).toMatchInlineSnapshot(`
       "{
         "format": 1,
@@ -121,6 +125,49 @@ describe("a suite against its baseline", () => {
   });
 });
 
+describe("the rate of a known failure", () => {
+  const one = (seeds: number, more: Partial<Failure> = {}): Failure => ({ ...failure, otherSeeds: [], moreSeeds: seeds - 1, ...more });
+  const of40 = (...failures: Failure[]): Campaign => ({ ...violated, runs: 40, failures });
+  const recorded = updateBaseline([], [of40(one(8))]);
+  const passes = (campaign: Campaign, entries = recorded): boolean => compareWithBaseline(file, [campaign], entries, false).known.has(campaign);
+  const always = of40(one(40));
+
+  it("makes it new when it is much higher", () => {
+    expect([passes(of40(one(14))), passes(always)]).toEqual([true, false]);
+    expect(describeRates(compareWithBaseline(file, [always], recorded, false))).toEqual([
+      `new, because it is much more frequent: ${name}: linearizable is violated in 40 of 40 runs; ${file} has 8 of 40`,
+    ]);
+  });
+
+  it("is that of the whole check, whichever signature its runs are counted under", () => {
+    const other = { signature: "another", seed: 7 };
+    const both = updateBaseline([], [of40(one(1), one(19, other))]);
+    expect(both.map(({ failed }) => failed)).toEqual([19, 1]);
+    expect(passes(of40(one(19), one(1, other)), both)).toBe(true);
+    expect(passes(of40(one(20), one(20, other)), both)).toBe(false);
+  });
+
+  it("counts a run once if every run is shrunk", () => {
+    const all = of40(one(1, { seed: 1, otherSeeds: [2, 3] }), one(1, { seed: 2 }), one(1, { seed: 3 }));
+    expect(updateBaseline([], [all])).toMatchObject([{ failed: 3, runs: 40 }]);
+  });
+
+  it("is not compared with an entry without counts or under --bail, and the report says so", () => {
+    for (const [entries, bailed, hint] of [[[stale], false, "--update-baseline"], [recorded, true, "--bail"]] as const) {
+      const comparison = compareWithBaseline(file, [always], entries, bailed);
+      expect([comparison.known.size, describeRates(comparison)]).toEqual([1, [expect.stringContaining(hint)]]);
+    }
+  });
+
+  it("is neither recorded nor compared if the runs are not independent", () => {
+    const searched = { ...always, coverage: { findings: 1 } as Coverage };
+    for (const campaign of [searched, { ...always, scenario: { ...always.scenario, strategy: "coverage" as const } }]) {
+      expect(passes(campaign)).toBe(true);
+      expect(updateBaseline([], [campaign])).toEqual([stale]);
+    }
+  });
+});
+
 it("says in a sentence what is wrong with a baseline", () => {
   const wrong = (text: string): string => {
     try {
@@ -130,6 +177,8 @@ it("says in a sentence what is wrong with a baseline", () => {
     }
   };
   expect(wrong("failures: []")).toMatch(/^scenarios\/baseline\.json: expected a baseline, which is JSON, found something else: /);
+  for (const counts of ['"failed":3', '"runs":3', '"failed":4,"runs":3'])
+    expect(wrong(`{"format":1,"failures":[{"scenario":"a","verdict":"violation",${counts}}]}`)).toMatch(/both "failed" and "runs"/);
   expect(wrong('{"format":2,"failures":[]}')).toMatch(/found an error in the field "format": .*expected 1/);
   expect(wrong('{"format":1,"failures":[{"scenario":"a","verdict":"flaky"}]}')).toMatch(/in the field "failures\.0\.verdict": /);
   expect(wrong('{"format":1,"failures":[{"scenario":"a","verdict":"unknown","seed":3}]}')).toMatch(

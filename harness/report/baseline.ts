@@ -1,10 +1,11 @@
 /**
  * The baseline lists known failures, identified by what they violate and never by seed. Only other failures fail the
- * gate.
+ * gate, and known ones that have become much more frequent.
  */
 
 import { z } from "zod";
 import type { Campaign, Failure } from "../campaign/campaign.ts";
+import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
 import { isExpected } from "../campaign/verdict.ts";
 import { CodedError } from "../codes.ts";
 import { kindOf } from "../run/failure/violation-shape.ts";
@@ -17,6 +18,9 @@ const format = 1;
 /** "interrupted" cannot be accepted as a known failure. */
 const verdicts = ["violation", "not found", "inconclusive", "unknown"] as const;
 
+/** Bounds the time that a comparison of rates takes. */
+const mostRuns = 1e9;
+
 const known = z.strictObject({
   scenario: z.string().min(1),
   verdict: z.enum(verdicts),
@@ -27,13 +31,27 @@ const known = z.strictObject({
   check: z.string().min(1).optional(),
   /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
   signature: z.string().min(1).optional(),
+  /** In how many of how many runs it occurred. Absent if the runs were not independent. */
+  failed: z.int().min(1).max(mostRuns).optional(),
+  runs: z.int().min(1).max(mostRuns).optional(),
   /** The user's reason for the entry. It is kept when the file is rewritten. */
   note: z.string().optional(),
 });
-const schema = z.strictObject({ format: z.literal(format), failures: z.array(known) });
+const counted = known.refine(({ failed, runs }) => (failed === undefined ? runs === undefined : failed <= (runs ?? 0)), {
+  error: 'expected both "failed" and "runs", with "failed" at most "runs", or neither',
+});
+const schema = z.strictObject({ format: z.literal(format), failures: z.array(counted) });
 
 /** One line of a baseline. */
 export type BaselineEntry = z.output<typeof known>;
+
+/** A known check that fails much more often than the baseline says. */
+export interface WorseFailure {
+  readonly scenario: string;
+  readonly check: string;
+  readonly before: FailureRate;
+  readonly now: FailureRate;
+}
 
 /** The result of comparing a suite with its baseline. */
 export interface BaselineComparison {
@@ -42,6 +60,10 @@ export interface BaselineComparison {
   readonly known: ReadonlySet<Campaign>;
   /** Known failures that did not occur although their scenario ran. */
   readonly fixed: readonly BaselineEntry[];
+  /** These count as new failures. Absent if there are none. */
+  readonly worse?: readonly WorseFailure[];
+  /** Why the rate of a known failure was not compared although its runs are independent. */
+  readonly uncompared?: "no counts" | "bail";
 }
 
 /** A baseline that cannot be read; the message is a whole sentence. */
@@ -106,15 +128,43 @@ function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
   );
 }
 
-/** Whether the campaign failed, and all its failures are known. */
+/** Whether the campaign failed, and the baseline lists all its failures, however frequent they are. */
 export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
   const found = failuresOf(campaign);
   return found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
 
+/** The rate of an entry of `failuresOf`, or of its whole check. Undefined for a limit, and if the runs are not independent. */
+function rateOf(campaign: Campaign, { verdict, check, signature }: BaselineEntry, isWholeCheck = false): FailureRate | undefined {
+  if (verdict !== "violation" || !hasFailureRates(campaign)) return undefined;
+  const failed = campaign.failures
+    .filter((failure) => kindOf(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature))
+    .reduce((sum, failure) => sum + failedRunsOf(failure, campaign), 0);
+  return failed === 0 ? undefined : { failed, runs: campaign.runs };
+}
+
+/**
+ * The present and the recorded rate of each known check that failed. The signatures of a check are added up: only a few runs are shrunk, so
+ * the signature under which the others are counted varies with the base seed.
+ */
+function ratesOf(campaign: Campaign, entries: readonly BaselineEntry[]): (Omit<WorseFailure, "before"> & Partial<WorseFailure>)[] {
+  const byCheck = new Map(failuresOf(campaign).map((found) => [found.check, found]));
+  return [...byCheck.values()].flatMap((found) => {
+    const { scenario, verdict, check } = found;
+    const own = entries.filter((entry) => covers(entry, { scenario, verdict, check }));
+    const now = rateOf(campaign, found, true);
+    if (check === undefined || now === undefined || own.length === 0) return [];
+    if (own.some(({ runs }) => runs === undefined)) return [{ scenario, check, now }];
+    // After a merge of two branches, entries may come from campaigns of different sizes.
+    const runs = Math.min(...own.map((entry) => entry.runs!));
+    const failed = Math.ceil(own.reduce((sum, entry) => sum + (entry.failed! * runs) / entry.runs!, 0));
+    return [{ scenario, check, now, before: { failed: Math.min(failed, runs), runs } }];
+  });
+}
+
 /**
  * Compares a suite with its baseline. A failure counts as fixed only if its scenario ran to completion: it was neither
- * interrupted nor ended early (`bailed`) by another failure.
+ * interrupted nor ended early (`bailed`) by another failure. Rates are not compared if `bailed`.
  */
 export function compareWithBaseline(
   file: string,
@@ -134,18 +184,32 @@ export function compareWithBaseline(
       )
     );
   });
-  return { file, known: new Set(campaigns.filter((campaign) => isKnown(campaign, entries))), fixed };
+  const known = new Set(campaigns.filter((campaign) => isKnown(campaign, entries)));
+  const worse: WorseFailure[] = [];
+  let uncompared: BaselineComparison["uncompared"];
+  for (const campaign of campaigns) {
+    for (const { before, ...rest } of ratesOf(campaign, entries)) {
+      if (bailed) uncompared = "bail";
+      else if (before === undefined) uncompared = "no counts";
+      else if (isWorse(before, rest.now)) {
+        worse.push({ ...rest, before });
+        known.delete(campaign);
+      }
+    }
+  }
+  return { file, known, fixed, ...(worse.length > 0 && { worse }), ...(uncompared !== undefined && { uncompared }) };
 }
 
 /** The baseline after this suite: what was found now, and what is known of scenarios that did not run to their end. Notes stay. */
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
   const ended = campaigns.filter(({ verdict }) => verdict !== "interrupted");
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
-  const found = ended.flatMap(failuresOf).map((failure) => {
+  const found = ended.flatMap((campaign) => failuresOf(campaign).map((failure) => ({ ...failure, ...rateOf(campaign, failure) })));
+  const noted = found.map((failure) => {
     const note = entries.find((entry) => covers(entry, failure) && entry.note !== undefined)?.note;
     return note === undefined ? failure : { ...failure, note };
   });
-  const all = [...entries.filter(({ scenario }) => !names.has(scenario)), ...found];
+  const all = [...entries.filter(({ scenario }) => !names.has(scenario)), ...noted];
   const byKey = new Map(all.map((entry) => [keyOf(entry), entry]));
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
@@ -156,8 +220,8 @@ function keyOf({ scenario, verdict, check = "", signature = "" }: BaselineEntry)
 
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
 export function baselineText(entries: readonly BaselineEntry[]): string {
-  const lines = entries.map(({ scenario, verdict, check, signature, note }) => {
-    const fields = Object.entries({ scenario, verdict, check, signature, note }).filter(([, value]) => value !== undefined);
+  const lines = entries.map(({ scenario, verdict, check, signature, failed, runs, note }) => {
+    const fields = Object.entries({ scenario, verdict, check, signature, failed, runs, note }).filter(([, value]) => value !== undefined);
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
   });
   return `{\n  "format": ${format},\n  "failures": [${lines.length === 0 ? "" : `\n${lines.join(",\n")}\n  `}]\n}\n`;
@@ -168,4 +232,19 @@ export function describeBaselineEntry({ scenario, verdict, check, signature }: B
   const which = signature === undefined ? "" : ` (${signature})`;
   if (check === undefined) return `${scenario}: ${verdict}`;
   return verdict === "violation" ? `${scenario}: ${check} is violated${which}` : `${scenario}: ${check} is ${verdict}`;
+}
+
+/** The lines of a report about the rates of known failures. */
+export function describeRates({ file, worse = [], uncompared }: BaselineComparison): string[] {
+  const hints = {
+    "no counts": `${file} does not say how often its failures occur, so a more frequent one would pass; add the counts with --update-baseline`,
+    bail: "with --bail, known failures pass however often they occur",
+  };
+  return [
+    ...worse.map(
+      ({ scenario, check, before, now }) =>
+        `new, because it is much more frequent: ${scenario}: ${check} is violated in ${now.failed} of ${now.runs} runs; ${file} has ${before.failed} of ${before.runs}`,
+    ),
+    ...(uncompared === undefined ? [] : [hints[uncompared]]),
+  ];
 }

@@ -68,12 +68,14 @@ export class Gate {
     const file = this.file!;
     const before = new Set(this.entries.map(describeBaselineEntry));
     const entries = updateBaseline(this.entries, campaigns);
+    const isSame = baselineText(entries) === baselineText(this.entries);
     const after = new Set(entries.map(describeBaselineEntry));
     writeText(file, baselineText(entries));
     this.entries = entries;
     const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);
     const gone = [...before].filter((line) => !after.has(line)).map((line) => `  - ${line}`);
-    const how = added.length + gone.length === 0 ? "unchanged" : `${added.length} added, ${gone.length} removed`;
+    const same = isSame ? "unchanged" : "counts updated";
+    const how = added.length + gone.length === 0 ? same : `${added.length} added, ${gone.length} removed`;
     return [`${file}: ${entries.length} known ${entries.length === 1 ? "failure" : "failures"}, ${how}`, ...added, ...gone];
   }
 }

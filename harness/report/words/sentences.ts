@@ -2,7 +2,7 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";
-import { describeBaselineEntry } from "../baseline.ts";
+import { describeBaselineEntry, describeRates } from "../baseline.ts";
 import type { Setting } from "../reporter.ts";
 import { count, visible } from "./text.ts";
 
@@ -37,6 +37,7 @@ export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[]
   const { file, known, fixed } = baseline;
   return [
     ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
+    ...describeRates(baseline).map(visible),
     ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(describeBaselineEntry(entry))}`),
     ...(fixed.length === 0 ? [] : [`run with --update-baseline to remove ${fixed.length === 1 ? "it" : "them"} from ${file}`]),
   ];
