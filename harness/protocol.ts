@@ -276,6 +276,8 @@ export interface ClusterView {
   role(node: NodeId): string;
   /** The protocol's options, as the nodes get them. */
   readonly options?: Options;
+  /** The protocol's `catchUp`. */
+  readonly catchUp?: CatchUpFacts | undefined;
   /** For values that several monitors of one run share, under keys of their choice. Absent where a monitor is created alone. */
   readonly shared?: Map<object, unknown>;
 }
@@ -361,6 +363,11 @@ export interface Monitor {
   /** The disk of a server that is down was emptied. */
   onWipe?(node: NodeId): void;
   /**
+   * A fault has cost a server some of its synced data: it has just read a damaged record or log entry, or its disk has fallen back to an older
+   * state.
+   */
+  onDataLoss?(node: NodeId): void;
+  /**
    * All faults have ended. From now on every request must be answered. `away` are servers that stay down or cut off for good: the others must do
    * without them (see `Protocol.survivesWithout`).
    */
@@ -377,6 +384,16 @@ export interface Monitor {
    * answer. In most runs of your own protocols, the probes also wait until nothing is missing, so that they cannot cause what is awaited.
    */
   awaits?(): boolean;
+  /** With `awaits`: what is missing counts even if the faults went beyond what the protocol tolerates, or clients got no response. */
+  readonly isUnconditional?: true;
+}
+
+/** The facts of a replicated log that an invariant with `by: all` must know about. */
+export interface CatchUpFacts {
+  /** With `{ applied: "installed" }`, the fact `installed { index: 9 }` counts as `applied` for every index up to 9. */
+  readonly snapshots?: Readonly<Record<string, string>>;
+  /** A fact and its field that lists the members, such as "configured.servers". A server that it has ever omitted need not catch up. */
+  readonly members?: string;
 }
 
 /** A property that must hold in every run, usually a theorem of the paper, checked by a monitor. */
@@ -554,6 +571,8 @@ export interface Protocol {
    * delays. By default a protocol tolerates crashes, pauses, partitions, and whatever its transport can do to messages.
    */
   readonly doesNotTolerate?: readonly string[];
+  /** For invariants with `by: all`: the facts that explain why a server does not record every entry. */
+  readonly catchUp?: CatchUpFacts;
   /**
    * Of a hosted app: puts in place what its processes need around them during a run, instead of the traps for ambient time and chance;
    * returns what takes it away.

@@ -13,6 +13,7 @@ export interface FailureRate {
 
 /** The chance that the comparison of one check raises a false alarm is below this. */
 const significance = 0.001;
+const negligible = 1e-30;
 
 /** Whether the campaign's runs are a random sample. They are not if they replay the findings of a search, or end at the first failure. */
 export function hasFailureRates({ scenario, coverage }: Campaign): boolean {
@@ -32,17 +33,15 @@ export function isWorse(before: FailureRate, now: FailureRate): boolean {
 /** Fisher's exact test, one-sided: the probability that `now` has this many of all failures or more, if both have the same rate. */
 export function fisherPValue(before: FailureRate, now: FailureRate): number {
   const failed = before.failed + now.failed;
-  let logTerm = logChoose(now.runs, now.failed) + logChoose(before.runs, before.failed) - logChoose(before.runs + now.runs, failed);
-  let sum = 0;
-  for (let k = now.failed; k <= Math.min(failed, now.runs); k++) {
-    sum += Math.exp(logTerm);
-    logTerm += Math.log(((now.runs - k) * (failed - k)) / ((k + 1) * (before.runs - failed + k + 1)));
-  }
-  return Math.min(1, sum);
-}
-
-function logChoose(n: number, k: number): number {
-  let sum = 0;
-  for (let i = 1; i <= Math.min(k, n - k); i++) sum += Math.log((n - i + 1) / i);
-  return sum;
+  // The weight of k failures in `now`, relative to the most likely k, so that nothing overflows.
+  const stepUp = (k: number): number => ((now.runs - k) * (failed - k)) / ((k + 1) * (before.runs - failed + k + 1));
+  const mode = Math.floor(((now.runs + 1) * (failed + 1)) / (before.runs + now.runs + 2));
+  let [tail, total] = [0, 0];
+  const add = (k: number, weight: number): void => {
+    total += weight;
+    if (k >= now.failed) tail += weight;
+  };
+  for (let k = mode, weight = 1; weight > negligible; weight *= stepUp(k++)) add(k, weight);
+  for (let k = mode - 1, weight = 1 / stepUp(k); weight > negligible; weight /= stepUp(--k)) add(k, weight);
+  return tail / total;
 }

@@ -24,6 +24,7 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
   doc: "Some messages arrive twice or more. Each copy has its own delay, and may arrive after the receiver has restarted.",
   effect: "a message was duplicated (with several or late copies: a copy was handled)",
   whose: "whose messages are duplicated",
+  filtersMessages: true,
   options: {
     share: shares.describe(`the share of messages, a percentage or a range (default ${usual})`).optional(),
     copies: counts.describe("how many additional copies arrive, or a range (default 1)").optional(),
@@ -69,9 +70,13 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
     const sooner = lateUs === undefined ? [] : shrinkAmount(lateUs, leastUs).map((us) => ({ ...params, lateUs: us }));
     return [...plain, ...shrinkAmount(ppm, leastPpm).map((less) => ({ ...params, ppm: less })), ...fewer, ...sooner];
   },
-  begin(world, id, link, { ppm, copies, lateUs }) {
+  begin(world, id, link, { ppm, copies, lateUs, types }) {
     const several = copies !== undefined || lateUs !== undefined;
-    world.worsen(id, link, { duplicatePpm: ppm, ...(several ? { copies: { count: copies ?? 1, lateUs: lateUs ?? 0 } } : {}) });
+    world.worsen(id, link, {
+      duplicatePpm: ppm,
+      types,
+      ...(several ? { copies: { count: copies ?? 1, lateUs: lateUs ?? 0 } } : {}),
+    });
   },
   end: (world, id, link) => world.mend(id, link),
 });

@@ -9,6 +9,7 @@ export const hold = linkFault({
   traits: { delaysMessages: true, holdsLinks: true },
   whose: "whose messages wait",
   examples: ["n1 -> n2", "leader", "any"],
-  begin: (world, id, link) => world.hold(id, link),
+  filtersMessages: true,
+  begin: (world, id, link, { types }) => world.hold(id, link, types),
   end: (world, id, link) => world.release(id, link),
 });

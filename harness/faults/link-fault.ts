@@ -12,11 +12,14 @@ import {
   type Links,
   linkOptions,
   linksDoc,
+  oneOrList,
   onLinks,
+  shrinkList,
   simplerLinks,
   splitParams,
   withoutLinks,
 } from "./links.ts";
+import { checkMessage, filterOf, type MessageFilter, type MessageItem, messageOption } from "./message-filter.ts";
 import { type Target, target, targetDoc } from "./target.ts";
 
 /**
@@ -33,6 +36,8 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
   readonly examples?: readonly string[];
   /** Its own options, each with .describe() and .optional(). */
   readonly options?: z.ZodRawShape;
+  /** Whether it takes the option `message`. `begin` then gets the types among its own parameters. */
+  readonly filtersMessages?: true;
   /** Returns a problem if the fault does not apply to this cluster. */
   bad?(item: Item, cluster: Cluster): Problem | undefined;
   check?(item: Item): readonly Problem[];
@@ -42,12 +47,12 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
   milder?(own: Own): readonly Own[];
   /** Another fault that does less, to the same links and with no options of its own. */
   readonly instead?: string;
-  begin(world: FaultTarget, id: FaultId, link: Link, own: Own): void;
+  begin(world: FaultTarget, id: FaultId, link: Link, own: Own & MessageFilter): void;
   end(world: FaultTarget, id: FaultId, link: Link): void;
 }
 
 /** An item has its target under the fault's own word. */
-export type LinkFaultItem<W extends string, Item extends object> = LinkItem & Item & Readonly<Record<W, Target>>;
+export type LinkFaultItem<W extends string, Item extends object> = LinkItem & MessageItem & Item & Readonly<Record<W, Target>>;
 
 export function linkFault<const W extends string, Item extends object, Own extends Params>(
   kind: LinkKind<W, Item, Own>,
@@ -55,6 +60,7 @@ export function linkFault<const W extends string, Item extends object, Own exten
   const { word, doc, effect, whose, options, traits, ordinary } = kind;
   const examples = kind.examples ?? ["all", "any", "leader", "n1 -> n2"];
   const aimed = target.describe(`${whose}: ${linksDoc}${targetDoc}`).meta({ examples: [...examples] });
+  const filter = kind.filtersMessages && { message: messageOption };
   return {
     word,
     doc,
@@ -62,26 +68,42 @@ export function linkFault<const W extends string, Item extends object, Own exten
     lasts: "for",
     ...(ordinary && { ordinary }),
     ...(traits && { traits }),
-    schema: z.strictObject({ [word]: aimed, ...options, ...linkOptions }) as unknown as z.ZodType<LinkFaultItem<W, Item>>,
+    schema: z.strictObject({ [word]: aimed, ...options, ...filter, ...linkOptions }) as unknown as z.ZodType<
+      LinkFaultItem<W, Item>
+    >,
     check(item, cluster) {
       const bad = kind.bad?.(item, cluster);
-      return [...checkLinks(item[word], item, cluster, word), ...(kind.check?.(item) ?? []), ...(bad === undefined ? [] : [bad])];
+      return [
+        ...checkLinks(item[word], item, cluster, word),
+        ...checkMessage(item, cluster),
+        ...(kind.check?.(item) ?? []),
+        ...(bad === undefined ? [] : [bad]),
+      ];
     },
     draw(item, cluster) {
-      const drawn = drawLinks(item[word], item, cluster);
+      const all = drawLinks(item[word], item, cluster);
+      const drawn = item.message === undefined ? all : all.map((links) => ({ ...links, ...filterOf(item) }));
       if (kind.draw === undefined) return drawn as fc.Arbitrary<Links & Own>;
       return fc.tuple(drawn, kind.draw(item)).map(([links, own]) => ({ ...links, ...own }));
     },
     explicit(params) {
       const { links, own } = splitParams<Own>(params);
       const { value, options: written } = explicitLinks(links);
-      return { [word]: value, ...written, ...kind.explicit?.(own) } as unknown as LinkFaultItem<W, Item>;
+      const { types }: MessageFilter = own;
+      return {
+        [word]: value,
+        ...written,
+        ...(types && { message: oneOrList(types) }),
+        ...kind.explicit?.(own),
+      } as unknown as LinkFaultItem<W, Item>;
     },
     simpler(params, cluster) {
       const { links, own } = splitParams<Own>(params);
+      const { types }: MessageFilter = own;
       const same = [
         ...simplerLinks(links, cluster).map((fewer) => ({ ...fewer, ...own })),
-        ...(kind.milder?.(own) ?? []).map((less) => ({ ...links, ...less })),
+        ...(kind.milder?.(own) ?? []).map((less) => ({ ...links, ...less, ...(types && { types }) })),
+        ...shrinkList(types ?? []).map((fewer) => ({ ...params, types: fewer })),
       ];
       const other = kind.instead === undefined ? [] : [{ fault: kind.instead, params: links }];
       return [...other, ...same.map((less) => ({ fault: word, params: less }))];

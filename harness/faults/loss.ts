@@ -19,6 +19,7 @@ export const loss = linkFault<"loss", Options, Loss>({
   doc: "Some messages are lost, in addition to the network's own loss. Streams retransmit them, so they arrive late.",
   effect: "a message was lost that would have arrived without it",
   whose: "whose messages are lost",
+  filtersMessages: true,
   options: {
     share: shares.describe(`the share of messages, a percentage or a range (default ${usual})`).optional(),
   },
@@ -26,6 +27,6 @@ export const loss = linkFault<"loss", Options, Loss>({
   draw: (item) => drawPpm(item.share ?? usual).map((ppm) => ({ ppm })),
   explicit: ({ ppm }) => ({ share: formatShare(ppm) }),
   milder: ({ ppm }) => shrinkAmount(ppm, leastPpm).map((less) => ({ ppm: less })),
-  begin: (world, id, link, { ppm }) => world.worsen(id, link, { lossPpm: ppm }),
+  begin: (world, id, link, { ppm, types }) => world.worsen(id, link, { lossPpm: ppm, types }),
   end: (world, id, link) => world.mend(id, link),
 });

@@ -19,6 +19,7 @@ export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: numb
   traits: { delaysMessages: true },
   whose: "whose messages take longer",
   examples: ["n1 -> n2", "any", "leader"],
+  filtersMessages: true,
   options: {
     extra: durations.describe(`how much longer each message takes, or a range (default ${usual})`).optional(),
   },
@@ -27,7 +28,7 @@ export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: numb
   explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
   milder: ({ extraUs }) => shrinkAmount(extraUs, leastUs).map((less) => ({ extraUs: less })),
   // A zero delay must not count as an effect.
-  begin: (world, id, link, { extraUs }) =>
-    world.worsen(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs } }),
+  begin: (world, id, link, { extraUs, types }) =>
+    world.worsen(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs }, types }),
   end: (world, id, link) => world.mend(id, link),
 });

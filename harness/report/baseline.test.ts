@@ -126,10 +126,16 @@ describe("a suite against its baseline", () => {
 });
 
 describe("the rate of a known failure", () => {
-  const one = (seeds: number, more: Partial<Failure> = {}): Failure => ({ ...failure, otherSeeds: [], moreSeeds: seeds - 1, ...more });
+  const one = (seeds: number, more: Partial<Failure> = {}): Failure => ({
+    ...failure,
+    otherSeeds: [],
+    moreSeeds: seeds - 1,
+    ...more,
+  });
   const of40 = (...failures: Failure[]): Campaign => ({ ...violated, runs: 40, failures });
   const recorded = updateBaseline([], [of40(one(8))]);
-  const passes = (campaign: Campaign, entries = recorded): boolean => compareWithBaseline(file, [campaign], entries, false).known.has(campaign);
+  const passes = (campaign: Campaign, entries = recorded): boolean =>
+    compareWithBaseline(file, [campaign], entries, false).known.has(campaign);
   const always = of40(one(40));
 
   it("makes it new when it is much higher", () => {
@@ -153,7 +159,10 @@ describe("the rate of a known failure", () => {
   });
 
   it("is not compared with an entry without counts or under --bail, and the report says so", () => {
-    for (const [entries, bailed, hint] of [[[stale], false, "--update-baseline"], [recorded, true, "--bail"]] as const) {
+    for (const [entries, bailed, hint] of [
+      [[stale], false, "--update-baseline"],
+      [recorded, true, "--bail"],
+    ] as const) {
       const comparison = compareWithBaseline(file, [always], entries, bailed);
       expect([comparison.known.size, describeRates(comparison)]).toEqual([1, [expect.stringContaining(hint)]]);
     }
@@ -178,7 +187,9 @@ it("says in a sentence what is wrong with a baseline", () => {
   };
   expect(wrong("failures: []")).toMatch(/^scenarios\/baseline\.json: expected a baseline, which is JSON, found something else: /);
   for (const counts of ['"failed":3', '"runs":3', '"failed":4,"runs":3'])
-    expect(wrong(`{"format":1,"failures":[{"scenario":"a","verdict":"violation",${counts}}]}`)).toMatch(/both "failed" and "runs"/);
+    expect(wrong(`{"format":1,"failures":[{"scenario":"a","verdict":"violation",${counts}}]}`)).toMatch(
+      /both "failed" and "runs"/,
+    );
   expect(wrong('{"format":2,"failures":[]}')).toMatch(/found an error in the field "format": .*expected 1/);
   expect(wrong('{"format":1,"failures":[{"scenario":"a","verdict":"flaky"}]}')).toMatch(/in the field "failures\.0\.verdict": /);
   expect(wrong('{"format":1,"failures":[{"scenario":"a","verdict":"unknown","seed":3}]}')).toMatch(

@@ -18,9 +18,6 @@ const format = 1;
 /** "interrupted" cannot be accepted as a known failure. */
 const verdicts = ["violation", "not found", "inconclusive", "unknown"] as const;
 
-/** Bounds the time that a comparison of rates takes. */
-const mostRuns = 1e9;
-
 const known = z.strictObject({
   scenario: z.string().min(1),
   verdict: z.enum(verdicts),
@@ -32,8 +29,8 @@ const known = z.strictObject({
   /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
   signature: z.string().min(1).optional(),
   /** In how many of how many runs it occurred. Absent if the runs were not independent. */
-  failed: z.int().min(1).max(mostRuns).optional(),
-  runs: z.int().min(1).max(mostRuns).optional(),
+  failed: z.int().min(1).optional(),
+  runs: z.int().min(1).optional(),
   /** The user's reason for the entry. It is kept when the file is rewritten. */
   note: z.string().optional(),
 });
@@ -147,7 +144,10 @@ function rateOf(campaign: Campaign, { verdict, check, signature }: BaselineEntry
  * The present and the recorded rate of each known check that failed. The signatures of a check are added up: only a few runs are shrunk, so
  * the signature under which the others are counted varies with the base seed.
  */
-function ratesOf(campaign: Campaign, entries: readonly BaselineEntry[]): (Omit<WorseFailure, "before"> & Partial<WorseFailure>)[] {
+function ratesOf(
+  campaign: Campaign,
+  entries: readonly BaselineEntry[],
+): (Omit<WorseFailure, "before"> & Partial<WorseFailure>)[] {
   const byCheck = new Map(failuresOf(campaign).map((found) => [found.check, found]));
   return [...byCheck.values()].flatMap((found) => {
     const { scenario, verdict, check } = found;
@@ -204,7 +204,9 @@ export function compareWithBaseline(
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
   const ended = campaigns.filter(({ verdict }) => verdict !== "interrupted");
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
-  const found = ended.flatMap((campaign) => failuresOf(campaign).map((failure) => ({ ...failure, ...rateOf(campaign, failure) })));
+  const found = ended.flatMap((campaign) =>
+    failuresOf(campaign).map((failure) => ({ ...failure, ...rateOf(campaign, failure) })),
+  );
   const noted = found.map((failure) => {
     const note = entries.find((entry) => covers(entry, failure) && entry.note !== undefined)?.note;
     return note === undefined ? failure : { ...failure, note };
@@ -221,7 +223,9 @@ function keyOf({ scenario, verdict, check = "", signature = "" }: BaselineEntry)
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
 export function baselineText(entries: readonly BaselineEntry[]): string {
   const lines = entries.map(({ scenario, verdict, check, signature, failed, runs, note }) => {
-    const fields = Object.entries({ scenario, verdict, check, signature, failed, runs, note }).filter(([, value]) => value !== undefined);
+    const fields = Object.entries({ scenario, verdict, check, signature, failed, runs, note }).filter(
+      ([, value]) => value !== undefined,
+    );
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
   });
   return `{\n  "format": ${format},\n  "failures": [${lines.length === 0 ? "" : `\n${lines.join(",\n")}\n  `}]\n}\n`;

@@ -468,8 +468,8 @@ export class Cluster implements FaultTarget {
     this.transport.setCut(id, this.find(from), this.find(to), false);
   }
 
-  hold(id: FaultId, { from, to }: Link): void {
-    this.transport.hold(id, this.find(from), this.find(to));
+  hold(id: FaultId, { from, to }: Link, types?: readonly string[]): void {
+    this.transport.hold(id, this.find(from), this.find(to), types);
   }
 
   release(id: FaultId, { from, to }: Link): void {

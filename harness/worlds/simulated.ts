@@ -219,7 +219,7 @@ function createCluster(
     invariants: setup.invariants.map((invariant) => ({
       ...invariant,
       monitor: (view, fail) => {
-        sharedView ??= { ...view, options: protocolOptions, shared: new Map() };
+        sharedView ??= { ...view, options: protocolOptions, catchUp: protocol.catchUp, shared: new Map() };
         return invariant.monitor(sharedView, fail);
       },
     })),

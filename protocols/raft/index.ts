@@ -62,7 +62,8 @@ export const raft: Protocol = {
     "Ongaro, Ousterhout, In Search of an Understandable Consensus Algorithm (Extended Version), 2014, https://raft.github.io/raft.pdf; Ongaro, Consensus: Bridging Theory and Practice (thesis), 2014; Ongaro, Bug in single-server membership changes (raft-dev), 2015",
   assumes:
     "Messages may be lost, duplicated, delayed and reordered. Servers crash and restart with what they synced. Clocks may be arbitrarily wrong, except for leases, where their drift is bounded by an option.",
-  leavesOut: "Learners that stay without a vote, snapshots in several chunks, and the expiry of client sessions.",
+  leavesOut:
+    "Learners that stay without a vote, snapshots in several chunks, and the expiry of client sessions. A server that returns with an empty disk is not repaired while the same leader lasts, because a leader never lowers a match index.",
   transport: "datagram",
   roles: [{ name: "server", default: 5, min: 1, spares: true }],
   workloads: ["key-value", "register"],
@@ -70,6 +71,7 @@ export const raft: Protocol = {
   options: { ...raftOptions, "snapshot-every": snapshotOption, batch: batchOption },
   orders,
   ignoresWallClock: true,
+  catchUp: { snapshots: { applied: "installed" }, members: "configured.servers" },
   /**
    * A server that forgets its vote can vote twice, and one that forgets its log can help to elect a leader that lacks committed
    * entries. A server that detects a damaged disk stops, and fewer than half may stay down.

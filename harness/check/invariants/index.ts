@@ -41,7 +41,7 @@ function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, la
   const first = describeSighting(earlier);
   if (code === "stated") return `${first}.`;
   if (code === "missing" && "after" in shape)
-    return `${first}, but no matching "${shape.eventually}" followed, although all faults have ended.`;
+    return `${first}, but no matching "${shape.eventually}" followed${shape.by === "all" ? ` at ${later.node}` : ""}, although all faults have ended.`;
   if ("before" in shape) {
     const same = perOf(shape).length === 0 ? "" : ` with the same ${perOf(shape).join(" and ")}`;
     const who = earlier === later ? "no node" : "no majority";

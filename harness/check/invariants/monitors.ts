@@ -1,6 +1,7 @@
 /** The monitor of each shape of promise. */
 
 import type { ClusterView, Monitor, NodeId } from "../../protocol.ts";
+import { catchUp } from "./catch-up.ts";
 import {
   type Agree,
   type AtMostOne,
@@ -19,7 +20,7 @@ export type BreachCode = "two-nodes" | "repeated" | "different" | "fell" | "forg
 
 /** Where a monitor reports. */
 export interface Verdicts {
-  /** `earlier` and `later` contradict each other. They are the same for "stated" and "missing", and for "too-early" where no node has stated the other fact. */
+  /** `earlier` and `later` contradict each other. With `by: all`, `later.node` is the server that is behind. Otherwise they are the same for "stated" and "missing", and for "too-early" where no node has stated the other fact. */
   broken(code: BreachCode, earlier: Sighting, later: Sighting): void;
   /** Something happened that could have broken the promise, and did not. */
   kept(): void;
@@ -31,6 +32,8 @@ export function monitorOf(shape: PromiseShape, cluster: ClusterView, verdicts: V
   if ("agree" in shape) return agree(shape, verdicts);
   if ("only-grows" in shape) return onlyGrows(shape, verdicts);
   if ("survives-restart" in shape) return survivesRestart(shape, verdicts);
+  if ("after" in shape && shape.by === "all")
+    return catchUp(shape, cluster, (due, node = due.node) => verdicts.broken("missing", due, { ...due, node }), verdicts.kept);
   if ("after" in shape) return eventually(shape, verdicts);
   if ("before" in shape) return before(shape, cluster, verdicts);
   return {
@@ -138,12 +141,18 @@ function onlyGrows(shape: OnlyGrows, { broken, kept }: Verdicts): Monitor {
     untold.delete(node);
   };
   const tell = (_: unknown, { from }: { readonly from: NodeId }): void => untold.get(from)?.clear();
+  const excuse = (node: NodeId): void => {
+    highest.delete(node);
+    untold.delete(node);
+    reader.forget(node);
+  };
   return {
     ...following(reader),
     ...(fact === undefined && { onSend: tell, onReply: tell }),
     onRestart: restart,
     onClientRestart: restart,
-    onWipe: (node) => void highest.delete(node),
+    onWipe: excuse,
+    onDataLoss: excuse,
   };
 }
 
@@ -178,6 +187,7 @@ function survivesRestart(shape: SurvivesRestart, { broken, kept }: Verdicts): Mo
       current.delete(node);
     },
     onWipe: (node) => void allowed.delete(node),
+    onDataLoss: (node) => void allowed.delete(node),
     unexercised: () => (isCompared ? [] : reader.missing().length > 0 ? reader.missing() : [waitsFor]),
   };
 }

@@ -42,10 +42,11 @@ export interface Never extends Named {
   readonly never: string;
 }
 
-/** One fact is followed by another before the run ends. With `once`, the second is stated exactly once. */
+/** One fact is followed by another before the run ends. With `once`, the second is stated exactly once. With `by`, every server records it. */
 export interface Eventually extends Named {
   readonly after: string;
   readonly eventually: string;
+  readonly by?: "all";
   readonly per?: Per;
   readonly once?: boolean;
 }
@@ -99,6 +100,7 @@ export function promiseSentence(shape: PromiseShape): string {
     return `${shape["only-grows"]} never falls${shape.strictly === true ? " or repeats" : ""}${per} ${where[shape.within ?? "node"]}.`;
   }
   const once = shape.once === true ? ", and only once" : "";
-  if ("after" in shape) return `After "${shape.after}", "${shape.eventually}" is recorded${per}${once}.`;
+  if ("after" in shape)
+    return `After "${shape.after}", "${shape.eventually}" is recorded${shape.by === "all" ? " by every server" : ""}${per}${once}.`;
   return `At most one node records "${shape["at-most-one"]}"${per}${once}.`;
 }

@@ -8,6 +8,7 @@ import { Command } from "commander";
 import { catalogueFor, findScenarioFiles, readScenarios } from "../../campaign/project/load.ts";
 import { count } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
+import { engineDependency, findEngine } from "../../worlds/app/databases/engine-package.ts";
 import { pglite } from "../../worlds/app/databases/postgres/engine/pglite.ts";
 import { add as addCheck } from "../check/check.ts";
 import { type Add, registry } from "../command.ts";
@@ -113,9 +114,15 @@ async function tour(folder: string): Promise<number> {
 /** A sentence, if a package is not found from this folder. */
 export function whyLeftOut(needs: Readonly<Record<string, string>>, folder: string): string | undefined {
   const { resolve: search } = createRequire(resolve(folder, "any.js"));
-  const missing = Object.keys(needs).filter((name) => !search.paths(name)?.some((one) => existsSync(resolve(one, name))));
+  const isInstalled = (name: string): boolean =>
+    name === pglite.name
+      ? findEngine(pglite, [folder]).length > 0
+      : search.paths(name)?.some((one) => existsSync(resolve(one, name))) === true;
+  const specOf = (name: string): string =>
+    (name === pglite.name ? engineDependency(pglite, folder) : [name, needs[name]]).join("@");
+  const missing = Object.keys(needs).filter((name) => !isInstalled(name));
   if (missing.length === 0) return undefined;
-  const install = `npm install --save-dev --save-exact ${missing.map((name) => `${name}@${needs[name]}`).join(" ")}`;
+  const install = `npm install --save-dev --save-exact ${missing.map(specOf).join(" ")}`;
   return `This part is skipped, because ${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} not installed. To see it, run: ${install}`;
 }
 

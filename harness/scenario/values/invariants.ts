@@ -22,8 +22,8 @@ const item = z.strictObject({
   before: doc(text, "A fact that may be recorded only after the fact under always.", "shipped").optional(),
   always: doc(text, "The fact that must have been recorded earlier.", "paid").optional(),
   by: doc(
-    z.enum(["majority"]),
-    "With before: more than half of the servers of a role have recorded the earlier fact.",
+    z.enum(["majority", "all"]),
+    "majority, with before: more than half of the servers of a role have recorded the earlier fact. all, with after: every server records the later fact.",
   ).optional(),
   per: doc(
     z.union([text, z.array(text).min(1)], { error: "expected a field such as term, or a list such as [node, term]" }),
@@ -61,7 +61,7 @@ const shapes = {
   "only-grows": ["per", "within", "strictly"],
   "survives-restart": ["per", "once"],
   never: [],
-  after: ["eventually", "per", "once"],
+  after: ["eventually", "per", "once", "by"],
   before: ["always", "per", "by"],
 } as const;
 const words = Object.keys(shapes) as (keyof typeof shapes)[];
@@ -113,6 +113,12 @@ function mistakeOf(written: Item, showsOnlyFacts: boolean): readonly [Path, stri
   if (word === "before" && always === undefined)
     return [[], 'expected the fact that must come earlier, found none; add for example "always: paid"'];
   if (always === subject) return [["always"], `expected a different fact from the one under before, found ${subject} twice`];
+  const quorum = word === "after" ? "all" : "majority";
+  if (by !== undefined && by !== quorum) return [["by"], `expected "by: ${quorum}" with ${word}, found ${by}`];
+  if (by === "all" && once === true)
+    return [["once"], 'every server records the fact, so it is repeated; remove "once", or "by: all"'];
+  if (by === "all" && perOf(written as PromiseShape).includes("node"))
+    return [["per"], '"by: all" already applies to each node; remove "node"'];
   if (by !== undefined && perOf(written as PromiseShape).includes("node"))
     return [["per"], 'a single node cannot form a majority; remove "node", or "by: majority"'];
   if (word === "survives-restart" && typeof once === "boolean")

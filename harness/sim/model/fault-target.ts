@@ -34,6 +34,8 @@ export type Toward = "late" | "early" | "either";
 
 /** What a fault changes about a link while it lasts. */
 export interface LinkChange {
+  /** Only messages of these types are lost, duplicated or delayed. Default: all. */
+  readonly types?: readonly string[] | undefined;
   /** Added to every message's delay. */
   readonly extraLatency?: Latency;
   /** In addition to the loss of the network. */
@@ -115,8 +117,8 @@ export interface FaultTarget {
 
   cut(id: FaultId, link: Link): void;
   uncut(id: FaultId, link: Link): void;
-  /** Messages wait at the end of the link. They are delivered in order of arrival when no fault holds it any more. */
-  hold(id: FaultId, link: Link): void;
+  /** Messages wait at the end of the link. They are delivered in order of arrival when no fault holds it any more. `types`: only messages of these types. */
+  hold(id: FaultId, link: Link, types?: readonly string[]): void;
   release(id: FaultId, link: Link): void;
   worsen(id: FaultId, link: Link, change: LinkChange): void;
   mend(id: FaultId, link: Link): void;

@@ -9,10 +9,13 @@ import { delayUs } from "./latency.ts";
 const cut = 1;
 const held = 2;
 const worse = 4;
+const heldByType = 8;
 
 interface LinkFaults<M> extends Queue<M> {
   readonly cutBy: Set<FaultId>;
   readonly worseBy: Map<FaultId, LinkChange>;
+  /** Faults that hold only some types of messages. Each has its own queue, which other messages pass. */
+  readonly typeHolds: Map<FaultId, { readonly types: readonly string[]; readonly waiting: M[] }>;
   /** For a link with a limited rate: when it will have carried all messages so far. */
   readonly freeUs: Map<FaultId, number>;
 }
@@ -37,6 +40,11 @@ export interface Fate {
 function addFault(fate: Fate, id: FaultId): void {
   if (fate.by === undefined) fate.by = [id];
   else if (!fate.by.includes(id)) fate.by.push(id);
+}
+
+/** The type of a message is its field `type`, or the message itself if that is a string. */
+function hasType(message: unknown, types: readonly string[]): boolean {
+  return types.includes(typeof message === "string" ? message : Object(message).type);
 }
 
 /** A share in parts per million as a bound for unsigned 32-bit draws. */
@@ -111,7 +119,7 @@ export class Network<M> {
    * Draws a message's fate. `loses` is false for messages from a node to itself, `doubles` on a client's connection, which never
    * duplicates messages. The next call overwrites the result.
    */
-  draw(link: number, nowUs: number, loses: boolean, doubles: boolean): Fate {
+  draw(link: number, nowUs: number, loses: boolean, doubles: boolean, message?: unknown): Fate {
     const { fate } = this;
     const ms = Math.floor(nowUs / 1000);
     if (this.lastMs[link] !== ms) {
@@ -130,7 +138,7 @@ export class Network<M> {
       else if (doubles && this.duplicateBelow > 0 && finish(mix(key, 3)) < this.duplicateBelow) {
         fate.secondUs = delayUs(latency, finish(mix(key, 4)));
       }
-      if ((this.flags[link]! & worse) !== 0) this.applyFaults(link, key, doubles, nowUs);
+      if ((this.flags[link]! & worse) !== 0) this.applyFaults(link, key, doubles, nowUs, message);
     }
     return fate;
   }
@@ -149,7 +157,7 @@ export class Network<M> {
     return Math.max(1, delayUs(this.latency(link), this.chance(link, nowUs, purpose)));
   }
 
-  private applyFaults(link: number, key: number, doubles: boolean, nowUs: number): void {
+  private applyFaults(link: number, key: number, doubles: boolean, nowUs: number, message: unknown): void {
     const { fate } = this;
     const { worseBy, freeUs } = this.faults.get(link)!;
     for (const [id, { toward }] of worseBy) {
@@ -161,6 +169,7 @@ export class Network<M> {
     }
     for (const [id, change] of worseBy) {
       if (fate.lost) return;
+      if (change.types !== undefined && !hasType(message, change.types)) continue;
       const own = mix(key, hashText(id));
       if (change.lossPpm !== undefined && finish(mix(own, 1)) < threshold(change.lossPpm)) {
         fate.lost = true;
@@ -196,8 +205,8 @@ export class Network<M> {
       fate.delayUs += waitsUs;
     }
     // Last, as it is known now whether there is a duplicate: both are delayed.
-    for (const [id, { extraLatency }] of worseBy) {
-      if (extraLatency === undefined) continue;
+    for (const [id, { extraLatency, types }] of worseBy) {
+      if (extraLatency === undefined || (types !== undefined && !hasType(message, types))) continue;
       const own = mix(key, hashText(id));
       fate.delayUs += delayUs(extraLatency, finish(mix(own, 2)));
       if (fate.secondUs >= 0) fate.secondUs += delayUs(extraLatency, finish(mix(own, 5)));
@@ -215,6 +224,28 @@ export class Network<M> {
     if (faults === undefined) return [];
     if (faults.gates.size === 0) return faults.heldBy;
     return [...faults.heldBy, ...[...faults.gates].filter(([, { kind }]) => kind === "jam").map(([id]) => id)];
+  }
+
+  /** The first fault that holds messages of this one's type. */
+  typeHoldOf(link: number, message: unknown): FaultId | undefined {
+    if ((this.flags[link]! & heldByType) === 0) return undefined;
+    for (const [id, { types }] of this.faults.get(link)!.typeHolds) if (hasType(message, types)) return id;
+    return undefined;
+  }
+
+  /** Keeps a message for the fault that `typeHoldOf` has returned. */
+  waitFor(id: FaultId, link: number, message: M): void {
+    this.faults.get(link)!.typeHolds.get(id)!.waiting.push(message);
+  }
+
+  /** Undefined ends this fault's hold. Returns the messages that it kept, in order of arrival. */
+  setTypeHold(id: FaultId, link: number, types: readonly string[] | undefined): readonly M[] {
+    const { typeHolds } = this.faultsOf(link);
+    const waiting = typeHolds.get(id)?.waiting ?? [];
+    if (types === undefined) typeHolds.delete(id);
+    else typeHolds.set(id, { types, waiting });
+    this.flag(link, heldByType, typeHolds.size > 0);
+    return types === undefined ? waiting : [];
   }
 
   /** The queue at the end of a link that is or was held. */
@@ -269,6 +300,7 @@ export class Network<M> {
   healAll(): readonly { readonly link: number; readonly waiting: readonly M[] }[] {
     const released: { link: number; waiting: readonly M[] }[] = [];
     for (const [link, faults] of this.faults) {
+      for (const { waiting } of faults.typeHolds.values()) released.push({ link, waiting });
       if (faults.waiting.length > 0) released.push({ link, waiting: faults.waiting.splice(0) });
       this.flags[link] = 0;
     }
@@ -279,7 +311,15 @@ export class Network<M> {
   private faultsOf(link: number): LinkFaults<M> {
     let faults = this.faults.get(link);
     if (faults === undefined) {
-      faults = { heldBy: new Set(), gates: new Map(), waiting: [], cutBy: new Set(), worseBy: new Map(), freeUs: new Map() };
+      faults = {
+        heldBy: new Set(),
+        typeHolds: new Map(),
+        gates: new Map(),
+        waiting: [],
+        cutBy: new Set(),
+        worseBy: new Map(),
+        freeUs: new Map(),
+      };
       this.faults.set(link, faults);
     }
     return faults;

@@ -48,10 +48,10 @@ export class StreamDelivery {
       return;
     }
     const link = pair.links[side];
-    const { lost, delayUs, by } = network.draw(link, host.now(), true, false);
+    const { lost, delayUs, by } = network.draw(link, host.now(), true, false, outgoing.message);
     for (const id of by ?? noFaults) host.effect(id);
     // What the ordinary network loses is sent again without a trace of it; a loss by a fault is recorded.
-    const isLate = network.isHeld(link) || (lost && by !== undefined);
+    const isLate = network.isHeld(link) || network.typeHoldOf(link, outgoing.message) !== undefined || (lost && by !== undefined);
     this.travel(this.add(connection, side, outgoing, host.sent(outgoing, isLate ? "held" : "sent", by)), lost, delayUs, by);
   }
 
@@ -78,6 +78,13 @@ export class StreamDelivery {
       return;
     }
     const link = pair.links[side];
+    const typeHold = network.typeHoldOf(link, segment.message.subject);
+    if (typeHold !== undefined) {
+      host.effect(typeHold);
+      segment.dueUs = -1;
+      network.waitFor(typeHold, link, event);
+      return;
+    }
     if (network.isHeld(link)) {
       for (const id of network.heldBy(link)) host.effect(id);
       segment.dueUs = -1;
@@ -93,7 +100,7 @@ export class StreamDelivery {
   private resend(segment: Segment): void {
     const { host, network } = this.deps;
     const { connection, side } = segment;
-    const { lost, delayUs, by } = network.draw(connection.pair.links[side], host.now(), true, false);
+    const { lost, delayUs, by } = network.draw(connection.pair.links[side], host.now(), true, false, segment.message.subject);
     for (const id of by ?? noFaults) host.effect(id);
     this.travel(segment, lost, delayUs, by);
   }

@@ -120,7 +120,7 @@ export class Transport {
     }
     const link = network.index(from.index, to.index);
     const toItself = from === to;
-    const fate = network.draw(link, loop.nowUs, !toItself, betweenServers);
+    const fate = network.draw(link, loop.nowUs, !toItself, betweenServers, message);
     if (!toItself && network.isCut(link)) {
       const by = [...network.cutBy(link)];
       faultEffects.countAll(by);
@@ -139,8 +139,9 @@ export class Transport {
     const isDoubled = secondUs >= 0;
     let record = 0;
     if (recorder.tracing) {
-      const isHeld = !isDoubled && network.isHeld(link);
-      const by = isHeld ? [...(fate.by ?? []), ...network.heldBy(link)] : fate.by;
+      const typeHold = network.typeHoldOf(link, message);
+      const isHeld = !isDoubled && (typeHold !== undefined || network.isHeld(link));
+      const by = isHeld ? [...(fate.by ?? []), ...(typeHold === undefined ? network.heldBy(link) : [typeHold])] : fate.by;
       const isCopied = isDoubled || fate.copies !== undefined;
       const became = isCopied ? "doubled" : isHeld ? "held" : "sent";
       record = this.recordSend({ from, to, channel, message, hash, cause, site, forged }, became, by);
@@ -209,6 +210,12 @@ export class Transport {
         this.drop(event, "cut");
         return;
       }
+      const typeHold = network.typeHoldOf(link, event.subject);
+      if (typeHold !== undefined) {
+        deps.faultEffects.count(typeHold);
+        network.waitFor(typeHold, link, event);
+        return;
+      }
       if (network.isHeld(link)) {
         deps.faultEffects.countAll(network.heldBy(link));
         network.wait(link, event);
@@ -253,11 +260,13 @@ export class Transport {
     this.streams?.linkChanged(from, to);
   }
 
-  hold(id: FaultId, from: NodeIdentity, to: NodeIdentity): void {
-    this.network.setHeld(id, this.link(from, to), true);
+  hold(id: FaultId, from: NodeIdentity, to: NodeIdentity, types?: readonly string[]): void {
+    if (types === undefined) this.network.setHeld(id, this.link(from, to), true);
+    else this.network.setTypeHold(id, this.link(from, to), types);
   }
 
   release(id: FaultId, from: NodeIdentity, to: NodeIdentity): void {
+    this.deliverSoon(this.network.setTypeHold(id, this.link(from, to), undefined));
     this.deliverSoon(this.network.setHeld(id, this.link(from, to), false));
   }
 

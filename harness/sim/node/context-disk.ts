@@ -29,7 +29,7 @@ export class ContextDisk implements Disk {
     const { disk } = this.node;
     if (disk.sound) return disk.read(name) as T | undefined;
     this.faults.checkRead(this.node, name);
-    return this.faults.checkValue(disk.read(name), name) as T | undefined;
+    return this.faults.checkValue(this.node, disk.read(name), name) as T | undefined;
   }
 
   write(name: string, value: unknown): void {
@@ -113,7 +113,7 @@ class ContextLog implements Log {
     const { disk } = this.node;
     if (disk.sound) return disk.log(this.name)[index];
     this.faults.checkRead(this.node, this.name);
-    return this.faults.checkValue(disk.log(this.name)[index], this.name, index);
+    return this.faults.checkValue(this.node, disk.log(this.name)[index], this.name, index);
   }
 
   entries(): (unknown | Torn)[] {
@@ -121,7 +121,7 @@ class ContextLog implements Log {
     const { disk } = this.node;
     if (disk.sound) return disk.log(this.name).slice();
     this.faults.checkRead(this.node, this.name);
-    return disk.log(this.name).map((entry, i) => this.faults.checkValue(entry, this.name, i));
+    return disk.log(this.name).map((entry, i) => this.faults.checkValue(this.node, entry, this.name, i));
   }
 
   append(entry: unknown): void {

@@ -105,9 +105,10 @@ export class DiskFaults {
    * Returns the value if it fits its checksum.
    * @throws DiskError when it is damaged
    */
-  checkValue(value: unknown, record: string, index?: number): unknown {
+  checkValue(node: SimNode, value: unknown, record: string, index?: number): unknown {
     if (!(value instanceof Damaged)) return value;
     this.deps.faultEffects.count(value.by);
+    if (!node.isClient) this.deps.monitors.node("onDataLoss", node.id);
     throw new FaultyDiskError(value.by, "damaged", record, index);
   }
 
@@ -232,6 +233,8 @@ export class DiskFaults {
   private recordDestruction(id: FaultId, node: SimNode, how: Destruction, says: string): void {
     const { recorder } = this.deps;
     if (!node.isClient) this.destroyed[how].add(node.id);
+    // Damage costs nothing until it is read.
+    if (!node.isClient && how === "forgets") this.deps.monitors.node("onDataLoss", node.id);
     // The length of the sentence is part of the digest, so rewording one changes the digests of saved runs.
     recorder.addToDigest(digestKind.destroyed, node.key, says.length);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });

@@ -46,10 +46,11 @@ const monitorKeys = Object.keys({
   onClientCrash: true,
   onClientRestart: true,
   onWipe: true,
+  onDataLoss: true,
   onHeal: true,
   end: true,
   awaits: true,
-} satisfies Record<keyof Monitor, true>);
+} satisfies Record<Exclude<keyof Monitor, "isUnconditional">, true>);
 
 /** A monitor, and its name in an error. */
 interface Listener {
@@ -291,7 +292,10 @@ export class Monitors {
     }
   }
 
-  node(what: "onStart" | "onCrash" | "onRestart" | "onClientCrash" | "onClientRestart" | "onWipe", node: NodeId): void {
+  node(
+    what: "onStart" | "onCrash" | "onRestart" | "onClientCrash" | "onClientRestart" | "onWipe" | "onDataLoss",
+    node: NodeId,
+  ): void {
     this.notify(`${what} of ${node}`, (monitor) => monitor[what]?.(node));
   }
 
@@ -309,7 +313,8 @@ export class Monitors {
   /** `excused`: what monitors still wait for need not happen in this run. */
   end(atMs: Ms, excused = false): void {
     this.notify("end", (monitor) => {
-      if (monitor.awaits === undefined ? !this.hasEnded : !excused && monitor.awaits()) monitor.end?.(atMs);
+      const isExcused = excused && monitor.isUnconditional !== true;
+      if (monitor.awaits === undefined ? !this.hasEnded : !isExcused && monitor.awaits()) monitor.end?.(atMs);
     });
     this.hasEnded = true;
   }

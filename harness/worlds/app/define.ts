@@ -216,7 +216,7 @@ export interface PostgresOptions extends Pick<AppRole, "hosts"> {
   readonly sql?: readonly string[];
   /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. With `command`, the app runs on real processes. */
   readonly setup?: string | Omit<AppRole, "nodes" | "hosts" | "envFile"> | SetupCommand;
-  /** Extensions that the app creates or uses while it runs, such as "pgcrypto". Those of `sql` and `setup` are found without this. */
+  /** Extensions that the app creates or uses while it runs, such as "pgcrypto". Those of `sql` and `setup` are found without this, and so are those that a CREATE EXTENSION in the app's own files names. */
   readonly extensions?: readonly string[];
   /** Settings as in postgresql.conf: `{ synchronous_commit: "off" }`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { catalogueFor } from "../../campaign/project/load.ts";
 import { prepareApp } from "./prepare.ts";
+import { writeFiles } from "./testing/project.ts";
 
 const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
 
@@ -77,4 +78,16 @@ it("is found through a link, as in a package that was installed from a folder", 
   symlinkSync(join(folder, "scenarios"), join(folder, "linked"), "dir");
   const { protocols } = await catalogueFor(registry, [join(folder, "linked/linked.yaml")]);
   expect(protocols.some(({ name }) => name.endsWith("linked/counter.app.ts"))).toBe(true);
+});
+
+it("an entry may be a file that the exports of its package hide, but an import may not", async () => {
+  writeFiles(folder, {
+    "node_modules/hub/package.json": '{ "name": "hub", "exports": { "./package.json": "./package.json" } }',
+    "node_modules/hub/bin/server.js": 'console.log("started");',
+    "src/importer.ts": 'import "hub/bin/server.js";',
+  });
+  const prepare = (entry: string) => prepareApp("counter", app(`roles: { api: { entry: "${entry}" } }, ${operate}`));
+  expect((await prepare("hub/bin/server.js")).module).toContain("node_modules/hub/bin/server.js");
+  await expect(prepare("hub/bin/other.js")).rejects.toThrow("there is no such file or package");
+  await expect(prepare("../src/importer.ts")).rejects.toThrow("hub/bin/server.js");
 });

@@ -53,7 +53,10 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
   const programs = new Map<string, Bundle<string | Buffer>>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
   const notes: string[] = [];
-  for (const [role, fields] of Object.entries(definition.roles as Record<string, AppRole | ServiceRole>)) {
+  const listed = Object.entries(definition.roles as Record<string, AppRole | ServiceRole>);
+  // Services come last, because they load what the programs will ask of them.
+  const servicesLast = listed.toSorted(([, a], [, b]) => Number("service" in a) - Number("service" in b));
+  for (const [role, fields] of servicesLast) {
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
       warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
@@ -64,7 +67,14 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
         files = [],
         notes: more = [],
         hasReplica = false,
-      } = await service.build(fields.options, { app: name, role, from, root, bundle });
+      } = await service.build(fields.options, {
+        app: name,
+        role,
+        from,
+        root,
+        bundle,
+        programs: [...programs.values()].map(({ text }) => text),
+      });
       for (const file of files) programs.set(file.name, file);
       notes.push(...more);
       roles.push({ name: role, service: fields.service, built, hasReplica });
@@ -89,6 +99,8 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
       }),
     });
   }
+  const placeOf = (role: { readonly name: string }): number => listed.findIndex(([one]) => one === role.name);
+  roles.sort((a, b) => placeOf(a) - placeOf(b));
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
   const hosted: HostedApp = {
     name,

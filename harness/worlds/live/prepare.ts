@@ -13,6 +13,7 @@ import { readMigrations } from "../app/databases/postgres/migrations.ts";
 import type { App } from "../app/define.ts";
 import { defaultClientMs } from "../app/host.ts";
 import { type Bundle, BundleError, rootOf } from "../app/modules/bundle.ts";
+import { Resolver } from "../app/modules/resolve.ts";
 import { withDecoratorMetadata } from "../app/modules/translate.ts";
 import type { PreparedApp } from "../app/prepare.ts";
 import { isEnvFile } from "../app/startup/env-files.ts";
@@ -189,6 +190,8 @@ function resolveEntry(whose: string, entry: string, path: string): string {
   try {
     return createRequire(path).resolve(entry);
   } catch {
+    const hidden = new Resolver().findEntry(entry, path, "import");
+    if (hidden !== undefined) return hidden;
     throw new BundleError(
       `${whose} starts "${entry}", and there is no such file or package; write its path relative to this file, such as "../src/server.ts"`,
     );

@@ -2,7 +2,10 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { engineDependency } from "../../../worlds/app/databases/engine-package.ts";
+import { pglite } from "../../../worlds/app/databases/postgres/engine/pglite.ts";
 import { schemaEngine } from "../../../worlds/app/databases/postgres/prisma-schema.ts";
+import { enginePackage as sqliteWasm } from "../../../worlds/app/databases/sqlite/wasm.ts";
 import { ourPackage } from "../../package.ts";
 import { type Codebase, parseObject } from "../survey/codebase.ts";
 import { findPrisma } from "../survey/stores.ts";
@@ -30,12 +33,12 @@ function prismaPackages(project: string, base: Codebase, config: Config): Record
 /** The packages, with their versions, that hosting the server needs and that its package.json does not list. */
 export function missingPackages(project: string, base: Codebase, config: Config): Record<string, string> {
   const { postgres, sqlite } = config.stores;
-  const engines = [...(postgres ? ["@electric-sql/pglite"] : []), ...(sqlite ? ["@sqlite.org/sqlite-wasm"] : [])];
+  const engines = [...(postgres ? [pglite] : []), ...(sqlite ? [sqliteWasm] : [])];
   const all = [
-    ...engines.map((name) => [name, ourPackage.devDependencies[name]!]),
+    ...engines.map((engine) => engineDependency(engine, project)),
     ...Object.entries(prismaPackages(project, base, config)),
   ];
-  return Object.fromEntries(all.filter(([name]) => base.uses(name!).length === 0));
+  return Object.fromEntries(all.filter(([name]) => base.uses(name).length === 0));
 }
 
 /** What the user must do before a trial makes sense, if anything. */

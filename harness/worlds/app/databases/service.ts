@@ -35,6 +35,8 @@ export interface Site {
   /** The folder of the app's file, from which its paths count, and the project's folder. */
   readonly from: string;
   readonly root: string;
+  /** The code and the files of the app's other roles. */
+  readonly programs: readonly (string | Buffer)[];
   /** Bundles a program as that of a role, for a step such as migrations. @throws BundleError */
   bundle(role: AppRole): Promise<BundledRole>;
 }

@@ -62,7 +62,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const root = realpathSync(options.root);
   const sources = new Sources({ root, replace, sources: {}, packageFiles: {}, links: {} });
   const find = (name: string): string | undefined => sources.resolver.find(name, join(resolve(from), "app.ts"), "import");
-  const file = find(entry);
+  const file = sources.resolver.findEntry(entry, join(resolve(from), "app.ts"), "import");
   if (file === undefined) throw new MissingEntry(`${entry}: there is no such file or package`);
   const main = sources.pathOf(file);
   const cache = new OutlineCache(file);

@@ -52,6 +52,18 @@ export class Resolver {
     return found === undefined ? undefined : realpathSync.native(found);
   }
 
+  /** Like `find`, for the file that a process starts with. `node` runs any file of a package, also one that its `exports` hides. */
+  findEntry(name: string, importer: string, way: Way): string | undefined {
+    const found = this.find(name, importer, way);
+    if (found !== undefined || isPath(name)) return found;
+    const [pack] = splitName(name);
+    for (let at = dirname(importer); ; at = dirname(at)) {
+      if (this.stat(join(at, "node_modules", pack)) !== undefined)
+        return this.find(join(at, "node_modules", name), importer, way);
+      if (dirname(at) === at) return undefined;
+    }
+  }
+
   /** The nearest package.json at or above a folder. */
   manifestAbove(folder: string): Manifest | undefined {
     const isTop = dirname(folder) === folder || basename(folder) === "node_modules";

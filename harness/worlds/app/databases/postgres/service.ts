@@ -7,10 +7,11 @@ import { fileURLToPath } from "node:url";
 import type { AppRole, PostgresOptions } from "../../define.ts";
 import type { Image } from "../../image.ts";
 import { BundleError } from "../../modules/bundle.ts";
+import { describeMissingEngine } from "../engine-package.ts";
 import type { Service, Site } from "../service.ts";
 import { cached } from "./cache.ts";
 import { Engine, MissingExtension } from "./engine/engine.ts";
-import { adviceOnExtension, findPglite, hasExtension, pglite } from "./engine/pglite.ts";
+import { adviceOnExtension, extensionsCreatedIn, findPglite, hasExtension, pglite } from "./engine/pglite.ts";
 import { newImage, packImage, unpackImage } from "./images.ts";
 import { type Migrations, readMigrations } from "./migrations.ts";
 import { prismaFilesAt, sqlOfPrismaSchema } from "./prisma-schema.ts";
@@ -42,10 +43,9 @@ export const postgresService: Service<PostgresOptions, Built> = {
     const refuse = (sentence: string): never => {
       throw new BundleError(`${site.app}: ${sentence}`);
     };
-    const install = `npm install --save-dev --save-exact ${pglite.name}@${pglite.version}`;
     const folder =
       findPglite([site.from, fileURLToPath(new URL(".", import.meta.url))]) ??
-      refuse(`the role ${site.role} needs version ${pglite.version} of ${pglite.name}, which is not installed; run: ${install}`);
+      refuse(`the role ${site.role} ${describeMissingEngine(pglite, site.from)}`);
     checkOptions(options, site, folder, refuse);
     const own = Object.fromEntries(Object.entries(options.settings ?? {}).map(([name, value]) => [name, String(value)]));
     const settings = allSettings(own);
@@ -80,12 +80,14 @@ export const postgresService: Service<PostgresOptions, Built> = {
     const setup = [site.role, site.root, bundled?.entry, role?.args, role && envOfSetup(role, site.role, portOf(settings))];
     const statements = scripts.map((script) => script.map(({ text, rows }) => [text, rows]));
     const inputs = [statements, options.extensions, settings, role && setup];
-    const { image, extensions } = await cached(
+    const { image, extensions: migrated } = await cached(
       folder,
       inputs,
       () => make(options.extensions ?? []),
       ({ reads }) => bundled === undefined || isUnchanged(bundled, reads),
     );
+    // A library cannot be loaded once a run has begun.
+    const extensions = [...new Set([...migrated, ...extensionsCreatedIn(folder, site.programs)])];
     const name = `${createHash("sha256").update(image).digest("hex").slice(0, 16)}.postgres`;
     const replication = !options.replicas ? "none" : own["synchronous_standby_names"] ? "synchronous" : "asynchronous";
     return {

@@ -1,11 +1,8 @@
 /** SQLite on the simulated disk, through node:sqlite, which needs no package. drivers.slow.test.ts holds all drivers against the real ones. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type Around, host } from "../../testing/hosted.ts";
 import { hostedResult } from "../../testing/twin.ts";
-import { enginePackage } from "./wasm.ts";
 
 interface Database {
   exec(sql: string): void;
@@ -24,14 +21,7 @@ function attempt(db: Database, sql: string): unknown {
   }
 }
 
-const root = join(import.meta.dirname, "../../../../..");
-
 describe("SQLite in a simulated process", () => {
-  it("is the build that the package asks its users for", () => {
-    const { peerDependencies, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-    for (const list of [peerDependencies, devDependencies]) expect(list[enginePackage.name]).toBe(enginePackage.version);
-  });
-
   it("takes time and chance from the run, and keeps nothing for the next", async () => {
     const probe = (around: Around): unknown => {
       const db = open(around);

@@ -5,11 +5,14 @@
 
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { AppProcess } from "../../app-process.ts";
 import { endRun } from "../../builtins/refused.ts";
+import { describeMissingEngine, findEngine } from "../engine-package.ts";
 
 /** The layouts of structs in this folder hold for this build. */
-export const enginePackage = { name: "@sqlite.org/sqlite-wasm", version: "3.55.0-build1" } as const;
+export const enginePackage = { name: "@sqlite.org/sqlite-wasm", version: "3.55.0-build1", alias: "seedquake-sqlite" } as const;
 
 /** An address in the instance's memory, or an index in its table of functions. 0 is NULL. */
 export type Pointer = number;
@@ -89,20 +92,11 @@ const enosys = 52;
 let compiled: object | undefined;
 
 function compile(proc: AppProcess): object {
-  const require = createRequire(import.meta.url);
-  const { name, version } = enginePackage;
-  let found = "it is not installed";
-  try {
-    found = (require(`${name}/package.json`) as { readonly version: string }).version;
-  } catch {
-    // The sentence below says so.
-  }
-  if (found === version) return new Module(readFileSync(require.resolve(`${name}/sqlite3.wasm`)));
-  const instead = /^\d/.test(found) ? `found ${found}` : `and ${found}`;
-  return endRun(
-    proc,
-    `SQLite in a simulated process needs ${name} ${version}, ${instead}; run: npm install --save-dev --save-exact ${name}@${version}`,
-  );
+  const [folder] = findEngine(enginePackage, [fileURLToPath(new URL(".", import.meta.url)), process.cwd()]);
+  if (folder === undefined)
+    return endRun(proc, `SQLite in a simulated process ${describeMissingEngine(enginePackage, process.cwd())}`);
+  // A package can refer to itself by its own name, whatever its folder is called.
+  return new Module(readFileSync(createRequire(join(folder, "any.js")).resolve(`${enginePackage.name}/sqlite3.wasm`)));
 }
 
 export class Wasm {

@@ -1,6 +1,7 @@
 /** One instance of PGlite's binary, with the system around it: files, clocks, chance, sockets and waiting. Any number of servers run in it. */
 
 import { createHash } from "node:crypto";
+import { CannotHostError } from "../../../../../sim/contract/breach.ts";
 import { type Image, imageOf } from "../../../image.ts";
 import { message, startup } from "../wire.ts";
 import { type DataFiles, dataFolder } from "./data-files.ts";
@@ -59,7 +60,7 @@ export interface ForkPoint {
 }
 
 /** PostgreSQL asks for an extension or a library that was not loaded. One that is loaded late would lie in one process's memory only. */
-export class MissingExtension extends Error {
+export class MissingExtension extends CannotHostError {
   readonly extension: string;
   constructor(extension: string) {
     super(`PostgreSQL needs the extension ${extension}; add it to the role, as in postgres({ extensions: ["${extension}"] })`);

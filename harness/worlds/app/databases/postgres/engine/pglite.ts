@@ -9,23 +9,22 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { webAssembly } from "../../../builtins/webassembly.ts";
+import { findEngine, moduleFolders } from "../../engine-package.ts";
 
 export const pglite = {
   name: "@electric-sql/pglite",
   version: "0.6.4",
+  alias: "seedquake-pglite",
   sha256: "c1a3ac5a4d29723133b4fdff6dc8ea7d0e2754dd3820992ca72a525a35cb7ad8",
 } as const;
 
 /** The folder with the package's files, from the first of these folders that has the right build. */
 export function findPglite(folders: readonly string[]): string | undefined {
-  for (const folder of folders) {
-    for (const modules of createRequire(join(folder, "any.js")).resolve.paths(pglite.name) ?? []) {
-      const binary = join(modules, pglite.name, "dist", "pglite.wasm");
-      if (existsSync(binary) && createHash("sha256").update(readFileSync(binary)).digest("hex") === pglite.sha256)
-        return dirname(binary);
-    }
-  }
-  return undefined;
+  const isRight = (binary: string): boolean =>
+    existsSync(binary) && createHash("sha256").update(readFileSync(binary)).digest("hex") === pglite.sha256;
+  return findEngine(pglite, folders)
+    .map((folder) => join(folder, "dist"))
+    .find((folder) => isRight(join(folder, "pglite.wasm")));
 }
 
 /** The functions of the binary that are used. Pointers are numbers. */
@@ -177,11 +176,33 @@ const spi: ReadonlySet<string> = new Set(["autoinc", "insert_username", "moddate
 
 /** PGlite includes PostgreSQL's contrib. Its makers publish other extensions as packages named `@electric-sql/pglite-*`. */
 function archiveOf(folder: string, name: string): string | undefined {
-  const scope = join(folder, "../..");
-  const packages = readdirSync(scope).filter((one) => one.startsWith("pglite-"));
-  return [folder, ...packages.sort().map((one) => join(scope, one, "dist"))]
-    .map((one) => join(one, `${spi.has(name) ? "spi" : name}.tar.gz`))
-    .find((path) => existsSync(path));
+  const scopes = moduleFolders(folder).map((modules) => join(modules, dirname(pglite.name)));
+  const packages = scopes.filter(existsSync).flatMap((scope) =>
+    readdirSync(scope)
+      .filter((one) => one.startsWith("pglite-"))
+      .sort()
+      .map((one) => join(scope, one, "dist")),
+  );
+  return [folder, ...packages].map((one) => join(one, `${spi.has(name) ? "spi" : name}.tar.gz`)).find((path) => existsSync(path));
+}
+
+/**
+ * The available extensions that a CREATE EXTENSION in these texts names, and those that they require. The SQL may be inside string
+ * literals, so white space and quotes may be escaped.
+ */
+export function extensionsCreatedIn(folder: string, texts: readonly (string | Buffer)[]): string[] {
+  const statement = /create_extension_(?:if_not_exists_)?[\\"]*([\w-]+)/.source.replaceAll("_", String.raw`(?:\s|\\+[nrt])+`);
+  const names = new Set<string>();
+  const add = (name: string): void => {
+    if (names.has(name) || !hasExtension(folder, name)) return;
+    const control = filesOfExtension(folder, name).find(([path]) => path.endsWith(`/${name}.control`))?.[1];
+    if (control === undefined) return;
+    for (const required of /^requires\s*=\s*'(.*)'/m.exec(control.toString())?.[1]?.split(",") ?? []) add(required.trim());
+    names.add(name);
+  };
+  for (const text of texts)
+    for (const [, name] of text.toString("latin1").matchAll(new RegExp(statement, "gi"))) add(name!.toLowerCase());
+  return [...names];
 }
 
 /** What to do about an extension that `hasExtension` does not find. */

@@ -1,0 +1,91 @@
+/** The monitor of `after ... eventually ... by: all`: every server must record the second fact. */
+
+import type { ClusterView, Monitor, NodeId } from "../../protocol.ts";
+import { type Eventually, perOf, splitValue } from "./promise.ts";
+import { Reader, type Sighting } from "./sightings.ts";
+
+/** What one server has recorded since its disk was last empty. */
+interface Progress {
+  readonly keys: Set<string>;
+  /** The highest position of its snapshots. */
+  snapshot: number;
+}
+
+/** `onBehind` is called at the end with the first fact that a server has not followed. */
+export function catchUp(
+  shape: Eventually,
+  { nodes, role, catchUp: declared }: ClusterView,
+  onBehind: (due: Sighting, server: NodeId | undefined) => void,
+  onFollowed: () => void,
+): Monitor {
+  const per = perOf(shape);
+  const due = new Map<string, Sighting>();
+  const progress = new Map(nodes.map((node): [NodeId, Progress] => [node, { keys: new Set(), snapshot: -Infinity }]));
+  /** Only roles of which some server records the second fact are expected to. */
+  const roles = new Set<string>();
+  const damaged = new Set<NodeId>();
+  const down = new Set<NodeId>();
+  let away: ReadonlySet<NodeId> | undefined;
+
+  const positionOf = ({ data }: Sighting): number => (per.length === 1 ? Number(data[per[0]!]) : Number.NaN);
+  const begins = new Reader(shape.after, undefined, per, (now) => {
+    // What begins after the heal may begin in the last moment of the run.
+    if (away === undefined && !due.has(now.key)) due.set(now.key, now);
+  });
+  const ends = new Reader(shape.eventually, undefined, per, ({ node, key }) => {
+    if (progress.get(node)?.keys.add(key) === undefined) return;
+    roles.add(role(node));
+    if (due.has(key)) onFollowed();
+  });
+  const snapshotFact = declared?.snapshots?.[shape.eventually];
+  const snapshots = new Reader(snapshotFact ?? "", undefined, per, (now) => {
+    const own = progress.get(now.node);
+    if (own !== undefined && positionOf(now) > own.snapshot) own.snapshot = positionOf(now);
+  });
+  const { fact: membersFact, field } = splitValue(declared?.members ?? "");
+  const removals = new Reader(membersFact ?? "", field, [], ({ node: source, data }) => {
+    const members = data[field];
+    if (!Array.isArray(members)) throw new Error(`catchUp.members needs a list of nodes, found ${JSON.stringify(members)}`);
+    for (const node of nodes) if (role(node) === role(source) && !members.includes(node)) progress.delete(node);
+  });
+  const readers = [ends, ...(snapshotFact === undefined ? [] : [snapshots]), ...(membersFact === undefined ? [] : [removals])];
+  const followers = readers.map((reader) => reader.hooks().facts!);
+
+  // A server that finds its disk damaged may refuse to start.
+  const isExpected = (node: NodeId): boolean =>
+    roles.has(role(node)) && away?.has(node) !== true && !(damaged.has(node) && down.has(node));
+  const overdue = (): Parameters<typeof onBehind> | undefined => {
+    const servers = [...progress].filter(([node]) => isExpected(node));
+    for (const one of due.values()) {
+      if (roles.size === 0) return [one, undefined];
+      const behind = servers.find(([, { keys, snapshot }]) => !keys.has(one.key) && !(positionOf(one) <= snapshot));
+      if (behind !== undefined) return [one, behind[0]];
+    }
+    return undefined;
+  };
+  return {
+    ...begins.hooks(),
+    // A crash may fall between a write and its fact, and the server then rightly does not repeat the work.
+    onFactAhead(name, data, source) {
+      for (const facts of followers) if (Object.hasOwn(facts, name)) facts[name]!(data as never, source);
+    },
+    onCrash: (node) => void down.add(node),
+    onRestart: (node) => void down.delete(node),
+    onDataLoss: (node) => void damaged.add(node),
+    onWipe(node) {
+      damaged.delete(node);
+      if (progress.has(node)) progress.set(node, { keys: new Set(), snapshot: -Infinity });
+    },
+    onHeal(_atMs, left) {
+      away = left;
+    },
+    // A server that returns with an empty disk is beyond the tolerance of most protocols, and is the likeliest to stay behind.
+    isUnconditional: true,
+    awaits: () => overdue() !== undefined,
+    end() {
+      const first = overdue();
+      if (first !== undefined) onBehind(...first);
+    },
+    unexercised: () => begins.missing(),
+  };
+}
