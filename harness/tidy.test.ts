@@ -39,6 +39,7 @@ const upper = [
   "run/metrics",
   "run",
   "run/failure",
+  "races/learn",
   "campaign/project",
   "campaign",
   "campaign/studies",
@@ -63,7 +64,7 @@ const lower = [
   "protocol.ts",
 ];
 /** The upper layers that bundle apps or start their runs. The others know an app only as a world. */
-const hosting = ["campaign/project", "campaign", "cli", "dev/bench"];
+const hosting = ["races/learn", "campaign/project", "campaign", "cli", "dev/bench"];
 const hosted = ["worlds/app", "worlds/live", "worlds/maelstrom"];
 
 /** Layers, with the layers and files that each may import. A file belongs to the longest layer that contains it. */
@@ -356,6 +357,7 @@ describe("the source tree", () => {
         path.startsWith("harness/worlds/app/") ||
         path.startsWith("harness/worlds/live/") ||
         path.startsWith("harness/worlds/maelstrom/") ||
+        path.startsWith("harness/races/learn/") ||
         path.startsWith("harness/dev/bench/") ||
         path.startsWith("harness/dev/build/") ||
         path.startsWith("harness/cli/")

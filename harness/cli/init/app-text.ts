@@ -1,6 +1,6 @@
 /** The texts of the app file, the scenario and the small programs that `init` writes for a server. */
 
-import type { Learned } from "./learn/learn.ts";
+import type { Learned } from "../../races/learn/learn.ts";
 import { type Config, environmentOf, migrationsOf, roleNames, type Service } from "./start/config.ts";
 import type { Codebase } from "./survey/codebase.ts";
 import type { Survey } from "./survey/survey.ts";

@@ -4,12 +4,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { CodedError } from "../../codes.ts";
+import type { Learned } from "../../races/learn/learn.ts";
 import { isListed } from "../../races/settings.ts";
 import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
 import { isUserError } from "../user-errors.ts";
 import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";
 import { keepWorkingFiles, usersText, writeGenerated } from "./generated.ts";
-import { type Learned, learnRequests } from "./learn/learn.ts";
+import { learnProject } from "./learn-project.ts";
 import { filesOf, folder } from "./server.ts";
 import { type Config, environmentOf, firstConfig, isSame, roleNames } from "./start/config.ts";
 import { findStart, type Start } from "./start/find-start.ts";
@@ -247,7 +248,7 @@ async function learn(job: Job, { config, outcome }: Start): Promise<Learned> {
   const text = (fields: string): string => (own === undefined ? appText(job, withStub, fields) : extendedAppText(own, fields));
   if (own === undefined) writeHelpers(job, config);
   try {
-    return await learnRequests({ project, name, appText: text, document, env: environmentOf(base, config).values, progress });
+    return await learnProject({ project, name, appText: text, document, env: environmentOf(base, config).values, progress });
   } catch (error) {
     if (!isUserError(error) && !(error instanceof CodedError)) throw error;
     const problem = error.message.replace(/\.trial-[\w-]+/g, name);

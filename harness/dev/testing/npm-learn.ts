@@ -5,14 +5,14 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Lesson, learn } from "../../cli/init/learn/testing/learning.ts";
+import { type Lesson, learn } from "../../races/learn/testing/learning.ts";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-learn-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 beforeAll(() => {
-  cpSync(join(import.meta.dirname, "../../cli/init/learn/testing/package.json"), join(project, "package.json"));
+  cpSync(join(import.meta.dirname, "../../races/learn/testing/package.json"), join(project, "package.json"));
   const args = ["install", "--no-audit", "--no-fund", "--ignore-scripts", "--omit=optional", "--legacy-peer-deps"];
   const { status, stderr } = spawnSync("npm", args, { cwd: project, encoding: "utf8" });
   expect(status, stderr).toBe(0);

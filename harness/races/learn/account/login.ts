@@ -1,0 +1,75 @@
+/** The steps by which the test users get a session, and how they are performed while requests are learned. */
+
+import type { HttpRequest } from "../../http.ts";
+import { type Client, type Exchange, newSession, type Session } from "../client.ts";
+import type { Operation } from "../operation.ts";
+
+/** How many test users there are: ann, bob and cat. */
+export const users = [0, 1, 2] as const;
+
+export interface Step {
+  /** "mail" reads the user's latest mail. The requests after it may have {{path}}, {{token}} and {{code}} from that. */
+  readonly purpose: "sign-up" | "mail" | "verify" | "sql" | "log-in";
+  /** One for each user. */
+  readonly requests: readonly HttpRequest[];
+  readonly operation?: Operation;
+  /** A sentence for the comment in the app file, if the step is unusual. */
+  readonly comment?: string;
+}
+
+/** Where a response has the token, and how requests carry it. */
+export interface Token {
+  readonly in: "body" | "header";
+  readonly path: readonly string[];
+  readonly header: string;
+  /** "Bearer ", or empty. */
+  readonly prefix: string;
+}
+
+export interface Login {
+  readonly steps: readonly Step[];
+  /** In the response to the last step that signs up, verifies or logs in. Without it, cookies hold the session. */
+  readonly token?: Token | undefined;
+  /** A request that is refused without a session, and its status then. */
+  readonly gate: { readonly request: HttpRequest; readonly status: number; readonly isRead: boolean };
+}
+
+export interface SignedIn {
+  readonly session: Session;
+  /** One for each step. */
+  readonly exchanges: readonly Exchange[];
+}
+
+export const grantingIndex = (steps: readonly Step[]): number =>
+  steps.findLastIndex(({ purpose }) => purpose !== "sql" && purpose !== "mail");
+
+export function tokenIn({ response }: Exchange, token: Token): unknown {
+  return token.path.reduce<unknown>(
+    (at, key) => Reflect.get(Object(at), key),
+    token.in === "body" ? response?.body : response?.headers,
+  );
+}
+
+/** Performs the steps as the nth user. A step that fails does not stop the others, as a user may exist already. */
+export function signIn(client: Client, { steps, token }: Pick<Login, "steps" | "token">, nth: number): SignedIn {
+  const session = newSession();
+  let mail: Readonly<Record<string, string>> = {};
+  const exchanges = steps.map(({ purpose, requests }) => {
+    const filled = JSON.stringify(requests[nth]).replace(
+      /\{\{(path|token|code)\}\}|%7B%7B(token|code)%7D%7D/g,
+      (_, plain, encoded) => mail[plain ?? encoded] ?? "/",
+    );
+    const exchange = client.send(JSON.parse(filled) as HttpRequest, session);
+    if (purpose === "mail") mail = Object(exchange.response?.body);
+    return exchange;
+  });
+  const value = token && tokenIn(exchanges[grantingIndex(steps)]!, token);
+  if (token !== undefined && typeof value === "string") session.headers = { [token.header]: token.prefix + value };
+  return { session, exchanges };
+}
+
+/** The steps with one more, before the log-in if there is one. */
+export function withSteps(steps: readonly Step[], more: readonly Step[]): Step[] {
+  const at = steps.findIndex(({ purpose }) => purpose === "log-in");
+  return steps.toSpliced(at < 0 ? steps.length : at, 0, ...more);
+}

@@ -1,0 +1,201 @@
+/** Writes what was learned as an OpenAPI document, and updates such a file without touching what the user has edited. */
+
+import { createHash } from "node:crypto";
+import { Document, isMap, isScalar, LineCounter, type Node, parseDocument, visit } from "yaml";
+import { looksVolatile, wordsOf } from "../names.ts";
+import type { Schema } from "../requests/openapi.ts";
+import { activeChildren, type Field, isIdentity, isPassword, omit, unlinked } from "./fields.ts";
+import type { Attempt, Operation } from "./operation.ts";
+
+const header = ` The requests that \`seedquake init\` learned from the running app. Edit and commit this file: runs only read it.
+ To fix a value, set the field's \`example\`. Ids come from earlier responses, and names and addresses are varied.
+ Running \`init\` again retries what did not work, and leaves the operations that you have edited or removed alone.`;
+
+/** The key under which the file lists a checksum of each operation as it was written. */
+const checksumsKey = "x-seedquake-checksums";
+const stuckNote = "Did not work yet";
+const keywords = [
+  "type",
+  "format",
+  "pattern",
+  "enum",
+  "const",
+  "minimum",
+  "maximum",
+  "exclusiveMinimum",
+  "exclusiveMaximum",
+  "multipleOf",
+  "minLength",
+  "maxLength",
+  "minItems",
+] as const;
+
+const isSecret = (field: Field): boolean =>
+  isPassword(field) || /\b(?:token|secret|hash|key|jwt|session|cookie|otp|signature)\b/.test(wordsOf(field.name).join(" "));
+/** The workload varies these whatever their example is. Any other text with an example would be the same in each request. */
+const isVaried = (field: Field): boolean =>
+  isIdentity(field) ||
+  /(?:name|title|text|description|body|note|content|message|comment|label|subject|url|bio)$/i.test(field.name);
+
+function keywordsOf(schema: Schema = {}): Schema {
+  const isNoLimit = (value: unknown): boolean => value === undefined || Math.abs(Number(value)) === Number.MAX_SAFE_INTEGER;
+  return Object.fromEntries(keywords.flatMap((key) => (isNoLimit(schema[key]) ? [] : [[key, schema[key]]])));
+}
+
+function schemaOf(field: Field, attempt: Attempt | undefined): Schema {
+  const choice = attempt?.linked.has(field) === true ? field.choice : unlinked(field);
+  const sent = activeChildren(field).filter((child) => child.choice !== omit);
+  if (choice.kind === "array")
+    return { ...keywordsOf(field.stated), type: "array", items: sent[0] === undefined ? {} : schemaOf(sent[0], attempt) };
+  if (choice.kind === "object") {
+    // Of an object's fields that are not required, the workload may send any number. Those of an update are meant so.
+    const required = sent.filter(
+      (child) =>
+        child.isRequired ||
+        child.choice.kind === "object" ||
+        attempt?.request.f.startsWith("POST ") === true ||
+        attempt?.linked.has(child),
+    );
+    const keyOf = (child: Field): string => child.place.at(-1)!;
+    return {
+      type: "object",
+      ...(required.length > 0 && { required: required.map(keyOf) }),
+      ...(sent.length > 0 && { properties: Object.fromEntries(sent.map((child) => [keyOf(child), schemaOf(child, attempt)])) }),
+    };
+  }
+  const value = attempt?.values.get(field) ?? (choice.kind === "constant" ? choice.value : undefined);
+  const type = Array.isArray(value)
+    ? "array"
+    : Number.isInteger(value)
+      ? "integer"
+      : typeof (value ?? "") === "object"
+        ? "string"
+        : typeof (value ?? "");
+  const schema = { type, ...keywordsOf(field.stated), ...(choice.kind === "generated" && keywordsOf(choice.schema)) };
+  if (schema.const !== undefined) return { const: schema.const };
+  if (Array.isArray(value)) return { const: value };
+  if (choice.kind === "constant") return { ...schema, example: value };
+  if (value === undefined || typeof value === "object" || isSecret(field) || (choice.kind === "link" && looksVolatile(value)))
+    return schema;
+  const isFreeText = choice.kind === "generated" && type === "string" && !isVaried(field);
+  return isFreeText ? schema : { ...schema, example: value };
+}
+
+/** An operation as the document has it. Of a response, only the status is kept. */
+export function entryOf(operation: Operation): object {
+  const { roots, last, outcome, documented, encoding, method } = operation;
+  const parameters = [roots.path, roots.query, roots.header].flatMap((root) =>
+    activeChildren(root).flatMap((field) =>
+      field.choice === omit ? [] : [{ in: root.place[0], name: field.name, required: true, schema: schemaOf(field, last) }],
+    ),
+  );
+  const schema = schemaOf(roots.body, last);
+  const type = encoding === "form" ? "application/x-www-form-urlencoded" : "application/json";
+  const hasBody =
+    method !== "GET" &&
+    (schema.properties !== undefined ||
+      schema.items !== undefined ||
+      (method !== "DELETE" && last?.observation.isParsed === true));
+  const answers = Object.entries(documented?.answers ?? {}).map(([status, own]) => [
+    status,
+    { description: "", content: { "application/json": { schema: own } } },
+  ]);
+  const success = outcome === "works" && last?.response !== undefined ? last.response.status : "default";
+  const problem =
+    outcome === "accepted"
+      ? "it changed no store"
+      : `it got ${last?.response === undefined ? "no response" : last.response.status}`;
+  return {
+    ...(outcome === "works" || last === undefined ? {} : { description: `${stuckNote}: ${problem}.` }),
+    ...(parameters.length > 0 && { parameters }),
+    ...(hasBody && { requestBody: { content: { [type]: { schema } } } }),
+    responses: answers.length > 0 ? Object.fromEntries(answers) : { [success]: { description: "" } },
+  };
+}
+
+/** An operation's entry in another document, whose paths may lack a prefix. */
+export function originalEntry(document: object, f: string): object | undefined {
+  const [, whole, method] = pathIn(f) as [string, string, string];
+  const items = Object.entries(Object(Reflect.get(document, "paths"))) as [string, Record<string, { parameters?: unknown[] }>][];
+  const [[, item] = []] = items
+    .filter(([path, own]) => whole.endsWith(path) && method in Object(own))
+    .sort(([a], [b]) => b.length - a.length);
+  if (item === undefined) return undefined;
+  const { parameters = [], ...entry } = item[method]!;
+  const all = [item["parameters"] ?? [], parameters].flat();
+  return JSON.parse(JSON.stringify({ ...entry, ...(all.length > 0 && { parameters: all }) })) as object;
+}
+
+const checksumOf = (entry: unknown): string =>
+  createHash("sha256")
+    .update(JSON.stringify(entry) ?? "")
+    .digest("hex")
+    .slice(0, 8);
+const pathIn = (f: string): string[] => ["paths", f.slice(f.indexOf(" ") + 1), f.split(" ")[0]!.toLowerCase()];
+
+export class LearnedDocument {
+  private readonly document: Document;
+
+  /** `text`: that of the file, if it exists. It must be valid. */
+  constructor(title: string, text?: string) {
+    this.document =
+      text === undefined
+        ? new Document({ openapi: "3.1.0", info: { title, version: "1" }, paths: {} })
+        : parseDocument(text.replace(/\r(?!\n)/g, "\n"));
+    if (text === undefined) this.document.commentBefore = header;
+  }
+
+  /** Whether the user has added, changed or removed this operation. */
+  isEdited(f: string): boolean {
+    const entry = (this.document.getIn(pathIn(f)) as Node | undefined)?.toJS(this.document);
+    const written = this.document.getIn([checksumsKey, f]);
+    return written === undefined ? entry !== undefined : String(written) !== checksumOf(entry);
+  }
+
+  /** Whether the operation was written with the note that it did not work. */
+  wasStuck(f: string): boolean {
+    return String(this.document.getIn([...pathIn(f), "description"])).startsWith(stuckNote);
+  }
+
+  set(f: string, entry: object): void {
+    if (this.isEdited(f) || String(this.document.getIn([checksumsKey, f])) === checksumOf(entry)) return;
+    const node = this.document.createNode(entry, { aliasDuplicateObjects: false });
+    // A field takes one line.
+    visit(node, {
+      Map(_, map) {
+        map.flow = map.items.every(({ value }) => !isMap(value)) && !map.has("responses");
+      },
+      Seq(_, list) {
+        list.flow = list.items.every(isScalar);
+      },
+    });
+    this.document.setIn(pathIn(f), node);
+    this.document.setIn([checksumsKey, f], checksumOf(entry));
+  }
+
+  /** What the entries that are copied from another document refer to. */
+  setComponents(components: unknown): void {
+    if (components !== undefined) this.document.set("components", this.document.createNode(components));
+  }
+
+  toString(): string {
+    return this.document.toString({ lineWidth: 0 });
+  }
+}
+
+/** The line of an operation in a document's text, or of one of its fields if that is there. */
+export function lineOf(text: string, f: string, field?: Field): number | undefined {
+  const lineCounter = new LineCounter();
+  const [paths, path, method] = pathIn(f);
+  const item = parseDocument(text, { lineCounter }).getIn([paths, path]);
+  const pair = isMap(item) ? item.items.find(({ key }) => isScalar(key) && key.value === method) : undefined;
+  let offset = (pair?.key as Node | undefined)?.range?.[0];
+  if (pair !== undefined && field !== undefined)
+    visit(pair.value as Node, {
+      Pair(_, { key, value }, above) {
+        const isProperty = isScalar(key) && key.value === field.name && String(Object(above.at(-2)).key) === "properties";
+        if (isProperty || (String(key) === "name" && String(value) === field.name)) offset = (key as Node).range?.[0];
+      },
+    });
+  return offset === undefined ? undefined : lineCounter.linePos(offset).line;
+}

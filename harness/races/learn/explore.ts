@@ -1,0 +1,236 @@
+/** The course of learning: operations are listed, tried without a session, and then learned in rounds as a signed-in user. */
+
+import type { Endpoint } from "../requests/openapi.ts";
+import { AccountFinder, checksPassword, hasPassword, type Resources } from "./account/find.ts";
+import { type Login, type SignedIn, signIn } from "./account/login.ts";
+import { type Client, type Host, isDenied, isOk } from "./client.ts";
+import { isIdentity, isPassword } from "./fields.ts";
+import { introspect } from "./graphql.ts";
+import { Learner } from "./learner.ts";
+import type { RawRoute } from "./observe/adapter.ts";
+import {
+  hasParameters,
+  isDeletion,
+  isGraphql,
+  isRead,
+  type Operation,
+  operationOfEndpoint,
+  operationsOfRoutes,
+  sentFieldsOf,
+} from "./operation.ts";
+
+const most = { rounds: 3, restarts: 12, seconds: 180 };
+
+const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
+const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
+
+/** The operations of a document, then those that only the router or GraphQL's introspection has. `isStuck`: an entry that is learned anew. */
+export function listOperations(
+  client: Client,
+  documented: readonly Endpoint[],
+  moreRoutes: readonly RawRoute[],
+  isStuck: (f: string) => boolean,
+): Operation[] {
+  // Adapters recognise the outermost router by a request.
+  client.send({ f: "GET /", url: "/seedquake-probe" });
+  // Rate limiters and logs write for any request. The second time they update what they have inserted.
+  for (const _ of [1, 2]) {
+    const exchange = client.send({ f: "POST /", url: "/seedquake-probe", body: {} });
+    if (exchange.status === 404) client.ignoreChanges(exchange);
+  }
+  const routed = operationsOfRoutes([...client.routes(), ...moreRoutes]);
+  const graphql = introspect(
+    client,
+    routed.flatMap(({ method, path }) => (method === "POST" ? [path] : [])),
+  );
+  const known = documented.map(operationOfEndpoint);
+  const all = new Map<string, Operation>();
+  for (const operation of [...known.filter(({ f }) => !isStuck(f)), ...routed, ...(graphql?.operations ?? []), ...known])
+    if (operation.path !== graphql?.path && !all.has(shapeOf(operation))) all.set(shapeOf(operation), operation);
+  return [...all.values()];
+}
+
+/** Creates come before what needs them, and the deepest things are deleted first. */
+function inOrder(operations: readonly Operation[]): Operation[] {
+  const rankOf = (operation: Operation): number => {
+    const depth = operation.roots.path.children.size * 10 + (isGraphql(operation) ? 0 : operation.path.split("/").length);
+    if (isDeletion(operation)) return 900 - depth;
+    if (isRead(operation)) return hasParameters(operation) ? 300 + depth : 0;
+    const isCreate = isGraphql(operation) ? /\.(?:create|add|new)/.test(operation.path) : operation.method === "POST";
+    return (isCreate ? 100 : 500) + depth;
+  };
+  return operations.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+export class Explorer {
+  login: Login | undefined;
+  /** Why learning ended early. */
+  cutShort: string | undefined;
+  private readonly host: Host;
+  private readonly resources: Resources;
+  private readonly operations: readonly Operation[];
+  private readonly progress: (line: string) => void;
+  private readonly minimized = new Set<Operation>();
+  /** Operations after which the session was lost once. */
+  private readonly suspects = new Set<Operation>();
+  private readonly began = process.cpuUsage();
+  private restarts = 0;
+
+  constructor(host: Host, resources: Resources, progress: (line: string) => void) {
+    this.host = host;
+    this.resources = resources;
+    this.operations = inOrder(resources.operations);
+    this.progress = progress;
+  }
+
+  /** Leaves the outcome in each operation. `ownLogin`: signs a user in with the app file's `login`, if it has one. */
+  async explore(ownLogin?: (client: Client, nth: number) => SignedIn): Promise<void> {
+    for (const operation of this.operations.filter(isLogOut)) operation.skipped = "it ends the user's session";
+    let finder: AccountFinder | undefined;
+    if (ownLogin === undefined) {
+      await this.tryAnonymously();
+      finder = new AccountFinder(this.resources);
+      this.login = await finder.find(this.host);
+      if (this.login !== undefined) this.progress("signed in");
+    }
+    const working = (): number => this.operations.filter(({ outcome }) => outcome === "works").length;
+    for (let round = 0, before = -1; round < most.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
+      before = round === 0 ? -1 : working();
+      const ordinary = this.login;
+      await this.round(true, ownLogin, round === 0 ? finder : undefined);
+      if (this.login !== ordinary) {
+        const count = working();
+        await this.round(true, ownLogin);
+        // An administrator may be denied what other users do.
+        if (working() < count) this.login = ordinary;
+        if (working() < count) before = -1;
+      }
+      const writes = this.open().filter((one) => !isRead(one));
+      this.progress(
+        `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
+      );
+      if (this.open().every(({ outcome }) => outcome === "works")) break;
+    }
+    await this.round(false, ownLogin);
+  }
+
+  private open(): Operation[] {
+    const steps = this.login?.steps.filter(({ purpose, comment }) => purpose !== "sign-up" || comment !== undefined) ?? [];
+    return this.operations.filter((one) => one.skipped === undefined && !steps.some(({ operation }) => operation === one));
+  }
+
+  /** Runs `work` for each operation. One that ends the run or returns false is skipped from then on, and the app is started again. */
+  private async inRun(
+    operations: () => Operation[],
+    begin: (client: Client) => { work(operation: Operation): boolean; end?(): void },
+  ): Promise<void> {
+    for (let isDone = false; !isDone; ) {
+      let current: Operation | undefined;
+      const stop = await this.host.run((client) => {
+        const { work, end } = begin(client);
+        for (current of operations()) {
+          if (!work(current)) return;
+        }
+        [current, isDone] = [undefined, true];
+        end?.();
+      });
+      if (isDone) return;
+      if (stop !== undefined && current !== undefined) current.skipped = `it ended the run: ${stop}`;
+      if (current === undefined || ++this.restarts > most.restarts) {
+        this.cutShort = stop ?? `the app had to be started again ${most.restarts} times`;
+        return;
+      }
+    }
+  }
+
+  /** Past the limit, what is known is only repeated. The time is that of the CPU, so that a busy machine learns as much. */
+  private hasTime(): boolean {
+    const { user, system } = process.cpuUsage(this.began);
+    if (user + system > most.seconds * 1e6) this.cutShort ??= `it had taken ${most.seconds} s; run init again to continue`;
+    return this.cutShort === undefined;
+  }
+
+  /** Shows which operations need a session, and learns those that may give one. */
+  private tryAnonymously(): Promise<void> {
+    return this.inRun(
+      () => this.open().filter((one) => !isDeletion(one)),
+      (client) => {
+        const learner = new Learner(client, this.operations);
+        return {
+          work: (operation) => {
+            learner.session.cookies.clear();
+            if (operation.method === "POST" && !hasParameters(operation) && this.hasTime()) learner.learn(operation);
+            else learner.probe(operation);
+            if (operation.outcome === "works" && hasPassword(operation)) learner.minimize(operation);
+            return true;
+          },
+        };
+      },
+    );
+  }
+
+  /** Repeats what works, without proxies. `isLearning`: also searches for the other requests. With a `finder`, it ends by looking for more rights. */
+  private round(
+    isLearning: boolean,
+    ownLogin?: (client: Client, nth: number) => SignedIn,
+    finder?: AccountFinder,
+  ): Promise<void> {
+    const { login } = this;
+    const signInAs = ownLogin ?? (login && ((client: Client, nth: number) => signIn(client, login, nth)));
+    return this.inRun(
+      () => this.open(),
+      (client) => {
+        const learner = new Learner(client, this.operations);
+        const [ann, bob] = signInAs === undefined ? [] : [signInAs(client, 0), signInAs(client, 1)];
+        // Most operations that name a user are meant for another than the sender.
+        for (const { request, response } of [...(ann?.exchanges ?? []), ...(bob?.exchanges ?? [])].filter(isOk))
+          for (const data of [request.body ?? request.form, response?.body]) learner.pool.add(data, "user", undefined, 0.45);
+        if (ann !== undefined) [learner.session, learner.isSignedIn] = [ann.session, true];
+        learner.signUp = login?.steps.find(({ purpose }) => purpose === "sign-up")?.operation;
+        const gateStatus = (): number =>
+          login?.gate.isRead === true ? client.send(login.gate.request, learner.session).status : 0;
+        const openStatus = gateStatus();
+        const isSignedIn = (): boolean => {
+          const status = gateStatus();
+          return status === openStatus || (status !== login?.gate.status && !isDenied({ status }));
+        };
+        const logIn = login?.steps.filter(({ purpose }) => purpose === "log-in") ?? [];
+        const canLogIn = (): boolean => {
+          const fresh = logIn.length === 0 ? undefined : signIn(client, { steps: logIn, token: login!.token }, 0);
+          if (fresh === undefined || fresh.exchanges[0]!.status >= 400) return false;
+          learner.session = fresh.session;
+          return true;
+        };
+        learner.renew = () => !isSignedIn() && canLogIn();
+        const work = (operation: Operation): boolean => {
+          const wasKnown = this.minimized.has(operation);
+          if (wasKnown && (operation.outcome === "works" || !isLearning)) learner.replay(operation);
+          if (isLearning && (!wasKnown || operation.outcome !== "works")) {
+            if (this.hasTime()) learner.learn(operation);
+            else learner.probe(operation);
+          }
+          if (isLearning && operation.outcome === "works" && !wasKnown) {
+            if (operation !== learner.signUp) learner.minimize(operation);
+            this.minimized.add(operation);
+          }
+          if (wasKnown || login === undefined || isRead(operation) || operation.outcome === "refused") return true;
+          const touchesAccount =
+            operation !== learner.signUp &&
+            (isDeletion(operation) || sentFieldsOf(operation).some((field) => isPassword(field) || isIdentity(field)));
+          if (isSignedIn() && !(touchesAccount && logIn.length > 0 && !canLogIn())) return true;
+          // The search may have sent more than the final request does, so the operation gets a second chance.
+          if (this.suspects.has(operation)) operation.skipped = "it ends the user's session";
+          this.suspects.add(operation);
+          this.minimized.delete(operation);
+          return false;
+        };
+        const end = (): void => {
+          const denied = this.open().filter((one) => one.outcome === "refused" && isDenied(one.last!) && !checksPassword(one));
+          if (finder !== undefined && login !== undefined && denied.length > 0)
+            this.login = finder.elevate(client, login, ann!, denied) ?? login;
+        };
+        return { work, end };
+      },
+    );
+  }
+}

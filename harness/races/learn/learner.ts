@@ -1,0 +1,338 @@
+/** Learns one operation at a time in a run: finds a request that works, and then the smallest one. */
+
+import { withoutVolatile, wordsOf } from "../names.ts";
+import { type Client, type Exchange, isDenied, isOk, newSession, type Session } from "./client.ts";
+import { applyColumns } from "./columns.ts";
+import { Database } from "./database.ts";
+import { type Field, isAmount, isIdentity, isLeaf, isPassword, isReference, isServerOwned, omit, unlinked } from "./fields.ts";
+import { fieldsNamedIn, messagesOf } from "./messages.ts";
+import {
+  type Attempt,
+  build,
+  type Choices,
+  choicesOf,
+  fieldsOf,
+  isDeletion,
+  isGraphql,
+  isRead,
+  linkOf,
+  nounOfOperation,
+  type Operation,
+  restore,
+  sentFieldsOf,
+} from "./operation.ts";
+import { Pool } from "./pool.ts";
+import { applyObservation, Repair } from "./repair.ts";
+
+/** How many requests one search may send. */
+const mostTries = 24;
+/** The first words are the names of the test users. */
+const firstWord = 3;
+
+interface Best {
+  readonly attempt: Attempt;
+  readonly choices: Choices;
+  readonly score: number;
+}
+
+export class Learner {
+  readonly client: Client;
+  readonly pool = new Pool<Operation>();
+  session: Session = newSession();
+  /** It is sent without a session, which it would replace. */
+  signUp: Operation | undefined;
+  /** Called after a 401. Returns true if the session had ended and there is a new one. */
+  renew: () => boolean = () => false;
+  isSignedIn = false;
+  private readonly operations: readonly Operation[];
+  private word = firstWord;
+
+  constructor(client: Client, operations: readonly Operation[]) {
+    this.client = client;
+    this.operations = operations;
+  }
+
+  /** Sends the operation with its present choices. */
+  send(operation: Operation, isTracked = false): Attempt {
+    const { request, values, linked } = build(operation, this.pool, this.word++);
+    const once = (): Exchange =>
+      this.client.send(
+        request,
+        operation === this.signUp ? newSession() : this.session,
+        isTracked && operation.isUntracked !== true && !isGraphql(operation),
+      );
+    let exchange = once();
+    if (exchange.status === 401 && this.renew()) exchange = once();
+    if (isRead(operation) && !operation.f.includes("{")) this.client.ignoreChanges(exchange);
+    const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
+    if (this.outcomeOf(operation, exchange) !== "refused" && !isDeletion(operation) && !hasProbes) {
+      const [noun, source] = [nounOfOperation(operation), isRead(operation) ? undefined : operation];
+      this.pool.add(request.body ?? request.form, noun, source, -0.2);
+      this.pool.add(exchange.response?.body, noun, source);
+      this.pool.add({ id: /([^/?]+)\/?$/.exec(exchange.response?.headers?.["location"] ?? "")?.[1] }, noun, source, 0);
+    }
+    return { ...exchange, values, linked };
+  }
+
+  /** Sends the operation once, to see whether it needs a session. */
+  probe(operation: Operation): void {
+    operation.last = this.send(operation, true);
+    operation.outcome = this.outcomeOf(operation, operation.last);
+  }
+
+  /** Without a database, a change cannot be seen, and the status decides. */
+  outcomeOf(operation: Operation, exchange: Exchange): NonNullable<Operation["outcome"]> {
+    const { status, changed } = exchange;
+    if (isRead(operation)) return isOk(exchange) ? "works" : "refused";
+    // A GraphQL mutation may return null, and a form is answered with a redirect.
+    const mayHaveWorked =
+      isOk(exchange) || (status >= 300 && status < 400) || (status === 404 && exchange.response?.status === 200);
+    const { ok, success } = Object(exchange.response?.body) as Readonly<Record<string, unknown>>;
+    // A form that is rejected leaves its message in the session.
+    const isOnlyFlash = status >= 300 && changed.every((store) => /\bsess/i.test(store)) && !fieldsOf(operation).some(isPassword);
+    if (ok === false || success === false) return isOk(exchange) ? "accepted" : "refused";
+    if (mayHaveWorked && changed.length > 0 && !isOnlyFlash) return "works";
+    return !isOk(exchange) ? "refused" : this.client.host.hasDatabase ? "accepted" : "works";
+  }
+
+  /** Sends what was learned before, without proxies. If that fails, it first makes the things that the operation needs. */
+  replay(operation: Operation): void {
+    let attempt = this.send(operation);
+    if (this.outcomeOf(operation, attempt) !== "works" && operation.outcome === "works") {
+      const before = choicesOf(operation);
+      for (const siblings of siblingCounts(operation))
+        if (this.outcomeOf(operation, attempt) !== "works" && this.prepare(operation, operation.last, siblings))
+          attempt = this.send(operation);
+      // In this run, the right thing may have another rank.
+      const repair = this.repairOf(operation);
+      for (const move of repair.guesses({ ...attempt, status: 404 })) {
+        if (this.outcomeOf(operation, attempt) === "works") break;
+        restore(operation, before);
+        repair.apply(move);
+        attempt = this.send(operation);
+      }
+      if (this.outcomeOf(operation, attempt) !== "works") restore(operation, before);
+    }
+    operation.outcome = this.outcomeOf(operation, attempt);
+    operation.last = attempt;
+  }
+
+  /** Searches for a request that works. Without one, it keeps the request that came furthest. */
+  learn(operation: Operation): void {
+    if (operation.method !== "POST" && operation.isEdited !== true && this.isSignedIn) spareAccount(operation, true);
+    // Only other links can help a request that gets the same response as before.
+    const repeated = operation.stuckAt === undefined ? undefined : this.send(operation);
+    const isAsBefore =
+      repeated !== undefined && this.outcomeOf(operation, repeated) !== "works" && signatureOf(repeated) === operation.stuckAt;
+    const hasLinks = sentFieldsOf(operation).some(({ choice }) => choice.kind === "link" && !choice.isExact);
+    if (repeated !== undefined && (isAsBefore ? !hasLinks : this.outcomeOf(operation, repeated) === "works")) {
+      operation.outcome = this.outcomeOf(operation, repeated);
+      operation.last = repeated;
+      return;
+    }
+    let best = this.search(operation, isAsBefore ? mostTries / 3 : mostTries);
+    const again = (change: () => boolean): void => {
+      if (isAsBefore || this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status))
+        return;
+      restore(operation, best.choices);
+      const next = change() ? this.search(operation) : best;
+      if (next.score > best.score) best = next;
+    };
+    if (!isRead(operation)) {
+      again(() => !isDenied(best.attempt) && this.tryForm(operation, best.attempt));
+      if (best.attempt.request.form === undefined && operation.documented === undefined) operation.encoding = "body";
+      again(() => this.borrowFields(operation));
+      again(() => mayLackFields(operation, best.attempt) && applyColumns(operation, best.attempt, new Database(this.client)));
+      again(
+        () => best.attempt.status >= 400 && !isDenied(best.attempt) && best.attempt.status !== 404 && omitOptional(operation),
+      );
+      for (const siblings of siblingCounts(operation))
+        again(() => {
+          for (const field of sentFieldsOf(operation))
+            if (field.place[0] === "path" && field.choices[0]!.kind === "link") field.choice = field.choices[0]!;
+          return this.prepare(operation, best.attempt, siblings);
+        });
+    }
+    restore(operation, best.choices);
+    operation.outcome = this.outcomeOf(operation, best.attempt);
+    operation.last = best.attempt;
+    operation.stuckAt =
+      operation.outcome === "works" || [401, 403, 404].includes(best.attempt.status) ? undefined : signatureOf(best.attempt);
+    if (operation.outcome !== "works") return;
+    // A link that led to nothing must not find something in a later run.
+    for (const field of fieldsOf(operation)) if (!best.attempt.linked.has(field)) field.choice = unlinked(field);
+  }
+
+  private repairOf(operation: Operation): Repair {
+    return new Repair(
+      operation,
+      (field, choice) => choice.kind !== "link" || linkOf(operation, field, choice, this.pool) !== undefined,
+    );
+  }
+
+  private search(operation: Operation, limit = mostTries): Best {
+    const repair = this.repairOf(operation);
+    const signatures = new Set<string>();
+    let best: Best | undefined;
+    /** The request from which single changes are tried. */
+    let base: (Best & { readonly guessed: readonly Field[] }) | undefined;
+    for (let tries = 0; tries < (isRead(operation) ? mostTries / 3 : limit); tries++) {
+      const choices = choicesOf(operation);
+      const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
+      let attempt = this.send(operation, true);
+      if (messagesOf(attempt).some((message) => message.includes("could not be cloned"))) operation.isUntracked = true;
+
+      const outcome = this.outcomeOf(operation, attempt);
+      // A request about a thing that does not exist can never work, although many handlers accept it.
+      const links = [...attempt.linked.keys()].filter(({ place }) => place[0] === "path").length;
+      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6 + links, refused: progressOf(attempt) + links / 10 }[outcome];
+      const isNews = !signatures.has(signatureOf(attempt));
+      signatures.add(signatureOf(attempt));
+      if (best === undefined || score > best.score || (score === best.score && (isNews || outcome !== "refused")))
+        best = { attempt, choices, score };
+      // An empty object in place of a text may have spoiled the thing that it was written to.
+      if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, 0);
+      // The app has read further fields in a request that worked. They are worth a few more tries.
+      if (outcome === "works" && !hasProbes) tries = Math.max(tries, mostTries - 8);
+      if (applyObservation(operation, attempt)) {
+        if (operation.method !== "POST") spareAccount(operation);
+        base = undefined;
+        continue;
+      }
+      if (outcome === "works" || [405, 429, 501].includes(attempt.status)) break;
+      const isWorse =
+        base !== undefined &&
+        score <= base.score &&
+        (score < base.score ||
+          signatureOf(attempt) === signatureOf(base.attempt) ||
+          base.guessed.some((field) => field.choice === omit || repair.blamed(attempt).includes(field)));
+      if (base !== undefined && isWorse) {
+        restore(operation, base.choices);
+        ({ attempt } = base);
+      } else {
+        base = undefined;
+        const hasComplaint = outcome === "refused" || messagesOf(attempt).some((message) => fieldsNamedIn(message).length > 0);
+        if (hasComplaint && ![401, 403, 404].includes(attempt.status) && repair.followMessages(attempt)) continue;
+      }
+      const [move] = attempt.status === 401 ? [] : repair.guesses(attempt);
+      if (move === undefined) break;
+      base = { ...(base ?? { attempt, choices, score }), guessed: [...move.keys()] };
+      repair.apply(move);
+    }
+    return best!;
+  }
+
+  /** An app that never parsed the JSON may take forms. */
+  private tryForm(operation: Operation, { observation }: Attempt): boolean {
+    if (observation.isParsed || operation.documented !== undefined || isGraphql(operation) || operation.method === "DELETE")
+      return false;
+    operation.encoding = "form";
+    return true;
+  }
+
+  /** A handler that passes the whole body on reads no field by name. An update then takes the fields of the matching create. */
+  private borrowFields(operation: Operation): boolean {
+    if (operation.isEdited === true || !/^(?:PUT|PATCH)$/.test(operation.method)) return false;
+    const collection = operation.path.replace(/\/\{[^/]*\}$/, "");
+    const create = this.operations.find(({ f, outcome }) => f === `POST ${collection}` && outcome === "works");
+    const { children } = operation.roots.body;
+    const missing = [...(create?.roots.body.children ?? [])].filter(([key]) => !children.has(key));
+    const copy = (field: Field): Field => ({
+      ...field,
+      isRequired: field.place.at(-1) === "0",
+      choices: [...field.choices, omit],
+      children: new Map([...field.children].map(([key, child]) => [key, copy(child)])),
+    });
+    for (const [key, field] of missing) children.set(key, copy(field));
+    return missing.length > 0;
+  }
+
+  /** Makes new things for the operation's links. `maxSiblings`: how many of the other writes to those things it repeats. */
+  private prepare(operation: Operation, attempt: Attempt | undefined, maxSiblings: number): boolean {
+    const isUsable = (one: Operation): boolean =>
+      one !== operation && one.outcome === "works" && one.skipped === undefined && !isRead(one) && !isDeletion(one);
+    const sources = [...(attempt?.linked.values() ?? [])].flatMap(({ source }) => source ?? []);
+    const parent = operation.path.replace(/(?<=\})\/[^/{]+$/, "");
+    const siblings = this.operations
+      .filter(({ path }) => parent.includes("{") && path.startsWith(parent) && !isGraphql(operation))
+      .filter(isUsable)
+      .slice(0, maxSiblings);
+    const creates = this.operations.filter(({ f }) => f.startsWith("POST ") && `POST ${operation.path}`.startsWith(`${f}/{`));
+    const needed = [...new Set([...creates, ...sources, ...siblings])].filter(isUsable);
+    for (const one of needed.slice(0, 5)) this.send(one);
+    return needed.length > 0;
+  }
+
+  /** Leaves out each field without which the request changes the same stores, unless the field is likely to matter in a race. */
+  minimize(operation: Operation): void {
+    if (isRead(operation) || operation.isEdited === true) return;
+    const full = operation.last!;
+    const spellings = sentFieldsOf(operation).map(({ place }) => wordsOf(place.join(" ")).join());
+    const isSpelledTwice = ({ place, stated }: Field): boolean =>
+      stated === undefined && spellings.filter((one) => one === wordsOf(place.join(" ")).join()).length > 1;
+    // A documented request is kept as it is, except where a column was added in two spellings.
+    const optional = sentFieldsOf(operation).filter(
+      (field) => !field.isRequired && isLeaf(field) && (operation.documented === undefined || isSpelledTwice(field)),
+    );
+    const isUpdate = operation.method !== "POST" || /#mutation\.(?:update|edit|set)/.test(operation.f);
+    const plain = optional.filter(
+      (field) =>
+        !isIdentity(field) && !isPassword(field) && !isReference(field) && !isServerOwned(field) && !full.linked.has(field),
+    );
+    const isUseful = (field: Field): boolean =>
+      (isAmount(field) && !isServerOwned(field)) ||
+      (isUpdate
+        ? plain.slice(0, 2).includes(field)
+        : isIdentity(field) || isPassword(field) || (full.linked.has(field) && field.stated === undefined));
+    const kept = optional.filter((field) => isUseful(field) && !isSpelledTwice(field));
+    const isEmptyWithout = sentFieldsOf(operation)
+      .filter((field) => isLeaf(field) && field.place[0] === "body")
+      .every((field) => optional.includes(field));
+    if (kept.length === 0 && isEmptyWithout && optional.length > 0) kept.push(plain[0] ?? optional[0]!);
+    const worksWithout = (fields: readonly Field[]): boolean => {
+      const before = choicesOf(operation);
+      for (const field of fields) field.choice = omit;
+      if (operation.method === "POST" || isDeletion(operation)) this.prepare(operation, full, 0);
+      const attempt = this.send(operation);
+      const works = this.outcomeOf(operation, attempt) === "works" && String(attempt.changed) === String(full.changed);
+      if (works) operation.last = attempt;
+      else restore(operation, before);
+      return works;
+    };
+    const candidates = optional.filter((field) => !kept.includes(field));
+    if (candidates.length === 0 || worksWithout(candidates)) return;
+    for (const field of candidates) if (candidates.length === 1 || !worksWithout([field])) field.isRequired = true;
+  }
+}
+
+/** An undo needs a thing to which the other writes were made, and a cancellation one that has not come that far. */
+const siblingCounts = (operation: Operation): number[] => (isDeletion(operation) ? [5, 0, 1] : [5]);
+
+/** Whether a request may have failed for a field that is missing or has the wrong type. */
+const mayLackFields = (operation: Operation, { status }: Exchange): boolean =>
+  operation.isEdited !== true && !isGraphql(operation) && !isDeletion(operation) && ![403, 404].includes(status);
+
+/** Starts over with the fields that must be sent, so that messages add the others one by one. */
+function omitOptional(operation: Operation): boolean {
+  const optional = sentFieldsOf(operation).filter((field) => !field.isRequired && isLeaf(field));
+  for (const field of optional) field.choice = omit;
+  return optional.length > 1;
+}
+
+/** A new password or address may lock the test user out, so an update changes other fields if it has any. */
+function spareAccount(operation: Operation, onlyOptional = false): void {
+  const leaves = sentFieldsOf(operation).filter((field) => isLeaf(field) && field.place[0] === "body");
+  const risky = leaves.filter(
+    (field) => (isPassword(field) || isIdentity(field)) && field.choice.kind !== "probe" && !(onlyOptional && field.isRequired),
+  );
+  if (risky.length < leaves.length) for (const field of risky) field.choice = omit;
+}
+
+/** How far the handler came. */
+function progressOf({ status, statements, observation }: Exchange): number {
+  const reads = new Set(observation.reads.filter(([root]) => root !== "header").map(String)).size;
+  return (status === 0 ? 0 : 1e3) + 10 * Math.min(50, statements.filter(({ error }) => error === undefined).length) + reads;
+}
+
+const signatureOf = (exchange: Exchange): string =>
+  withoutVolatile(`${exchange.status} ${messagesOf(exchange)}`).replace(/(?<=\D)\d+/g, "");

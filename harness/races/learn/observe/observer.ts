@@ -1,0 +1,150 @@
+/** Observes the hosted server from inside: which routes it has, and what it does with each request. Requests must come one at a time. */
+
+import http from "node:http";
+import { type AppProcess, currentProcess } from "../../../worlds/app/app-process.ts";
+import { loading } from "../../../worlds/app/modules/loading.ts";
+import { type Adapter, before, type RawRoute, type Reporter, wrap } from "./adapter.ts";
+import { adonis } from "./routers/adonis.ts";
+import { express } from "./routers/express.ts";
+import { fastify } from "./routers/fastify.ts";
+import { feathers } from "./routers/feathers.ts";
+import { graphql } from "./routers/graphql.ts";
+import { hapi } from "./routers/hapi.ts";
+import { hono } from "./routers/hono.ts";
+import { koa } from "./routers/koa.ts";
+import { type Observation, Tracker } from "./tracking.ts";
+import { ajv } from "./validators/ajv.ts";
+import { classValidator } from "./validators/class-validator.ts";
+import { joi } from "./validators/joi.ts";
+import { valibot } from "./validators/valibot.ts";
+import { yup } from "./validators/yup.ts";
+import { zod } from "./validators/zod.ts";
+
+const adapters: readonly Adapter[] = [
+  [adonis, express, fastify, feathers, graphql, hapi, hono, koa],
+  [ajv, classValidator, joi, valibot, yup, zod],
+].flat(2);
+
+interface Current {
+  readonly tracker: Tracker;
+  /** The text of a JSON body. */
+  readonly json: string | undefined;
+  /** Whether the app gets proxies. */
+  readonly isTracked: boolean;
+  /** The process that has received the request. */
+  proc?: AppProcess;
+  /** From then on, the simulation itself parses the body, for the trace. */
+  isAnswered?: boolean;
+}
+
+export class Observer {
+  private readonly reporters = new WeakMap<AppProcess, Reporter & { readonly lists: (() => readonly RawRoute[])[] }>();
+  private readonly guarded = new WeakSet<AppProcess>();
+  private current: Current | undefined;
+  /** The process that received the latest request. */
+  private server: AppProcess | undefined;
+
+  /** Observes the simulated runs that `work` makes. */
+  during<T>(work: () => T): T {
+    const { parse } = JSON;
+    const { emit } = http.Server.prototype;
+    const receive = (request: unknown, response: unknown): void => this.receive(request as http.IncomingMessage, response);
+    loading.onStart = (proc, moduleSystem) =>
+      wrap<{ exports: unknown }>(Reflect.get(moduleSystem, "prototype"), "load", (module, [path], load) => {
+        load();
+        for (const adapter of adapters) if (adapter.file.test(String(path))) adapter.attach(module, this.reporterOf(proc));
+      });
+    // Every framework's JSON body passes through here.
+    JSON.parse = (text, reviver) => this.parsed(text, parse(text, reviver));
+    http.Server.prototype.emit = function (this: http.Server, ...args: unknown[]): boolean {
+      if (args[0] === "request") receive(args[1], args[2]);
+      return Reflect.apply(emit, this, args) as boolean;
+    };
+    try {
+      return work();
+    } finally {
+      loading.onStart = undefined;
+      JSON.parse = parse;
+      Reflect.deleteProperty(http.Server.prototype, "emit");
+    }
+  }
+
+  /** Observes the one request that `send` makes. `json`: the text of its body. */
+  request<T>(json: string | undefined, isTracked: boolean, send: () => T): [T, Observation] {
+    const tracker = new Tracker();
+    this.current = { tracker, json, isTracked };
+    try {
+      return [send(), tracker.observation];
+    } finally {
+      this.current = undefined;
+    }
+  }
+
+  /** The routes of the server that received the latest request. */
+  routes(): RawRoute[] {
+    return this.server === undefined ? [] : this.reporterOf(this.server).lists.flatMap((list) => list());
+  }
+
+  private reporterOf(proc: AppProcess): Reporter & { readonly lists: (() => readonly RawRoute[])[] } {
+    const lists: (() => readonly RawRoute[])[] = [];
+    const reporter = this.reporters.get(proc) ?? {
+      lists,
+      routes: (list) => void lists.push(list),
+      validates: (data, describe) => this.current?.tracker.validates(data, describe),
+      copied: (original, copy) => this.current?.tracker.copied(original, copy),
+      builtin: (name) => (proc.globals["process"] as NodeJS.Process).getBuiltinModule(name),
+    };
+    this.reporters.set(proc, reporter);
+    return reporter;
+  }
+
+  private parsed(text: unknown, value: unknown): unknown {
+    const { current } = this;
+    if (current?.json === undefined || current.proc === undefined || currentProcess() !== current.proc) return value;
+    if (current.isAnswered === true || String(text) !== current.json) return value;
+    current.tracker.observation.isParsed = true;
+    return current.isTracked ? current.tracker.track(value, ["body"]) : value;
+  }
+
+  private receive(request: http.IncomingMessage, response: unknown): void {
+    const [{ current }, proc] = [this, currentProcess()];
+    // Later requests are the app's own, to other services.
+    if (current === undefined || current.proc !== undefined || proc === undefined) return;
+    current.proc = proc;
+    this.server = proc;
+    this.surviveErrors(proc);
+    before(response, "end", () => {
+      current.isAnswered = true;
+    });
+    if (!current.isTracked) return;
+    const { tracker } = current;
+    request.headers = tracker.track(request.headers, ["header"]) as http.IncomingHttpHeaders;
+    trackProperty(request, "cookies", (value) => tracker.track(value, ["cookie"]));
+    trackProperty(request, "query", (value) => tracker.track(value, ["query"]));
+    if (current.json === undefined && request.headers["content-type"] !== undefined)
+      trackProperty(request, "body", (value) => tracker.track(value, ["body"]));
+  }
+
+  /** Many servers die of a body with a wrong type, and a restart after each trial would take too long. */
+  private surviveErrors(proc: AppProcess): void {
+    if (this.guarded.has(proc)) return;
+    this.guarded.add(proc);
+    proc.uncaught = (error) => {
+      this.current?.tracker.observation.errors.push(String(error));
+      return true;
+    };
+  }
+}
+
+/** Tracks a property that middleware assigns, or that a framework's prototype computes. */
+function trackProperty(request: object, name: string, track: (value: unknown) => unknown): void {
+  let value: unknown;
+  Object.defineProperty(request, name, {
+    configurable: true,
+    enumerable: false,
+    get: () => value ?? track(Reflect.get(Object.getPrototypeOf(request) as object, name, request)),
+    set(next: unknown) {
+      if (next !== value) value = track(next);
+    },
+  });
+}

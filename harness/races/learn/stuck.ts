@@ -1,0 +1,97 @@
+/** Lists the writes that do not work, those that block the most others first, each with the place to edit. */
+
+import { countOf as count } from "../../text/count.ts";
+import { cut } from "../../text/data.ts";
+import { wordsOf, wordsOfPage } from "../names.ts";
+import { checksPassword, hasPassword, soundsLikeLogIn, soundsLikeSignUp } from "./account/find.ts";
+import { isDenied } from "./client.ts";
+import { type Field, isIdentity } from "./fields.ts";
+import { mentions, messagesOf } from "./messages.ts";
+import { type Attempt, isRead, nounOfOperation, type Operation, sentFieldsOf } from "./operation.ts";
+
+export interface Places {
+  readonly appFile: string;
+  /** "scenarios/shop.openapi.yaml:31". */
+  inDocument(operation: Operation, field: Field | undefined): string;
+}
+
+const width = 200;
+/** Tokens and hashes are of no use to a reader, and a log of CI should not have them. */
+const shown = (data: unknown): string =>
+  cut(
+    (typeof data === "string" ? wordsOfPage(data) : JSON.stringify(data))
+      .replace(/(?=[\w.-]*\d)[\w.-]{40,}/g, "<token>")
+      .replace(/\s+/g, " "),
+    width,
+  );
+
+function exchangeLines({ request, response, errors, changed, status }: Attempt): string[] {
+  const body = request.body ?? request.form;
+  const payload = request.f.includes("#") ? Object(body).variables : body;
+  const got =
+    response === undefined ? "no response" : `${response.status}${response.body === undefined ? "" : ` ${shown(response.body)}`}`;
+  return [
+    `sent ${request.f.split(" ")[0]} ${shown(request.url)}${payload === undefined ? "" : ` ${shown(payload)}`}`,
+    `got ${got}${status < 300 && status > 0 && changed.length === 0 ? ", but no store changed" : ""}`,
+    ...(response?.lacked === undefined
+      ? errors.slice(0, 1).map((error) => `cause: ${shown(error)}`)
+      : [`cause: ${response.lacked}`]),
+  ];
+}
+
+/** Whether the first operation may need a thing that the second creates. */
+function needs(one: Operation, create: Operation): boolean {
+  if (one === create || create.method !== "POST") return false;
+  const noun = nounOfOperation(create);
+  return one.path.startsWith(`${create.path}/{`) || sentFieldsOf(one).some(({ name }) => wordsOf(name).join("") === `${noun}id`);
+}
+
+/** The error behind a 5xx, without the time stamps of a log. */
+function causeOf({ last }: Operation): string | undefined {
+  return last!.status < 500 ? undefined : (last!.response?.lacked ?? last!.errors[0]?.replace(/\d+/g, ""));
+}
+
+/** One item for each write, or for all that lack the same right or meet the same error. `isSignedIn`: whether the requests had a session. */
+export function stuckWrites(operations: readonly Operation[], isSignedIn: boolean, places: Places): string[] {
+  const stuck = operations.filter(
+    (one) => !isRead(one) && one.outcome !== "works" && one.skipped === undefined && one.last !== undefined,
+  );
+  const isWayIn = (one: Operation): boolean =>
+    !isSignedIn &&
+    (soundsLikeSignUp(one) ||
+      (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !soundsLikeLogIn(one) && !isDenied(one.last!)));
+  const denied = stuck.filter((one) => isDenied(one.last!) && !isWayIn(one) && !checksPassword(one));
+  const others = stuck.filter((one) => !denied.includes(one));
+  const byCause = new Map<unknown, Operation[]>();
+  for (const one of others) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
+  const items = [...byCause.values()].map((alike) => {
+    const operation = alike[0]!;
+    if (alike.length > 1) {
+      const head = `${alike.map(({ f }) => f).join(", ")}: fail with the same error`;
+      const advice = `correct the app, or what ${places.appFile} gives it`;
+      return { weight: alike.length, lines: [head, ...exchangeLines(operation.last!), advice] };
+    }
+    const blocked = stuck.filter((one) => needs(one, operation) || (isWayIn(operation) && denied.includes(one))).length;
+    const messages = operation.outcome === "accepted" ? [] : messagesOf(operation.last!);
+    const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));
+    const what = field === undefined ? "correct the request" : `give ${field.name} an \`example\` that the app accepts`;
+    const lines = [
+      `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
+      ...exchangeLines(operation.last!),
+      `edit ${places.inDocument(operation, field)}: ${what}`,
+    ];
+    return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
+  });
+  if (denied.length > 0) {
+    const advice = isSignedIn
+      ? "let `login` sign ann in with an account that may do this"
+      : "add a function `login` that signs a user in (docs/guides/api-races.md#flows-and-log-in)";
+    const lines = [
+      `${denied.map(({ f }) => f).join(", ")}: denied ${isSignedIn ? "to the test user" : "without an account"}`,
+      ...exchangeLines(denied[0]!.last!),
+      `edit ${places.appFile}: ${advice}`,
+    ];
+    items.push({ weight: denied.length - 0.75, lines });
+  }
+  return items.sort((a, b) => b.weight - a.weight).map(({ lines }) => lines.join("\n"));
+}
