@@ -3,6 +3,7 @@
 import { type Codebase, matchesIn } from "../survey/codebase.ts";
 import { namesIn, readEnvironment } from "../survey/environment.ts";
 import { findPrisma, possibleStores } from "../survey/stores.ts";
+import { findSchemaDatabase } from "./mysql-schema.ts";
 
 export type Service = "postgres" | "mysql" | "mongodb" | "redis";
 
@@ -10,6 +11,8 @@ export interface Database {
   readonly service: Service;
   readonly role: string;
   readonly port: number;
+  /** The database that the project's SQL files choose. Default: "app". */
+  readonly name?: string | undefined;
 }
 
 interface Kind {
@@ -65,6 +68,7 @@ export function findDatabases(base: Codebase): Database[] {
     .map((service, i) => ({
       service,
       port: kinds[service].port,
+      name: service === "mysql" ? findSchemaDatabase(base) : undefined,
       role: service === "redis" ? "cache" : i === 0 ? "db" : "documents",
     }));
 }
@@ -97,7 +101,7 @@ export function findVariables(base: Codebase, databases: readonly Database[]): V
     ...matchesIn(base, example === undefined ? [] : [example], /^(?:export )?([A-Z][A-Z\d_]+) *=/gm),
     ...namesIn(base),
     ...matchesIn(base, sources, /(?:(?:env\w*|\bvar|variable|\.get|\.fetch)\s*[([:]\s*["']|\$\{)([A-Z][A-Z\d_]+)\b/gi),
-    ...matchesIn(base, settings, /^ +(\w+): /gm).map((name) => name.toUpperCase()),
+    ...settings.flatMap((path) => settingsNames(base.text(path))),
     ...(base.kindOf("bin/rails") === "file" ? ["DATABASE_URL"] : []),
     ...(/\bspring\.datasource\b|^\s+datasource:/m.test(text) ? ["SPRING_DATASOURCE_URL"] : []),
   ]);
@@ -112,6 +116,17 @@ export function findVariables(base: Codebase, databases: readonly Database[]): V
   return { example, values, unaddressed: databases.filter((one) => !isAddressed(one)) };
 }
 
+/** The variables that the classes of pydantic-settings in a file read: each field, after the `env_prefix` of its class. */
+function settingsNames(source: string): string[] {
+  return source.split(/^(?=class )/m).flatMap((text) => {
+    const prefix = /\benv_prefix["']?\s*[=:]\s*["'](\w*)/.exec(text)?.[1] ?? "";
+    // A field with an alias has no prefix.
+    return [...text.matchAll(/^ +(\w+): (.*)/gm)].map(([, field, rest]) =>
+      ((rest!.includes("alias") ? "" : prefix) + field).toUpperCase(),
+    );
+  });
+}
+
 function databaseOf(name: string, value: string, databases: readonly Database[]): Database | undefined {
   const scheme = /^[\w+:]+(?=:\/\/)/.exec(value)?.[0] ?? "";
   const named = services.find((one) => kinds[one].word.test(scheme)) ?? services.find((one) => kinds[one].word.test(name));
@@ -120,7 +135,13 @@ function databaseOf(name: string, value: string, databases: readonly Database[])
 }
 
 /** Undefined for a setting that may stay as it is. */
-function valueFor({ service, role }: Database, name: string, value: string, source: string, base: Codebase): string | undefined {
+function valueFor(
+  { service, role, name: database = "app" }: Database,
+  name: string,
+  value: string,
+  source: string,
+  base: Codebase,
+): string | undefined {
   // A switch such as CAN_DROP_DATABASE=0.
   if (/^(?:[01]|true|false)$/i.test(value)) return undefined;
   const hasLogin = service === "postgres" || service === "mysql";
@@ -129,15 +150,16 @@ function valueFor({ service, role }: Database, name: string, value: string, sour
     const { scheme } = kinds[service];
     const isGo = base.kindOf("go.mod") === "file";
     if (!hasLogin) return service === "redis" ? `redis://{${role}}` : `mongodb://{${role}}/app`;
-    if (value.startsWith("jdbc:") || name.startsWith("SPRING_")) return `jdbc:${scheme}://{${role}}/app?user=${user}`;
-    if (isGo && service === "mysql") return `root@tcp({${role}})/app?parseTime=true`;
+    if (value.startsWith("jdbc:") || name.startsWith("SPRING_")) return `jdbc:${scheme}://{${role}}/${database}?user=${user}`;
+    if (isGo && service === "mysql") return `root@tcp({${role}})/${database}?parseTime=true`;
     // SQLAlchemy and Rails name the driver in the scheme.
     const own = new RegExp(`\\b(?:${scheme}(?:\\+\\w+|2)|${service})(?=://)`).exec(`${value} ${source}`)?.[0] ?? scheme;
-    return `${own}://${user}:secret@{${role}}/app${isGo ? "?sslmode=disable" : ""}`;
+    return `${own}://${user}:secret@{${role}}/${database}${isGo ? "?sslmode=disable" : ""}`;
   }
   if (/(?:HOST(?:NAME)?|SERVER)$/.test(name)) return `{${role}.host}`;
   if (/PORT$/.test(name)) return `{${role}.port}`;
   if (/USER(?:NAME)?$/.test(name)) return hasLogin ? user : "";
   if (/PASS(?:WORD)?$/.test(name)) return hasLogin ? "secret" : "";
-  return service !== "redis" && /(?:NAME|DATABASE|_DB)$/.test(name) ? "app" : undefined;
+  const namesPart = /(?:TABLE|COLLECTION|COLUMN|INDEX|SCHEMA|DRIVER|POOL|APPLICATION|APP|CONTAINER|SET|FILE)S?_?NAME$/.test(name);
+  return service !== "redis" && !namesPart && /(?:NAME|DATABASE|_DB)$/.test(name) ? database : undefined;
 }

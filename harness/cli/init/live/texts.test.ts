@@ -176,3 +176,30 @@ it.each([
   const dependencies = Object.fromEntries(packages.map((name) => [name, "1"]));
   expect(unsimulatedServices(readCodebase(projectOf({ "package.json": JSON.stringify({ dependencies }) })))).toEqual(services);
 });
+
+it("changes only the variables of an example file that lead to the database, also in UTF-16", async () => {
+  const example = "DATABASE_URL=postgres://localhost/shop\nDB_TABLE_NAME=orders\nDB_NAME=shop\nLOG_LEVEL\nWORKERS=4\n";
+  // The bytes of UTF-16 for text in ASCII.
+  for (const text of [example, example.replace(/./gs, "$&\0")]) {
+    const { env } = await written("python app.py", { "requirements.txt": "psycopg", ".env.example": text });
+    expect(env).toMatchObject({ DB_TABLE_NAME: "orders", DB_NAME: "app", WORKERS: "4" });
+  }
+});
+
+it("applies the prefix of pydantic-settings", async () => {
+  const { env } = await written("python app.py", {
+    "requirements.txt": "psycopg",
+    "app.py": 'class Settings(BaseSettings):\n    model_config = SettingsConfigDict(env_prefix="app_")\n    database_url: str\n',
+  });
+  expect(Object.keys(env)).toEqual(["APP_DATABASE_URL", "PORT"]);
+});
+
+it("keeps the database that a MySQL schema creates and uses", async () => {
+  const { env, databases } = await written("python app.py", {
+    "requirements.txt": "pymysql",
+    ".env.example": "DB_NAME=other\nDATABASE_URL=mysql://localhost/other\n",
+    "schema.sql": "-- USE old;\nCREATE DATABASE shop; USE `shop`;\nCREATE TABLE notes (id int);",
+  });
+  expect(env).toMatchObject({ DB_NAME: "shop", DATABASE_URL: "mysql://root:secret@127.0.0.1:3307/shop" });
+  expect(databases.db.database).toBe("shop");
+});

@@ -38,7 +38,7 @@ function fileText(
   isIsolated: boolean,
 ): string {
   const roles = databases.map((database) => {
-    const options = optionsOf(database).filter(Boolean).join(", ");
+    const options = [database.name && `database: ${quoted(database.name)}`, ...optionsOf(database)].filter(Boolean).join(", ");
     return `${database.role}: ${database.service}(${options && `{ ${options} }`}),`;
   });
   const imports = ["defineApp", ...databases.map(({ service }) => service).sort()];

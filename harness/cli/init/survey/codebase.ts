@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { globSync } from "tinyglobby";
+import { decodeText } from "../../../text/variables.ts";
 
 export interface Manifest {
   readonly name?: string;
@@ -68,7 +69,7 @@ export function readCodebase(root: string): Codebase {
     if (!texts.has(path)) {
       const found = stat(path);
       const isRead = found?.isFile() === true && found.size <= largestBytes && !isSecret(path);
-      const whole = isRead ? readFileSync(join(root, path), "utf8").replace(/^\uFEFF/, "") : "";
+      const whole = isRead ? decodeText(readFileSync(join(root, path))) : "";
       texts.set(
         path,
         isCode(path) ? whole.replace(/^[ \t]*(?:\/\/.*|\/\*[\s\S]*?\*\/)/gm, (comment) => comment.replace(/.+/g, "")) : whole,

@@ -1,6 +1,6 @@
 /** Finds the values that a project publishes for its environment variables. */
 
-import { parseEnv } from "node:util";
+import { parseVariables } from "../../../text/variables.ts";
 import { type Codebase, isCode } from "./codebase.ts";
 
 export interface Published {
@@ -25,10 +25,10 @@ export function findPublished(base: Codebase, read: readonly string[]): Publishe
     ),
   });
   const example = findExample(base);
-  if (example !== undefined) return from(example, parseVariables(base.text(example)), () => true);
+  if (example !== undefined) return from(example, parseVariables(base.text(example), ""), () => true);
   for (const file of [".env.development", ".env.dev", "development.env", ".development.env", ".env.test"]) {
     const text = base.committedText(file);
-    if (text !== undefined) return from(file, parseVariables(text), isPlain);
+    if (text !== undefined) return from(file, parseVariables(text, ""), isPlain);
   }
   for (const file of base.files.filter((path) => /^(?:readme\.md|(?:docker-)?compose\.ya?ml)$/i.test(path))) {
     const lines = [
@@ -56,11 +56,4 @@ function findExample(base: Codebase): string | undefined {
   const rank = (path: string): number =>
     Number(/test|prod|docker/.test(path)) + 2 * Number(/=\W*(?:mongodb|mysql)/.test(base.text(path)));
   return all.toSorted((a, b) => rank(a) - rank(b) || a.length - b.length)[0];
-}
-
-/** Node 20 takes blank lines, indented comments and the spaces around "=" for parts of names. */
-function parseVariables(text: string): Readonly<Record<string, string>> {
-  const lines = text.split(/\r\n?|\n/).map((line) => line.trim().replace(/^((?:export )?\w+)\s*=\s*/, "$1="));
-  const filled = lines.filter((line) => line !== "" && !line.startsWith("#")).map((line) => line.replace(/^(\w+)=$/, '$1=""'));
-  return parseEnv(filled.join("\n")) as Record<string, string>;
 }

@@ -1,9 +1,9 @@
 /** A role's `envFile`. Each thread reads its values itself, so that they are in no bundle, and are masked in what runs record. */
 
 import { readFileSync } from "node:fs";
-import { parseEnv } from "node:util";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type Mask, Secrets, type Variables } from "../../../text/secrets.ts";
+import { decodeText, parseVariables } from "../../../text/variables.ts";
 import type { World } from "../../world.ts";
 
 type Recording = ReturnType<World["run"]>;
@@ -16,12 +16,7 @@ export function isEnvFile(path: string): boolean {
 }
 
 export function readEnvFile(path: string): Variables {
-  const bytes = readFileSync(path);
-  // Windows PowerShell writes UTF-16. The decoder drops the byte order mark.
-  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-  const lines = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
-  // Node 20 takes a line of spaces, or an indented comment, for the beginning of the next name.
-  return parseEnv(lines.replace(/^[ \t]+(?=#|$)/gm, "")) as Variables;
+  return parseVariables(decodeText(readFileSync(path)));
 }
 
 /** Returns a function that writes `$NAME` in place of each value, or undefined if there is none to hide. */
