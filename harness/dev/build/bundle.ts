@@ -49,7 +49,7 @@ export async function bundleProgram(): Promise<readonly string[]> {
   writeLineTable();
   await build({ ...common, entryPoints: ["harness/dev/build/loader.ts"], outfile: loaderFile });
   // Each is a process of its own in every live run, which would take longer to load all of seedquake.
-  const helpers = { supervisor: "supervisor/main", preload: "inside/preload", client: "inside/client" };
+  const helpers = { supervisor: "supervisor/main", preload: "inside/preload", client: "inside/client", stub: "inside/stub" };
   const entryPoints = Object.entries(helpers).map(([name, path]) => ({
     in: `harness/worlds/live/${path}.ts`,
     out: `live-${name}`,

@@ -60,7 +60,7 @@ describe("the package", () => {
     expect(packed!.size).toBeLessThan(5_000_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/worlds/app/define.js", "harness/report/page/page.js"];
-    others.push(...["client", "preload", "supervisor"].map((name) => `bundle/live-${name}.cjs`));
+    others.push(...["client", "preload", "stub", "supervisor"].map((name) => `bundle/live-${name}.cjs`));
     expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
   });
 

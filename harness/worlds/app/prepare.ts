@@ -1,9 +1,9 @@
 /** Builds a module that exports an app as a protocol, and bundles the app's programs. */
 
 import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../../text/suggest.ts";
 import { findReplacements } from "./add-ons/replace.ts";
 import { services } from "./databases/index.ts";
@@ -24,8 +24,8 @@ import {
   toSimulatedPath,
 } from "./modules/bundle.ts";
 import { loadProgram } from "./program.ts";
-import { isEnvFile } from "./startup/env-files.ts";
 import { type HostName, readHosts } from "./startup/hosts.ts";
+import { listRoleFiles } from "./startup/role-files.ts";
 
 export interface PreparedApp {
   /** The text of a module that exports `protocol`. It imports "seedquake:app", which is host.ts. */
@@ -61,7 +61,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
       const service = await serviceOf(name, role, fields);
       warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
       // The disk of such a program is written to no bundle, so it may hold the .env file that it lists.
-      const bundle = (own: AppRole) => bundleRole(name, path, role, own, (own.files ?? []).filter(isEnvFile));
+      const bundle = (own: AppRole) => bundleRole(name, path, role, own, listRoleFiles(own.files ?? [], from).secret);
       const {
         built,
         files = [],
@@ -134,7 +134,7 @@ export async function bundleRole(
   }
   const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
   const [ownModules, packages] = [modules.filter((one) => one.startsWith(".")), modules.filter((one) => !one.startsWith("."))];
-  const sources = ownModules.flatMap((one) => listFiles(resolve(from, one), "modules")).filter((one) => isModule.test(one));
+  const sources = listRoleFiles(ownModules, from, "modules").plain.filter((one) => isModule.test(one));
   const { replace, setup } = fields;
   const swapped = findReplacements(`${name}: the role ${role}`, replace, path);
   const options = { root, from, modules: [...packages, ...sources], replace: swapped };
@@ -149,7 +149,7 @@ export async function bundleRole(
       ...program.shown,
       ...(first?.shown ?? []),
       ...sources,
-      ...files.flatMap((one) => listFiles(resolve(from, one), "files")).filter((one) => !isEnvFile(one)),
+      ...listRoleFiles(files, from).plain,
       ...envFiles.map((one) => resolve(from, one)),
     ],
     root,
@@ -179,7 +179,7 @@ function envFilesOf(
   { root, from }: { readonly root: string; readonly from: string },
 ): Pick<HostedRole, "envFile" | "secretFiles"> {
   const fromRoot = (path: string): string => relative(root, resolve(from, path)).replaceAll("\\", "/");
-  const secretFiles = files.filter(isEnvFile).map(fromRoot);
+  const secretFiles = listRoleFiles(files, from).secret.map(fromRoot);
   if (envFile === undefined) return { secretFiles };
   if (typeof envFile === "string" && statSync(resolve(from, envFile), { throwIfNoEntry: false })?.isFile() === true)
     return { secretFiles: [...new Set([...secretFiles, fromRoot(envFile)])], envFile: fromRoot(envFile) };
@@ -298,21 +298,7 @@ function packFiles(paths: readonly string[], root: string, empty: StartFiles): B
   return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.files`, text };
 }
 
-/** Large parts of a Next.js build that its server does not read. */
-const unusedByNext = /^(?:cache|standalone|trace|types|diagnostics|dev)$/;
 const isModule = /(?<!\.d|\.test|\.spec)\.(?:[cm]?[jt]sx?|json)$/;
-
-/** A file, or all files of a folder without the packages in it. `field`: where the role names it. @throws BundleError */
-function listFiles(path: string, field: string): string[] {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined)
-    throw new BundleError(`${path}: this path is listed under \`${field}\`, but there is no such file or folder`);
-  if (!found.isDirectory()) return [path];
-  const names = readdirSync(path).filter(
-    (name) => name !== "node_modules" && !(basename(path) === ".next" && unusedByNext.test(name)),
-  );
-  return names.sort().flatMap((name) => listFiles(join(path, name), field));
-}
 
 async function define(
   name: string,

@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
@@ -16,13 +16,15 @@ import { type Bundle, BundleError, rootOf } from "../app/modules/bundle.ts";
 import { Resolver } from "../app/modules/resolve.ts";
 import { withDecoratorMetadata } from "../app/modules/translate.ts";
 import type { PreparedApp } from "../app/prepare.ts";
-import { isEnvFile } from "../app/startup/env-files.ts";
+import { listRoleFiles } from "../app/startup/role-files.ts";
+import { checkResponses } from "../app/stubs/http-stub.ts";
 import { standaloneOnly } from "./databases/mongodb/commands.ts";
 import { helperFile } from "./helpers.ts";
 import type { LiveApp } from "./host.ts";
 import { ancestorsOf, isTooWide } from "./isolation/visible.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
+import { isStub } from "./stubs.ts";
 
 const withRequire =
   'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);';
@@ -43,6 +45,8 @@ export async function prepareLive(name: string, path: string, definition?: App):
   for (const [role, fields] of roles) {
     const whose = `${name}: the role ${role}`;
     checkRole(whose, fields);
+    if (fields.service === "httpStub") checkResponses(Object(fields.options).responses, name, role);
+    if (isStub(fields.service)) entries[role] = { main: helperFile("stub"), files: [] };
     if (fields.service === "postgres") notes.push(...readMigrations(fields.options?.sql ?? [], { app: name, role, from }).notes);
     const setup = fields.options?.setup ?? fields.setup;
     const first = typeof setup === "string" ? { ...fields, entry: setup } : (setup as RoleOutline | undefined);
@@ -74,7 +78,9 @@ export async function prepareLive(name: string, path: string, definition?: App):
     timeoutMs: app.timeoutMs ?? defaultClientMs,
     roles: roles.map(([role, { nodes = 1, service }]) => ({ name: role, min: 1, default: nodes, ...(service && { max: 1 }) })),
     operates: app.operate === true,
-    services: Object.fromEntries(roles.flatMap(([role, { service }]) => (service === undefined ? [] : [[role, service]]))),
+    services: Object.fromEntries(
+      roles.flatMap(([role, { service }]) => (service === undefined || isStub(service) ? [] : [[role, service]])),
+    ),
     facts: app.facts ?? {},
     bundle: own.name,
     // From the working directory, so that the code is the same on every machine.
@@ -82,10 +88,7 @@ export async function prepareLive(name: string, path: string, definition?: App):
     root: relative(process.cwd(), root),
     entries,
     isolation,
-    envFiles: roles
-      .flatMap(([, { envFile, files = [] }]) => [...(envFile === undefined ? [] : [envFile]), ...files.filter(isEnvFile)])
-      .flatMap((file) => filesAt(resolve(from, file)))
-      .map((file) => relative(process.cwd(), file)),
+    envFiles: roles.flatMap(([, fields]) => envFilesOf(fields, from)).map((file) => relative(process.cwd(), file)),
   };
   const module = `import { hostLive } from "seedquake:live";\nexport const protocol = Object.assign(hostLive(${JSON.stringify(live)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
   return { module, programs: [...programs.values()] };
@@ -115,10 +118,6 @@ function isolationOf(name: string, { isolation: value, roles = {} }: Outline, pa
 }
 
 function checkRole(whose: string, { entry, command, ports, service, options }: RoleOutline): void {
-  if (service === "httpStub" || service === "smtp")
-    throw new BundleError(
-      `${whose} is ${service}(), which only the simulation provides; give it an \`entry\`, or run without --live`,
-    );
   if (service === "mongodb" && (options?.replicas || "replicaSet" in Object(options)))
     throw new BundleError(`${whose} asks for a replica set, but ${standaloneOnly}`);
   if (service !== undefined && options?.replicas)
@@ -168,7 +167,9 @@ async function findEntry(
   root: string,
 ): Promise<{ readonly entry: Entry; readonly translated?: Bundle }> {
   const from = dirname(path);
-  const listed = [...files, ...modules.filter((one) => one.startsWith("."))].flatMap((one) => filesAt(resolve(from, one)));
+  const { plain, secret } = listRoleFiles(files, from);
+  const ownModules = modules.filter((one) => one.startsWith("."));
+  const listed = [...plain, ...secret, ...listRoleFiles(ownModules, from, "modules").plain];
   const isOwn = /^[./]/.test(entry!);
   const main = resolveEntry(whose, entry!, path);
   const swapped = findReplacements(whose, replace, path);
@@ -200,11 +201,14 @@ function resolveEntry(whose: string, entry: string, path: string): string {
 
 const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
 
-function filesAt(path: string): string[] {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined) throw new BundleError(`${path}: a role lists this path, but there is no such file or folder`);
-  if (!found.isDirectory()) return [path];
-  return readdirSync(path).flatMap((name) => (name === "node_modules" ? [] : filesAt(join(path, name))));
+/** The env files that the programs of a role get, including its setup. */
+function envFilesOf(
+  { envFile, files = [], options, setup = options?.setup as RoleOutline["setup"] }: RoleOutline,
+  from: string,
+): string[] {
+  const named = listRoleFiles(envFile === undefined ? [] : [envFile], from, "envFile");
+  const ofSetup = typeof setup === "object" ? envFilesOf(setup, from) : [];
+  return [...named.plain, ...named.secret, ...listRoleFiles(files, from).secret, ...ofSetup];
 }
 
 /** The project's own files in one. Packages stay where they are, so their native add-ons work. */

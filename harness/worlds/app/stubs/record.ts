@@ -14,7 +14,7 @@ export function builtinOf(proc: Pick<AppProcess, "globals">, name: string): unkn
 }
 
 /** Serves `items` as JSON at `path`. Call it last, because a role's `hosts` lead to the first port on which it listens. */
-export function serveRecord(proc: AppProcess, path: string, items: readonly object[]): void {
+export function serveRecord(proc: Pick<AppProcess, "globals">, path: string, items: readonly object[]): void {
   builtinOf(proc, "http")
     .createServer((request, response) => {
       const isFound = request.method === "GET" && request.url === path;

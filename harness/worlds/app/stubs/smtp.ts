@@ -7,7 +7,7 @@ import { smtpPorts } from "../startup/hosts.ts";
 import { decodeMail, type MailText } from "./mail-text.ts";
 import { builtinOf, serveRecord } from "./record.ts";
 
-interface Mail extends MailText {
+export interface Mail extends MailText {
   readonly from: string;
   readonly to: readonly string[];
 }
@@ -19,19 +19,24 @@ export const smtpService: Service<object, null> = {
 };
 
 function startSmtp(proc: AppProcess): void {
+  serveSmtp(proc, true, ({ to, subject }) => proc.host.state(`accepts mail to ${to.join(", ")}`, { subject }));
+}
+
+/** `offersTls`: only for simulated clients, whose TLS does not encrypt. */
+export function serveSmtp(proc: Pick<AppProcess, "globals">, offersTls: boolean, onMail: (mail: Mail) => void): void {
   const mails: Mail[] = [];
   const accept = (mail: Mail): void => {
     mails.push(mail);
-    proc.host.state(`accepts mail to ${mail.to.join(", ")}`, { subject: mail.subject });
+    onMail(mail);
   };
   for (const port of smtpPorts)
     builtinOf(proc, "net")
-      .createServer((socket) => converse(socket, accept))
+      .createServer((socket) => converse(socket, offersTls, accept))
       .listen(port);
   serveRecord(proc, "/messages", mails);
 }
 
-function converse(socket: Socket, accept: (mail: Mail) => void): void {
+function converse(socket: Socket, offersTls: boolean, accept: (mail: Mail) => void): void {
   let envelope: { readonly from: string; readonly to: string[] } | undefined;
   /** The lines of the message, while DATA is being read. */
   let data: string[] | undefined;
@@ -51,11 +56,11 @@ function converse(socket: Socket, accept: (mail: Mail) => void): void {
     const address = /<([^>]*)>/.exec(line)?.[1] ?? line.replace(/^[^:]*:\s*/, "");
     switch (verb) {
       case "EHLO":
-        return `250-seedquake\r\n${isSecure ? "" : "250-STARTTLS\r\n"}250-8BITMIME\r\n250-SMTPUTF8\r\n250 AUTH PLAIN LOGIN`;
+        return `250-seedquake\r\n${isSecure || !offersTls ? "" : "250-STARTTLS\r\n"}250-8BITMIME\r\n250-SMTPUTF8\r\n250 AUTH PLAIN LOGIN`;
       // Simulated TLS does not encrypt, so the conversation simply goes on.
       case "STARTTLS":
         isSecure = true;
-        return "220 ready";
+        return offersTls ? "220 ready" : "454 TLS is not available in live runs; turn it off in the app";
       case "AUTH": {
         const prompts = mechanism === "LOGIN" ? ["334 VXNlcm5hbWU6", "334 UGFzc3dvcmQ6"] : ["334 "];
         challenges = [...prompts.slice(initial === undefined ? 0 : 1), "235 authenticated"];

@@ -16,6 +16,7 @@ import { dial, serve } from "../inside/guard.ts";
 import type { Whereabouts } from "../inside/routes.ts";
 import { IsolatedNetwork, serviceNodesOf } from "../isolation/network.ts";
 import type { Answer, AppFiles, Cast, NodeNews, Question } from "../orders.ts";
+import { withStubPrograms } from "../stubs.ts";
 import type { Child, Launch } from "./child.ts";
 import { DatabaseUse } from "./database-use.ts";
 import { diallerAmong } from "./family.ts";
@@ -74,10 +75,10 @@ export class AppRun {
 
   constructor(supervisor: Supervisor, app: App, files: AppFiles, cast: Cast) {
     this.supervisor = supervisor;
-    this.app = app;
+    this.app = withStubPrograms(app, join(files.kept, files.bundle));
     this.files = files;
     this.cast = cast;
-    this.databaseUse = new DatabaseUse(app, cast, files, {
+    this.databaseUse = new DatabaseUse(this.app, cast, files, {
       pids: () => supervisor.pidsExcept((id) => this.members.get(id)?.service !== undefined || cast.clients.includes(id)),
       isOwnPort: (port) => this.claimed.has(port),
       fail: (sentence) => supervisor.fail(sentence),

@@ -8,6 +8,7 @@ import type { MysqlOptions } from "../../../app/define.ts";
 import { findProgram } from "../../supervisor/programs.ts";
 import { type RealService, type ServiceSite, serverOwner } from "../../supervisor/services.ts";
 import { quote } from "./catalog.ts";
+import { toleratingDatabase } from "./create-database.ts";
 import { loginRewriter } from "./login.ts";
 
 export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOptions, site: ServiceSite): RealService {
@@ -87,7 +88,9 @@ export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOp
           .split("\n");
         const down = lines.findIndex((line) => downMarker.test(line.trim()));
         const up = (down < 0 ? lines : lines.slice(0, down)).join("\n");
-        await apply(up, `--database=${database}`).catch((error: Error) => Promise.reject(new Error(`${file}: ${error.message}`)));
+        await apply(toleratingDatabase(up, database), `--database=${database}`).catch((error: Error) =>
+          Promise.reject(new Error(`${file}: ${error.message}`)),
+        );
       }
     },
     clientEnv: (host, port) => ({ DATABASE_URL: `mysql://root@${host}:${port}/${encodeURIComponent(database)}` }),
