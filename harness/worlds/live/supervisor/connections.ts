@@ -150,6 +150,12 @@ export class Connections {
     }
     if ([...fresh.keys()].every((inode) => this.known.has(inode))) return;
     const unix = rowsOf(text(`/proc/${first}/net/unix`));
+    const neverConnect = [
+      ...unix.filter((row) => row[3] === "00010000" || row[4] === "0002").map((row) => row[6]!),
+      ...["udp", "udp6", "netlink"].flatMap((name) => rowsOf(text(`/proc/${first}/net/${name}`)).map((row) => row[9]!)),
+    ];
+    // Listeners and datagram sockets, which would be looked up in every call.
+    for (const inode of neverConnect) if (fresh.has(inode)) this.known.set(inode, undefined);
     // A connection that the server has not accepted yet is listed with the inode 0.
     const isSettled = !unix.some((row) => row[6] === "0" && kinds.some(({ socket }) => socket.test(row.at(-1)!)));
     const connected = unix.filter((row) => fresh.has(row[6]!) && row[5] === "03");

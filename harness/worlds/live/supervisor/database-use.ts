@@ -26,8 +26,8 @@ export interface GuardSite {
   fail(sentence: string): void;
 }
 
-/** How often connections are listed, in ms: until the app has used our server, and afterwards. */
-const scanEveryMs = { unconfirmed: 5, confirmed: 100 };
+/** How often connections are listed, in ms: while the app starts for the first time, and later. They are also listed before each write. */
+const scanEveryMs = { first: 5, later: 100 };
 /** How long the app gets to use our server before the run ends. It may write after its response, or be serving another client's read. */
 const graceMs = 1_500;
 /** A request that got a 5xx or no response may have created something too. */
@@ -89,7 +89,7 @@ export class DatabaseUse {
     const scan = (): void => {
       this.refuseOtherServers();
       if (this.refusal === undefined)
-        setTimeout(scan, this.wasConfirmed ? scanEveryMs.confirmed : scanEveryMs.unconfirmed).unref();
+        setTimeout(scan, this.hasClients || this.wasConfirmed ? scanEveryMs.later : scanEveryMs.first).unref();
     };
     if (this.scans) scan();
   }
@@ -151,7 +151,7 @@ export class DatabaseUse {
           this.stop(
             `${news.write} was not sent, because the app has not connected to ${this.main.join(" or ")}, and may be using a database of your own; ${advice}. If that is right already, let \`ready\` send a request that reads from the database`,
           );
-        await sleep(scanEveryMs.unconfirmed);
+        await sleep(scanEveryMs.first);
         this.refuseOtherServers();
       }
     }
@@ -174,7 +174,7 @@ export class DatabaseUse {
       appendFileSync(`${this.path}.failed`, ".");
       if (hasSucceeded || readFileSync(`${this.path}.failed`).length >= maxFailedCreations) {
         const untilMs = performance.now() + graceMs;
-        while (!this.isConfirmed() && performance.now() < untilMs) await sleep(scanEveryMs.unconfirmed);
+        while (!this.isConfirmed() && performance.now() < untilMs) await sleep(scanEveryMs.first);
         if (!this.isConfirmed())
           this.stop(
             `${write} got ${status || "no response"} without a connection to ${this.main.join(" or ")}, so the app may be changing a database of your own, and no further request was sent; ${advice}`,
