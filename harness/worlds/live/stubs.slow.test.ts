@@ -57,7 +57,7 @@ it("leads a command and a program under Node to the stubs, and copies only the e
     "runs: 1",
   ];
   const { status, said } = await run(write("shop.yaml", ...lines), "--live");
-  expect({ status, said }).toMatchObject({ status: 0 });
+  expect(status, said).toBe(0);
   const logs = readdirSync(`${folder}/reports`, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".log"))
     .map((path) => read(`reports/${path}`))

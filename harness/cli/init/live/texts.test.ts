@@ -191,7 +191,7 @@ it("applies the prefix of pydantic-settings", async () => {
     "requirements.txt": "psycopg",
     "app.py": 'class Settings(BaseSettings):\n    model_config = SettingsConfigDict(env_prefix="app_")\n    database_url: str\n',
   });
-  expect(Object.keys(env)).toEqual(["APP_DATABASE_URL", "PORT"]);
+  expect(Object.keys(env)).toEqual(["PORT", "APP_DATABASE_URL"]);
 });
 
 it("keeps the database that a MySQL schema creates and uses", async () => {

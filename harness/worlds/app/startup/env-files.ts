@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type Mask, Secrets, type Variables } from "../../../text/secrets.ts";
-import { decodeText, parseVariables } from "../../../text/variables.ts";
 import type { World } from "../../world.ts";
+import { decodeText, parseVariables } from "./variables.ts";
 
 type Recording = ReturnType<World["run"]>;
 

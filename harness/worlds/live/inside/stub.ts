@@ -2,7 +2,7 @@
 
 import { pathToFileURL } from "node:url";
 import type { App, HttpStubOptions, ServiceRole } from "../../app/define.ts";
-import { serveHttpStub } from "../../app/stubs/http-stub.ts";
+import { serveHttpStub } from "../../app/stubs/http-stub-server.ts";
 import { serveSmtp } from "../../app/stubs/smtp.ts";
 import { logDefaultResponse } from "../stubs.ts";
 import type { Whereabouts } from "./routes.ts";

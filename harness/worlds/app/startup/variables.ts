@@ -1,7 +1,7 @@
 /** Decodes and parses files of environment variables, such as .env and .env.example. */
 
 import { parseEnv } from "node:util";
-import type { Variables } from "./secrets.ts";
+import type { Variables } from "../../../text/secrets.ts";
 
 /** UTF-8, or UTF-16 as Windows PowerShell writes it, without the byte order mark. */
 export function decodeText(bytes: Uint8Array): string {
