@@ -2,6 +2,7 @@
 
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Around } from "../app/api-client/operate.ts";
 import type { App, HttpStubOptions } from "../app/define.ts";
 
@@ -11,7 +12,10 @@ export const isStub = (service: string | undefined): boolean => service === "htt
 export function withStubPrograms(app: App, bundle: string): App {
   const roles = Object.entries(app.roles).map(([role, fields]) => {
     if (!("service" in fields) || !isStub(fields.service)) return [role, fields];
-    return [role, { entry: fields.service, args: [bundle, role], hosts: (fields.options as HttpStubOptions).hosts ?? [] }];
+    return [
+      role,
+      { entry: fields.service, args: [pathToFileURL(bundle).href, role], hosts: (fields.options as HttpStubOptions).hosts ?? [] },
+    ];
   });
   return { ...app, roles: Object.fromEntries(roles) };
 }

@@ -1,6 +1,5 @@
-/** The process of a role that is `httpStub()` or `smtp()`. Its arguments are the bundle of the app's file and the role. */
+/** The process of a role that is `httpStub()` or `smtp()`. Its arguments are the URL of the app's file and the role. */
 
-import { pathToFileURL } from "node:url";
 import type { App, HttpStubOptions, ServiceRole } from "../../app/define.ts";
 import { serveHttpStub } from "../../app/stubs/http-stub-server.ts";
 import { serveSmtp } from "../../app/stubs/smtp.ts";
@@ -11,7 +10,7 @@ const [bundle, role] = process.argv.slice(2) as [string, string];
 const { id, routes } = JSON.parse(process.env["SEEDQUAKE_NODE"]!) as Whereabouts;
 const proc = { globals: { process } };
 
-void import(pathToFileURL(bundle).href).then(({ default: app }: { readonly default: App }) => {
+void import(bundle).then(({ default: app }: { readonly default: App }) => {
   const { service, options } = app.roles[role] as ServiceRole;
   if (service === "smtp") serveSmtp(proc, false, ({ to }) => console.log(`accepts mail to ${to.join(", ")}`));
   else serveHttpStub(proc, id, (options as HttpStubOptions).responses ?? {}, (sentence) => logDefaultResponse(routes, sentence));
