@@ -1,0 +1,110 @@
+/**
+ * The messages between `seedquake race` and its agents, which run inside the processes of a test suite. Each agent connects to a Unix
+ * socket, and each message is one line of JSON.
+ *
+ * A write request of a test takes this course:
+ *
+ *     agent                                    supervisor
+ *     request  ------------------------------> reads the databases
+ *              <------------------------------ proceed
+ *     (the app handles it; the test does not get the response yet)
+ *     response ------------------------------> decides whether to race it
+ *              <------------------------------ pause, then for each attempt: begin, send..., end; then resume
+ *              <------------------------------ finish
+ *     (the test gets the response)
+ */
+
+/** The environment variable that holds `AgentSettings` as JSON. Without it an agent does nothing. */
+export const settingsVariable = "SEEDQUAKE_RACE";
+
+export interface AgentSettings {
+  /** The path of the supervisor's socket. */
+  readonly socket: string;
+  /** The loopback ports and the Unix sockets of seedquake's databases. */
+  readonly ports: readonly number[];
+  readonly socketPaths: readonly string[];
+  /** The absolute path of the working directory. Files are named relative to it. */
+  readonly project: string;
+  /** Runs only the tests of these files, or with `names`, only those tests of them. */
+  readonly only?: { readonly files: readonly string[]; readonly names?: readonly string[] } | undefined;
+}
+
+export interface Test {
+  /** Relative to the project, with forward slashes. */
+  readonly file: string;
+  /** The full name within its file, as the runner prints it: "orders > pays once", "OrderTests.test_pay". */
+  readonly name: string;
+}
+
+export interface AgentRequest {
+  readonly method: string;
+  /** The path and the query. */
+  readonly url: string;
+  /** With names in lower case, and without content-length and transfer-encoding. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** Base64. */
+  readonly body: string;
+}
+
+export interface AgentResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  /** Base64, after any content encoding has been removed. An agent may cut it after 64 kB. */
+  readonly body: string;
+}
+
+/** A larger request is not repeated, in bytes. */
+export const maxBodyBytes = 1_000_000;
+
+export type AgentMessage =
+  /** The first message. `forks`: attempts run in copies of the process, which open connections of their own. */
+  | { readonly kind: "hello"; readonly pid: number; readonly language: "node" | "python"; readonly forks: boolean }
+  | { readonly kind: "test-began"; readonly test: Test }
+  | { readonly kind: "test-ended"; readonly test: Test; readonly hasFailed: boolean }
+  /** The write routes of a router, named as in `route` below. It may come several times. */
+  | { readonly kind: "routes"; readonly routes: readonly string[] }
+  /** The process has opened an SQLite database, or has tried to reach a container engine. */
+  | { readonly kind: "uses"; readonly what: "sqlite" | "containers" }
+  /** A request other than GET, HEAD and OPTIONS has arrived. `id` is unique within the process. It waits for `proceed`. */
+  | { readonly kind: "request"; readonly id: number; readonly method: string; readonly url: string; readonly route?: string }
+  /** The app has responded, or without `response`, has failed to. It waits for `finish`. */
+  | {
+      readonly kind: "response";
+      readonly id: number;
+      readonly request: AgentRequest;
+      readonly response?: AgentResponse;
+      /** The method and the router's pattern, with parameters in braces: "POST /orders/{id}/pay". Absent if the router is unknown. */
+      readonly route?: string;
+      /** What else the request may have stored data in: the peers of its connections ("127.0.0.1:9200"), and SQLite files. */
+      readonly otherStores: readonly string[];
+      /** Why the agent cannot repeat it, as a clause: "its response is a stream". */
+      readonly obstacle?: string;
+    }
+  /** The reply to `pause`, `begin` and `end`. */
+  | { readonly kind: "done" }
+  /** The reply to `send`. An exception that the test client would have raised is a response with status 500. */
+  | {
+      readonly kind: "result";
+      readonly id: string;
+      readonly response?: AgentResponse;
+      /** The outgoing calls that it has tried to make, as "POST api.example.com/v1/charges", "mail" or "api.example.com:443". */
+      readonly calls: readonly string[];
+      /** Those of `calls` that the agent has refused, as opposed to those that a mock of the test has handled. */
+      readonly refused: readonly string[];
+      /** With `withSites`: when it sent something to a database, in ms of the system's monotonic clock, and from which "file:line" of the project. */
+      readonly sites: readonly (readonly [atMs: number, site: string])[];
+    };
+
+export type SupervisorMessage =
+  /** `mayRace`: attempts may follow the response. An agent that forks keeps a copy of its process from before the request. */
+  | { readonly kind: "proceed"; readonly id: number; readonly mayRace: boolean }
+  /** Goes to all agents that do not fork. Until `resume`, the test's timers and clocks stand still, and its further requests wait. */
+  | { readonly kind: "pause" }
+  | { readonly kind: "resume" }
+  /** Begins an attempt for the request `id`. Until `end`, the app can connect to nothing but seedquake's databases. */
+  | { readonly kind: "begin"; readonly id: number; readonly withSites: boolean }
+  /** Sends a request to the same app. Several may be in progress at once. */
+  | { readonly kind: "send"; readonly id: string; readonly request: AgentRequest }
+  /** Abandons any request of the attempt that has no response yet. */
+  | { readonly kind: "end" }
+  | { readonly kind: "finish"; readonly id: number };
