@@ -84,16 +84,23 @@ export const settingsSchema = z.strictObject({
     .optional(),
   allow: z
     .array(
-      z.enum(["server-errors", "schema-mismatches", "repeated-effects"], {
-        error: "expected server-errors, schema-mismatches or repeated-effects",
+      z.enum(["server-errors", "extra-rows", "status-differences", "schema-mismatches", "repeated-effects"], {
+        error: "expected server-errors, extra-rows, status-differences, schema-mismatches or repeated-effects",
       }),
     )
-    .describe("what the checks no-server-errors, matches-schema and idempotent would report, and is accepted")
+    .describe(
+      "findings that do not fail the scenario: a 5xx with correct data, an extra row in a log table, a race in which only the statuses differ, and what the checks matches-schema and idempotent report",
+    )
     .meta({ examples: [["server-errors"]] })
     .optional(),
 });
 
 export type Settings = z.infer<typeof settingsSchema>;
+
+/** Whether the scenario accepts findings by their severity, and not only whole checks. */
+export function ranksFindings({ allow = [] }: Settings): boolean {
+  return allow.includes("extra-rows") || allow.includes("status-differences");
+}
 
 export function withinUs({ within = "3s" }: Settings): number {
   return parseDuration(within)!;

@@ -30,6 +30,8 @@ export interface Step {
   readonly writes: readonly string[];
   /** Whether it made a change permanent. */
   readonly commits: boolean;
+  /** The code and message of the database's error, if it failed. */
+  readonly error?: string;
   /** Steps with the same number were made without a pause, so no other request of the process can come between them. */
   readonly turn: number;
 }

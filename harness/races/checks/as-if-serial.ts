@@ -11,10 +11,11 @@ import { scriptOf } from "../runner/script.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { executionOf, isScheduled } from "../runner/sequence.ts";
 import { type SearchResult, searchOf } from "../search/search.ts";
-import type { Settings } from "../settings.ts";
+import { ranksFindings, type Settings } from "../settings.ts";
 import { describeTolerated, explanationOf } from "./explanation.ts";
 import { type Observed, observe, withoutExempt } from "./observed.ts";
 import { SerialChecker } from "./serial-checker.ts";
+import { impactOf, severityOf } from "./severity.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "./verdicts.ts";
 
 export const asIfSerial: Checker = {
@@ -91,6 +92,12 @@ function judgeRun(
   if (explanation === undefined) {
     const code = verdict.kind === "too-many-orderings" ? "too-hard-to-check" : "differs-from-itself";
     return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), notes }, core: [] };
+  }
+  if (verdict.kind === "violated" && ranksFindings(settings)) {
+    const severity = severityOf(runner.run(impactOf(observed, verdict.attempts, judge)), search?.logTables ?? []);
+    // The search reports such findings, once for each table or operation.
+    if (severity !== "wrong-data" && settings.allow!.includes(severity))
+      return { finding: { verdict: "valid", notes }, core: [] };
   }
   const { culprits, witness } = explanation;
   const core = [...culprits.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];

@@ -55,7 +55,7 @@ export interface SerialCheckerOptions {
 /** Judges executions of the same requests. It keeps the serial executions that it has made. */
 export class SerialChecker {
   readonly comparer: Comparer;
-  private readonly runner: AppRunner;
+  readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
   private readonly options: SerialCheckerOptions;
   private readonly executions: Map<string, Execution>;

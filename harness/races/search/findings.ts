@@ -1,15 +1,16 @@
-/** Judges the tries of a search, and confirms what they show from a fresh start, with only the requests that it takes. */
+/** Checks the attempts of a search, and confirms each finding from a fresh start, with only the requests that it needs. */
 
 import type { Violation } from "../../check/checkers/checker.ts";
-import type { Reruns } from "../../check/checkers/reruns.ts";
 import { describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
 import { SerialChecker } from "../checks/serial-checker.ts";
-import { describeVerdict, violationOf } from "../checks/verdicts.ts";
+import { type Impact, impactOf, severityOf, wrongData } from "../checks/severity.ts";
+import { asIfSerialName, describeVerdict, violationOf } from "../checks/verdicts.ts";
 import type { GeneratedValues } from "../compare/generated-values.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
+import { ranksFindings } from "../settings.ts";
 import type { RacePlan } from "./candidates.ts";
 
 /** From the most serious. */
@@ -21,6 +22,16 @@ export interface Finding {
   readonly f: string;
   readonly sentence: string;
   readonly plan: RacePlan;
+  readonly impact: Impact;
+}
+
+export interface FindingsContext {
+  /** The tables that are known to be logs, for `severityOf`. */
+  readonly logTables: readonly string[];
+  /** Called as soon as an attempt fails, before the finding is confirmed. */
+  announce?(violation: Violation, plan: RacePlan): void;
+  /** Called for each finding of an overlap, with the execution that confirmed it. */
+  confirmed?(finding: Finding, violation: Violation, execution: Execution): void;
 }
 
 /** "unknown" has a reason. "void": the requests were not all sent, so the try shows nothing. */
@@ -28,10 +39,14 @@ export type Result =
   | { readonly status: "held" | "failed" | "server-error" | "void" }
   | { readonly status: "unknown"; readonly reason: string };
 
-type Suspicion = Omit<Finding, "plan"> & { readonly violation?: Violation; readonly witness?: string | undefined };
+type Suspicion = Omit<Finding, "plan"> & { readonly violation: Violation; readonly witness?: string | undefined };
+
+const serverError: Impact = { severity: "server-errors", tables: [] };
 
 export class Findings {
+  /** Those that fail the scenario, and those that its setting `allow` accepts. */
   readonly all: Finding[] = [];
+  readonly accepted: Finding[] = [];
   readonly warnings = new Set<string>();
   /** The places in databases that final reads have changed. */
   readonly writtenByReads = new Set<string>();
@@ -39,12 +54,12 @@ export class Findings {
   readonly alwaysFailing = new Map<string, string[]>();
   private readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
-  private readonly reruns: Reruns;
+  private readonly context: FindingsContext;
 
-  constructor(runner: AppRunner, evidence: GeneratedValues, reruns: Reruns) {
+  constructor(runner: AppRunner, evidence: GeneratedValues, context: FindingsContext) {
     this.runner = runner;
     this.evidence = evidence;
-    this.reruns = reruns;
+    this.context = context;
   }
 
   newChecker(): SerialChecker {
@@ -60,18 +75,34 @@ export class Findings {
     const found = yield* this.examine(plan, execution, judge);
     if (found === undefined || typeof found === "string")
       return found === undefined ? { status: "held" } : { status: "unknown", reason: found };
-    const status = found.kind === "server-error" ? "server-error" : "failed";
-    if (this.has(found)) return { status };
-    if (found.violation !== undefined) this.reruns.announce(found.violation, plan);
+    // The search goes on after an accepted finding, since other values or another schedule may do more harm.
+    const statusOf = (one: Suspicion): Result => ({
+      status: this.listOf(one) === this.accepted ? "held" : one.kind === "server-error" ? "server-error" : "failed",
+    });
+    if (this.has(found)) return statusOf(found);
+    // A search on real processes takes minutes, so there a 5xx is announced like wrong data.
+    const isUrgent = found.kind === "wrong-data" || (found.kind === "server-error" && !this.runner.can.controlTime);
+    if (isUrgent && this.listOf(found) === this.all) this.context.announce?.(found.violation, plan);
     let doubt: string | undefined;
+    const thorough = judge.thorough();
     for (const one of new Map([withoutBystanders(plan, found.witness), plan].map((some) => [some.length, some])).values()) {
-      const again = yield* this.examine(one, yield* execute(sequenceOf(one), { bootSeed: 3 }), judge.thorough());
+      const fresh = yield* execute(sequenceOf(one), { bootSeed: 3 });
+      const again = yield* this.examine(one, fresh, one.length === plan.length ? thorough : judge.thorough());
       if (typeof again === "string") doubt = again;
       if (typeof again !== "object" || again.kind !== found.kind) continue;
-      this.all.push({ kind: again.kind, f: found.f, sentence: again.sentence, plan: one });
-      return { status };
+      // The shorter plan may lack the final read that shows the harm.
+      const isAsSerious = this.listOf(again) === this.all || this.listOf(found) === this.accepted;
+      if (one.length < plan.length && !isAsSerious) continue;
+      const finding = { kind: again.kind, f: found.f, sentence: again.sentence, plan: one, impact: again.impact };
+      if (!this.has(finding)) {
+        this.listOf(finding).push(finding);
+        this.context.confirmed?.(finding, again.violation, fresh);
+      }
+      return statusOf(again);
     }
     if (doubt !== undefined) return { status: "unknown", reason: doubt };
+    // A value that follows a real clock in whole seconds differs only sometimes, and the thorough checker learns that it is generated.
+    if (!this.runner.can.controlTime && (yield* this.examine(plan, execution, thorough)) === undefined) return { status: "held" };
     // On real processes the schedule may have gone differently the second time, so that is no pass.
     if (!this.runner.can.repeatExactly)
       return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
@@ -83,11 +114,12 @@ export class Findings {
   addSerialError(plan: RacePlan, execution: Execution, neverSucceeds = false): void {
     const failed = plan.find(({ id }) => isServerError(responseTo(execution, id)));
     const isCrash = execution.stop?.isCrash === true;
-    if (!isCrash && (failed === undefined || this.runner.settings.allow?.includes("server-errors") === true)) return;
+    if (!isCrash && failed === undefined) return;
     const requests = plan.slice(0, failed === undefined ? undefined : plan.indexOf(failed) + 1);
     const call = callOf(failed ?? requests.findLast((one) => callOf(one).last !== true)!);
     const finding = {
       kind: "serial-error",
+      impact: isCrash ? wrongData : serverError,
       f: call.f,
       sentence:
         failed === undefined
@@ -105,12 +137,20 @@ export class Findings {
     // One cause, such as a broken middleware, makes many operations fail alike.
     const alike = neverSucceeds && steps !== undefined ? this.alwaysFailing.get(symptom) : undefined;
     if (alike !== undefined) alike.push(call.f);
-    else this.all.push(finding);
+    else this.listOf(finding).push(finding);
     if (alike === undefined && neverSucceeds) this.alwaysFailing.set(symptom, [call.f]);
   }
 
-  private has({ kind, f }: Pick<Finding, "kind" | "f">): boolean {
-    return this.all.some((one) => one.kind === kind && one.f === f);
+  private listOf({ impact }: Pick<Finding, "impact">): Finding[] {
+    const severity = severityOf(impact, this.context.logTables);
+    return severity !== "wrong-data" && this.runner.settings.allow?.includes(severity) === true ? this.accepted : this.all;
+  }
+
+  private has(finding: Pick<Finding, "kind" | "f" | "impact">): boolean {
+    const list = this.listOf(finding);
+    const isAlike = ({ kind, f, impact }: Finding): boolean =>
+      kind === finding.kind && f === finding.f && (list === this.all || impact.severity === finding.impact.severity);
+    return list.some(isAlike);
   }
 
   /** Undefined if the execution is as it should be. A text says why there is no verdict. */
@@ -119,45 +159,54 @@ export class Findings {
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const { f } = callOf(members[0]!);
     const hasFault = Number.isFinite(execution.firstFaultUs);
+    const noResponse = (sentence: string, witness?: string): Suspicion => {
+      const violation = { family: "checker", check: asIfSerialName, code: f, sentence, atUs: execution.tookMs * 1_000 } as const;
+      return { kind: "no-response", f, sentence, witness, violation, impact: wrongData };
+    };
     if (execution.stop !== undefined)
-      return execution.stop.isCrash ? { kind: "no-response", f, sentence: execution.stop.sentence } : execution.stop.sentence;
+      return execution.stop.isCrash ? noResponse(execution.stop.sentence) : execution.stop.sentence;
     const hung = plan.find(
       (one) => execution.attempts.get(one.id)?.timedOut === true && (callOf(one).last === true || !hasFault),
     );
-    if (hung !== undefined)
-      return { kind: "no-response", f, sentence: `${describeCall(callOf(hung), 60)} never got a response`, witness: hung.id };
+    if (hung !== undefined) return noResponse(`${describeCall(callOf(hung), 60)} never got a response`, hung.id);
     const observed = withoutExempt(observe(plan, execution), settings);
     const verdict = yield* judge.judge(observed, function* () {
       return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "patient" })), settings);
     });
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
-    if (explanation !== undefined)
+    if (verdict.kind === "violated" && explanation !== undefined)
       return {
         kind: "wrong-data",
         f,
         sentence: explanation.sentence,
         violation: violationOf(observed, explanation),
         witness: explanation.witness?.id,
+        impact: yield* impactOf(observed, verdict.attempts, judge),
       };
     if (verdict.kind !== "explained") return describeVerdict(verdict);
     for (const difference of verdict.by.tolerated) this.warnings.add(describeTolerated(observed, difference));
     for (const place of judge.comparer.writtenByReads) this.writtenByReads.add(place);
-    const failed =
-      hasFault || settings.allow?.includes("server-errors") === true
-        ? undefined
-        : members.find(({ id }) => isServerError(responseTo(execution, id)));
+    const failed = hasFault ? undefined : members.find(({ id }) => isServerError(responseTo(execution, id)));
     // One that the serial ordering has too is reported as that.
     if (
       failed === undefined ||
       isServerError(responseTo(verdict.by.serial, failed.id)) ||
-      this.has({ kind: "serial-error", f: callOf(failed).f })
+      this.has({ kind: "serial-error", f: callOf(failed).f, impact: serverError })
     )
       return undefined;
     const sentence = `${describeCall(callOf(failed), 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
     const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
-    // A search on real processes takes minutes, so there it is announced like wrong data.
     const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
-    return { kind: "server-error", f: callOf(failed).f, sentence, ...(!this.runner.can.controlTime && { violation }) };
+    const isDeadlock = execution.activities.get(failed.id)?.steps.some(({ error }) => /\bdeadlock\b/i.test(error ?? "")) === true;
+    // `allow: [server-errors]` alone has always accepted a deadlock too.
+    const isRanked = settings.allow?.includes("server-errors") !== true || ranksFindings(settings);
+    return {
+      kind: "server-error",
+      f: callOf(failed).f,
+      sentence,
+      violation,
+      impact: isDeadlock && isRanked ? wrongData : serverError,
+    };
   }
 }
 

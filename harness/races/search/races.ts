@@ -2,15 +2,12 @@
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { PairCoverage } from "../../check/coverage.ts";
-import { isRead, isSuccess } from "../call.ts";
+import { isSuccess } from "../call.ts";
 import type { SerialChecker } from "../checks/serial-checker.ts";
-import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { noActivity } from "../requests/trials.ts";
 import type { AppRunner, Experiment } from "../runner/runner.ts";
 import { callOf, plannedRequestOf, preemptionsOf, responseTo } from "../runner/sequence.ts";
-import { isListed } from "../settings.ts";
-import type { Candidates, RacePlan } from "./candidates.ts";
-import { affinityOf } from "./conflicts.ts";
+import type { RacePlan } from "./candidates.ts";
 import type { Findings } from "./findings.ts";
 import { type Interleaving, interleavingsOf } from "./schedules.ts";
 
@@ -21,9 +18,28 @@ interface Open {
   readonly interleavings: Interleaving[];
 }
 
+/** Two operations that conflict, or one with itself. */
+export interface OperationPair {
+  readonly first: string;
+  readonly second: string;
+  /** The plans in which they overlap, the likeliest to fail first. `withThird`: a third request overlaps them too. */
+  plans(withThird: boolean): Iterator<RacePlan>;
+  /** Whether the plan has values that are not known to be valid, so that a 5xx without an overlap is no finding. */
+  isGuessed(plan: RacePlan): boolean;
+}
+
+export interface SearchLimits {
+  /** In the unit of `AppRunner.cost`. */
+  readonly budget: number;
+  /** How many requests can overlap. */
+  readonly maxMembers: number;
+  /** Whether schedules with two preemptions or three requests follow when those with one have found no wrong data. */
+  readonly goesDeeper: boolean;
+}
+
+/** The state of the search for one pair. */
 interface Pair {
-  readonly firsts: readonly WorkingRequest[];
-  readonly seconds: readonly WorkingRequest[];
+  readonly operations: OperationPair;
   /** The plans that have not been looked at. */
   plans: Iterator<RacePlan> | undefined;
   /** What is to be tried once those are used up, and what only after all pairs have come that far. */
@@ -52,32 +68,23 @@ const plansPerVisit = 6;
 const costAfterFinding = 150;
 const maxKeptPlans = 6;
 
-function pairsOf({ known }: Discovery, runner: AppRunner): Pair[] {
-  const byOperation = new Map<string, WorkingRequest[]>();
-  for (const one of known)
-    if (!isListed(runner.settings.exempt, one.template.f))
-      byOperation.set(one.template.f, [...(byOperation.get(one.template.f) ?? []), one]);
-  const all = [...byOperation.values()];
-  const writes = all.filter(([one]) => !isRead(one!.template));
-  const reads = all.filter(([one]) => isRead(one!.template));
-  const scored = writes.flatMap((firsts, i) =>
-    [...writes.slice(i), ...reads].map((seconds) => {
-      const affinity = Math.max(
-        ...firsts.flatMap((first) => seconds.map((second) => affinityOf(first, second, !runner.rewinds, writes.length))),
-      );
-      return { firsts, seconds, affinity };
-    }),
-  );
-  // A read that stores something, as one that creates a cart when there is none does, can race with itself.
-  const storing = reads
-    .filter((some) => some.some(({ activity }) => activity.steps.some(({ kind, commits }) => kind === "sql" && commits)))
-    .map((some) => ({ firsts: some, seconds: some, affinity: 1 }));
-  return [...scored, ...storing]
-    .filter(({ affinity }) => affinity > 0)
-    .sort((a, b) => b.affinity - a.affinity)
-    .map(({ firsts, seconds }) => ({
-      firsts,
-      seconds,
+/** The plan with its group in the order of this interleaving, and with its preemptions. */
+export function scheduled(plan: RacePlan, interleaving: Interleaving): RacePlan {
+  const members = plan.filter((one) => preemptionsOf(one) !== undefined);
+  const group = interleaving.map(([member, preempt]) => ({ ...members[member]!, op: { ...members[member]!.op, preempt } }));
+  return plan.map((one) => group[members.indexOf(one)] ?? one);
+}
+
+export function* searchRaces(
+  runner: AppRunner,
+  operationPairs: readonly OperationPair[],
+  findings: Findings,
+  { budget, maxMembers, goesDeeper }: SearchLimits,
+): Experiment<Races> {
+  const maxCost = runner.cost + budget;
+  const pairs = operationPairs.map(
+    (operations): Pair => ({
+      operations,
       plans: undefined,
       likely: [],
       further: [],
@@ -86,27 +93,8 @@ function pairsOf({ known }: Discovery, runner: AppRunner): Pair[] {
       interleavings: 0,
       isClosed: false,
       wasRefused: false,
-    }));
-}
-
-/** The plan with its group in the order of this interleaving, and with its preemptions. */
-function scheduled(plan: RacePlan, interleaving: Interleaving): RacePlan {
-  const members = plan.filter((one) => preemptionsOf(one) !== undefined);
-  const group = interleaving.map(([member, preempt]) => ({ ...members[member]!, op: { ...members[member]!.op, preempt } }));
-  return plan.map((one) => group[members.indexOf(one)] ?? one);
-}
-
-/** `budget`: in the lab's unit. `maxMembers`: how many requests can overlap. */
-export function* searchRaces(
-  runner: AppRunner,
-  discovery: Discovery,
-  candidates: Candidates,
-  findings: Findings,
-  budget: number,
-  maxMembers: number,
-): Experiment<Races> {
-  const maxCost = runner.cost + budget;
-  const pairs = pairsOf(discovery, runner);
+    }),
+  );
   const kept = new Map<Pair, RacePlan[]>();
   let foundAtCost: number | undefined;
 
@@ -121,7 +109,7 @@ export function* searchRaces(
         actions: [...setUp, ...order].map(plannedRequestOf),
         last: last.map(plannedRequestOf),
       });
-      if (!candidates.guessed.has(plan)) findings.addSerialError([...setUp, ...order, ...last], serial);
+      if (!pair.operations.isGuessed(plan)) findings.addSerialError([...setUp, ...order, ...last], serial);
       if (!setUp.every(({ id }) => isSuccess(responseTo(serial, id)))) return undefined;
       for (const [i, { id }] of members.entries()) {
         if (isSuccess(responseTo(serial, id)) && (activities[i] === undefined || order[0]!.id === id))
@@ -185,16 +173,16 @@ export function* searchRaces(
     return undefined;
   }
 
-  for (const pair of maxMembers < 2 ? [] : pairs) pair.plans = candidates.ofPair(pair.firsts, pair.seconds, false);
+  for (const pair of maxMembers < 2 ? [] : pairs) pair.plans = pair.operations.plans(false);
   const cutShortBy = yield* visitAll();
   // Two operations that never both succeed from one state cannot race.
   const isImpossible = (pair: Pair): boolean =>
-    pair.wasRefused && pair.plans === undefined && !kept.has(pair) && pair.firsts !== pair.seconds;
+    pair.wasRefused && pair.plans === undefined && !kept.has(pair) && pair.operations.first !== pair.operations.second;
   const possible = pairs.filter((pair) => !isImpossible(pair));
-  if (cutShortBy === undefined && !findings.all.some(({ kind }) => kind === "wrong-data")) {
+  if (goesDeeper && cutShortBy === undefined && !findings.all.some(({ kind }) => kind === "wrong-data")) {
     for (const pair of possible) {
       pair.likely = pair.further.slice(0, 3);
-      if (maxMembers > 2 && kept.has(pair)) pair.plans = candidates.ofPair(pair.firsts, pair.seconds, true);
+      if (maxMembers > 2 && kept.has(pair)) pair.plans = pair.operations.plans(true);
     }
     yield* visitAll();
   }
@@ -208,10 +196,10 @@ export function* searchRaces(
           : "the budget ended";
   return {
     pairs: possible.map((pair) => {
-      const { firsts, seconds, status, interleavings, reason = status === "not-tried" ? whyNotTried(pair) : undefined } = pair;
+      const { operations, status, interleavings, reason = status === "not-tried" ? whyNotTried(pair) : undefined } = pair;
       return {
-        first: firsts[0]!.template.f,
-        second: seconds[0]!.template.f,
+        first: operations.first,
+        second: operations.second,
         status,
         interleavings,
         ...(reason !== undefined && { reason }),

@@ -4,7 +4,9 @@ import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Coverage, OperationCoverage, PairCoverage } from "../../check/coverage.ts";
 import { countOf } from "../../text/count.ts";
 import { isRead } from "../call.ts";
+import { describeAccepted } from "../checks/accepted.ts";
 import { checkRewinding } from "../checks/rewinding.ts";
+import { logTablesOf, severities, severityOf } from "../checks/severity.ts";
 import { GeneratedValues, listPlaces, placeOf } from "../compare/generated-values.ts";
 import type { Rule } from "../compare/rules.ts";
 import { type Discovery, discoverRequests } from "../requests/discovery.ts";
@@ -16,6 +18,7 @@ import { isListed, type Settings } from "../settings.ts";
 import { Candidates, planOf, type RacePlan } from "./candidates.ts";
 import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
+import { pairsOf } from "./pairs.ts";
 import { type Races, searchRaces } from "./races.ts";
 import { notesOnRealProcesses, withoutEmptyPasses } from "./real-processes.ts";
 import { searchTornReads } from "./torn-reads.ts";
@@ -32,6 +35,8 @@ export interface SearchResult {
   readonly singles: readonly Single[];
   readonly rules: readonly (readonly [place: string, Rule])[];
   readonly rewinds: boolean;
+  /** The tables that many operations append to and none reads. */
+  readonly logTables: readonly string[];
 }
 
 /** In tries of a small app. A start of the app, and a try with many steps, count as several. */
@@ -55,7 +60,8 @@ function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
   const discovery = yield* discoverRequests(runner, reruns);
   const candidates = new Candidates(discovery, settings, reruns.clients);
   const evidence = new GeneratedValues();
-  const findings = new Findings(runner, evidence, reruns);
+  const logTables = logTablesOf(discovery.known.map(({ template, activity }) => [template.f, activity]));
+  const findings = new Findings(runner, evidence, { logTables, announce: reruns.announce });
   const notes: string[] = [];
   const writes = discovery.known.filter(({ template }) => !isRead(template));
   const { seeInside } = runner.can;
@@ -73,14 +79,8 @@ function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
     if (afterStart.state?.hasDatabase === false && writes.length === discovery.known.length)
       notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
   }
-  const searched = yield* searchRaces(
-    runner,
-    discovery,
-    candidates,
-    findings,
-    budgetOf(settings, writes.length),
-    reruns.clients.length,
-  );
+  const limits = { budget: budgetOf(settings, writes.length), maxMembers: reruns.clients.length, goesDeeper: true };
+  const searched = yield* searchRaces(runner, pairsOf(discovery, candidates, runner), findings, limits);
   const races = seeInside ? searched : yield* withoutEmptyPasses(searched, runner, discovery, candidates);
   for (const { builder, execution } of discovery.broken)
     findings.addSerialError(planOf(builder, reruns.clients), execution, true);
@@ -97,9 +97,10 @@ function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
   );
   const unreached = [...discovery.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
   return {
-    findings: bySeriousness(findings.all),
+    findings: bySeriousness(findings.all, logTables),
     coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
     notes: [
+      ...describeAccepted(findings.accepted),
       ...unreached.map(([f, why]) => `${f} never succeeded: ${why}`),
       ...[...findings.alwaysFailing.values()]
         .filter((names) => names.length > 1)
@@ -121,6 +122,7 @@ function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
       })),
     rules: [...evidence.rules],
     rewinds: runner.rewinds,
+    logTables,
   };
 }
 
@@ -134,11 +136,11 @@ function idleWritesOf({ known, authentication }: Discovery): string[] {
 function withFaults(races: SearchResult, reruns: Reruns): SearchResult {
   const runner = new ScriptedRunner(reruns, races.rewinds);
   const evidence = new GeneratedValues(races.rules);
-  const findings = new Findings(runner, evidence, reruns);
+  const findings = new Findings(runner, evidence, { logTables: races.logTables, announce: reruns.announce });
   const { tried, notes } = runner.run(
     searchFaults(runner, races.singles, findings, reruns, budgetOf(runner.settings, races.singles.length)),
   );
-  const all = bySeriousness([...findings.all, ...races.findings]);
+  const all = bySeriousness([...findings.all, ...races.findings], races.logTables);
   return {
     ...races,
     findings: all,
@@ -148,8 +150,10 @@ function withFaults(races: SearchResult, reruns: Reruns): SearchResult {
   };
 }
 
-const bySeriousness = (findings: readonly Finding[]): Finding[] =>
-  findings.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
+function bySeriousness(findings: readonly Finding[], logTables: readonly string[]): Finding[] {
+  const rankOf = ({ impact }: Finding): number => severities.indexOf(severityOf(impact, logTables));
+  return findings.toSorted((a, b) => rankOf(a) - rankOf(b) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
+}
 
 function notesOf({ warnings, writtenByReads }: Findings): string[] {
   return [

@@ -50,7 +50,8 @@ export class Activities {
         commits = writes.length > 0 && error === undefined && rolledBack !== true;
       } else if (verb === "ROLLBACK" && !/\bTO\b/i.test(text)) this.transactions.delete(key);
     }
-    return reads.length + writes.length === 0 ? undefined : { kind: language, verb, text, from, to, reads, writes, commits };
+    if (reads.length + writes.length === 0) return undefined;
+    return { kind: language, verb, text, from, to, reads, writes, commits, ...(error !== undefined && { error }) };
   }
 
   /** A process that starts again numbers its connections from the beginning. */
