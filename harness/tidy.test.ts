@@ -97,6 +97,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "protocol.ts",
   ],
   "worlds/live": ["worlds/app", "scenario/scenario.ts", "worlds", "check/checkers", "sim", "text", "protocol.ts"],
+  "races/suite": ["races", "worlds/live", "worlds/app", "worlds", "check/checkers", "check", "sim", "text", "protocol.ts"],
   "worlds/maelstrom": [
     ...hosted,
     "scenario/scenario.ts",
@@ -109,7 +110,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "protocol.ts",
   ],
   ...Object.fromEntries(
-    upper.map((layer, i) => [layer, [...upper.slice(0, i), ...(hosting.includes(layer) ? hosted : []), ...lower]]),
+    upper.map((layer, i) => [
+      layer,
+      [...upper.slice(0, i), ...(hosting.includes(layer) ? [...hosted, "races/suite"] : []), ...lower],
+    ]),
   ),
 };
 
@@ -358,6 +362,7 @@ describe("the source tree", () => {
         path.startsWith("harness/worlds/live/") ||
         path.startsWith("harness/worlds/maelstrom/") ||
         path.startsWith("harness/races/learn/") ||
+        path.startsWith("harness/races/suite/") ||
         path.startsWith("harness/dev/bench/") ||
         path.startsWith("harness/dev/build/") ||
         path.startsWith("harness/cli/")

@@ -15,7 +15,8 @@ import { bundlePage } from "./page.ts";
 
 // npm starts scripts at the top of the checkout, so all paths in this folder begin there.
 const cli = resolve("dist/harness/cli.js");
-const template = "harness/cli/init/template";
+/** Folders that are shipped as they are. */
+const copied = ["harness/cli/init/template", "harness/races/suite/agents/python"];
 const builtFrom = "dist/.fingerprint";
 
 /** Checks the types, and writes the declarations for users and the single modules that benchmarks and some tests load. */
@@ -63,8 +64,10 @@ if (!existsSync("schema.json") || !existsSync(builtFrom) || readFileSync(builtFr
   const bundled = await Promise.all([bundleProgram(), bundlePage()]);
   writeEntries();
   writeFileSync("dist/THIRD-PARTY-NOTICES.txt", notices(bundled.flat()));
-  rmSync(join("dist", template), { recursive: true, force: true });
-  cpSync(template, join("dist", template), { recursive: true });
+  for (const folder of copied) {
+    rmSync(join("dist", folder), { recursive: true, force: true });
+    cpSync(folder, join("dist", folder), { recursive: true });
+  }
   writeSchemas();
   fillCodeCache();
   writeFileSync(builtFrom, now);

@@ -49,9 +49,16 @@ export async function bundleProgram(): Promise<readonly string[]> {
   writeLineTable();
   await build({ ...common, entryPoints: ["harness/dev/build/loader.ts"], outfile: loaderFile });
   // Each is a process of its own in every live run, which would take longer to load all of seedquake.
-  const helpers = { supervisor: "supervisor/main", preload: "inside/preload", client: "inside/client", stub: "inside/stub" };
+  const helpers = {
+    supervisor: "worlds/live/supervisor/main",
+    preload: "worlds/live/inside/preload",
+    client: "worlds/live/inside/client",
+    stub: "worlds/live/inside/stub",
+    "race-supervisor": "races/suite/supervisor/main",
+    "race-agent": "races/suite/agents/node/main",
+  };
   const entryPoints = Object.entries(helpers).map(([name, path]) => ({
-    in: `harness/worlds/live/${path}.ts`,
+    in: `harness/${path}.ts`,
     out: `live-${name}`,
   }));
   await build({ ...common, entryPoints, external, outdir: "dist/bundle", outExtension: { ".js": ".cjs" } });

@@ -21,11 +21,8 @@ export interface Impact {
 
 export const wrongData: Impact = { severity: "wrong-data", tables: [] };
 
-/** A table is a log if at least this many operations append to it. */
-const minAppenders = 3;
-
-/** The tables that many operations append to, and that none reads or changes. `activities`: pairs of an operation and what it did. */
-export function logTablesOf(activities: Iterable<readonly [operation: string, Pick<Activity, "steps">]>): string[] {
+/** The tables that at least `minAppenders` operations append to, and that none reads or changes. `activities`: pairs of an operation and what it did. */
+export function logTablesOf(activities: Iterable<readonly [operation: string, Pick<Activity, "steps">]>, minAppenders = 3): string[] {
   const appenders = new Map<string, Set<string>>();
   const used = new Set<string>();
   for (const [operation, { steps }] of activities) {

@@ -32,7 +32,7 @@ export interface AgentSettings {
 export interface Test {
   /** Relative to the project, with forward slashes. */
   readonly file: string;
-  /** The full name within its file, as the runner prints it: "orders > pays once", "OrderTests.test_pay". */
+  /** The full name within its file, as the runner prints it: "orders > pays once", "OrderTests.test_pay". Empty for the hooks of the file. */
   readonly name: string;
 }
 
@@ -58,10 +58,10 @@ export const maxBodyBytes = 1_000_000;
 
 export type AgentMessage =
   /** The first message. `forks`: attempts run in copies of the process, which open connections of their own. */
-  | { readonly kind: "hello"; readonly pid: number; readonly language: "node" | "python"; readonly forks: boolean }
+  | { readonly kind: "hello"; readonly pid: number; readonly forks: boolean }
   | { readonly kind: "test-began"; readonly test: Test }
   | { readonly kind: "test-ended"; readonly test: Test; readonly hasFailed: boolean }
-  /** The write routes of a router, named as in `route` below. It may come several times. */
+  /** The write routes of a router, named as in `route` below, with "*" for a method that is unknown. It may come several times. */
   | { readonly kind: "routes"; readonly routes: readonly string[] }
   /** The process has opened an SQLite database, or has tried to reach a container engine. */
   | { readonly kind: "uses"; readonly what: "sqlite" | "containers" }

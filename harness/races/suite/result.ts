@@ -44,6 +44,8 @@ export interface SavedRace {
   /** How the other request was derived, such as "copy" or "other user". */
   readonly variation: string;
   readonly schedule: Interleaving;
+  /** The tables that the whole suite has shown to be logs, which a few tests cannot show again. */
+  readonly logTables: readonly string[];
 }
 
 /** A statement of a request in a finding. `statement.operation` is the id of the request in the history. */

@@ -17,6 +17,8 @@ import { Overlaps } from "./overlaps.ts";
 
 export interface GateSite {
   readonly timings: Timings;
+  /** Whether statements before the first request are reported too. Those of migrations would fill a trace. */
+  readonly reportsAll?: boolean;
   tell(news: GateNews | StatementNews): void;
   readonly processes: {
     /** Whether a thread of the app or of a client is running or ready to run. */
@@ -24,6 +26,8 @@ export interface GateSite {
     cpuMs(): number;
   };
 }
+
+type GateInspector = Pick<Inspector, "converse" | "refresh" | "blockedSessions" | "query">;
 
 interface Request {
   readonly id: string;
@@ -40,6 +44,8 @@ interface Lane {
   readonly from: NodeId;
   readonly database: NodeId;
   readonly conversation: Conversation;
+  /** Whether its open transaction has changed data. */
+  hasWritten?: boolean;
   /** Whose statement or transaction is on the connection. */
   owner?: Request | "background" | undefined;
   /** Who was running when data arrived that had to wait for the current statement. */
@@ -64,9 +70,10 @@ export class Gate {
   /** How many requests other than GET have succeeded. */
   writeCount = 0;
   private readonly site: GateSite;
-  private readonly inspectors = new Map<NodeId, Inspector>();
+  private readonly inspectors = new Map<NodeId, GateInspector>();
   private readonly lanes = new Set<Lane>();
-  private readonly background = new Background();
+  private readonly lanesByConnection = new WeakMap<Duplex, Lane>();
+  private background = new Background();
   private readonly overlaps = new Overlaps();
   private readonly held = new Map<number, { readonly request: Request; readonly pass: () => void }>();
   /** The requests in progress. The one that was started or released last comes last. */
@@ -89,12 +96,12 @@ export class Gate {
   }
 
   /** Returns the function that opens a connection to this database through the gate. */
-  add(database: NodeId, port: number, inspector: Inspector): (from: NodeId) => Duplex {
+  add(database: NodeId, port: number, inspector: GateInspector): (from: NodeId) => Duplex {
     this.inspectors.set(database, inspector);
     return (from) => {
       const lane: Lane = { number: ++this.numbers, from, database, conversation: inspector.converse() };
       this.lanes.add(lane);
-      return new GatedConnection(dial(port, { allowHalfOpen: true }), lane.conversation, {
+      const connection = new GatedConnection(dial(port, { allowHalfOpen: true }), lane.conversation, {
         arrived: () => {
           if (lane.current !== undefined) lane.nextOwner ??= this.running();
         },
@@ -106,7 +113,21 @@ export class Gate {
         },
         closed: () => this.lanes.delete(lane),
       });
+      this.lanesByConnection.set(connection, lane);
+      return connection;
     };
+  }
+
+  /** `connection`: one that a function of `add` has returned. */
+  hasUncommittedWrites(connection: Duplex | undefined): boolean {
+    return connection !== undefined && this.lanesByConnection.get(connection)?.hasWritten === true;
+  }
+
+  /** From now on something other than a request, such as a test, uses the databases. Its statements are no background jobs. */
+  forgetBackground(): void {
+    this.background = new Background();
+    this.ended = [];
+    this.isIdle &&= false;
   }
 
   async obey(order: GateOrder): Promise<void> {
@@ -239,6 +260,7 @@ export class Gate {
     const { reads = [], writes = [], rowCount, error } = outcome;
     const { description, shape } = lane.current!.statement;
     const hasChanged = writes.length > 0 && rowCount !== 0 && error === undefined && description.verb !== "SELECT";
+    lane.hasWritten = inTransaction && (hasChanged || lane.hasWritten === true);
     const named = (names: readonly string[]): readonly string[] =>
       description.language === "sql" ? names : names.map(tableOfKey);
     if (typeof lane.owner === "object") this.background.seenInRequest(lane.number);
@@ -258,8 +280,7 @@ export class Gate {
   }
 
   private report({ owner, current, from, number, database }: Lane, outcome: Partial<StatementNews["statement"]>): void {
-    // The statements of migrations would fill the trace.
-    if (this.latest === undefined) return;
+    if (this.latest === undefined && this.site.reportsAll !== true) return;
     const request = typeof owner === "object" ? owner : this.running();
     const statement = {
       ...current!.statement.description,

@@ -30,12 +30,18 @@ export interface OfferedDatabase {
 
 const readyTimeoutMs = 60_000;
 
-async function startServer(supervisor: Supervisor, { service: id, real, kept }: DatabaseOptions): Promise<RealService> {
+/** Starts the server at its port `real`, as the supervisor's child `id`. @throws if it is not installed or does not start */
+export async function startServer(
+  supervisor: Supervisor,
+  options: DatabaseOptions,
+  id: string = options.service,
+): Promise<RealService> {
+  const { real, kept } = options;
   const folder = supervisor.folderOf(id);
   const env = { PATH: process.env["PATH"], HOME: folder, TZ: "UTC" };
   const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
   const site = { role: id, folder, from: folder, kept, real, run, isInspected: true, prepared: undefined, keepsNames: true };
-  const service = realServices[id]!({} as never, site);
+  const service = realServices[options.service]!({} as never, site);
   const { command, owner, farewell, stopSignal } = service;
   let isReady = false;
   const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell, stopSignal }, (line) => {

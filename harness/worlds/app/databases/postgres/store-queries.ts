@@ -41,12 +41,18 @@ const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 /** The schema may change at any time. A state cannot be restored after a change of a definition, a large object or a materialized view. */
 export class StoreQueries {
   private readonly polls: boolean;
+  private readonly isBorrowed: boolean;
+  private statusQuery = "EXECUTE status";
   private catalog: Catalog | undefined;
   private known = new Map<string, Known>();
   private readonly stale = new Set<string>();
 
-  /** With `polls`, it finds the changed tables by the transaction ids of their rows. Otherwise `changed` must name them. */
-  constructor(polls: boolean) {
+  /**
+   * With `polls`, it finds the changed tables by the transaction ids of their rows. Otherwise `changed` must name them. With `isBorrowed`,
+   * the session is someone else's and in a transaction, so nothing is prepared and every table is read each time.
+   */
+  constructor(polls: boolean, isBorrowed = false) {
+    this.isBorrowed = isBorrowed;
     this.polls = polls;
   }
 
@@ -64,7 +70,7 @@ export class StoreQueries {
       const known = this.known.get(quoted);
       // A statement names the parent of the partition that it writes.
       const isNamed = stale.has(name) || (isPartition && stale.size > 0);
-      return known?.layout !== layout || known.version !== status.versions[i] || isNamed;
+      return known?.layout !== layout || known.version !== status.versions[i] || isNamed || this.isBorrowed;
     });
     if (!(yield* this.readRows(due))) return undefined;
     stale.clear();
@@ -142,7 +148,9 @@ export class StoreQueries {
       ...catalog.sequences.map(({ quoted }) => `(SELECT last_value || ', ' || is_called FROM ${quoted})`),
       ...(this.polls ? catalog.relations : []).map(({ quoted }) => versionOf(`ONLY ${quoted}`)),
     ];
-    if ((yield `DEALLOCATE ALL; PREPARE status AS SELECT unnest(ARRAY[${values.join()}])`) === undefined) return false;
+    const select = `SELECT unnest(ARRAY[${values.join()}])`;
+    if (this.isBorrowed) this.statusQuery = select;
+    else if ((yield `DEALLOCATE ALL; PREPARE status AS ${select}`) === undefined) return false;
     this.catalog = catalog;
     const names = new Set(catalog.relations.map(({ quoted }) => quoted));
     this.known = new Map([...this.known].filter(([quoted]) => names.has(quoted)));
@@ -153,7 +161,7 @@ export class StoreQueries {
   private *readStatus(): Queries<Status | undefined> {
     const { catalog } = this;
     if (catalog === undefined) return undefined;
-    const [version, contents, ...values] = (yield "EXECUTE status")?.[0]?.map(([value]) => value!) ?? [];
+    const [version, contents, ...values] = (yield this.statusQuery)?.[0]?.map(([value]) => value!) ?? [];
     if (version !== catalog.version) return undefined;
     const count = catalog.sequences.length;
     return { fixed: `${catalog.definitions} ${contents}`, sequences: values.slice(0, count), versions: values.slice(count) };
@@ -163,7 +171,8 @@ export class StoreQueries {
     if (due.length === 0) return true;
     // A column may have any name, and only `r.*` always means the row.
     const selects = due.map(({ quoted }) => `SELECT ROW(r.*)::text, to_json(r.*) FROM ONLY ${quoted} r LIMIT ${maxRows + 1}`);
-    const results = (yield this.withVersions(["SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", ...selects], due))?.slice(1);
+    const isolation = this.isBorrowed ? [] : ["SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"];
+    const results = (yield this.withVersions([...isolation, ...selects], due))?.slice(isolation.length);
     if (results === undefined) return false;
     for (const [i, { quoted, key, layout }] of due.entries()) {
       const found = results[i]!;

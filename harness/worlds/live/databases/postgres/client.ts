@@ -38,19 +38,24 @@ async function exchange({ send, receive }: Line, request: Buffer): Promise<Buffe
   return messages;
 }
 
+/** The rows in the server's response to a query. @throws the server's error */
+export function resultsOf(messages: readonly Buffer[]): Results {
+  const results: Results = [[]];
+  for (const one of messages) {
+    if (letterOf(one) === "E") throw new Error(problemOf(one).text);
+    if (letterOf(one) === "C") results.push([]);
+    if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));
+  }
+  return results;
+}
+
 /** Connects with the first query, and again after the connection has ended. */
 export function postgresClient(port: number, database = "postgres"): PostgresClient {
   const logIn = async (line: Line): Promise<void> => void (await exchange(line, startup({ ...settings, database })));
   const connection = new OwnConnection(port, messageLength, logIn);
   return {
     async query(sql) {
-      const results: Results = [[]];
-      for (const one of await connection.inTurn((line) => exchange(line, query(sql)))) {
-        if (letterOf(one) === "E") throw new Error(problemOf(one).text);
-        if (letterOf(one) === "C") results.push([]);
-        if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));
-      }
-      return results;
+      return resultsOf(await connection.inTurn((line) => exchange(line, query(sql))));
     },
     close: () => connection.close(),
   };

@@ -11,10 +11,11 @@ export const withoutNulls = (results: Results | undefined): (string | undefined)
 
 /**
  * `query` needs a superuser's session of its own, outside any transaction, because the store prepares a statement there. `restore` also takes
- * a state that another store has read from a copy of the database. `read` throws the server's error if it cannot be read.
+ * a state that another store has read from a copy of the database. `read` throws the server's error if it cannot be read. With `isBorrowed`,
+ * `query` runs inside a transaction of someone else, and only `read` may be called.
  */
-export function postgresStore(query: (sql: string) => Promise<Results>): ServerStore<State> {
-  const store = new StoreQueries(true);
+export function postgresStore(query: (sql: string) => Promise<Results>, { isBorrowed = false } = {}): ServerStore<State> {
+  const store = new StoreQueries(!isBorrowed, isBorrowed);
   let last: Promise<unknown> = Promise.resolve();
   let failure: unknown;
   const ask = (sql: string): Promise<Results | undefined> =>

@@ -1,0 +1,2 @@
+/** The agent for Node.js. */
+export {};

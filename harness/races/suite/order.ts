@@ -1,0 +1,40 @@
+/** What `raceTests` and the process of its supervisor send each other. Each message is one line of JSON. */
+
+import type { AgentSettings, Test } from "./protocol.ts";
+import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
+
+/** The first line. Any further line interrupts the run. */
+export interface Order extends SuiteOptions {
+  /** False if the tests only run, to show which of them fail without attempts. */
+  readonly races: boolean;
+  readonly only: AgentSettings["only"];
+  /** The file that Node.js preloads, and the folder of Python's start-up hook. */
+  readonly agents: { readonly node: string; readonly python: string };
+}
+
+/** What one run of the test command has shown. */
+export interface Outcome extends Pick<SuiteResult, "findings" | "coverage" | "uncalled" | "notes" | "attempts"> {
+  /** Undefined if the command was stopped. */
+  readonly exitCode: number | undefined;
+  readonly stoppedBy: "time" | "bail" | "interrupt" | undefined;
+  /** Why the command could not be run, or a database did not start. */
+  readonly error: string | undefined;
+  readonly lastLines: readonly string[];
+  readonly testCount: number;
+  readonly failed: readonly Test[];
+  /** What explains a run in which nothing was raced. */
+  readonly evidence: {
+    readonly databases: readonly string[];
+    readonly uses: readonly string[];
+    readonly otherStores: readonly string[];
+    readonly writeRequests: number;
+    /** What isolation has refused, such as a host name. */
+    readonly refused: string | undefined;
+  };
+}
+
+export type SupervisorEvent =
+  | { readonly kind: "output"; readonly text: string }
+  | { readonly kind: "progress"; readonly state: Parameters<SuiteListener["progress"]>[0] }
+  | { readonly kind: "finding"; readonly finding: SuiteFinding }
+  | { readonly kind: "outcome"; readonly outcome: Outcome };

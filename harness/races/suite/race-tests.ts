@@ -1,0 +1,103 @@
+/** Finds races with a project's own tests. It runs them under a supervisor, and again without attempts where some have failed. */
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import { fileURLToPath } from "node:url";
+import { helperFile } from "../../worlds/live/helpers.ts";
+import { standards } from "../../worlds/live/isolation/endpoints.ts";
+import { startIsolated } from "../../worlds/live/isolation/sandbox.ts";
+import { hostsIn, readProjectVariables } from "./addresses.ts";
+import type { Order, Outcome, SupervisorEvent } from "./order.ts";
+import { problemOf } from "./problems.ts";
+import type { Test } from "./protocol.ts";
+import type { SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
+
+/**
+ * With `isIsolated`, the caller must have checked that isolation is available. When `interrupt` is aborted, the result has what was found
+ * until then.
+ * @throws if the project cannot be isolated, or the supervisor ends without a result
+ */
+export async function raceTests(options: SuiteOptions, listener: SuiteListener, interrupt?: AbortSignal): Promise<SuiteResult> {
+  const beganMs = performance.now();
+  const hosts = [...options.hosts, ...hostsIn([process.env, ...readProjectVariables(options.folder).reverse()])];
+  const agents = { node: helperFile("race-agent"), python: fileURLToPath(new URL("agents/python", import.meta.url)) };
+  const run = (races: boolean, only: Order["only"]): Promise<Outcome> => {
+    const timeMs = options.timeMs === undefined ? undefined : Math.max(0, options.timeMs - (performance.now() - beganMs));
+    return runSupervisor(
+      { ...options, hosts, agents, races, only, timeMs },
+      races ? listener : { ...listener, progress() {} },
+      interrupt,
+    );
+  };
+  const outcome = options.isReplay ? await replay(options, (only) => run(true, only)) : await run(true, undefined);
+  const hasFailed =
+    outcome.error === undefined && outcome.stoppedBy === undefined && (outcome.exitCode !== 0 || outcome.failed.length > 0);
+  let plain = outcome;
+  if (hasFailed && outcome.attempts > 0 && !options.isReplay) {
+    listener.output("\nseedquake: running the failed tests again, without attempts\n");
+    const files = filesOf(outcome.failed);
+    plain = await run(false, files.length > 0 ? { files } : undefined);
+  }
+  const failsToo = (test: Test): boolean => plain.failed.some(({ file, name }) => file === test.file && name === test.name);
+  // A replay runs tests without those before them, so their result says nothing about the suite.
+  const isKnown = hasFailed && plain.stoppedBy === undefined && !options.isReplay;
+  const tests = {
+    count: outcome.testCount,
+    disturbed: isKnown ? outcome.failed.filter((test) => !failsToo(test)) : [],
+    failing: isKnown ? outcome.failed.filter(failsToo) : [],
+    failsByItself: isKnown && (outcome.failed.length > 0 ? outcome.failed.some(failsToo) : plain.exitCode !== 0),
+  };
+  const { findings, coverage, uncalled, notes, attempts } = outcome;
+  const problem = problemOf(options, { ...outcome, stoppedBy: outcome.stoppedBy ?? plain.stoppedBy }, tests);
+  return { findings, coverage, uncalled, notes, attempts, tests, problem, isInterrupted: interrupt?.aborted === true };
+}
+
+const filesOf = (tests: readonly Test[]): string[] => [...new Set(tests.map(({ file }) => file))].filter((file) => file !== "");
+
+/** A test may build on those before it in its file, so the whole files run if the tests alone do not reach the race. */
+async function replay({ saved }: SuiteOptions, run: (only: Order["only"]) => Promise<Outcome>): Promise<Outcome> {
+  const tests = saved.flatMap(({ test, partner }) => [test, ...(partner === undefined ? [] : [partner.test])]);
+  const files = filesOf(tests);
+  if (tests.some(({ file }) => file === "")) return run(undefined);
+  if (tests.some(({ name }) => name === "")) return run({ files });
+  const alone = await run({ files, names: tests.map(({ name }) => name) });
+  return alone.findings.length > 0 || alone.error !== undefined || alone.stoppedBy !== undefined ? alone : run({ files });
+}
+
+function startSupervisor({ isIsolated, folder, hosts }: Order): ChildProcess {
+  const [args, stdio] = [[helperFile("race-supervisor")], ["ignore", "ignore", "inherit", "pipe", "pipe"] as const];
+  // In a session of its own, where no Ctrl-C reaches it.
+  if (!isIsolated) return spawn(process.execPath, args, { cwd: folder, stdio: [...stdio], detached: true });
+  const names = [...hosts.flatMap(({ host }) => host ?? []), ...Object.values(standards).flatMap((standard) => standard.hosts)];
+  const sandbox = { project: folder, hosts: names.filter((name) => !/^[\d.]+$/.test(name)), copiesPackages: true };
+  return startIsolated(sandbox, { args, stdio, cwd: folder });
+}
+
+function runSupervisor(order: Order, listener: SuiteListener, interrupt: AbortSignal | undefined): Promise<Outcome> {
+  const child = startSupervisor(order);
+  const [orders, events] = [child.stdio[3] as Writable, child.stdio[4] as Readable];
+  const stop = (): void => void orders.write("stop\n");
+  orders.on("error", () => {}).write(`${JSON.stringify(order)}\n`);
+  if (interrupt?.aborted === true) stop();
+  interrupt?.addEventListener("abort", stop);
+  let outcome: Outcome | undefined;
+  // JSON has no Infinity, which is the end of a request without a response.
+  const revive = (name: string, value: unknown): unknown =>
+    value === null && /^returned(?:AtUs)?$/.test(name) ? Number.POSITIVE_INFINITY : value;
+  createInterface({ input: events }).on("line", (line) => {
+    const event = JSON.parse(line, revive) as SupervisorEvent;
+    if (event.kind === "output") listener.output(event.text);
+    else if (event.kind === "progress") listener.progress(event.state);
+    else if (event.kind === "finding") listener.finding(event.finding);
+    else outcome = event.outcome;
+  });
+  return new Promise((done, fail) => {
+    child.on("error", fail).on("close", (code) => {
+      interrupt?.removeEventListener("abort", stop);
+      if (outcome === undefined)
+        fail(new Error(`the process that supervises the tests exited with code ${code}, without a result`));
+      else done(outcome);
+    });
+  });
+}

@@ -1,0 +1,195 @@
+/** The search over a whole test suite: chooses the states in which a route is raced, and hands their pairs to the race finder. */
+
+import type { Activity } from "../../../check/checkers/instruments.ts";
+import type { Violation } from "../../../check/checkers/violation.ts";
+import type { PairCoverage } from "../../../check/coverage.ts";
+import { type Call, describeResponse, isSuccess } from "../../call.ts";
+import { logTablesOf } from "../../checks/severity.ts";
+import { GeneratedValues } from "../../compare/generated-values.ts";
+import { hasEffect } from "../../requests/trials.ts";
+import { type AppRunner, type Experiment, execute } from "../../runner/runner.ts";
+import { type Execution, preemptionsOf, responseTo } from "../../runner/sequence.ts";
+import type { RacePlan } from "../../search/candidates.ts";
+import { type Finding, Findings } from "../../search/findings.ts";
+import { type OperationPair, scheduled, searchRaces } from "../../search/races.ts";
+import { conflictingPoints } from "../../search/schedules.ts";
+import type { Test } from "../protocol.ts";
+import type { SavedRace, SuiteOptions } from "../result.ts";
+import type { CapturedRequest } from "./captured.ts";
+import { partnersOf } from "./partners.ts";
+import { type KnownRequest, referencesOf } from "./references.ts";
+import { type Variation, Variations } from "./variations.ts";
+
+export interface ConfirmedRace {
+  readonly finding: Finding;
+  readonly violation: Violation;
+  readonly execution: Execution;
+  readonly race: Omit<SavedRace, "logTables">;
+}
+
+type Source = Pick<SavedRace, "partner" | "variation">;
+
+const maxStatesPerRoute = 3;
+/** A route whose requests cannot be repeated is given up after this many, since each try may disturb a test. */
+const maxFailedRepeats = 3;
+const maxPartnersPerState = 2;
+/** Executions for one state. */
+const budgetPerState = 60;
+const maxRecentCalls = 20;
+
+const isSameTest = (a: Test, b: Test): boolean => a.file === b.file && a.name === b.name;
+
+/** Equal for requests that took the same branch, however often they repeated a statement. */
+const shapeOf = ({ steps }: Activity): string =>
+  [
+    ...new Set(steps.filter(({ verb }) => verb !== "COMMIT").map(({ verb, reads, writes }) => `${verb} ${reads} ${writes}`)),
+  ].join();
+
+function planOf({ setUp = [], pair }: Variation): RacePlan {
+  const calls = [...setUp, ...pair.map((call): Call => ({ ...call, group: 1, preempt: [] }))];
+  return calls.map((op, i) => ({ id: `o${i + 1}`, client: i === calls.length - 1 ? "c2" : "c1", atUs: 0, op }));
+}
+
+export class SuiteSearch {
+  readonly findings: Findings;
+  readonly generatedValues = new GeneratedValues();
+  /** By the two routes. */
+  readonly pairs = new Map<string, PairCoverage>();
+  /** The routes for which it matters whether another request can come between two of their statements. */
+  readonly needOverlap = new Set<string>();
+  private readonly runner: AppRunner;
+  private readonly options: Pick<SuiteOptions, "saved" | "isReplay">;
+  /** One request for each state that was raced. */
+  private readonly known: KnownRequest[] = [];
+  private readonly shapes = new Map<string, Set<string>>();
+  private readonly failedRepeats = new Map<string, number>();
+  private readonly activities: (readonly [route: string, Activity])[] = [];
+  private recent: { readonly call: Call; readonly test: Test }[] = [];
+  /** The state that is being searched. `sources`: where each of its plans came from, by their last request. */
+  private current: { readonly request: KnownRequest; readonly sources: Map<unknown, Source> } | undefined;
+
+  constructor(runner: AppRunner, options: Pick<SuiteOptions, "saved" | "isReplay">, onRace: (race: ConfirmedRace) => void) {
+    this.runner = runner;
+    this.options = options;
+    const self = this;
+    this.findings = new Findings(runner, this.generatedValues, {
+      // Later tests may show more operations that append to a table, so for now one is enough.
+      get logTables() {
+        return self.logTables(1);
+      },
+      confirmed: (finding, violation, execution) => onRace({ finding, violation, execution, race: this.raceOf(finding.plan) }),
+    });
+  }
+
+  /** How many routes have written so far. */
+  get routeCount(): number {
+    return new Set(this.activities.map(([route]) => route)).size;
+  }
+
+  logTables(minAppenders?: number): string[] {
+    return [...new Set([...logTablesOf(this.activities, minAppenders), ...this.options.saved.flatMap((one) => one.logTables)])];
+  }
+
+  /** Whether a request to this route may be raced, before its statements are known. */
+  mayWant(route: string, test: Test): boolean {
+    if (this.savedFor(route, test).length > 0) return true;
+    if (this.options.isReplay) return false;
+    return (this.shapes.get(route)?.size ?? 0) < maxStatesPerRoute && (this.failedRepeats.get(route) ?? 0) < maxFailedRepeats;
+  }
+
+  /** Records a request that has written, and returns whether it should be raced. */
+  wants({ call, test, activity }: Omit<CapturedRequest, "before">): boolean {
+    const isNew = this.shapes.get(call.f)?.has(shapeOf(activity)) !== true;
+    if (isNew) this.activities.push([call.f, activity]);
+    this.recent = [...this.recent.filter((one) => one.test.file === test.file), { call, test }].slice(-maxRecentCalls);
+    return this.savedFor(call.f, test).length > 0 || (isNew && this.mayWant(call.f, test));
+  }
+
+  /** Races the request in the runner's current state. Returns why that was not possible, if it was not. */
+  *race(captured: CapturedRequest): Experiment<string | undefined> {
+    const { call, test, before } = captured;
+    const alone = yield* execute({ actions: [{ id: "o1", call }], last: [] });
+    const [response, activity] = [responseTo(alone, "o1"), alone.activities.get("o1")];
+    if (alone.stop !== undefined) return alone.stop.sentence;
+    if (!isSuccess(response) || !hasEffect(activity!)) {
+      this.failedRepeats.set(call.f, (this.failedRepeats.get(call.f) ?? 0) + 1);
+      if (isSuccess(response)) return "sent again in the same state, it committed nothing";
+      return `sent again in the same state, it got ${response === undefined ? "no response" : describeResponse(response, 60)}, so it depends on more than the databases, such as a file, a mock or a rate limit`;
+    }
+    const isFirstState = !this.shapes.has(call.f);
+    this.shapes.set(call.f, (this.shapes.get(call.f) ?? new Set<string>()).add(shapeOf(captured.activity)));
+    const request: KnownRequest = { call, test, activity: activity!, references: referencesOf(captured) };
+    const saved = this.savedFor(call.f, test);
+    const variations: Variation[] = [{ name: "copy", pair: [call, call] }];
+    if (conflictingPoints(activity!, activity!).length > 0) {
+      this.needOverlap.add(call.f);
+      const earlier = this.recent.map((one) => one.call);
+      if (isFirstState || saved.length > 0)
+        variations.push(...(yield* new Variations(request, before, alone.state!).all(earlier)));
+    }
+    const isSaved = (route: string): boolean => saved.some((one) => [one.route, one.partner?.route].includes(route));
+    const partners = partnersOf(request, this.known, before);
+    const chosen = [
+      ...partners.filter(({ call: other }) => isSaved(other.f)),
+      ...partners
+        .filter(({ call: other }) => !this.options.isReplay && !isSaved(other.f) && !this.pairs.has(keyOf(call.f, other.f)))
+        .slice(0, maxPartnersPerState),
+    ];
+    this.known.push(request);
+    const sources = new Map<unknown, Source>();
+    this.current = { request, sources };
+    const groups = [
+      ...(this.options.isReplay && saved.every(({ partner }) => partner !== undefined)
+        ? []
+        : [{ variations, partner: undefined }]),
+      ...chosen.map(({ from, call: other }) => ({
+        variations: [{ name: "other request", pair: [call, other] } as const],
+        partner: { test: from.test, route: other.f },
+      })),
+    ];
+    const pairs: OperationPair[] = [];
+    for (const { variations: own, partner } of groups) {
+      const plans = own.map(planOf);
+      for (const [i, plan] of plans.entries()) {
+        const variation = own[i]!.name;
+        sources.set(keyOfPlan(plan), { partner, variation });
+        for (const one of saved)
+          if (one.route === call.f && one.variation === variation && one.partner?.route === partner?.route)
+            yield* this.findings.attempt(scheduled(plan, one.schedule), this.findings.newChecker());
+      }
+      // A 5xx without an overlap may come from a mock that is used up, so it is no finding here.
+      pairs.push({ first: call.f, second: partner?.route ?? call.f, plans: () => plans.values(), isGuessed: () => true });
+    }
+    const limits = { budget: budgetPerState, maxMembers: 2, goesDeeper: false };
+    for (const pair of (yield* searchRaces(this.runner, pairs, this.findings, limits)).pairs) this.add(pair);
+    return undefined;
+  }
+
+  private savedFor(route: string, test: Test): SavedRace[] {
+    return this.options.saved.filter((saved) =>
+      [saved, saved.partner].some((one) => one && one.route.split("#")[0] === route.split("#")[0] && isSameTest(one.test, test)),
+    );
+  }
+
+  /** A pair counts by its most telling result in any state. */
+  private add(pair: PairCoverage): void {
+    const key = keyOf(pair.first, pair.second);
+    const known = this.pairs.get(key);
+    const rankOf = ({ status }: PairCoverage): number => ["not-tried", "unknown", "held", "failed"].indexOf(status);
+    const best = known !== undefined && rankOf(known) >= rankOf(pair) ? known : pair;
+    this.pairs.set(key, { ...best, interleavings: pair.interleavings + (known?.interleavings ?? 0) });
+  }
+
+  private raceOf(plan: RacePlan): ConfirmedRace["race"] {
+    const { request, sources } = this.current!;
+    const members = plan.filter((one) => preemptionsOf(one) !== undefined);
+    const schedule = members.map((one) => [one.client === "c1" ? 0 : 1, preemptionsOf(one)!] as const);
+    return { test: request.test, route: request.call.f, ...sources.get(keyOfPlan(plan))!, schedule };
+  }
+}
+
+const keyOf = (...routes: [string, string]): string => routes.sort().join("\n");
+
+/** The same for every schedule of a plan. */
+const keyOfPlan = (plan: RacePlan): string =>
+  JSON.stringify(plan.map(({ id, op }) => JSON.stringify([id, { ...op, preempt: undefined }])).sort());

@@ -1,0 +1,193 @@
+/** Watches each write request of the tests, and pauses the test to race it. Afterwards the databases are as the request left them. */
+
+import type { Activity } from "../../../check/checkers/instruments.ts";
+import type { Statement } from "../../../sim/model/trace.ts";
+import { type Call, isSuccess } from "../../call.ts";
+import { isListed } from "../../settings.ts";
+import { maxBodyBytes, type Test } from "../protocol.ts";
+import { apiResponseOf, callOfRequest, guessRoute } from "../search/captured.ts";
+import type { SuiteSearch } from "../search/search.ts";
+import type { Agent, MessageOf } from "./agents.ts";
+import type { Databases, States } from "./databases.ts";
+import { snapshotOf, stopped, type TestRunner } from "./runner.ts";
+import type { SuiteLog } from "./suite-log.ts";
+import { monotonicMs, type Traffic } from "./traffic.ts";
+
+export interface InterceptorParts {
+  readonly traffic: Traffic;
+  readonly databases: Databases;
+  readonly runner: TestRunner;
+  readonly search: SuiteSearch;
+  readonly log: SuiteLog;
+  /** Whether no further request is raced. */
+  isOver(): boolean;
+  /** The addresses of other database servers to which this process is connected. */
+  foreignServersOf(pid: number): readonly string[];
+  fail(error: unknown): void;
+}
+
+interface Watched {
+  readonly agent: Agent;
+  readonly id: number;
+  readonly test: Test;
+  /** Undefined if the request will not be raced. */
+  readonly before: States | undefined;
+  readonly beganMs: number;
+  isOverlapped: boolean;
+}
+
+/** The test's own request, as the gate knows it. */
+const client = "test";
+
+export class Interceptor {
+  /** The route that is being raced. */
+  racing: string | undefined;
+  private readonly parts: InterceptorParts;
+  private watched: Watched | undefined;
+  /** Requests that have been let through without being watched, and have no response yet. */
+  private readonly unwatched = new Map<Agent, Set<number>>();
+  private requests = 0;
+  private turn: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: InterceptorParts) {
+    this.parts = parts;
+  }
+
+  /** Messages are handled one at a time, so requests that a test sends together stay in their order. Without one, the agent has gone. */
+  handle(agent: Agent, message?: MessageOf<"request" | "response">): void {
+    const test = this.parts.log.testOf(agent);
+    const work = async (): Promise<void> => {
+      if (message?.kind === "request") return this.begin(agent, message, test);
+      const { watched } = this;
+      const isWatched = watched?.agent === agent && (message === undefined || message.id === watched.id);
+      if (message === undefined) this.unwatched.delete(agent);
+      else this.unwatched.get(agent)?.delete(message.id);
+      try {
+        if (message !== undefined) await this.respond(message, isWatched ? watched : undefined);
+      } finally {
+        if (isWatched) this.release();
+        if (message !== undefined) agent.send({ kind: "finish", id: message.id });
+      }
+    };
+    this.turn = this.turn.then(work).catch(this.parts.fail);
+  }
+
+  /** Settles when no message is left to handle. */
+  idle(): Promise<unknown> {
+    return this.turn;
+  }
+
+  private async begin(agent: Agent, { id, method, url, route }: MessageOf<"request">, test: Test): Promise<void> {
+    const { traffic, databases, search, log } = this.parts;
+    if (this.watched !== undefined) {
+      this.watched.isOverlapped = true;
+      this.unwatched.set(agent, (this.unwatched.get(agent) ?? new Set<number>()).add(id));
+      agent.send({ kind: "proceed", id, mayRace: false });
+      return;
+    }
+    const known = route ?? log.routeOf(method, url);
+    const mayRace = !this.parts.isOver() && (known === undefined || search.mayWant(known, test));
+    const before = mayRace ? await databases.watch(agent.forks) : undefined;
+    traffic.pid = agent.pid;
+    traffic.clear();
+    await traffic.gate.obey({
+      kind: "request",
+      request: `t${++this.requests}`,
+      client,
+      operation: known ?? guessRoute(method, url),
+    });
+    const isOverlapped = [...this.unwatched.values()].some(({ size }) => size > 0);
+    this.watched = { agent, id, test, before, beganMs: monotonicMs(), isOverlapped };
+    agent.send({ kind: "proceed", id, mayRace });
+  }
+
+  private release(): void {
+    const { traffic, databases } = this.parts;
+    traffic.gate.responded(client, 0, () => {});
+    traffic.gate.forgetBackground();
+    traffic.pid = undefined;
+    traffic.background = undefined;
+    databases.release();
+    this.watched = undefined;
+  }
+
+  private async respond(message: MessageOf<"response">, watched: Watched | undefined): Promise<void> {
+    const { traffic, search, log, runner } = this.parts;
+    const { request, response } = message;
+    const route = message.route ?? guessRoute(request.method, request.url);
+    const call = callOfRequest(request, route);
+    const hasSucceeded = response !== undefined && isSuccess(apiResponseOf(response, call));
+    log.called(call.f, request.url);
+    if (!hasSucceeded) return;
+    if (watched === undefined) return log.notRaced(call.f, "the test sent it together with another request");
+    const tookMs = monotonicMs() - watched.beganMs;
+    traffic.gate.responded(client, response.status, () => {});
+    // A write may follow the response.
+    if (watched.before !== undefined) await traffic.settle();
+    const activity = traffic.tracker.activities.of(`t${this.requests}`);
+    const otherStores = [...new Set([...message.otherStores, ...this.parts.foreignServersOf(watched.agent.pid)])];
+    if (!traffic.statements.some(({ statement }) => isChange(statement))) return log.changedNothing(otherStores);
+    if (isListed(runner.settings.skip, call.f)) return log.skipped(call.f);
+    log.wrote(call.f);
+    const { test, before } = watched;
+    if (!search.wants({ call, test, activity }) || before === undefined || this.parts.isOver()) return;
+    const obstacle = this.obstacleTo(watched, message, otherStores);
+    const reason = obstacle ?? (await this.race({ ...watched, before }, { call, activity, tookMs }));
+    if (reason !== undefined) log.notRaced(call.f, reason);
+  }
+
+  /** Why the request must not be repeated. */
+  private obstacleTo(
+    { agent, before, isOverlapped }: Watched,
+    message: MessageOf<"response">,
+    otherStores: readonly string[],
+  ): string | undefined {
+    if (otherStores.length > 0) return `it may also use ${otherStores.join(" and ")}, which seedquake cannot restore`;
+    if (message.obstacle !== undefined) return message.obstacle;
+    if (message.request.body.length * 0.75 > maxBodyBytes) return `its body has more than ${maxBodyBytes / 1e6} MB`;
+    if (isOverlapped) return "the test sent it together with another request";
+    if (this.parts.log.runsBeside(agent)) return "another test was running in parallel; run the tests with one worker";
+    if ([...before!.values()].includes(undefined))
+      return "a database could not be read before it, perhaps because the test holds a lock";
+    const uncommitted = this.parts.databases.uncommittedIn(before!);
+    if (uncommitted.some(({ kind }) => !agent.forks || kind !== "postgres"))
+      return "the test runs inside a transaction that it rolls back, which is supported for Python with PostgreSQL; let the tests commit, and clean up by deleting";
+    return undefined;
+  }
+
+  private async race(
+    { agent, id, test, before }: Watched & { readonly before: States },
+    { call, activity, tookMs }: { readonly call: Call; readonly activity: Activity; readonly tookMs: number },
+  ): Promise<string | undefined> {
+    const { databases, runner, search, log } = this.parts;
+    const paused = [...log.agents].filter(({ forks }) => !forks);
+    this.racing = call.f;
+    // The agent of a process that waits in a blocking call cannot reply.
+    for (const other of paused) if (other !== agent) void other.call({ kind: "pause" });
+    if (!agent.forks) await agent.call({ kind: "pause" });
+    let after: States | undefined;
+    try {
+      for (const database of databases.uncommittedIn(before)) await databases.useCopyOf(database);
+      after = await databases.read(before, true);
+      if ([...after.values()].includes(undefined)) {
+        after = undefined;
+        return "a database could not be read after it, perhaps because the test holds a lock";
+      }
+      runner.test = { agent, id, before, tookMs };
+      return await runner.run(search.race({ call, test, activity, before: snapshotOf(before) }));
+    } catch (error) {
+      if (error !== stopped) throw error;
+      return "the search was stopped";
+    } finally {
+      if (after !== undefined && !(await databases.restore(after))) log.notRestored(test);
+      for (const other of paused) other.send({ kind: "resume" });
+      this.racing = undefined;
+    }
+  }
+}
+
+/** Whether the statement has changed data, committed or not. */
+function isChange({ writes = [], error, rowCount, language, verb, text }: Statement): boolean {
+  if (writes.length === 0 || error !== undefined) return false;
+  return language !== "sql" || (rowCount !== 0 && !(verb === "SELECT" && /\bFOR\s|…$/i.test(text)));
+}
