@@ -283,6 +283,16 @@ describe("seedquake check", () => {
     expect([status, err]).toEqual([2, "--html both.html: expected one history for the page, found 2\n"]);
   });
 
+  it("draws a failed operation with --html", async () => {
+    const history =
+      line(0, "invoke", "write", 2, 1) +
+      line(0, "fail", "write", 2, 2) +
+      line(1, "invoke", "read", null, 3) +
+      line(1, "ok", "read", 2, 4);
+    expect((await check(file("failed.jsonl", history), "--html", "failed.html")).status).toBe(1);
+    expect(readFileSync(join(folder, "failed.html"), "utf8")).toContain('"text":"write 2 -> failed"');
+  });
+
   it("says what is wrong with a model, an engine, a format, an initial value, a size", async () => {
     const sentences = await each(
       [

@@ -1,4 +1,4 @@
-/** npm run picture -- REPORT: writes docs/report.png, the README's picture of the tutorial's report. Needs chromium and pngquant on the PATH. */
+/** npm run picture -- REPORT: writes docs/report.png, the README's picture of its scenario's report. Needs chromium and pngquant on the PATH. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
@@ -22,9 +22,9 @@ function findChromium(): string {
 async function screenshot(executablePath: string, file: string): Promise<Buffer> {
   const browser = await chromium.launch({ executablePath, args: ["--disable-lcd-text"] });
   try {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 645 }, colorScheme: "light" });
+    const page = await browser.newPage({ viewport: { width: 1280, height: 816 }, colorScheme: "light" });
     await page.goto(pathToFileURL(file).href);
-    await page.locator("#diagram canvas").first().waitFor();
+    await page.locator("#diagram canvas[data-window]").first().waitFor();
     return await page.screenshot();
   } finally {
     await browser.close();
@@ -33,7 +33,7 @@ async function screenshot(executablePath: string, file: string): Promise<Buffer>
 
 const [report] = process.argv.slice(2);
 if (report === undefined || !existsSync(report))
-  throw new Error("expected the path of a report.html; follow docs/tutorial.md up to the race, and name its report");
+  throw new Error("expected the path of a report.html; run the README's scenario, and name its report");
 const input = await screenshot(findChromium(), report);
 // A palette of 256 colours makes the file much smaller.
 const png = execFileSync("pngquant", ["--nofs", "--strip", "-"], { input });

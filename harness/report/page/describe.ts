@@ -2,9 +2,8 @@
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { type EventWords, eventWords } from "../words/events.ts";
-import { fields, formatData } from "../words/text.ts";
+import { cut, fields, formatData } from "../words/text.ts";
 import type { MarkedOperation } from "./disputed.ts";
-import { shorten } from "./shorten.ts";
 import type { MessageFate, View } from "./view.ts";
 
 export type Operations = ReadonlyMap<string, MarkedOperation>;
@@ -58,5 +57,5 @@ export function rows(content: unknown): [string, string][] {
 }
 
 export function formatLongValue(value: unknown): string {
-  return shorten(formatData(value), 2000);
+  return cut(formatData(value), 2000);
 }

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { FaultBand, StoryStep } from "../html/model.ts";
+import { cut } from "../words/text.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { contentOf, recordOf } from "./causes.ts";
 import { describeRecord, type Operations, rows } from "./describe.ts";
@@ -11,7 +12,6 @@ import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } f
 import { drawDiagram, layout } from "./draw/draw.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
-import { shorten } from "./shorten.ts";
 import { Keys } from "./ui/keys.tsx";
 import type { View } from "./view.ts";
 
@@ -269,7 +269,7 @@ export function Contents({ content, most = 100 }: { readonly content: unknown; r
           {all.slice(0, most).map(([name, value]) => (
             <tr key={name}>
               {name !== "" && <th scope="row">{name}</th>}
-              <td>{most < 100 ? shorten(value, 120) : value}</td>
+              <td>{most < 100 ? cut(value, 120) : value}</td>
             </tr>
           ))}
         </tbody>

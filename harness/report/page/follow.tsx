@@ -1,11 +1,10 @@
 /** Follow one operation: every message, timer and disk write that one request of a client caused. */
 
 import type { JSX } from "preact";
-import { ms } from "../words/text.ts";
+import { cut, ms } from "../words/text.ts";
 import { type OperationTrail, recordOf } from "./causes.ts";
 import { describeRecord, type Operations } from "./describe.ts";
 import { isDisputedRecord, type MarkedOperation } from "./disputed.ts";
-import { shorten } from "./shorten.ts";
 import type { View } from "./view.ts";
 
 interface Props {
@@ -30,7 +29,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
           <option value="">none</option>
           {list.map(({ id, client, text, fromUs, isDisputed }) => (
             <option key={id} value={id} class={isDisputed && "disputed"}>
-              {ms(fromUs)} ms {client}: {shorten(text, 70)}
+              {ms(fromUs)} ms {client}: {cut(text, 70)}
               {isDisputed && " ✗"}
             </option>
           ))}

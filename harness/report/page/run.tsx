@@ -167,7 +167,13 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           {historySection}
         </div>
       )}
-      {anomaly?.cycle !== undefined && <CycleGraph name={anomaly.name} cycle={anomaly.cycle} />}
+      {anomaly?.cycle !== undefined && (
+        <CycleGraph
+          name={anomaly.name}
+          cycle={anomaly.cycle}
+          labels={anomaly.operations.map((place) => history?.operations[place]?.client ?? "?")}
+        />
+      )}
       {cause?.race !== undefined && <RaceSection cause={cause} cursor={cursor} isDisputed={isDisputed} onStep={step} />}
       {page.dashboard?.scores !== undefined && dashboard}
       {view !== undefined && axes !== undefined && (

@@ -49,7 +49,18 @@ describe("plain data", () => {
 
   it("is cut at a width, and never through a character", () => {
     expect(cut("12345", 5)).toBe("12345");
-    expect(cut("123456", 5)).toBe("1234~");
+    expect(cut("abcdef", 5)).toBe("abcd~");
     expect(cut("\u{1f600}\u{1f600}\u{1f600}", 2)).toBe("\u{1f600}~");
   });
+});
+
+it("cuts no number, at any width", () => {
+  expect(cut("write y = 1000001", 13)).toBe("write y = ~");
+  const text = "cas k17 -12.5 to 1000001 -> 6.02e+23, n10";
+  const numbersOf = (some: string): string[] => some.match(/-?\d[\d.e+]*/g) ?? [];
+  for (let width = 1; width <= text.length; width++) {
+    const short = cut(text, width);
+    expect(short.length).toBeLessThanOrEqual(width);
+    expect(numbersOf(short)).toEqual(numbersOf(text).slice(0, numbersOf(short).length));
+  }
 });

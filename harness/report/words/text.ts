@@ -1,9 +1,20 @@
 /** Formatting helpers that all reports share: times, counts, percentages, and plain data on one line. */
 
-import { formatData } from "../../text/data.ts";
+import { cut as cutAnywhere, formatData } from "../../text/data.ts";
 
 export { countOf as count } from "../../text/count.ts";
-export { cut, fields, formatData, visible } from "../../text/data.ts";
+export { fields, formatData, visible } from "../../text/data.ts";
+
+/** At most `width` characters, ending in "~" if something was cut off. A number is kept whole or left out, as a part of it reads as another number. */
+export function cut(text: string, width: number): string {
+  const short = cutAnywhere(text, Math.max(1, width));
+  if (short === text) return text;
+  const end = short.length - 1;
+  // Three more characters show whether the number goes on, even as an exponent.
+  const numbers = [...text.slice(0, end + 3).matchAll(/-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/g)];
+  const split = numbers.find(({ 0: number, index }) => index < end && end < index + number.length);
+  return split === undefined ? short : `${text.slice(0, split.index)}~`;
+}
 
 /** Microseconds as milliseconds with three decimals: "812.345". */
 export function ms(us: number): string {

@@ -1,8 +1,8 @@
 /** Draws faults: bands over the whole height of a board, with their names in strips at its top. */
 
 import type { FaultBand } from "../../html/model.ts";
+import { cut } from "../../words/text.ts";
 import type { Surface } from "../board.tsx";
-import { shorten } from "../shorten.ts";
 import { line } from "./pen.ts";
 
 /** The times are drawn above the strips. */
@@ -59,6 +59,6 @@ function fitLabel(pen: CanvasRenderingContext2D, whole: string, short: string, r
   const wide = pen.measureText(whole).width;
   if (wide <= room) return whole;
   const fits = Math.floor((whole.length * room) / wide) - 1;
-  if (fits >= short.length + 6) return shorten(whole, fits);
+  if (fits >= short.length + 6) return cut(whole, fits);
   return pen.measureText(short).width <= room ? short : "";
 }

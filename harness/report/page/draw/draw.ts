@@ -2,10 +2,10 @@
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { FaultBand } from "../../html/model.ts";
+import { cut } from "../../words/text.ts";
 import type { Pick, Surface } from "../board.tsx";
 import { label, type Operations } from "../describe.ts";
 import { type Filter, shows, showsMessage } from "../filter.ts";
-import { shorten } from "../shorten.ts";
 import type { Arrival, Message, View } from "../view.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
 import { drawDensity, nearestIn } from "./density.ts";
@@ -184,19 +184,19 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
     pen.globalAlpha = back ? 0.2 : 1;
     drawSign(surface, record, spot.x, spot.y);
     spots.push(spot);
-    const text = labelled.has(kind) && !back ? shorten(label(record, operations), 34) : "";
+    const text = labelled.has(kind) && !back ? cut(label(record, operations), 34) : "";
     if (text === "") continue;
     const weighs = kind === "crash" || kind === "restart" || kind === "wipe" || kind === "disk";
     const isInStory = steps.has(n) || steps.has(record.cause);
     labels.add({
       text,
       x: spot.x - 4,
-      y: spot.y + 17,
+      y: spot.y + 15,
       colour: kind === "crash" ? colours.bad : colours.ink,
       weight: weighs || isInStory ? 1 : 3,
       ...(!weighs && !isInStory && { anchored: true }),
       // Under the lane there is room for one line, or for two.
-      ...(laneHeight >= 60 ? { else: [[0, 13]] } : {}),
+      ...(laneHeight >= 60 ? { else: [[0, 15]] } : {}),
     });
   }
   pen.globalAlpha = 1;
@@ -371,7 +371,7 @@ function drawNames({ view }: Scene, { pen, colours }: Surface, lanes: readonly n
     const { id, kind } = view.lanes[lane]!;
     pen.fillStyle = kind === "client" ? colours.client : colours.server;
     pen.font = "bold 12px system-ui, sans-serif";
-    pen.fillText(shorten(id, 13), 4, y(lane));
+    pen.fillText(cut(id, 13), 4, y(lane));
     pen.font = font;
   }
 }

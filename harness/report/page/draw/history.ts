@@ -1,10 +1,10 @@
 /** Draws a history: bars per process, the order that explains them as a path through them, and what no order explains. */
 
 import type { FaultBand } from "../../html/model.ts";
+import { cut } from "../../words/text.ts";
 import type { Pick, Surface } from "../board.tsx";
 import type { MarkedHistory } from "../disputed.ts";
 import type { orderPoints, Row } from "../history/rows.ts";
-import { shorten } from "../shorten.ts";
 import { timeText } from "./axis.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
 import { createScale, drawGutter, drawTicks, type Frame, startSheet } from "./frame.ts";
@@ -90,7 +90,7 @@ export function drawHistory(scene: HistoryScene, surface: Surface): Pick<number>
   Object.assign(pen.canvas, { labels: labels.draw(surface) });
   drawGutter(scene, surface, () => {
     pen.fillStyle = colours.client;
-    for (const [row, { name }] of rows.entries()) pen.fillText(shorten(name, Math.floor(gutter / 6.2)), 4, y(row));
+    for (const [row, { name }] of rows.entries()) pen.fillText(cut(name, Math.floor(gutter / 6.2)), 4, y(row));
   });
   return (px, py) => boxes.find(({ from, to, y: at }) => px >= from - 3 && px <= to + 3 && Math.abs(py - at) <= 12)?.operation;
 }

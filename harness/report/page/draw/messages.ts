@@ -1,6 +1,6 @@
 /** Draws messages: an arrow for each, whose colour, dashes and end say what became of it. */
 
-import { shorten } from "../shorten.ts";
+import { cut } from "../../words/text.ts";
 import type { MessageFate } from "../view.ts";
 import type { Labels } from "./labels.ts";
 import { cross, line, type Pen } from "./pen.ts";
@@ -65,7 +65,7 @@ export function drawMessage(
   const [mx, my] = at(look === "lost" || look === "cut" ? 0.3 : 0.42);
   const tilt = angle > Math.PI / 2 || angle < -Math.PI / 2 ? angle + Math.PI : angle;
   labels?.add({
-    text: shorten(name, Math.floor(length / 8)),
+    text: cut(name, Math.floor(length / 8)),
     // Above its arrow.
     x: mx + 7 * Math.sin(tilt),
     y: my - 7 * Math.cos(tilt),

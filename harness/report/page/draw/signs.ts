@@ -1,8 +1,8 @@
 /** Draws a node's events, with one shape per kind, and a client's operations as bars. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { cut } from "../../words/text.ts";
 import type { MarkedOperation } from "../disputed.ts";
-import { shorten } from "../shorten.ts";
 import type { Labels } from "./labels.ts";
 import { cross, line, type Pen } from "./pen.ts";
 
@@ -19,6 +19,8 @@ export interface Bar {
 
 /** In characters. */
 const longestLabel = 70;
+/** A label that is cut to fewer characters says nothing. */
+const shortestCut = 10;
 
 /**
  * An operation as a bar: filled if it was answered, hollow if it failed, open to the right if its outcome is unknown. A disputed one is red,
@@ -46,15 +48,16 @@ export function drawOperation({ pen, colours }: Pen, operation: MarkedOperation,
   pen.setLineDash([]);
   const x = Math.max(from, 0);
   if (isDisputed) {
-    const label = shorten(text, longestLabel);
+    const label = cut(text, longestLabel);
     // Beside a neighbour's label, it may end at its bar or stand on the other side of it.
     const left = Math.min(0, to - x - label.length * 7.5);
     const others = [0, -2 * labelDy, Math.sign(labelDy) * 15].flatMap((dy) => [[0, dy] as const, [left, dy] as const]);
     labels.add({ text: label, x, y: y + labelDy, colour, weight: -1, strong: true, else: others });
   } else if (room > 40) {
     const fits = Math.floor(room / 6);
-    const label = shorten(text.length > fits ? text.replace(/ -> ok$/, "") : text, fits);
-    if (label !== "") labels.add({ text: label, x: x + 2, y: y - high - 8, colour: colours.ink, weight: 2 });
+    const label = cut(text.length > fits ? text.replace(/ -> ok$/, "") : text, fits);
+    if (!label.endsWith("~") || label.length >= shortestCut)
+      labels.add({ text: label, x: x + 2, y: y - high - 8, colour: colours.ink, weight: 2 });
   }
   if (outcome === "info") labels.add({ text: "?", x: to - 8, y, colour, weight: 2 });
 }

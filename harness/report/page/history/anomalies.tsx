@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { Anomaly, Dependency } from "../../../check/anomaly.ts";
-import { shorten } from "../shorten.ts";
+import { cut } from "../../words/text.ts";
 
 interface Props {
   readonly anomalies: readonly Anomaly[];
@@ -42,8 +42,15 @@ const meanings: Readonly<Record<string, string>> = {
 /** Pixels from one operation to the next. */
 const pitch = 150;
 
+interface CycleProps {
+  readonly name: string;
+  readonly cycle: readonly Dependency[];
+  /** What to call the operations, where no list explains T1, T2, ... */
+  readonly labels?: readonly string[];
+}
+
 /** The operations in a row, with an arrow from each to the next, and one below them from the last to the first. */
-export function CycleGraph({ name, cycle }: { readonly name: string; readonly cycle: readonly Dependency[] }): JSX.Element {
+export function CycleGraph({ name, cycle, labels }: CycleProps): JSX.Element {
   const last = cycle.length - 1;
   const x = (i: number): number => 30 + pitch * i;
   return (
@@ -58,12 +65,12 @@ export function CycleGraph({ name, cycle }: { readonly name: string; readonly cy
               <title>{because}</title>
               <circle cx={x(i)} cy={30} r={20} fill="var(--panel)" stroke="var(--ink)" />
               <text x={x(i)} y={35} fill="var(--ink)">
-                T{i + 1}
+                {labels?.[i] ?? `T${i + 1}`}
               </text>
               <path d={line} fill="none" stroke={colour} stroke-width="2" stroke-dasharray={key === undefined ? "5 4" : "none"} />
               <path d={head} fill={colour} />
               <text x={i < last ? x(i) + pitch / 2 : (x(0) + x(last)) / 2} y={i < last ? 20 : 102} fill={colour}>
-                {key === undefined ? kind : `${kind} ${shorten(key, 13)}`}
+                {key === undefined ? kind : `${kind} ${cut(key, 13)}`}
               </text>
             </g>
           );
