@@ -21,7 +21,7 @@ import { checkResponses } from "../app/stubs/http-stub.ts";
 import { standaloneOnly } from "./databases/mongodb/commands.ts";
 import { helperFile } from "./helpers.ts";
 import type { LiveApp } from "./host.ts";
-import { ancestorsOf, isTooWide } from "./isolation/visible.ts";
+import { ancestorsOf, isTooWide, isWithin } from "./isolation/visible.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
 import { isStub } from "./stubs.ts";
@@ -112,6 +112,9 @@ function isolationOf(name: string, { isolation: value, roles = {} }: Outline, pa
   // A project in another language has no package.json, so its folder shows only in where its commands start.
   const starts = Object.values(roles).flatMap(({ cwd, options }) => [cwd, Object(options?.setup).cwd]);
   const folders = starts.flatMap((cwd) => (typeof cwd === "string" ? resolve(from, cwd) : [])).filter((one) => !isTooWide(one));
+  const wide = starts.map((cwd) => resolve(from, String(cwd ?? "."))).find((one) => isTooWide(one) && isWithin(from, one));
+  if (wide !== undefined)
+    throw new BundleError(`${name}: isolation needs a project in a folder of its own, found ${wide}; move the project into one`);
   const known = [rootOf(path), process.cwd(), ...folders];
   const project = ancestorsOf(from).findLast((one) => known.includes(one) && !isTooWide(one)) ?? from;
   return { project: relative(from, project), readable: [...readable, ...folders.map((one) => relative(from, one))] };

@@ -16,7 +16,7 @@ import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
 import { readCommand } from "./command.ts";
 import { type Database, findDatabases, findVariables, kinds, usesSqlite } from "./databases.ts";
 import { findHosts } from "./hosts.ts";
-import { commandTexts, type LiveTexts, liveScenarioText, nodeTexts } from "./texts.ts";
+import { commandTexts, isSql, type LiveTexts, liveScenarioText, nodeTexts } from "./texts.ts";
 
 interface Job {
   readonly project: string;
@@ -60,7 +60,7 @@ function planIsolation(project: string, app: string): { readonly isIsolated: boo
   // Only the user removes the key.
   if (existsSync(join(project, app)) && asksForIsolation(readFileSync(join(project, app), "utf8")))
     return { isIsolated: true, risks: [first] };
-  const second = `or, before a run without isolation, check that the server and its migrations take every database's address from \`env\` in ${app} and not from files such as .env or alembic.ini, that they change no file that you need, such as an SQLite database, and that they call no real outside service`;
+  const second = `or, before a run without isolation, check that the server and its migrations take every database's address from \`env\` in ${app} and not from files such as .env or alembic.ini, that they change no file that you need, such as an SQLite database, and that they call no real outside service; then write \`isolation: false\` into that file`;
   return { isIsolated: false, risks: [first, second] };
 }
 
@@ -169,7 +169,8 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
         ? [
             ...job.found,
             databases.length > 0 && `databases: ${databases.map(({ service }) => kinds[service].title).join(", ")}`,
-            texts.tables && `tables: ${texts.tables}`,
+            databases.some(isSql) &&
+              `tables: ${texts.tables ?? "no migrations were found, so the server must create them itself"}`,
           ]
         : [`your changes to ${app}, which are kept`]),
       openapi && `requests: the OpenAPI document ${openapi}`,

@@ -28,7 +28,7 @@ function template(text: string, expressionOf: (name: string) => string | undefin
 }
 
 const keyOf = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : quoted(name));
-const isSql = ({ service }: Database): boolean => service === "postgres" || service === "mysql";
+export const isSql = ({ service }: Database): boolean => service === "postgres" || service === "mysql";
 
 function fileText(
   databases: readonly Database[],

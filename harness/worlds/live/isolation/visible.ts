@@ -101,7 +101,9 @@ export function toolchainsOf(project: string, env: Environment): string[] {
   const environments = [project, ...entriesOf(project).map(({ name }) => join(project, name))].filter((folder) =>
     existsSync(join(folder, "pyvenv.cfg")),
   );
-  const bins = [...(env["PATH"] ?? "").split(delimiter), ...environments.map((folder) => join(folder, "bin"))].filter(isAbsolute);
+  // Under WSL, PATH includes large folders of Windows, whose programs cannot run in a sandbox.
+  const path = (env["PATH"] ?? "").split(delimiter).filter((folder) => !/^\/mnt\/[a-z]\//.test(folder));
+  const bins = [...path, ...environments.map((folder) => join(folder, "bin"))].filter(isAbsolute);
   const programs = [process.execPath, ...[...new Set(bins.flatMap((bin) => realPathOf(bin) ?? []))].flatMap(linksIn)];
   const prefixes = [...new Set([...bins, ...programs.map(dirname)].map(prefixOf))];
   // A virtual environment with copies of its programs names its Python only in this file.
@@ -119,7 +121,7 @@ export function toolchainsOf(project: string, env: Environment): string[] {
     ...packages,
     ...packages.flatMap(linkedPackages),
   ];
-  return [...new Set(all)].filter((path) => isAbsolute(path) && !isTooWide(realPathOf(path) ?? "/"));
+  return [...new Set(all)].filter((one) => isAbsolute(one) && !isTooWide(realPathOf(one) ?? "/"));
 }
 
 /** Runs `find` on these folders. A folder that it cannot read is skipped. @throws if the search did not finish */
