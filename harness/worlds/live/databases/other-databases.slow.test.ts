@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { project } from "../testing/project.ts";
-import { installDrivers, lacks } from "./testing/servers.ts";
+import { installDrivers, lacks, lacksIsolation } from "./testing/servers.ts";
 
 const request = (method: string, path: string, ...exec: string[]) => ({
   request: { method, url: `{{host}}${path}` },
@@ -24,25 +24,28 @@ describe.each([
 ])("$service()", ({ service, program, driver, statement }) => {
   const { folder, write, start, run, read, leftOver } = project();
 
-  it.skipIf(lacks(program))("init writes a scenario that finds a lost update, and holds once that is fixed", async () => {
-    installDrivers(folder);
-    write("package.json", JSON.stringify({ name: "shop", type: "module", dependencies: { [driver]: "*" } }));
-    write("server.js", readFileSync(join(import.meta.dirname, "testing/wallets.js"), "utf8"));
-    write("migrations/1.sql", "CREATE TABLE wallets (id INT AUTO_INCREMENT PRIMARY KEY, balance INT);");
-    const { said } = await start("init", "--app", "server.js").ended;
-    expect(said).toMatch(/the server starts still needed no OpenAPI document was found/);
+  it.skipIf(lacks(program) || lacksIsolation())(
+    "init writes a scenario that finds a lost update, and holds once that is fixed",
+    async () => {
+      installDrivers(folder);
+      write("package.json", JSON.stringify({ name: "shop", type: "module", dependencies: { [driver]: "*" } }));
+      write("server.js", readFileSync(join(import.meta.dirname, "testing/wallets.js"), "utf8"));
+      write("migrations/1.sql", "CREATE TABLE wallets (id INT AUTO_INCREMENT PRIMARY KEY, balance INT);");
+      const { said } = await start("init", "--app", "server.js").ended;
+      expect(said).toMatch(/the server starts still needed no OpenAPI document was found/);
 
-    write("scenarios/wallets.json", JSON.stringify(collection));
-    const scenario = read("scenarios/server.yaml").replace("api: {}", "api: { har: ./wallets.json }");
-    write("scenarios/server.yaml", scenario);
-    const wrong = await run("scenarios/server.yaml", "--live", "--shrink", "none");
-    expect(wrong).toEqual({ status: 1, said: expect.stringMatching(/as-if-serial.*balance 5; one after the other, .* 10/) });
-    expect(wrong.said).toContain(statement);
+      write("scenarios/wallets.json", JSON.stringify(collection));
+      const scenario = read("scenarios/server.yaml").replace("api: {}", "api: { har: ./wallets.json }");
+      write("scenarios/server.yaml", scenario);
+      const wrong = await run("scenarios/server.yaml", "--live", "--shrink", "none");
+      expect(wrong).toEqual({ status: 1, said: expect.stringMatching(/as-if-serial.*balance 5; one after the other, .* 10/) });
+      expect(wrong.said).toContain(statement);
 
-    write("scenarios/server.yaml", scenario, 'env: { ATOMIC: "1" }');
-    expect(await run("scenarios/server.yaml", "--live")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });
-    expect(leftOver()).toEqual([]);
-  });
+      write("scenarios/server.yaml", scenario, 'env: { ATOMIC: "1" }');
+      expect(await run("scenarios/server.yaml", "--live")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });
+      expect(leftOver()).toEqual([]);
+    },
+  );
 
   const refusal = async (roles: string, ...flags: string[]): Promise<string> => {
     write("idle.js", "");

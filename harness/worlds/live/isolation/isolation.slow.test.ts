@@ -6,15 +6,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { command, environment } from "../../../dev/testing/command.ts";
 import { postgresClient } from "../databases/postgres/client.ts";
-import { lacks, startServer } from "../databases/testing/servers.ts";
+import { lacks, lacksIsolation, startServer } from "../databases/testing/servers.ts";
 import { realPostgres } from "../supervisor/services.ts";
 import { project } from "../testing/project.ts";
-import { checkIsolation } from "./availability.ts";
 
 const { folder, write, run, read, leftOver } = project();
 const python = ["/usr/bin/python3", "python3"].find((name) => spawnSync(name, ["-c", "import psycopg"]).status === 0);
-const unavailable = checkIsolation()?.reason ?? (python === undefined ? "Python lacks psycopg" : undefined);
-if (unavailable !== undefined) console.warn(`skipped: ${unavailable}`);
+if (python === undefined) console.warn("skipped: Python lacks psycopg; run: sudo apt-get install python3-psycopg");
 
 /** An app whose files ignore seedquake's variables. `db`: the options of its database. */
 function scenario(name: string, url: string, db: string, change = (source: string) => source): string {
@@ -36,7 +34,7 @@ function scenario(name: string, url: string, db: string, change = (source: strin
   );
 }
 
-describe.skipIf(unavailable !== undefined || lacks("postgres"))("an isolated run", { timeout: 300_000 }, () => {
+describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("an isolated run", { timeout: 300_000 }, () => {
   let own: Awaited<ReturnType<typeof startServer>>;
   const ask = async (sql: string): Promise<unknown> => {
     const client = postgresClient(own.port);
@@ -73,9 +71,13 @@ describe.skipIf(unavailable !== undefined || lacks("postgres"))("an isolated run
 
   it("serves the standard ports, sockets and names, and keeps a created database apart", async () => {
     write(
+      "create.py",
+      "import psycopg",
+      'psycopg.connect("postgres://ann:any@localhost/shop", autocommit=True).execute("CREATE DATABASE second")',
+    );
+    write(
       "dial.py",
       "import psycopg",
-      'psycopg.connect("host=localhost user=ann password=any dbname=shop", autocommit=True).execute("CREATE DATABASE second")',
       'hosts = ["host=127.0.0.1", "host=postgres", "host=db", "host=/var/run/postgresql", "host=/tmp", "host=main.internal port=6000"]',
       'name = lambda words: psycopg.connect(words).execute("SELECT current_database()").fetchone()[0]',
       'raise SystemExit(" ".join([name(host + " dbname=shop") for host in hosts] + [name("dbname=second")]))',
@@ -85,7 +87,7 @@ describe.skipIf(unavailable !== undefined || lacks("postgres"))("an isolated run
       'import { defineApp, postgres } from "seedquake/app";',
       "export default defineApp({ isolation: true, operate: () => 0, roles: {",
       `  api: { ports: { http: 8000 }, cwd: ".", command: ["${python}", "dial.py"] },`,
-      '  db: postgres({ hosts: ["main.internal:6000"] }),',
+      `  db: postgres({ hosts: ["main.internal:6000"], setup: { command: ["${python}", "create.py"] } }),`,
       "} });",
     );
     const { said } = await run(

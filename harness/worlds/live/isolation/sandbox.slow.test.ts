@@ -19,10 +19,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { buildSync } from "esbuild";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { checkIsolation } from "./availability.ts";
-
-const unavailable = checkIsolation();
-if (unavailable !== undefined) console.warn(`skipped: ${unavailable.reason}; ${unavailable.remedy}`);
+import { lacksIsolation } from "../databases/testing/servers.ts";
 
 /** With "outer" it starts itself in a sandbox. Otherwise it tries everything, and prints what came of it. */
 const program = `
@@ -63,7 +60,7 @@ const nobody = 65_534;
 const users = process.getuid?.() === 0 ? [0, nobody] : [process.getuid?.()];
 const cases = users.flatMap((uid) => ["its own bubblewrap", "a bubblewrap without overlays"].map((kind) => ({ uid, kind })));
 
-describe.skipIf(unavailable !== undefined)("a sandbox", { timeout: 60_000 }, () => {
+describe.skipIf(lacksIsolation())("a sandbox", { timeout: 60_000 }, () => {
   it.each(cases)("protects servers, sockets and files from user $uid with $kind", async ({ uid, kind }) => {
     const top = mkdtempSync(join(tmpdir(), "seedquake-machine-"));
     onTestFinished(() => rmSync(top, { recursive: true, force: true }));

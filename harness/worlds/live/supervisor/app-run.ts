@@ -386,8 +386,13 @@ export class AppRun {
       await service.after?.();
       if (setup === undefined || isPrepared) return;
       if (isCommand) {
+        // PGPORT also applies to a URL of the project's own without a port, whose user only the proxy accepts.
+        const variables = (port: number) =>
+          this.network !== undefined && name === "postgres"
+            ? service.clientEnv?.(id, service.port)
+            : service.clientEnv?.("127.0.0.1", port);
         await this.databaseUse.runSetup(id, real, setup.command, (port) =>
-          supervisor.run(id, this.setupLaunchOf(node, setup, service.clientEnv?.("127.0.0.1", port) ?? {}), setupTimeoutS),
+          supervisor.run(id, this.setupLaunchOf(node, setup, variables(port) ?? {}), setupTimeoutS),
         );
         return service.savePrepared?.();
       }

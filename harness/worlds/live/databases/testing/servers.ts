@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { dial, serve } from "../../inside/guard.ts";
+import { checkIsolation } from "../../isolation/availability.ts";
 import { findProgram } from "../../supervisor/programs.ts";
 import type { RealService, ServiceSite } from "../../supervisor/services.ts";
 import type { ClientPiece, Conversation, Outcome } from "../database.ts";
@@ -21,6 +22,12 @@ export function lacks(program: string): boolean {
     console.warn(`skipped: ${(error as Error).message}`);
     return true;
   }
+}
+
+export function lacksIsolation(): boolean {
+  const unavailable = checkIsolation();
+  if (unavailable !== undefined) console.warn(`skipped: ${unavailable.reason}; ${unavailable.remedy}`);
+  return unavailable !== undefined;
 }
 
 export function installDrivers(folder: string): NodeJS.Require {
