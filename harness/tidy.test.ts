@@ -304,6 +304,7 @@ describe("the source tree", () => {
         const target = from.slice("harness/".length);
         if (target.startsWith(browser) && !source.path.startsWith(`harness/${browser}`))
           wrong.push(`${source.path} imports ${from}: what runs in the browser is bundled, and no part of the rest`);
+        if (room === "dev/bench" && target.startsWith("dev/testing/fixtures/")) continue;
         const allowed = [bottom, room, ...mayImport[room!]!].some((other) => other === target || other === layerOf(target));
         if (!allowed)
           wrong.push(`${source.path} imports ${from}: ${room} may import ${mayImport[room!]!.join(", ") || "no other folder"}`);

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { installPackages } from "../worlds/app/testing/mistakes/projects.ts";
+import { installPackages } from "../dev/testing/fixtures/buggy-apps/projects.ts";
 
 // `init` makes its trial run in a worker thread, which needs the built files.
 const built = new URL("../../dist/harness/races/testing/projects.js", import.meta.url).href;

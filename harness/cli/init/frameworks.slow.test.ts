@@ -20,7 +20,7 @@ const root = mkdtempSync(join(tmpdir(), "frameworks-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 beforeAll(() => {
-  cpSync(join(import.meta.dirname, "../../worlds/app/testing/frameworks"), root, { recursive: true });
+  cpSync(join(import.meta.dirname, "../../dev/testing/fixtures/frameworks"), root, { recursive: true });
   execFileSync("npm", ["install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline"], {
     cwd: root,
     stdio: "pipe",

@@ -11,7 +11,7 @@ import { correct, writeApp } from "../../races/testing/apps.ts";
 import { correctWithDatabase } from "../../races/testing/database-apps.ts";
 import { initialised, tryProject } from "../../races/testing/projects.ts";
 import { usual } from "../../races/testing/usual-apps.ts";
-import { installPackages, type Mistake, mistakes } from "../../worlds/app/testing/mistakes/projects.ts";
+import { installPackages, type Mistake, mistakes } from "../testing/fixtures/buggy-apps/projects.ts";
 
 const [only, ...names] = process.argv.slice(2);
 const seeds = Number(process.env["SEEDQUAKE_SEEDS"] ?? 50);

@@ -26,7 +26,7 @@ const seeds = values.slice ? 100 : Number(values.seeds);
 /** An app runs one seed for so many of a protocol: 500 for 10,000. */
 const appCost = 20;
 
-const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios", "harness/worlds/app/testing/controls"]);
+const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios", "harness/dev/testing/fixtures/controls"]);
 const catalogue = await catalogueFor(registry, files);
 const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).hasProcesses === true;
 const scenarios = files

@@ -14,7 +14,7 @@ import { printedBy, writeFiles } from "../../worlds/app/testing/project.ts";
 import { installNode } from "./install-node.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const apps = join(root, "harness/worlds/app/testing/packages/apps");
+const apps = join(root, "harness/dev/testing/fixtures/packages/apps");
 const project = mkdtempSync(join(tmpdir(), "seedquake-packages-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { catalogueFor, readCases } from "../../campaign/project/load.ts";
 import { findServer, initApp } from "../../cli/init/init-app.ts";
 import { readCodebase } from "../../cli/init/survey/codebase.ts";
+import { copyProject, type Mistake } from "../../dev/testing/fixtures/buggy-apps/projects.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
-import { copyProject, type Mistake } from "../../worlds/app/testing/mistakes/projects.ts";
 
 const registry = new URL(`../../../protocols/index.${import.meta.url.slice(-2)}`, import.meta.url).href;
 

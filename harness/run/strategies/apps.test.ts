@@ -7,7 +7,7 @@ import { inMacrotask } from "../../worlds/app/drain.ts";
 import { prepare } from "../prepare.ts";
 
 it("adds one lost segment at most to a network that loses 0.1 %, and makes no outage longer than its for", async () => {
-  const file = join(import.meta.dirname, "../../worlds/app/testing/controls/controls.yaml");
+  const file = join(import.meta.dirname, "../../dev/testing/fixtures/controls/controls.yaml");
   const catalogue = await catalogueFor(new URL("../../../protocols/index.ts", import.meta.url).href, [file]);
   const scenario = readAny(file, catalogue).find((one) => one.case === "pause")!;
   const { plan } = prepare({ ...scenario, weather: { ...scenario.weather, lossPpm: 1_000 } }, catalogue);

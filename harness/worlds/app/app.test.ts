@@ -160,7 +160,9 @@ it("is mutated at its own lines, and a lost write shows", async () => {
 });
 
 it("holds under every class of faults if it is correct", async () => {
-  const campaigns = await runFiles(registry, join(import.meta.dirname, "testing/controls/controls.yaml"), { runs: 2 });
+  const campaigns = await runFiles(registry, join(import.meta.dirname, "../../dev/testing/fixtures/controls/controls.yaml"), {
+    runs: 2,
+  });
   expect(campaigns.map(({ runs, invalid, unknown }) => [runs, invalid, unknown])).toEqual(Array(9).fill([2, 0, 0]));
 });
 

@@ -1,4 +1,4 @@
-/** The careless and the careful apps of testing/controls/kernel.yaml. */
+/** The careless and the careful apps of dev/testing/fixtures/controls/kernel.yaml. */
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { inMacrotask } from "../drain.ts";
 
-const file = join(import.meta.dirname, "../testing/controls/kernel.yaml");
+const file = join(import.meta.dirname, "../../../dev/testing/fixtures/controls/kernel.yaml");
 const catalogue = await catalogueFor(new URL("../../../../protocols/index.ts", import.meta.url).href, [file]);
 
 it.each(readAny(file, catalogue).map((scenario) => [scenario.case, scenario] as const))(
