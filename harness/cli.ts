@@ -113,13 +113,13 @@ async function program(typed: string | undefined, end: (status: number) => void)
 }
 
 /** More codes would hide the first. */
-const mostCodes = 3;
+const maxCodes = 3;
 
 /** Prints which explanations match the problems that were reported. Not with --json, where a program reads the output. */
 function offerExplanations(status: number, args: readonly string[]): void {
   const problems = takeProblems();
   if (status === exit.asExpected || problems.length === 0 || args.includes("--json") || args[0] === "explain") return;
-  const codes = [...new Set(problems)].slice(0, mostCodes);
+  const codes = [...new Set(problems)].slice(0, maxCodes);
   const line = `what this means: seedquake explain ${codes.join(" ")}`;
   complain(process.stderr.isTTY ? paint("dim", line) : line);
 }

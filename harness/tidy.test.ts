@@ -128,7 +128,7 @@ const runsOrJudges =
   /^harness\/(?:worlds\/|sim\/|check\/(?:checkers|index|linearizable|judge-recorded|search|closed-forms)\b|run\/(?:simulate|prepare|judge)\.)/;
 
 /** More files side by side than a reader takes in. These folders have one file for each fault, closed form, format, or module of Node. */
-const mostFiles = 22;
+const maxFiles = 22;
 const lists = ["harness/faults", "harness/check/closed-forms", "harness/check/formats", "harness/worlds/app/builtins"];
 
 /** The simulator's subfolders, each with those that it may import. Files directly in sim/ may import all of them. */
@@ -350,7 +350,7 @@ describe("the source tree", () => {
 
   it("keeps about twenty files side by side", () => {
     const folders = harness.filter((source) => !isTest(source)).map(({ path }) => dirname(path));
-    const crowded = [...new Set(folders)].filter((folder) => folders.filter((other) => other === folder).length > mostFiles);
+    const crowded = [...new Set(folders)].filter((folder) => folders.filter((other) => other === folder).length > maxFiles);
     expect(crowded.filter((folder) => !lists.includes(folder))).toEqual([]);
   });
 

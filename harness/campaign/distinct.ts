@@ -6,7 +6,7 @@
 const bits = 12;
 const registers = 2 ** bits;
 /** Below two and a half times the registers HyperLogLog is poor, so that much is counted exactly. */
-const mostExact = 10_240;
+const maxExact = 10_240;
 
 export interface Distinct {
   readonly count: number;
@@ -28,7 +28,7 @@ export class DistinctCount {
       return;
     }
     this.exact.add(digest);
-    if (this.exact.size > mostExact) this.spill();
+    if (this.exact.size > maxExact) this.spill();
   }
 
   merge(data: DistinctData): void {

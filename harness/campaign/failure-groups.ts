@@ -2,10 +2,10 @@
 
 import { crashSite, kindOf } from "../run/failure/violation-shape.ts";
 import type { Failure } from "./campaign.ts";
-import { type FailureGroup, mostSeeds } from "./totals.ts";
+import { type FailureGroup, maxSeeds } from "./totals.ts";
 
 /** How many shapes of one check are shrunk; the runs of the others are counted to the first. */
-const mostShrunk = 12;
+const maxShrunk = 12;
 
 /** The failing runs that are shrunk: the lowest seed of each shape, and only a few shapes of one check. */
 export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): FailureGroup[] {
@@ -15,7 +15,7 @@ export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): Fai
     const check = kindOf(group.first.violation!);
     const list = byCheck.get(check) ?? [];
     byCheck.set(check, list);
-    if (list.length < mostShrunk) {
+    if (list.length < maxShrunk) {
       list.push(group);
       continue;
     }
@@ -26,7 +26,7 @@ export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): Fai
 }
 
 function lowestSeeds(seeds: readonly number[]): number[] {
-  return [...seeds].sort((a, b) => a - b).slice(0, mostSeeds);
+  return [...seeds].sort((a, b) => a - b).slice(0, maxSeeds);
 }
 
 /** One failure for each signature or crash site: that of the lowest seed, with the seeds of the others. `failures` must be in the order of their seeds. */

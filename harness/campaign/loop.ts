@@ -61,7 +61,7 @@ interface Seeds {
 
 const unlimited = Number.MAX_SAFE_INTEGER;
 /** With a time, shrinking may take as long again as the runs, and at least this long. */
-const leastShrinkMs = 30_000;
+const minShrinkMs = 30_000;
 /** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
 const liveShrinkMs = { valid: 120_000, violation: 15_000 } as const;
 
@@ -84,7 +84,7 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
   const { timeMs } = options;
   const { live, expect } = prepared.scenario;
-  const shrinkMs = timeMs === undefined ? live && liveShrinkMs[expect.kind] : Math.max(timeMs, leastShrinkMs);
+  const shrinkMs = timeMs === undefined ? live && liveShrinkMs[expect.kind] : Math.max(timeMs, minShrinkMs);
   const untilMs = shrinkMs === undefined ? undefined : performance.timeOrigin + performance.now() + shrinkMs;
   const failures = yield* shrinkFailures(dispatch, prepared.scenario, totals, options, untilMs);
   // After an interrupt, runs before the one that ended the campaign may be missing.
@@ -138,9 +138,9 @@ function* runBatches(
   const seesAllRuns = shard === undefined && recorded.length === 0;
   const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
   const { tally } = dispatch;
-  const least = slice ? Math.ceil(count / 10) : count;
-  const isEnough = (): boolean => slice && totals.runs >= least && meetsItsExpectation(prepared, totals);
-  const pace = tally === undefined ? paceOfThreads(least, timeMs) : paceOfQueue(count, timeMs);
+  const min = slice ? Math.ceil(count / 10) : count;
+  const isEnough = (): boolean => slice && totals.runs >= min && meetsItsExpectation(prepared, totals);
+  const pace = tally === undefined ? paceOfThreads(min, timeMs) : paceOfQueue(count, timeMs);
   let submitted = 0;
   const standing = (): Standing => ({ workers: dispatch.workers, submitted, done: totals.runs, elapsedMs: elapsed() });
   // Totals do not tell which runs were fruitless, so with a queue the first ones are made here.

@@ -45,11 +45,11 @@ export function paceOfThreads(count: number, timeMs: number | undefined): Pace {
 /** A job of a queue is to take about this long. It is what a killed worker loses, and how long a stopping one takes. */
 const jobMs = 5_000;
 /** A job takes the coordinator a few ms, so with thousands of threads jobs are longer. */
-const mostJobsPerSecond = 200;
+const maxJobsPerSecond = 200;
 /** The runs of a job while their speed is not known. */
 const firstJob = 10;
 /** Results count in the order of their seeds. With so many jobs for each thread, the others go on while that of a lost worker returns. */
-const mostAhead = 16;
+const maxAhead = 16;
 
 /** For workers that come and go. Jobs get shorter towards the end, so that all finish together. */
 export function paceOfQueue(count: number, timeMs: number | undefined): Pace {
@@ -60,10 +60,10 @@ export function paceOfQueue(count: number, timeMs: number | undefined): Pace {
       const share = Math.ceil((count - submitted) / (workers * 3));
       if (runMs === undefined) return Math.min(share, firstJob);
       const leftMs = (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
-      const wantedMs = Math.min(jobMs, share * runMs, leftMs / mostAhead);
-      return Math.ceil(Math.max(briefMs, (workers * 1_000) / mostJobsPerSecond, wantedMs) / runMs);
+      const wantedMs = Math.min(jobMs, share * runMs, leftMs / maxAhead);
+      return Math.ceil(Math.max(briefMs, (workers * 1_000) / maxJobsPerSecond, wantedMs) / runMs);
     },
-    ahead: ({ workers }) => Math.min(workers * mostAhead, workers * 2 + (jobs >> 2)),
+    ahead: ({ workers }) => Math.min(workers * maxAhead, workers * 2 + (jobs >> 2)),
     learn({ tookMs, part }) {
       jobs++;
       runMs = Math.max(0.01, tookMs / part.runs);

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import type { Run } from "../run/run.ts";
 import { DistinctCount } from "./distinct.ts";
 import { type Entry, lastOf, owns, selectCountedEntries, sliceOf, stretches } from "./journal/slices.ts";
-import { CampaignTotals, mostSeeds, type TotalsData } from "./totals.ts";
+import { CampaignTotals, maxSeeds, type TotalsData } from "./totals.ts";
 
 const limits = [
   { figure: "latency", quantile: "p95", most: 5_000 },
@@ -13,15 +13,15 @@ const limits = [
 ] as const;
 
 /** A number that looks drawn, the same for the same seed. */
-function drawn(seed: number, salt: number): number {
+function generate(seed: number, salt: number): number {
   let x = Math.imul(seed ^ (salt * 0x9e3779b1), 0x85ebca6b) >>> 0;
   x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35) >>> 0;
   return (x ^ (x >>> 16)) >>> 0;
 }
 
-function run(seed: number, most = 10_000): Run {
-  const hex = (salt: number): string => drawn(seed, salt).toString(16).padStart(8, "0");
-  const kind = drawn(seed, 1) % 10;
+function run(seed: number, max = 10_000): Run {
+  const hex = (salt: number): string => generate(seed, salt).toString(16).padStart(8, "0");
+  const kind = generate(seed, 1) % 10;
   const verdict = kind === 0 ? "invalid" : kind === 1 ? "unknown" : "valid";
   return {
     seed,
@@ -31,7 +31,7 @@ function run(seed: number, most = 10_000): Run {
       ? {
           violation: {
             family: "invariant",
-            check: kind + (drawn(seed, 4) % 2) === 0 ? "a" : "b",
+            check: kind + (generate(seed, 4) % 2) === 0 ? "a" : "b",
             sentence: "it broke.",
             atUs: 1,
           },
@@ -48,7 +48,7 @@ function run(seed: number, most = 10_000): Run {
     figures: {
       failover: [],
       unavailable: [7],
-      latency: [drawn(seed, 5) % most, drawn(seed, 6) % most],
+      latency: [generate(seed, 5) % max, generate(seed, 6) % max],
       messages: [3 + (seed % 4) / 3],
     },
   };
@@ -111,7 +111,7 @@ describe("parts of a campaign", () => {
     // And yet they know how many there were of what.
     const kinds = [...part.kinds.values()];
     expect(kinds.reduce((sum, { count }) => sum + count, 0)).toBe(part.counts.invalid);
-    for (const { others } of kinds) expect(others.length).toBe(mostSeeds);
+    for (const { others } of kinds) expect(others.length).toBe(maxSeeds);
     expect(part.counts.unknown).toBeGreaterThan(3_000);
     expect(part.results().metrics.latency.count).toBe(80_000);
     expect(part.results().distinct.exact).toBe(false);
@@ -127,7 +127,7 @@ describe("parts of a campaign", () => {
     const sum = merged([late, early]);
     expect([...sum.kinds].sort()).toEqual([...merged([early, late]).kinds].sort());
     for (const [name, { first, others, count }] of sum.kinds) {
-      expect([others.length, others.every((seed, i) => seed > (others[i - 1] ?? first.seed))]).toEqual([mostSeeds, true]);
+      expect([others.length, others.every((seed, i) => seed > (others[i - 1] ?? first.seed))]).toEqual([maxSeeds, true]);
       expect(count).toBe(early.kinds.get(name)!.count + late.kinds.get(name)!.count);
     }
   });
@@ -153,8 +153,8 @@ describe("slices", () => {
     expect(number).toBeLessThan(250);
   });
 
-  const all = (most: number, size: number, mine: (slice: number) => boolean, done: readonly Entry[] = []) => [
-    ...stretches(most, size, mine, done),
+  const all = (max: number, size: number, mine: (slice: number) => boolean, done: readonly Entry[] = []) => [
+    ...stretches(max, size, mine, done),
   ];
   const entry = (from: number, to: number, ends = false): Entry => ({ from, to, ends, digest: "", part: of([]).data() });
 

@@ -16,13 +16,13 @@ import { DistinctCount, type DistinctData } from "./distinct.ts";
 import { behaviourOf } from "./forecast.ts";
 
 /** So many seeds of each kind of violation are kept; the rest is counted. */
-export const mostSeeds = 1_000;
+export const maxSeeds = 1_000;
 
 /** Failing runs of one shape: see `violationShape`. */
 export interface FailureGroup {
   /** The run of the lowest seed. */
   readonly first: Run;
-  /** The lowest other seeds, ascending, at most `mostSeeds`. */
+  /** The lowest other seeds, ascending, at most `maxSeeds`. */
   readonly others: readonly number[];
   /** How many there are in all. */
   readonly count: number;
@@ -40,7 +40,7 @@ export type Exceeded = Unjudged & { readonly runs: number };
 
 type Effects = { planned: number; effective: number; effects: number };
 type Operations = { asked: number; ok: number; fail: number; info: number };
-type Answers = { runs: number; asked: number; answered: number };
+type ResponseCounts = { runs: number; asked: number; answered: number };
 
 /** Totals as plain data, for the journal. */
 export interface TotalsData {
@@ -65,7 +65,7 @@ export interface TotalsData {
   readonly coverage?: Coverage;
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
-  readonly withoutExtras?: Readonly<Answers>;
+  readonly withoutExtras?: Readonly<ResponseCounts>;
   readonly alerts?: Scores;
 }
 
@@ -82,7 +82,7 @@ export class CampaignTotals {
   virtualUs = 0;
   readonly operations: Operations = { asked: 0, ok: 0, fail: 0, info: 0 };
   /** Of the runs without `hasExtras`. */
-  readonly withoutExtras: Answers = { runs: 0, asked: 0, answered: 0 };
+  readonly withoutExtras: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
   readonly effects = new Map<string, Effects>();
   readonly goals = new Map<string, number>();
   readonly figures: FigureTotals;
@@ -119,7 +119,7 @@ export class CampaignTotals {
     this.virtualUs += run.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += run.operations[key];
     const { asked, ok, fail } = run.operations;
-    if (run.hasExtras !== true) this.addAnswers({ runs: 1, asked, answered: ok + fail });
+    if (run.hasExtras !== true) this.addResponses({ runs: 1, asked, answered: ok + fail });
     for (const id in run.effects) {
       const effects = run.effects[id]!;
       const sum = this.effects.get(id) ?? this.effects.get(itemOf(id));
@@ -154,7 +154,7 @@ export class CampaignTotals {
     this.events += part.events;
     this.virtualUs += part.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += part.operations[key];
-    if (part.withoutExtras !== undefined) this.addAnswers(part.withoutExtras);
+    if (part.withoutExtras !== undefined) this.addResponses(part.withoutExtras);
     for (const [id, { planned, effective, effects }] of part.effects) {
       const sum = this.effects.get(id);
       if (sum === undefined) this.effects.set(id, { planned, effective, effects });
@@ -262,7 +262,7 @@ export class CampaignTotals {
     };
   }
 
-  private addAnswers(more: Readonly<Answers>): void {
+  private addResponses(more: Readonly<ResponseCounts>): void {
     for (const key of ["runs", "asked", "answered"] as const) this.withoutExtras[key] += more[key];
   }
 
@@ -294,11 +294,11 @@ export class CampaignTotals {
     const [first, later] = kind.first.seed < more.first.seed ? [kind.first, more.first] : [more.first, kind.first];
     const count = kind.count + more.count;
     // Runs usually come in the order of their seeds: when the list is full, later seeds are only counted.
-    if (kind.others.length >= mostSeeds && more.first.seed > kind.others.at(-1)!) {
+    if (kind.others.length >= maxSeeds && more.first.seed > kind.others.at(-1)!) {
       this.kinds.set(name, { ...kind, count });
       return;
     }
-    const others = [...kind.others, ...more.others, later.seed].sort((a, b) => a - b).slice(0, mostSeeds);
+    const others = [...kind.others, ...more.others, later.seed].sort((a, b) => a - b).slice(0, maxSeeds);
     this.kinds.set(name, { first, others, count });
   }
 }

@@ -177,7 +177,7 @@ const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.f
 const fewestWithoutExtras = 10;
 
 /** A scenario's author chose the required share for the scenario's own options and faults, so the strategy's extras cannot make it fail. */
-function answersWithoutExtras({ require }: Scenario, { withoutExtras: { runs, asked, answered } }: CampaignTotals): boolean {
+function responsesWithoutExtras({ require }: Scenario, { withoutExtras: { runs, asked, answered } }: CampaignTotals): boolean {
   return runs >= fewestWithoutExtras && ppmOf(answered, asked) >= require.answeredPpm;
 }
 
@@ -185,10 +185,10 @@ function answersWithoutExtras({ require }: Scenario, { withoutExtras: { runs, as
 function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
   const { scenario } = prepared;
   const { asked, ok, fail } = totals.operations;
-  const answeredPpm = ppmOf(ok + fail, asked);
-  if (answeredPpm < scenario.require.answeredPpm && !answersWithoutExtras(scenario, totals)) {
+  const responseRatePpm = ppmOf(ok + fail, asked);
+  if (responseRatePpm < scenario.require.answeredPpm && !responsesWithoutExtras(scenario, totals)) {
     const wanted = formatShare(scenario.require.answeredPpm);
-    const reason = `only ${ok + fail} of ${asked} operations (${formatShare(answeredPpm)}) were answered, and the scenario requires ${wanted}`;
+    const reason = `only ${ok + fail} of ${asked} operations (${formatShare(responseRatePpm)}) were answered, and the scenario requires ${wanted}`;
     return { code: "not-answered", reason };
   }
   const { exercised, of } = totals.coverage === undefined ? { exercised: 0, of: 0 } : exercisedShare(totals.coverage);

@@ -4,7 +4,7 @@ import { countOf } from "../text/count.ts";
 import type { FileOperation, RecordedHistory } from "./formats/index.ts";
 import { checkLinearizable, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
 import type { Model } from "./model.ts";
-import { isAnswered } from "./remarks.ts";
+import { hasResponse } from "./remarks.ts";
 
 /**
  * Judges a history as it was read. It is "unknown", and not valid, when nothing in it was answered: a failure is no answer, and
@@ -18,7 +18,7 @@ export function judgeRecorded(
   budget: LinearizabilityBudget = {},
 ): LinearizabilityResult<FileOperation> {
   const { operations, loose } = history;
-  if (!isAnswered(history)) return unansweredResult(history);
+  if (!hasResponse(history)) return noResponseResult(history);
   const strict = checkLinearizable(operations, model, budget);
   if (loose === undefined || strict.verdict !== "invalid") return strict;
   const result = restoreOperations(checkLinearizable(loose, model, budget), operations);
@@ -31,7 +31,7 @@ export function judgeRecorded(
   return { verdict: "unknown", reason, engine, steps, operations: operations.length };
 }
 
-function unansweredResult({ operations, failed, nilReads, refused }: RecordedHistory): LinearizabilityResult<FileOperation> {
+function noResponseResult({ operations, failed, nilReads, refused }: RecordedHistory): LinearizabilityResult<FileOperation> {
   const lost = failed.length + refused.length;
   const parts = [
     ...(operations.length > 0 ? [`${countOf(operations.length, "operation")} without a known outcome`] : []),

@@ -223,8 +223,8 @@ describe("independent keys", () => {
 });
 
 describe("any model will do", () => {
-  const increments = (answers: readonly number[]): readonly Operation<"add", number>[] =>
-    answers.map((output, i) => ({ process: i, input: "add", output, outcome: "ok", invoked: 2 * i, returned: 2 * i + 1 }));
+  const increments = (responses: readonly number[]): readonly Operation<"add", number>[] =>
+    responses.map((output, i) => ({ process: i, input: "add", output, outcome: "ok", invoked: 2 * i, returned: 2 * i + 1 }));
 
   class Box {
     readonly count: number;

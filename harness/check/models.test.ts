@@ -5,7 +5,7 @@ import { checkLinearizable } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { type CasRegisterInput, casRegister, keyValue, register } from "./models.ts";
 import { bruteForce } from "./search/brute-force.ts";
-import { drawHistory } from "./testing/drawing.ts";
+import { generateHistory } from "./testing/generate.ts";
 import { chance } from "./testing/simulated.ts";
 import { subjects } from "./testing/subjects.ts";
 
@@ -49,7 +49,7 @@ it("an unordered queue leaves open what a dequeue of unknown answer took, and th
   const subject = subjects["unordered-queue"]!;
   const verdicts = { true: 0, false: 0 };
   for (let seed = 1; seed <= 300; seed++) {
-    const history = drawHistory(subject, chance(seed), { operations: 6, processes: 3, crashes: 40, lies: 1 + (seed % 4) });
+    const history = generateHistory(subject, chance(seed), { operations: 6, processes: 3, crashes: 40, lies: 1 + (seed % 4) });
     const crashed = history.filter(({ outcome, input }) => outcome === "info" && input.f === "dequeue");
     const values = [...new Set(history.flatMap(({ input }) => (input.f === "enqueue" ? [input["value"]] : [])))];
     // Each took one of the values, or nothing.

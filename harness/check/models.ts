@@ -80,14 +80,14 @@ function isScalar(output: unknown): output is Scalar {
 
 /** `where` is a key with a space before it, or nothing. */
 function describeRegisterOperation(input: CasRegisterInput, output: unknown, where: string): string {
-  const answer = output === undefined ? "?" : json(output);
+  const resultText = output === undefined ? "?" : json(output);
   switch (input.f) {
     case "read":
-      return `read${where} -> ${answer}`;
+      return `read${where} -> ${resultText}`;
     case "write":
       return where === "" ? `write ${formatScalar(input.value)}` : `write${where} = ${formatScalar(input.value)}`;
     case "cas":
-      return `cas${where} ${formatScalar(input.from)} to ${formatScalar(input.to)} -> ${answer}`;
+      return `cas${where} ${formatScalar(input.from)} to ${formatScalar(input.to)} -> ${resultText}`;
   }
 }
 

@@ -70,15 +70,15 @@ export class HistoryRecorder {
     this.recorded.push({ ...line, type: "invoke", value });
     this.busy.set(client, f);
     let over = false;
-    const end = (type: "ok" | "fail" | "info", answer: unknown): void => {
+    const end = (type: "ok" | "fail" | "info", response: unknown): void => {
       if (over) throw new Error(`the "${f}" of ${client} has already returned; an operation can complete only once`);
       over = true;
-      this.recorded.push({ ...line, type, value: answer });
+      this.recorded.push({ ...line, type, value: response });
       this.busy.delete(client);
       if (type === "info") this.processes.delete(client);
     };
     return {
-      ok: (answer) => end("ok", answer === undefined ? value : plainData(answer)),
+      ok: (response) => end("ok", response === undefined ? value : plainData(response)),
       fail: () => end("fail", value),
       info: () => end("info", value),
     };
@@ -93,7 +93,7 @@ export class HistoryRecorder {
     return Promise.resolve()
       .then(action)
       .then(
-        (answer) => operation.ok(answer),
+        (response) => operation.ok(response),
         (error: unknown) => (error instanceof DidNotHappen ? operation.fail() : operation.info()),
       );
   }

@@ -4,7 +4,7 @@ import { countOf } from "../text/count.ts";
 import type { RecordedHistory } from "./formats/index.ts";
 
 /** Whether anything in a history was answered. A failure is no answer, and neither is a read of nil that may mean anything. */
-export function isAnswered({ operations }: RecordedHistory): boolean {
+export function hasResponse({ operations }: RecordedHistory): boolean {
   return operations.some(({ outcome }) => outcome === "ok");
 }
 
@@ -29,7 +29,7 @@ export function countUnjudged({ nilReads, refused, faults, unreadLines, unusedFi
 
 /** @param nilSwitch how the user says that a read of nil found no value: "--nil absent" */
 export function remarks(history: RecordedHistory, nilSwitch: string): readonly string[] {
-  const { nilReads, refused, faults, unusedFields, unreadLines, abandoned, noAnswers, order } = history;
+  const { nilReads, refused, faults, unusedFields, unreadLines, abandoned, negativeResponses, order } = history;
   const left = [
     ...(nilReads > 0
       ? [`${countOf(nilReads, "read")} that returned nil (if nil means that there was no value, add ${nilSwitch})`]
@@ -46,7 +46,7 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
       .map(([name, count]) => `the field "${name}" (${countOf(count, "event")}), which has no meaning here`),
   ];
   return [
-    ...(history.observations === 0 && isAnswered(history)
+    ...(history.observations === 0 && hasResponse(history)
       ? ["No result in this history says anything about the object, so none could have been wrong."]
       : []),
     ...(left.length > 0 ? [`Not judged: ${left.join("; ")}.`] : []),
@@ -55,7 +55,7 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
           `${countOf(abandoned, "operation")} of unknown outcome stayed open while the process continued as a new client: each may take effect at any later time.`,
         ]
       : []),
-    ...[...noAnswers].map(
+    ...[...negativeResponses].map(
       ([f, no]) => `The results ${no === 0 ? "0 and 1" : 'null and "OK"'} of "${f}" were interpreted as false and true.`,
     ),
     ...(order.differs

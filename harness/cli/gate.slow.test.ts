@@ -9,7 +9,7 @@ import { command, environment, type Said, type } from "../dev/testing/command.ts
 import { baselineText } from "../report/baseline.ts";
 import { reporters } from "../report/index.ts";
 import { scenario } from "../report/testing/sample.ts";
-import { Gate } from "./run/baseline.ts";
+import { BaselineGate } from "./run/baseline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-gate-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -90,12 +90,12 @@ describe("--baseline", () => {
 it("a scenario continues after a known failure, which could hide a new one", () => {
   const known = join(folder, "known.json");
   writeFileSync(known, baselineText([{ scenario: "mutants/raft-local-reads", verdict: "violation", check: "linearizable" }]));
-  const gate = new Gate({ baseline: known, bail: true });
+  const gate = new BaselineGate({ baseline: known, bail: true });
   expect([gate.bails(scenario), gate.bails({ ...scenario, name: "other" })]).toEqual([false, true]);
-  expect(new Gate({ bail: true }).bails(scenario)).toBe(true);
-  expect(new Gate({ baseline: known }).bails(scenario)).toBe(false);
+  expect(new BaselineGate({ bail: true }).bails(scenario)).toBe(true);
+  expect(new BaselineGate({ baseline: known }).bails(scenario)).toBe(false);
   for (const part of [{ bail: true }, { shard: "1/2" }])
-    expect(() => new Gate({ baseline: known, updateBaseline: true, ...part })).toThrow(
+    expect(() => new BaselineGate({ baseline: known, updateBaseline: true, ...part })).toThrow(
       expect.objectContaining({ code: "update-baseline", message: expect.stringMatching(/remove --(bail|shard)$/) }),
     );
 });

@@ -90,13 +90,13 @@ it("are answered with the right output, or with what should have been typed", as
   const outputs = new Map<readonly string[], string>();
   for (const line of lines) outputs.set(line, (await type(folder, ...line)).out);
   const wrong: string[] = [];
-  for (const [mistake, make] of Object.entries(makers)) {
+  for (const [error, make] of Object.entries(makers)) {
     for (const line of lines) {
       const { typed, names } = make(line, next);
       const { status, out, err } = await type(folder, ...typed);
       const isRight = names === undefined ? out === outputs.get(line) : status === 2 && err.includes(names);
       if (!isRight)
-        wrong.push(`${mistake}: seedquake ${typed.join(" ")}\n${err}${names === undefined ? out : `expected ${names}`}`);
+        wrong.push(`${error}: seedquake ${typed.join(" ")}\n${err}${names === undefined ? out : `expected ${names}`}`);
     }
   }
   expect(wrong).toEqual([]);

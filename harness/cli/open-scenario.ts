@@ -26,7 +26,7 @@ const usualFolders = { scenarios: "scenarios", reports: "reports" } as const;
 /** The scenarios of seedquake itself, as its docs name them. */
 const shipped = "node_modules/seedquake/scenarios";
 /** More would hide the sentence. */
-const mostNamed = 5;
+const maxNamed = 5;
 
 /** The file of a single scenario. @throws LoadError that names what was probably meant */
 export function openScenario(what: string): OpenedScenario {
@@ -104,8 +104,8 @@ function inFolder(folder: string): string {
       `${folder}: expected a scenario, found a folder without one; name a scenario file (*.yaml)`,
       "no-such-file",
     );
-  const shown = all.slice(0, mostNamed).map(argument).join(", ");
-  const more = all.length > mostNamed ? ` and ${all.length - mostNamed} more` : "";
+  const shown = all.slice(0, maxNamed).map(argument).join(", ");
+  const more = all.length > maxNamed ? ` and ${all.length - maxNamed} more` : "";
   throw new LoadError(
     `${folder}: expected one scenario, found a folder with ${all.length}; name one of them: ${shown}${more}`,
     "no-such-file",

@@ -12,13 +12,13 @@ import { parseDuration } from "../text/units.ts";
 /** The default seed. It is fixed, so that two people who type the same command see the same runs. */
 export const usualSeed = 1;
 
-export function count(least: number): (text: string) => number {
+export function count(min: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
-    if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < least) {
+    if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < min) {
       const meant = nearCount(text);
-      const hint = meant === undefined || `${meant}` === text || meant < least ? "" : `; write ${meant}`;
-      throw new InvalidArgumentError(`expected a whole number of at least ${least}${hint}`);
+      const hint = meant === undefined || `${meant}` === text || meant < min ? "" : `; write ${meant}`;
+      throw new InvalidArgumentError(`expected a whole number of at least ${min}${hint}`);
     }
     return value;
   };

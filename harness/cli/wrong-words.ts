@@ -30,8 +30,8 @@ export function usageErrorOf({ code, message }: CommanderError, command: string 
     case "commander.missingMandatoryOptionValue":
       return error(`expected the option ${found(/'(.*)'/)[0]}, found none; ${help}`);
     case "commander.excessArguments": {
-      const [most, count] = found(/Expected (\d+) .* got (\d+)/);
-      return error(`expected ${most} argument${most === "1" ? "" : "s"}, found ${count}; quote names that contain spaces`);
+      const [max, count] = found(/Expected (\d+) .* got (\d+)/);
+      return error(`expected ${max} argument${max === "1" ? "" : "s"}, found ${count}; quote names that contain spaces`);
     }
     default:
       return error(`${text}; ${help}`);

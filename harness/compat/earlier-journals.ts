@@ -39,7 +39,7 @@ export function earlierCampaign(
   const own = [...entries].flatMap(([key, all]) => (key.slice(0, key.lastIndexOf(" ")) === name ? all : []));
   const latestFirst = own.flatMap(({ part }) => part.kinds.map(([, { first }]) => first)).sort((a, b) => b.seed - a.seed);
   return {
-    runs: own.reduce((most, { to }) => Math.max(most, to), 0),
+    runs: own.reduce((max, { to }) => Math.max(max, to), 0),
     failures: [...new Map(latestFirst.map((run) => [run.violation!.check, run])).values()],
   };
 }

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkPpm, checkUs, drawUs, shrinkAmount } from "./amount.ts";
+import { checkPpm, checkUs, generateUs, shrinkAmount } from "./amount.ts";
 import { clockDrift } from "./clock-drift.ts";
 import { clockOffset } from "./clock-offset.ts";
-import { drawUsualShift } from "./clock-shift.ts";
+import { generateUsualShift } from "./clock-shift.ts";
 import type { Cluster } from "./fault.ts";
 import { loss } from "./loss.ts";
 
@@ -15,8 +15,8 @@ const cluster: Cluster = {
 
 describe("ranges", () => {
   test("draw both their ends and what is between", () => {
-    const drawn = new Set(fc.sample(drawUs("-1us..1us"), { numRuns: 100, seed: 1 }));
-    expect([...drawn].sort()).toEqual([-1, 0, 1]);
+    const generated = new Set(fc.sample(generateUs("-1us..1us"), { numRuns: 100, seed: 1 }));
+    expect([...generated].sort()).toEqual([-1, 0, 1]);
   });
 
   test("are rejected when reversed, with a suggestion", () => {
@@ -59,11 +59,11 @@ describe("clocks", () => {
   });
 
   test("are off by milliseconds as often as by minutes by default, ahead as often as behind", () => {
-    const drawn = fc.sample(drawUsualShift(), { numRuns: 4_000, seed: 1, unbiased: true });
-    const share = (holds: (us: number) => boolean): number => drawn.filter(holds).length / drawn.length;
+    const generated = fc.sample(generateUsualShift(), { numRuns: 4_000, seed: 1, unbiased: true });
+    const share = (holds: (us: number) => boolean): number => generated.filter(holds).length / generated.length;
     expect(share((us) => us > 0)).toBeCloseTo(0.5, 1);
     expect(share((us) => Math.abs(us) < 3_000_000)).toBeCloseTo(5 / 11, 1);
-    expect(Math.max(...drawn.map(Math.abs))).toBeLessThanOrEqual(3_600_000_000);
+    expect(Math.max(...generated.map(Math.abs))).toBeLessThanOrEqual(3_600_000_000);
   });
 
   test("amounts can be written out by node, and are checked one by one", () => {

@@ -18,13 +18,13 @@ function parseBoundsPpm(text: string): Bounds {
 }
 
 /** Draws uniformly from a range of durations, in microseconds. The schema has already validated the text. */
-export function drawUs(text: string): fc.Arbitrary<number> {
+export function generateUs(text: string): fc.Arbitrary<number> {
   const [min, max] = parseBoundsUs(text);
   return fc.integer({ min, max });
 }
 
 /** Draws between two neighbours of a roughly geometric series, so that small amounts are as common as large ones. */
-export function drawBySize(steps: readonly number[]): fc.Arbitrary<number> {
+export function generateBySize(steps: readonly number[]): fc.Arbitrary<number> {
   return fc.tuple(fc.nat({ max: steps.length - 2 }), fc.nat({ max: 999 })).map(([i, part]) => {
     const [from, to] = [steps[i]!, steps[i + 1]!];
     return from + Math.floor(((to - from) * part) / 1_000);
@@ -32,7 +32,7 @@ export function drawBySize(steps: readonly number[]): fc.Arbitrary<number> {
 }
 
 /** Uniform in a range of shares, in parts per million. */
-export function drawPpm(text: string): fc.Arbitrary<number> {
+export function generatePpm(text: string): fc.Arbitrary<number> {
   const [min, max] = parseBoundsPpm(text);
   return fc.integer({ min, max });
 }
@@ -49,16 +49,16 @@ export function checkUs(text: string | undefined, field: string): readonly Probl
 }
 
 /** Checks that a range of shares is in order and within `least..most`. */
-export function checkPpm(text: string | undefined, field: string, [least, most]: Bounds): readonly Problem[] {
+export function checkPpm(text: string | undefined, field: string, [lower, upper]: Bounds): readonly Problem[] {
   if (text === undefined) return [];
   const [min, max] = parseBoundsPpm(text);
   if (min > max) return [reversedRangeProblem(field, text, `${formatShare(max)}..${formatShare(min)}`)];
-  if (min >= least && max <= most) return [];
+  if (min >= lower && max <= upper) return [];
   return [
     {
       path: [field],
       code: "wrong-range",
-      message: `${text} is out of range; expected a value within ${formatShare(least)}..${formatShare(most)}`,
+      message: `${text} is out of range; expected a value within ${formatShare(lower)}..${formatShare(upper)}`,
     },
   ];
 }
@@ -68,14 +68,14 @@ function reversedRangeProblem(field: string, text: string, corrected: string): P
 }
 
 /**
- * A candidate for shrinking: a round number near half the amount, but at least `least`. Empty if the amount is already
+ * A candidate for shrinking: a round number near half the amount, but at least `min`. Empty if the amount is already
  * that small.
  */
-export function shrinkAmount(amount: number, least: number): readonly number[] {
+export function shrinkAmount(amount: number, min: number): readonly number[] {
   const size = Math.abs(amount);
-  if (size <= least) return [];
+  if (size <= min) return [];
   let unit = 1;
   while (unit * 10 <= size / 2) unit *= 10;
-  const round = Math.max(least, Math.floor(size / 2 / unit) * unit);
+  const round = Math.max(min, Math.floor(size / 2 / unit) * unit);
   return [amount < 0 ? -round : round];
 }

@@ -3,11 +3,11 @@
 import { z } from "zod";
 import type { Problem } from "./fault.ts";
 import { linkFault } from "./link-fault.ts";
-import { checkRate, drawRate, perSecond } from "./rate.ts";
+import { checkRate, generateRate, perSecond } from "./rate.ts";
 
 const usual = "20/s..200/s";
 /** Faster than this, no protocol of ours would notice. */
-const mostPerSecond = 1_000;
+const maxPerSecond = 1_000;
 
 interface Options {
   readonly rate?: string | undefined;
@@ -32,10 +32,10 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
   bad: checkQueueLimit,
   check: (item) => checkRate(item.rate, "rate"),
   draw: ({ rate, queue }) =>
-    drawRate(rate ?? usual).map((drawn) => ({ perSecond: drawn, ...(queue === undefined ? {} : { queue }) })),
+    generateRate(rate ?? usual).map((generated) => ({ perSecond: generated, ...(queue === undefined ? {} : { queue }) })),
   explicit: ({ perSecond: rate, queue }) => ({ rate: `${rate}/s`, ...(queue === undefined ? {} : { queue }) }),
   milder({ perSecond: rate, queue }) {
-    const wider = rate >= mostPerSecond ? [] : [{ perSecond: rate * 2, ...(queue === undefined ? {} : { queue }) }];
+    const wider = rate >= maxPerSecond ? [] : [{ perSecond: rate * 2, ...(queue === undefined ? {} : { queue }) }];
     return queue === undefined ? wider : [{ perSecond: rate }, ...wider];
   },
   begin: (world, id, link, rate) => world.worsen(id, link, { rate }),

@@ -2,7 +2,7 @@
 
 import { formatShare } from "../text/units.ts";
 import { rates } from "../text/units-schema.ts";
-import { checkPpm, drawPpm, nearerEndPpm } from "./amount.ts";
+import { checkPpm, generatePpm, nearerEndPpm } from "./amount.ts";
 import { type Skew, skewFault } from "./skew.ts";
 
 export const clockDrift = skewFault({
@@ -23,7 +23,7 @@ export const clockDrift = skewFault({
   least: 100,
   // The bounds exclude a clock that stops or runs backwards, which is not drift.
   check: (text, field) => checkPpm(text, field, [-900_000, 9_000_000]),
-  draw: drawPpm,
+  draw: generatePpm,
   nearerEnd: nearerEndPpm,
   format: formatShare,
   // Zero drift must not count as an effect.

@@ -7,9 +7,9 @@ import type { Clocks } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import {
   checkTarget,
-  drawTarget,
   explicitTarget,
   findNameProblem,
+  generateTarget,
   onNodes,
   simplerNodes,
   type Target,
@@ -51,10 +51,10 @@ export const clockFreeze: Fault<Item, Freeze> = {
     isByNode(value) ? byNode(value, clock, cluster) : checkTarget(value, cluster, [word]),
   draw({ "clock-freeze": value, clock }, cluster) {
     if (isByNode(value)) return fc.constant({ each: { ...value } });
-    const most = cluster.servers.length + cluster.clients.length;
+    const max = cluster.servers.length + cluster.clients.length;
     const one = clock === undefined ? fc.constantFrom(...kinds) : fc.constant(clock);
-    const drawn = fc.array(one, { minLength: most, maxLength: most, size: "max" });
-    return fc.tuple(drawTarget(value, cluster), drawn).map(([chosen, list]): Freeze => {
+    const arbitrary = fc.array(one, { minLength: max, maxLength: max, size: "max" });
+    return fc.tuple(generateTarget(value, cluster), arbitrary).map(([chosen, list]): Freeze => {
       if ("select" in chosen) return { select: chosen.select, clock: list[0]! };
       return { each: Object.fromEntries(chosen.nodes.map((node, i) => [node, list[i]!])) };
     });

@@ -3,8 +3,8 @@
 import { z } from "zod";
 import { formatUs } from "../text/units.ts";
 import { shifts } from "../text/units-schema.ts";
-import { checkUs, drawUs } from "./amount.ts";
-import { drawUsualShift, usualShift } from "./clock-shift.ts";
+import { checkUs, generateUs } from "./amount.ts";
+import { generateUsualShift, usualShift } from "./clock-shift.ts";
 import { skewFault } from "./skew.ts";
 
 export const clockJump = skewFault({
@@ -16,10 +16,10 @@ export const clockJump = skewFault({
   howMuch: "by how much, forwards or (with a minus) backwards",
   amount: shifts,
   usual: usualShift,
-  drawUsual: drawUsualShift,
+  generateUsual: generateUsualShift,
   least: 1_000,
   check: checkUs,
-  draw: drawUs,
+  draw: generateUs,
   format: formatUs,
   between: z
     .enum(["handlers", "readings"], { error: "expected handlers or readings" })

@@ -2,8 +2,8 @@
 
 import { formatUs } from "../text/units.ts";
 import { shifts } from "../text/units-schema.ts";
-import { checkUs, drawUs } from "./amount.ts";
-import { drawUsualShift, usualShift } from "./clock-shift.ts";
+import { checkUs, generateUs } from "./amount.ts";
+import { generateUsualShift, usualShift } from "./clock-shift.ts";
 import { skewFault } from "./skew.ts";
 
 export const clockOffset = skewFault({
@@ -15,10 +15,10 @@ export const clockOffset = skewFault({
   howMuch: "by how much, ahead or (with a minus) behind",
   amount: shifts,
   usual: usualShift,
-  drawUsual: drawUsualShift,
+  generateUsual: generateUsualShift,
   least: 1_000,
   check: checkUs,
-  draw: drawUs,
+  draw: generateUs,
   format: formatUs,
   act: (world, id, node, us) => world.jumpClock(id, node, us),
   undo: (world, id, node, us) => world.jumpClock(id, node, -us),

@@ -8,8 +8,8 @@ import type { Cluster, Problem } from "./fault.ts";
 import { nodesOf, oneOrList, shrinkList } from "./links.ts";
 import {
   type Chosen,
-  drawTarget,
   explicitTarget,
+  generateTarget,
   parseTarget,
   patienceUs,
   requireValid,
@@ -100,9 +100,9 @@ function resolveConnections(texts: readonly string[], cluster: Cluster): readonl
   return [...all.values()];
 }
 
-export function drawConnections(value: Target, cluster: Cluster): fc.Arbitrary<Connections> {
+export function generateConnections(value: Target, cluster: Cluster): fc.Arbitrary<Connections> {
   const texts = listedConnections(value);
-  if (texts === undefined) return drawTarget(value, cluster);
+  if (texts === undefined) return generateTarget(value, cluster);
   return constant({ connections: requireValid(resolveConnections(texts, cluster)) });
 }
 

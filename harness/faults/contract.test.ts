@@ -17,22 +17,22 @@ const cluster: Cluster = {
 };
 
 /** Items of each fault, drawn once for all tests: most of what its schema allows is refused, which takes its time. */
-const drawnItems = new Map<Fault, readonly unknown[]>();
+const generatedItems = new Map<Fault, readonly unknown[]>();
 
 function itemsOf(fault: Fault): readonly unknown[] {
-  const known = drawnItems.get(fault) ?? fc.sample(items(fault, cluster), { numRuns: 80, seed: 7 });
-  drawnItems.set(fault, known);
+  const known = generatedItems.get(fault) ?? fc.sample(items(fault, cluster), { numRuns: 80, seed: 7 });
+  generatedItems.set(fault, known);
   return known;
 }
 
 /** What a plan may hold, drawn from a drawn item (which a counterexample shows beside it). */
-function drawn(fault: Fault): fc.Arbitrary<{ readonly item: unknown; readonly params: Params }> {
+function generate(fault: Fault): fc.Arbitrary<{ readonly item: unknown; readonly params: Params }> {
   return fc.constantFrom(...itemsOf(fault)).chain((item) => fault.draw(item, cluster).map((params) => ({ item, params })));
 }
 
 function check(fault: Fault, property: (params: Params) => void): void {
   fc.assert(
-    fc.property(drawn(fault), ({ params }) => {
+    fc.property(generate(fault), ({ params }) => {
       property(params);
     }),
     { numRuns: 80, seed: 7 },
@@ -116,7 +116,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
 
   test("shrinks to valid variants in a finite number of steps", () => {
     fc.assert(
-      fc.property(drawn(fault), fc.infiniteStream(fc.nat()), ({ params }, choices) => {
+      fc.property(generate(fault), fc.infiniteStream(fc.nat()), ({ params }, choices) => {
         let now: { readonly fault: string; readonly params: Params } = { fault: word, params };
         for (let steps = 0; ; steps++) {
           const kind = faults.find((one) => one.word === now.fault)!;
@@ -138,7 +138,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
   test("adapts when nodes are removed", () => {
     const all = [...cluster.servers.map((server) => server.id), ...cluster.clients];
     fc.assert(
-      fc.property(drawn(fault), fc.subarray(all.slice(1)), ({ params }, gone) => {
+      fc.property(generate(fault), fc.subarray(all.slice(1)), ({ params }, gone) => {
         const left = fault.without(params, new Set(gone));
         if (left === undefined) return;
         const servers = cluster.servers.filter((server) => !gone.includes(server.id));

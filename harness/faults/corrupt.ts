@@ -2,11 +2,11 @@
 
 import { formatShare } from "../text/units.ts";
 import { shares } from "../text/units-schema.ts";
-import { checkPpm, drawPpm, shrinkAmount } from "./amount.ts";
+import { checkPpm, generatePpm, shrinkAmount } from "./amount.ts";
 import { fieldOption, lyingFault } from "./lying.ts";
 
 const usual = "5%..50%";
-const leastPpm = 10_000;
+const minPpm = 10_000;
 
 interface Options {
   readonly share?: string | undefined;
@@ -27,8 +27,8 @@ export const corrupt = lyingFault<"corrupt", Options, Corrupt>({
     ...fieldOption,
   },
   check: (item) => checkPpm(item.share, "share", [0, 1_000_000]),
-  draw: ({ share, field }) => drawPpm(share ?? usual).map((ppm) => ({ ppm, ...ofField(field) })),
+  draw: ({ share, field }) => generatePpm(share ?? usual).map((ppm) => ({ ppm, ...ofField(field) })),
   explicit: ({ ppm, field }) => ({ share: formatShare(ppm), ...ofField(field) }),
-  milder: ({ ppm, field }) => shrinkAmount(ppm, leastPpm).map((less) => ({ ppm: less, ...ofField(field) })),
+  milder: ({ ppm, field }) => shrinkAmount(ppm, minPpm).map((less) => ({ ppm: less, ...ofField(field) })),
   lie: ({ ppm, field }) => ({ kind: "corrupt", ppm, ...ofField(field) }),
 });

@@ -20,16 +20,16 @@ function parseBounds(count: Count): readonly [min: number, max: number] {
 }
 
 /** Draws uniformly from the range, which the schema has already validated. */
-export function drawCount(count: Count): fc.Arbitrary<number> {
+export function generateCount(count: Count): fc.Arbitrary<number> {
   const [min, max] = parseBounds(count);
   return fc.integer({ min, max });
 }
 
-export function checkCount(count: Count | undefined, field: string, most = Number.POSITIVE_INFINITY): readonly Problem[] {
+export function checkCount(count: Count | undefined, field: string, upper = Number.POSITIVE_INFINITY): readonly Problem[] {
   if (count === undefined) return [];
   const [min, max] = parseBounds(count);
   const problem = (message: string): readonly Problem[] => [{ path: [field], code: "wrong-range", message }];
   if (min > max) return problem(`the range ${count} is reversed; did you mean ${max}..${min}?`);
   if (min < 1) return problem(`${count} begins below 1; expected a range such as 1..${max}`);
-  return max > most ? problem(`${count} is out of range; expected at most ${most}`) : [];
+  return max > upper ? problem(`${count} is out of range; expected at most ${upper}`) : [];
 }

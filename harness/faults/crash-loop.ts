@@ -5,13 +5,13 @@ import type { NodeId } from "../protocol.ts";
 import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs, parseRange } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
-import { type Count, checkCount, counts, drawCount } from "./counts.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import { type Count, checkCount, counts, generateCount } from "./counts.ts";
 import { nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
 
 const usual = { times: "2..5", up: "1ms..100ms", backOff: "20ms..1s" };
-const leastUs = 1_000;
+const minUs = 1_000;
 
 interface Options {
   readonly times?: Count | undefined;
@@ -44,7 +44,7 @@ export const crashLoop = nodeFault<"crash-loop", Options, Loop>({
   draw(item) {
     const { minUs: firstUs, maxUs: mostUs } = parseRange(item["back-off"] ?? usual.backOff)!;
     return fc
-      .tuple(drawCount(item.times ?? usual.times), drawUs(item.up ?? usual.up))
+      .tuple(generateCount(item.times ?? usual.times), generateUs(item.up ?? usual.up))
       .map(([times, upUs]) => ({ times, upUs, firstUs, mostUs }));
   },
   explicit: ({ times, upUs, firstUs, mostUs }) => ({
@@ -55,7 +55,7 @@ export const crashLoop = nodeFault<"crash-loop", Options, Loop>({
   milder: (params) => [
     ...fewerTimes(params.times).map((times) => ({ ...params, times })),
     ...(params.firstUs < params.mostUs ? [{ ...params, mostUs: params.firstUs }] : []),
-    ...shrinkAmount(params.upUs, leastUs).map((upUs) => ({ ...params, upUs })),
+    ...shrinkAmount(params.upUs, minUs).map((upUs) => ({ ...params, upUs })),
   ],
   waitUs: (forUs) => Math.max(forUs ?? 0, patienceUs),
   begin(world, id, nodes, params) {

@@ -112,11 +112,11 @@ describe("a crash between effects", () => {
   });
 
   test("is drawn for half of the crashes that name no place", () => {
-    const drawn = fc.sample(crash.draw({ crash: "n1" }, cluster), { numRuns: 1_000, seed: 1, unbiased: true });
-    const inside = drawn.filter(({ where }) => where === "any").length;
+    const generated = fc.sample(crash.draw({ crash: "n1" }, cluster), { numRuns: 1_000, seed: 1, unbiased: true });
+    const inside = generated.filter(({ where }) => where === "any").length;
     expect(inside).toBeGreaterThan(400);
     expect(inside).toBeLessThan(600);
-    expect(drawn.filter(({ where }) => where === undefined)).toHaveLength(1_000 - inside);
+    expect(generated.filter(({ where }) => where === undefined)).toHaveLength(1_000 - inside);
     expect(crash.explicit(plan({ crash: "n1" }))).toEqual({ crash: "n1", between: "handlers" });
   });
 
@@ -146,10 +146,10 @@ describe("a crash between effects", () => {
 
 describe("down times", () => {
   test("are short as often as long by default", () => {
-    const drawn = fc.sample(crash.usualForUs!({ crash: "any" }), { numRuns: 3_000, seed: 1, unbiased: true });
-    expect(Math.min(...drawn)).toBeGreaterThanOrEqual(5_000);
-    expect(Math.max(...drawn)).toBeLessThanOrEqual(3_000_000);
-    const share = (from: number, to: number): number => drawn.filter((us) => us >= from && us < to).length / drawn.length;
+    const generated = fc.sample(crash.usualForUs!({ crash: "any" }), { numRuns: 3_000, seed: 1, unbiased: true });
+    expect(Math.min(...generated)).toBeGreaterThanOrEqual(5_000);
+    expect(Math.max(...generated)).toBeLessThanOrEqual(3_000_000);
+    const share = (from: number, to: number): number => generated.filter((us) => us >= from && us < to).length / generated.length;
     expect(share(5_000, 50_000)).toBeGreaterThan(0.25);
     expect(share(50_000, 500_000)).toBeGreaterThan(0.25);
     expect(share(500_000, 3_000_001)).toBeGreaterThan(0.25);

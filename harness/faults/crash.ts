@@ -7,7 +7,7 @@ import { below } from "../sim/core/chance.ts";
 import type { CutCondition, CutPlace, FaultTarget, ProcessOnly } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawBySize, drawUs } from "./amount.ts";
+import { checkUs, generateBySize, generateUs } from "./amount.ts";
 import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import type { Fault, Params, Problem } from "./fault.ts";
 import { type NodeFaultKind, nodeFault } from "./node-fault.ts";
@@ -85,7 +85,7 @@ const decades = [5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000
 
 /** How long a node is down, in microseconds: drawn from the range that its item gives, or the usual times. */
 export function downTimes(given: string | undefined): fc.Arbitrary<number> {
-  return given === undefined ? drawBySize(decades) : drawUs(given);
+  return given === undefined ? generateBySize(decades) : generateUs(given);
 }
 
 /** How long a crash waits for its node or its handler: its downtime, but at least `patienceUs`. */
@@ -123,7 +123,7 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
         }),
       );
       if (item.spread === undefined) return how;
-      return fc.tuple(how, drawUs(item.spread)).map(([drawn, spreadUs]) => ({ ...drawn, spreadUs }));
+      return fc.tuple(how, generateUs(item.spread)).map(([generated, spreadUs]) => ({ ...generated, spreadUs }));
     },
     exact: (item) => (item.between === undefined && item.cut === undefined ? { ...item, between: "handlers" } : item),
     explicit: ({ disk, where, spreadUs, ...rest }) => ({

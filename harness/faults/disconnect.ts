@@ -6,8 +6,8 @@ import {
   type Connections,
   checkConnections,
   connectionsDoc,
-  drawConnections,
   explicitConnections,
+  generateConnections,
   onConnections,
   simplerConnections,
   withoutConnections,
@@ -52,7 +52,7 @@ export const disconnect: Fault<Item, Disconnect> = {
       : []),
   ],
   draw: (item, cluster) =>
-    drawConnections(item.disconnect, cluster).map((params) => ({ ...params, heard: item.heard ?? "both" })),
+    generateConnections(item.disconnect, cluster).map((params) => ({ ...params, heard: item.heard ?? "both" })),
   explicit: (params) => ({ disconnect: explicitConnections(params), heard: params.heard }),
   simpler(params) {
     const { heard, ...connections } = params;

@@ -216,8 +216,8 @@ describe("clock-freeze", () => {
 
   test("draws a clock for each node, unless the item names one", () => {
     const fault = faults.find(({ word }) => word === "clock-freeze")!;
-    const drawn = fc.sample(fault.draw({ "clock-freeze": "all" }, known), { numRuns: 30, seed: 1 });
-    expect(new Set(drawn.map((params) => JSON.stringify(params))).size).toBeGreaterThan(12);
+    const generated = fc.sample(fault.draw({ "clock-freeze": "all" }, known), { numRuns: 30, seed: 1 });
+    expect(new Set(generated.map((params) => JSON.stringify(params))).size).toBeGreaterThan(12);
     const [both] = fc.sample(fault.draw({ "clock-freeze": "all", clock: "both" }, known), { numRuns: 1, seed: 1 });
     expect(both).toEqual({ each: { n1: "both", n2: "both", n3: "both" } });
   });

@@ -3,14 +3,14 @@
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";
 import { durations, shares } from "../text/units-schema.ts";
-import { checkPpm, checkUs, drawPpm, drawUs, shrinkAmount } from "./amount.ts";
-import { type Count, checkCount, counts, drawCount } from "./counts.ts";
+import { checkPpm, checkUs, generatePpm, generateUs, shrinkAmount } from "./amount.ts";
+import { type Count, checkCount, counts, generateCount } from "./counts.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usual = "5%..50%";
-const leastPpm = 10_000;
-const leastUs = 1_000;
-const mostCopies = 100;
+const minPpm = 10_000;
+const minUs = 1_000;
+const maxCopies = 100;
 
 interface Options {
   readonly share?: string | undefined;
@@ -44,16 +44,16 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
       : undefined,
   check: (item) => [
     ...checkPpm(item.share, "share", [0, 1_000_000]),
-    ...checkCount(item.copies, "copies", mostCopies),
+    ...checkCount(item.copies, "copies", maxCopies),
     ...checkUs(item.late, "late"),
   ],
   draw(item) {
-    const ppm = drawPpm(item.share ?? usual);
-    if (item.copies === undefined && item.late === undefined) return ppm.map((drawn) => ({ ppm: drawn }));
-    const copies = item.copies === undefined ? fc.constant(undefined) : drawCount(item.copies);
-    const late = item.late === undefined ? fc.constant(undefined) : drawUs(item.late);
-    return fc.tuple(ppm, copies, late).map(([drawn, count, us]) => ({
-      ppm: drawn,
+    const ppm = generatePpm(item.share ?? usual);
+    if (item.copies === undefined && item.late === undefined) return ppm.map((generated) => ({ ppm: generated }));
+    const copies = item.copies === undefined ? fc.constant(undefined) : generateCount(item.copies);
+    const late = item.late === undefined ? fc.constant(undefined) : generateUs(item.late);
+    return fc.tuple(ppm, copies, late).map(([generated, count, us]) => ({
+      ppm: generated,
       ...(count === undefined ? {} : { copies: count }),
       ...(us === undefined ? {} : { lateUs: us }),
     }));
@@ -67,8 +67,8 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
     const { ppm, copies, lateUs } = params;
     const plain = copies === undefined && lateUs === undefined ? [] : [{ ppm }];
     const fewer = copies === undefined ? [] : shrinkAmount(copies, 1).map((count) => ({ ...params, copies: count }));
-    const sooner = lateUs === undefined ? [] : shrinkAmount(lateUs, leastUs).map((us) => ({ ...params, lateUs: us }));
-    return [...plain, ...shrinkAmount(ppm, leastPpm).map((less) => ({ ...params, ppm: less })), ...fewer, ...sooner];
+    const sooner = lateUs === undefined ? [] : shrinkAmount(lateUs, minUs).map((us) => ({ ...params, lateUs: us }));
+    return [...plain, ...shrinkAmount(ppm, minPpm).map((less) => ({ ...params, ppm: less })), ...fewer, ...sooner];
   },
   begin(world, id, link, { ppm, copies, lateUs, types }) {
     const several = copies !== undefined || lateUs !== undefined;

@@ -47,13 +47,13 @@ function checkSurvivable(value: Target, cluster: Cluster): readonly Problem[] {
   const { servers, survivesWithout } = cluster;
   if (survivesWithout === undefined || checkServers(value, cluster, "gone", "").length > 0) return [];
   const choice = parseTarget(value, { servers, clients: [], selectors: [] });
-  const [pool, most] = typeof choice === "string" || "select" in choice ? [[], 1] : [choice.pool, choice.max];
+  const [pool, max] = typeof choice === "string" || "select" in choice ? [[], 1] : [choice.pool, choice.max];
   const roles = new Set(servers.filter(({ id }) => pool.length === 0 || pool.includes(id)).map(({ role }) => role));
   const fewest = Math.min(...[...roles].map((role) => survivesWithout[role] ?? 0));
-  if (most <= fewest) return [];
+  if (max <= fewest) return [];
   const message =
     fewest === 0
       ? "this protocol does not claim to survive the permanent loss of one of these servers; remove the item"
-      : `up to ${most} of these servers would be lost permanently, but this protocol claims to survive the loss of only ${fewest}; target fewer`;
+      : `up to ${max} of these servers would be lost permanently, but this protocol claims to survive the loss of only ${fewest}; target fewer`;
   return [{ path: ["gone"], code: "beyond-claims", message }];
 }

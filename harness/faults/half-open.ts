@@ -5,8 +5,8 @@ import {
   type Connections,
   checkConnections,
   connectionsDoc,
-  drawConnections,
   explicitConnections,
+  generateConnections,
   onConnections,
   simplerConnections,
   withoutConnections,
@@ -30,7 +30,7 @@ export const halfOpen: Fault<Item, Connections> = {
   traits: { isolatesNode: true },
   schema,
   check: (item, cluster) => checkConnections(item["half-open"], cluster, "half-open"),
-  draw: (item, cluster) => drawConnections(item["half-open"], cluster),
+  draw: (item, cluster) => generateConnections(item["half-open"], cluster),
   explicit: (params) => ({ "half-open": explicitConnections(params) }),
   simpler(params) {
     const fewer = simplerConnections(params).map((less) => ({ fault: "half-open", params: less }));

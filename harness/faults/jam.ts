@@ -1,7 +1,7 @@
 /** jam: messages pile up at a link whose queue is short, and what does not fit is lost. */
 
 import { z } from "zod";
-import { type Count, checkCount, counts, drawCount } from "./counts.ts";
+import { type Count, checkCount, counts, generateCount } from "./counts.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usual = "1..10";
@@ -36,7 +36,7 @@ export const jam = linkFault<"jam", Options, Jam>({
         }
       : undefined,
   check: (item) => checkCount(item.keeps, "keeps"),
-  draw: (item) => drawCount(item.keeps ?? usual).map((keeps) => ({ keeps, drops: item.drops ?? "oldest" })),
+  draw: (item) => generateCount(item.keeps ?? usual).map((keeps) => ({ keeps, drops: item.drops ?? "oldest" })),
   explicit: ({ keeps, drops }) => ({ keeps, drops }),
   milder: ({ keeps, drops }) => (drops === "oldest" ? [] : [{ keeps, drops: "oldest" }]),
   instead: "hold",

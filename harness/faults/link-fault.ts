@@ -6,8 +6,8 @@ import type { FaultId, FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import {
   checkLinks,
-  drawLinks,
   explicitLinks,
+  generateLinks,
   type LinkItem,
   type Links,
   linkOptions,
@@ -81,10 +81,10 @@ export function linkFault<const W extends string, Item extends object, Own exten
       ];
     },
     draw(item, cluster) {
-      const all = drawLinks(item[word], item, cluster);
-      const drawn = item.message === undefined ? all : all.map((links) => ({ ...links, ...filterOf(item) }));
-      if (kind.draw === undefined) return drawn as fc.Arbitrary<Links & Own>;
-      return fc.tuple(drawn, kind.draw(item)).map(([links, own]) => ({ ...links, ...own }));
+      const all = generateLinks(item[word], item, cluster);
+      const generated = item.message === undefined ? all : all.map((links) => ({ ...links, ...filterOf(item) }));
+      if (kind.draw === undefined) return generated as fc.Arbitrary<Links & Own>;
+      return fc.tuple(generated, kind.draw(item)).map(([links, own]) => ({ ...links, ...own }));
     },
     explicit(params) {
       const { links, own } = splitParams<Own>(params);

@@ -9,8 +9,8 @@ import type { Cluster, Params, Problem } from "./fault.ts";
 import {
   type Chosen,
   checkTarget,
-  drawTarget,
   explicitTarget,
+  generateTarget,
   nodeNames,
   requireValid,
   simplerNodes,
@@ -121,11 +121,11 @@ export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word
   return problems;
 }
 
-export function drawLinks(value: Target, item: LinkItem, cluster: Cluster): fc.Arbitrary<Links> {
+export function generateLinks(value: Target, item: LinkItem, cluster: Cluster): fc.Arbitrary<Links> {
   const written = writtenLinks(value);
   if (written !== undefined) return fc.constant({ links: requireValid(resolveLinks(written, cluster)) });
   const rest = { direction: item.direction ?? "both", clients: item.clients !== "keep" };
-  return drawTarget(value, cluster).map((chosen) => ({ ...chosen, ...rest }));
+  return generateTarget(value, cluster).map((chosen) => ({ ...chosen, ...rest }));
 }
 
 /** The value of the fault word, and the options beside it, that mean these links. */

@@ -2,12 +2,12 @@
 
 import { formatShare } from "../text/units.ts";
 import { shares } from "../text/units-schema.ts";
-import { checkPpm, drawPpm, shrinkAmount } from "./amount.ts";
+import { checkPpm, generatePpm, shrinkAmount } from "./amount.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usual = "5%..50%";
 /** Below 1 % the shrinker gains nothing that a reader would see. */
-const leastPpm = 10_000;
+const minPpm = 10_000;
 
 interface Options {
   readonly share?: string | undefined;
@@ -24,9 +24,9 @@ export const loss = linkFault<"loss", Options, Loss>({
     share: shares.describe(`the share of messages, a percentage or a range (default ${usual})`).optional(),
   },
   check: (item) => checkPpm(item.share, "share", [0, 1_000_000]),
-  draw: (item) => drawPpm(item.share ?? usual).map((ppm) => ({ ppm })),
+  draw: (item) => generatePpm(item.share ?? usual).map((ppm) => ({ ppm })),
   explicit: ({ ppm }) => ({ share: formatShare(ppm) }),
-  milder: ({ ppm }) => shrinkAmount(ppm, leastPpm).map((less) => ({ ppm: less })),
+  milder: ({ ppm }) => shrinkAmount(ppm, minPpm).map((less) => ({ ppm: less })),
   begin: (world, id, link, { ppm, types }) => world.worsen(id, link, { lossPpm: ppm, types }),
   end: (world, id, link) => world.mend(id, link),
 });

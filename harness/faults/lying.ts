@@ -61,7 +61,7 @@ export function lyingFault<const W extends string, Item extends object, Own exte
     options: { ...kind.options, ...beyondOption },
     checkTarget: (value, cluster) => checkServers(value, cluster, word, "the requests of clients are never forged"),
     check: (item, cluster) => [...kind.check(item, cluster), ...notTolerated(item.beyond, cluster, word, byzantine)],
-    drawFor: (item, cluster, liars) => kind.draw(item, cluster, liars).map((own) => ({ ...own, ...beyondOf(item) })),
+    generateFor: (item, cluster, liars) => kind.draw(item, cluster, liars).map((own) => ({ ...own, ...beyondOf(item) })),
     explicit: (params) => ({ ...kind.explicit(ownOf<Own>(params)), ...beyondOf(params) }),
     milder: (params) => kind.milder(ownOf<Own>(params)).map((less) => ({ ...less, ...beyondOf(params) })),
     without(params, gone) {

@@ -8,8 +8,8 @@ import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import {
   type Chosen,
   checkTarget,
-  drawTarget,
   explicitTarget,
+  generateTarget,
   simplerTarget,
   type Target,
   target,
@@ -43,11 +43,11 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   checkTarget?(value: Target, cluster: Cluster): readonly Problem[];
   /** Checks the options. */
   check?(item: Item, cluster: Cluster, value: Target): readonly Problem[];
-  /** Draws the target, where more is drawn than which nodes; default: `drawTarget`. */
-  drawTarget?(value: Target, cluster: Cluster): fc.Arbitrary<Chosen>;
+  /** Draws the target, where more is drawn than which nodes; default: `generateTarget`. */
+  generateTarget?(value: Target, cluster: Cluster): fc.Arbitrary<Chosen>;
   draw?(item: Item, cluster: Cluster): fc.Arbitrary<Own>;
   /** Instead of `draw`, where the options depend on the nodes. */
-  drawFor?(item: NodeFaultItem<W, Item>, cluster: Cluster, chosen: Chosen): fc.Arbitrary<Own>;
+  generateFor?(item: NodeFaultItem<W, Item>, cluster: Cluster, chosen: Chosen): fc.Arbitrary<Own>;
   explicit?(own: Own, chosen: Chosen): Item;
   /** Milder variants for the same nodes, simplest first. */
   milder?(own: Own): readonly Own[];
@@ -87,7 +87,7 @@ export function nodeFault<const W extends string, Item extends object = object, 
   const examples = kind.examples ?? ["any", "leader", "minority"];
   const order = kind.whoseOrder === undefined ? "" : `; ${kind.whoseOrder}`;
   const aimed = kind.target ?? target.describe(`${whose}: ${targetDoc}${order}`).meta({ examples: examples as string[] });
-  const draw = kind.drawTarget ?? drawTarget;
+  const generateTargets = kind.generateTarget ?? generateTarget;
   const withTarget = (chosen: Chosen, own: Own): Chosen & Own => ({
     ...chosen,
     ...(kind.forTargets !== undefined && "nodes" in chosen ? kind.forTargets(own, chosen.nodes) : own),
@@ -111,11 +111,11 @@ export function nodeFault<const W extends string, Item extends object = object, 
       ...(kind.check?.(item, cluster, item[word]) ?? []),
     ],
     draw(item, cluster) {
-      const drawn = draw(item[word], cluster);
-      if (kind.drawFor !== undefined)
-        return drawn.chain((chosen) => kind.drawFor!(item, cluster, chosen).map((own) => ({ ...chosen, ...own })));
-      if (kind.draw === undefined) return drawn as fc.Arbitrary<Chosen & Own>;
-      return fc.tuple(drawn, kind.draw(item, cluster)).map(([chosen, own]) => ({ ...chosen, ...own }));
+      const arbitrary = generateTargets(item[word], cluster);
+      if (kind.generateFor !== undefined)
+        return arbitrary.chain((chosen) => kind.generateFor!(item, cluster, chosen).map((own) => ({ ...chosen, ...own })));
+      if (kind.draw === undefined) return arbitrary as fc.Arbitrary<Chosen & Own>;
+      return fc.tuple(arbitrary, kind.draw(item, cluster)).map(([chosen, own]) => ({ ...chosen, ...own }));
     },
     explicit(params) {
       const { chosen, own } = split(params);
@@ -155,14 +155,14 @@ export function applyToEach(nodes: readonly NodeId[], act: (node: NodeId) => voi
 }
 
 /** Draws the target's nodes in random order. An explicit list keeps its order. */
-export function drawInOrder(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
-  return drawTarget(value, cluster).chain((chosen): fc.Arbitrary<Chosen> => {
+export function generateInOrder(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
+  return generateTarget(value, cluster).chain((chosen): fc.Arbitrary<Chosen> => {
     if ("select" in chosen) return fc.constant(chosen);
     if (Array.isArray(value)) return fc.constant({ nodes: value as string[] });
-    return drawPermutation(chosen.nodes).map((nodes) => ({ nodes }));
+    return generatePermutation(chosen.nodes).map((nodes) => ({ nodes }));
   });
 }
 
-export function drawPermutation(nodes: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
+export function generatePermutation(nodes: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
   return fc.shuffledSubarray([...nodes], { minLength: nodes.length, maxLength: nodes.length });
 }

@@ -2,13 +2,13 @@
 
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
 import { downTimes, waitForCrash } from "./crash.ts";
 import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import { nodeFault } from "./node-fault.ts";
 
 const usual = "50ms..2s";
-const leastUs = 1_000;
+const minUs = 1_000;
 
 interface Options {
   readonly age?: string | undefined;
@@ -37,9 +37,9 @@ export const oldDisk = nodeFault<"old-disk", Options, OldDisk>({
     ...checkUs(item["back-after"], "back-after"),
     ...checkTolerated("forgets", item, cluster, ["old-disk"]),
   ],
-  draw: (item) => drawUs(item.age ?? usual).map((ageUs) => ({ ageUs, ...beyondOf(item) })),
+  draw: (item) => generateUs(item.age ?? usual).map((ageUs) => ({ ageUs, ...beyondOf(item) })),
   explicit: (params) => ({ age: formatUs(params.ageUs), ...beyondOf(params) }),
-  milder: (params) => shrinkAmount(params.ageUs, leastUs).map((ageUs) => ({ ...params, ageUs })),
+  milder: (params) => shrinkAmount(params.ageUs, minUs).map((ageUs) => ({ ...params, ageUs })),
   prepare: (world) => world.rememberDisks(),
   waitUs: waitForCrash,
   begin(world, id, nodes, params, forUs) {

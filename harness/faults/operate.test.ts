@@ -51,13 +51,13 @@ test("an order is one of the protocol's, for a server", () => {
 });
 
 test("one of several orders is drawn each time, of all or of those that are named", () => {
-  const drawn = (order?: string | string[], of = cluster): Set<string> => {
+  const generate = (order?: string | string[], of = cluster): Set<string> => {
     const item = { operate: "any", ...(order === undefined ? {} : { order }) };
     expect(operate.check(item, of)).toEqual([]);
     return new Set(fc.sample(operate.draw(item, of), { numRuns: 60, seed: 1, unbiased: true }).map((params) => params.order));
   };
   const three = { ...cluster, orders: [...cluster.orders!, "remove-server"] };
-  expect(drawn("any", three)).toEqual(new Set(three.orders));
-  expect(drawn(["add-server", "remove-server"], three)).toEqual(new Set(["add-server", "remove-server"]));
-  expect(drawn("hand-over")).toEqual(new Set(["hand-over"]));
+  expect(generate("any", three)).toEqual(new Set(three.orders));
+  expect(generate(["add-server", "remove-server"], three)).toEqual(new Set(["add-server", "remove-server"]));
+  expect(generate("hand-over")).toEqual(new Set(["hand-over"]));
 });

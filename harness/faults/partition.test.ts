@@ -11,7 +11,7 @@ function cluster(count: number): Cluster {
   return { servers, clients: ["c1", "c2"], selectors: ["leader"] };
 }
 
-function draws(item: object, of: Cluster, count = 30): readonly Params[] {
+function samples(item: object, of: Cluster, count = 30): readonly Params[] {
   expect(partition.check(partition.schema.parse(item), of)).toEqual([]);
   return fc.sample(partition.draw(item, of), { numRuns: count, seed: 1, unbiased: true });
 }
@@ -37,7 +37,7 @@ function receives(params: Params, of: Cluster): Map<string, string[]> {
 
 describe("shapes", () => {
   test("one: a server alone, each in its turn; clients keep their links", () => {
-    const alone = draws({ partition: "one" }, cluster(3)).map((params) => {
+    const alone = samples({ partition: "one" }, cluster(3)).map((params) => {
       const cut = cuts(params, cluster(3));
       expect(cut.size).toBe(4);
       expect([...cut].some((link) => link.includes("c"))).toBe(false);
@@ -47,21 +47,21 @@ describe("shapes", () => {
   });
 
   test("halves follow the names, random halves do not", () => {
-    expect(new Set(draws({ partition: "halves" }, cluster(5)).map((params) => JSON.stringify(params))).size).toBe(1);
-    expect(draws({ partition: "halves" }, cluster(5))[0]).toEqual({
+    expect(new Set(samples({ partition: "halves" }, cluster(5)).map((params) => JSON.stringify(params))).size).toBe(1);
+    expect(samples({ partition: "halves" }, cluster(5))[0]).toEqual({
       groups: [
         ["n1", "n2"],
         ["n3", "n4", "n5"],
       ],
       direction: "both",
     });
-    const random = draws({ partition: "random-halves" }, cluster(5)).map((params) => (params as { groups: string[][] }).groups);
+    const random = samples({ partition: "random-halves" }, cluster(5)).map((params) => (params as { groups: string[][] }).groups);
     expect(new Set(random.map((groups) => JSON.stringify(groups))).size).toBeGreaterThan(5);
     for (const groups of random) expect(groups.map((group) => group.length)).toEqual([2, 3]);
   });
 
   test.each([3, 4, 5, 6, 7, 8])("ring of %i: every node hears a majority, no two the same one", (count) => {
-    for (const params of draws({ partition: "ring" }, cluster(count), 10)) {
+    for (const params of samples({ partition: "ring" }, cluster(count), 10)) {
       const heard = [...receives(params, cluster(count)).values()];
       for (const one of heard) expect(one.length).toBe(Math.floor(count / 2) + 1);
       expect(new Set(heard.map((one) => one.join())).size).toBe(count);
@@ -73,7 +73,7 @@ describe("shapes", () => {
   });
 
   test.each([3, 4, 5, 6, 7])("bridge of %i: one node hears everybody, the others only their side and the bridge", (count) => {
-    for (const params of draws({ partition: "bridge" }, cluster(count), 10)) {
+    for (const params of samples({ partition: "bridge" }, cluster(count), 10)) {
       const heard = [...receives(params, cluster(count)).values()].map((one) => one.length).sort((a, b) => a - b);
       expect(heard.filter((one) => one === count)).toHaveLength(1);
       const sides = [count >> 1, count - (count >> 1) - 1];
@@ -82,7 +82,7 @@ describe("shapes", () => {
   });
 
   test("explicit groups cut each from each; a node in none keeps its links", () => {
-    const [params] = draws({ partition: [["n1"], ["n2"], ["n3", "c1"]] }, cluster(4), 1);
+    const [params] = samples({ partition: [["n1"], ["n2"], ["n3", "c1"]] }, cluster(4), 1);
     expect(cuts(params!, cluster(4))).toEqual(
       new Set([
         "n1 -> n2",
@@ -102,21 +102,21 @@ describe("shapes", () => {
 
 describe("one way", () => {
   test("out cuts what the side sends, in what it would receive", () => {
-    const [out] = draws({ partition: "n1", direction: "out" }, cluster(3), 1);
+    const [out] = samples({ partition: "n1", direction: "out" }, cluster(3), 1);
     expect(cuts(out!, cluster(3))).toEqual(new Set(["n1 -> n2", "n1 -> n3"]));
-    const [into] = draws({ partition: "n1", direction: "in" }, cluster(3), 1);
+    const [into] = samples({ partition: "n1", direction: "in" }, cluster(3), 1);
     expect(cuts(into!, cluster(3))).toEqual(new Set(["n2 -> n1", "n3 -> n1"]));
   });
 
   test("a link is cut in its own direction only", () => {
-    const [params] = draws({ partition: ["n1 -> n2", "c1 -> n3"] }, cluster(3), 1);
+    const [params] = samples({ partition: ["n1 -> n2", "c1 -> n3"] }, cluster(3), 1);
     expect(cuts(params!, cluster(3))).toEqual(new Set(["n1 -> n2", "c1 -> n3"]));
   });
 });
 
 describe("clients", () => {
   test("a client that is taken along reaches only the cut-off side", () => {
-    const [params] = draws({ partition: "n1", with: "c1" }, cluster(3), 1);
+    const [params] = samples({ partition: "n1", with: "c1" }, cluster(3), 1);
     const cut = cuts(params!, cluster(3));
     for (const lost of ["c1 -> n2", "n2 -> c1", "c1 -> n3", "n3 -> c1"]) expect(cut).toContain(lost);
     expect(cut.has("c1 -> n1")).toBe(false);
@@ -124,14 +124,14 @@ describe("clients", () => {
   });
 
   test("with one client takes each in its turn", () => {
-    const taken = draws({ partition: "n1", with: "one client" }, cluster(3)).map((params) =>
+    const taken = samples({ partition: "n1", with: "one client" }, cluster(3)).map((params) =>
       (params as { groups: string[][] }).groups[0]!.join(),
     );
     expect(new Set(taken)).toEqual(new Set(["n1,c1", "n1,c2"]));
   });
 
   test("split puts every client on exactly one side", () => {
-    const placements = draws({ partition: "minority", clients: "split" }, cluster(5)).map((params) => {
+    const placements = samples({ partition: "minority", clients: "split" }, cluster(5)).map((params) => {
       const { groups } = params as { groups: string[][] };
       for (const client of ["c1", "c2"]) expect(groups.filter((group) => group.includes(client))).toHaveLength(1);
       return groups.findIndex((group) => group.includes("c1"));
@@ -142,7 +142,7 @@ describe("clients", () => {
 
 describe("the leader, whoever it is then", () => {
   test("is cut off from all others, with the clients that were placed", () => {
-    const [params] = draws({ partition: "leader", with: "c1", against: "c2" }, cluster(3), 1);
+    const [params] = samples({ partition: "leader", with: "c1", against: "c2" }, cluster(3), 1);
     expect(params).toEqual({ select: "leader", direction: "both", with: ["c1"], against: ["c2"] });
     const cut = cuts(params!, cluster(3), "n2");
     expect(cut).toContain("n2 -> n1");
@@ -157,7 +157,7 @@ describe("the leader, whoever it is then", () => {
     world.selected.set("leader", "n2");
     world.crash("crash", "n2");
     const before = world.calls.length;
-    const undo = partition.begin(world, "p", draws({ partition: "leader" }, of, 1)[0]!);
+    const undo = partition.begin(world, "p", samples({ partition: "leader" }, of, 1)[0]!);
     world.pass(100_000);
     expect(world.calls.length).toBe(before);
     world.selected.set("leader", "n3");

@@ -6,7 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import { type Direction, direction, formatLink, keptLinks, oneOrList, parseLink, shrinkList } from "./links.ts";
-import { checkPlacement, clientsOnSide, drawPlacement, type Placement, placementOptions } from "./placement.ts";
+import { checkPlacement, clientsOnSide, generatePlacement, type Placement, placementOptions } from "./placement.ts";
 import { type Groups, kindOf, linksBetween, parseSides, type Sides, shapes, splitOff } from "./sides.ts";
 import { requireValid, targetDoc, whenChosen } from "./target.ts";
 
@@ -55,12 +55,12 @@ export const partition: Fault<Item, Partition> = {
 
   draw(item, cluster) {
     const way = item.direction ?? "both";
-    const drawnSides = requireValid(parseSides(item.partition, cluster));
+    const sidesArbitrary = requireValid(parseSides(item.partition, cluster));
     const isPlaced = cluster.monitor === undefined || kindOf(item.partition) !== "side";
-    const sides = isPlaced ? drawnSides : drawnSides.map((drawn) => withMonitor(drawn, cluster.monitor!));
-    const placement = drawPlacement({ ...item, ...defaultAppPlacement(item, cluster) }, cluster);
-    if (placement === undefined) return sides.map((drawn) => buildPartition(drawn, way, new Map()));
-    return fc.tuple(sides, placement).map(([drawn, clientSides]) => buildPartition(drawn, way, clientSides));
+    const sides = isPlaced ? sidesArbitrary : sidesArbitrary.map((generated) => withMonitor(generated, cluster.monitor!));
+    const placement = generatePlacement({ ...item, ...defaultAppPlacement(item, cluster) }, cluster);
+    if (placement === undefined) return sides.map((generated) => buildPartition(generated, way, new Map()));
+    return fc.tuple(sides, placement).map(([generated, clientSides]) => buildPartition(generated, way, clientSides));
   },
 
   explicit(params) {

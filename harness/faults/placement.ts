@@ -61,17 +61,17 @@ export function checkPlacement(item: PlacementItem, cluster: Cluster): readonly 
 }
 
 /** Undefined when the item places no client, so that nothing need be drawn. */
-export function drawPlacement(item: PlacementItem, cluster: Cluster): fc.Arbitrary<Placement> | undefined {
+export function generatePlacement(item: PlacementItem, cluster: Cluster): fc.Arbitrary<Placement> | undefined {
   const { clients } = cluster;
   if (item.clients !== "split" && item.with === undefined && item.against === undefined) return undefined;
   const count = clients.length + 1;
   // 720720 is a multiple of every number of sides up to 16, so a number modulo the sides is fair.
-  return fc.array(fc.nat({ max: 720_719 }), { minLength: count, maxLength: count, size: "max" }).map((drawn) => {
+  return fc.array(fc.nat({ max: 720_719 }), { minLength: count, maxLength: count, size: "max" }).map((generated) => {
     const placement = new Map<NodeId, number>();
-    if (item.clients === "split") clients.forEach((client, i) => void placement.set(client, drawn[i]!));
+    if (item.clients === "split") clients.forEach((client, i) => void placement.set(client, generated[i]!));
     for (const client of asList(item.against)) placement.set(client, 1);
     const free = clients.filter((client) => !asList(item.against).includes(client));
-    const taken = item.with === "one client" ? [free[drawn[clients.length]! % free.length]!] : asList(item.with);
+    const taken = item.with === "one client" ? [free[generated[clients.length]! % free.length]!] : asList(item.with);
     for (const client of taken) placement.set(client, 0);
     return placement;
   });

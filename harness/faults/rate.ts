@@ -16,7 +16,7 @@ function parseBounds(text: string): readonly [min: number, max: number] {
   return [min, max];
 }
 
-export function drawRate(text: string): fc.Arbitrary<number> {
+export function generateRate(text: string): fc.Arbitrary<number> {
   const [min, max] = parseBounds(text);
   return fc.integer({ min, max });
 }

@@ -3,13 +3,13 @@
 import * as fc from "fast-check";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
-import { type Count, checkCount, counts, drawCount } from "./counts.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import { type Count, checkCount, counts, generateCount } from "./counts.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usualBurst = "2..6";
 const usualWithin = "5ms..100ms";
-const leastUs = 1_000;
+const minUs = 1_000;
 
 interface Options {
   readonly burst?: Count | undefined;
@@ -38,12 +38,12 @@ export const reorder = linkFault<"reorder", Options, Reorder>({
   check: (item) => [...checkCount(item.burst, "burst"), ...checkUs(item.within, "within")],
   draw: (item) =>
     fc
-      .tuple(drawCount(item.burst ?? usualBurst), drawUs(item.within ?? usualWithin))
+      .tuple(generateCount(item.burst ?? usualBurst), generateUs(item.within ?? usualWithin))
       .map(([burst, withinUs]) => ({ burst, withinUs })),
   explicit: ({ burst, withinUs }) => ({ burst, within: formatUs(withinUs) }),
   milder: (params) => [
     ...shrinkAmount(params.burst, 2).map((burst) => ({ ...params, burst })),
-    ...shrinkAmount(params.withinUs, leastUs).map((withinUs) => ({ ...params, withinUs })),
+    ...shrinkAmount(params.withinUs, minUs).map((withinUs) => ({ ...params, withinUs })),
   ],
   begin: (world, id, link, { burst, withinUs }) => world.gate(id, link, { kind: "shuffle", count: burst, withinUs }),
   end: (world, id, link) => world.ungate(id, link),

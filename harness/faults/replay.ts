@@ -3,13 +3,13 @@
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";
 import { durations, shares } from "../text/units-schema.ts";
-import { checkPpm, checkUs, drawPpm, drawUs, shrinkAmount } from "./amount.ts";
+import { checkPpm, checkUs, generatePpm, generateUs, shrinkAmount } from "./amount.ts";
 import { lyingFault } from "./lying.ts";
 
 const usualShare = "5%..50%";
 const usualLater = "100ms..2s";
-const leastPpm = 10_000;
-const leastUs = 1_000;
+const minPpm = 10_000;
+const minUs = 1_000;
 
 interface Options {
   readonly share?: string | undefined;
@@ -31,11 +31,13 @@ export const replay = lyingFault<"replay", Options, Replay>({
   },
   check: (item) => [...checkPpm(item.share, "share", [0, 1_000_000]), ...checkUs(item.later, "later")],
   draw: (item) =>
-    fc.tuple(drawPpm(item.share ?? usualShare), drawUs(item.later ?? usualLater)).map(([ppm, afterUs]) => ({ ppm, afterUs })),
+    fc
+      .tuple(generatePpm(item.share ?? usualShare), generateUs(item.later ?? usualLater))
+      .map(([ppm, afterUs]) => ({ ppm, afterUs })),
   explicit: ({ ppm, afterUs }) => ({ share: formatShare(ppm), later: formatUs(afterUs) }),
   milder: (params) => [
-    ...shrinkAmount(params.ppm, leastPpm).map((ppm) => ({ ...params, ppm })),
-    ...shrinkAmount(params.afterUs, leastUs).map((afterUs) => ({ ...params, afterUs })),
+    ...shrinkAmount(params.ppm, minPpm).map((ppm) => ({ ...params, ppm })),
+    ...shrinkAmount(params.afterUs, minUs).map((afterUs) => ({ ...params, afterUs })),
   ],
   lie: ({ ppm, afterUs }) => ({ kind: "replay", ppm, afterUs }),
 });

@@ -6,7 +6,7 @@ import { resubmits } from "../sim/clients/default-client.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster } from "./fault.ts";
 import { applyToEach, nodeFault } from "./node-fault.ts";
-import { type Choice, drawChoice, findNameProblem, patienceUs, requireValid, type Target } from "./target.ts";
+import { type Choice, findNameProblem, generateChoice, patienceUs, requireValid, type Target } from "./target.ts";
 
 const expected = "expected a client such as c1, any, all, a selector, a count of clients, or a list of clients";
 
@@ -40,7 +40,7 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
     const bad = findProtocolProblem(cluster) ?? (typeof choice === "string" ? choice : undefined);
     return bad === undefined ? [] : [{ path: ["resubmit"], code: "resubmit", message: bad }];
   },
-  drawTarget: (value, cluster) => drawChoice(requireValid(parseClientTarget(value, cluster))),
+  generateTarget: (value, cluster) => generateChoice(requireValid(parseClientTarget(value, cluster))),
   draw: ({ which }) => fc.constant({ which: which ?? "any" }),
   explicit: ({ which }) => ({ which }),
   waitUs: () => patienceUs,

@@ -5,13 +5,13 @@ import type { NodeId } from "../protocol.ts";
 import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
-import { drawInOrder, nodeFault } from "./node-fault.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import { generateInOrder, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
 import { grace, usualGrace } from "./terminate.ts";
 
 const usual = { down: "10ms..500ms", pace: "10ms..1s" };
-const leastUs = 1_000;
+const minUs = 1_000;
 
 interface Options {
   readonly down?: string | undefined;
@@ -42,13 +42,13 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
       ? []
       : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
   ],
-  drawTarget: drawInOrder,
+  generateTarget: generateInOrder,
   draw(item, { hasSignals }) {
     const pace = fc
-      .tuple(drawUs(item.down ?? usual.down), drawUs(item.pace ?? usual.pace))
+      .tuple(generateUs(item.down ?? usual.down), generateUs(item.pace ?? usual.pace))
       .map(([downUs, paceUs]) => ({ downUs, paceUs }));
     if (hasSignals !== true) return pace;
-    return fc.tuple(pace, drawUs(item.grace ?? usualGrace)).map(([drawn, graceUs]) => ({ ...drawn, graceUs }));
+    return fc.tuple(pace, generateUs(item.grace ?? usualGrace)).map(([generated, graceUs]) => ({ ...generated, graceUs }));
   },
   explicit: ({ downUs, paceUs, graceUs }) => ({
     down: formatUs(downUs),
@@ -56,8 +56,8 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
     ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
   }),
   milder: (params) => [
-    ...shrinkAmount(params.downUs, leastUs).map((downUs) => ({ ...params, downUs })),
-    ...shrinkAmount(params.paceUs, leastUs).map((paceUs) => ({ ...params, paceUs })),
+    ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
+    ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
   ],
   waitUs: (forUs) => Math.max(forUs ?? 0, patienceUs),
   begin: restartInTurn,

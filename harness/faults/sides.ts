@@ -5,7 +5,7 @@ import type { NodeId } from "../protocol.ts";
 import type { Link } from "../sim/model/fault-target.ts";
 import type { Cluster } from "./fault.ts";
 import { type Direction, formatLink, resolveLinks, writtenLinks } from "./links.ts";
-import { drawChoice, findNameProblem, parseTarget, type Target } from "./target.ts";
+import { findNameProblem, generateChoice, parseTarget, type Target } from "./target.ts";
 
 export type Groups = readonly (readonly NodeId[])[];
 
@@ -38,7 +38,7 @@ export function parseSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> 
   if (!hasOthers && servers.every((server) => choice.pool.includes(server)) && choice.max >= servers.length) {
     return "this puts every server on one side, so no server would be cut off; choose fewer";
   }
-  return drawChoice(choice).map((chosen) => ({ groups: "nodes" in chosen ? splitOff(chosen.nodes, servers) : [] }));
+  return generateChoice(choice).map((chosen) => ({ groups: "nodes" in chosen ? splitOff(chosen.nodes, servers) : [] }));
 }
 
 /** These nodes on one side, all other servers on the other. */
@@ -94,8 +94,8 @@ function sidesFromShape(
   servers: readonly NodeId[],
 ): fc.Arbitrary<Sides> | string {
   const count = servers.length;
-  const least = shape === "ring" || shape === "bridge" ? 3 : 2;
-  if (count < least) return `a partition into ${shape} needs ${least} servers or more, this cluster has ${count}`;
+  const min = shape === "ring" || shape === "bridge" ? 3 : 2;
+  if (count < min) return `a partition into ${shape} needs ${min} servers or more, this cluster has ${count}`;
   const half = count >> 1;
   switch (shape) {
     case "halves":
@@ -103,7 +103,7 @@ function sidesFromShape(
     case "random-halves":
       return fc.subarray([...servers], { minLength: half, maxLength: half }).map((side) => ({ groups: splitOff(side, servers) }));
     case "bridge":
-      return drawPermutation(servers).map((order) => ({
+      return generatePermutation(servers).map((order) => ({
         groups: [order.slice(0, half), order.slice(half + 1)].map(inOrder(servers)),
       }));
     case "partial": {
@@ -111,11 +111,11 @@ function sidesFromShape(
       return fc.subarray(links, { minLength: 1, maxLength: links.length - 1 }).map((some) => ({ links: some }));
     }
     case "ring":
-      return drawPermutation(servers).map((order) => ({ links: ringCuts(order) }));
+      return generatePermutation(servers).map((order) => ({ links: ringCuts(order) }));
   }
 }
 
-function drawPermutation(servers: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
+function generatePermutation(servers: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
   return fc.shuffledSubarray([...servers], { minLength: servers.length, maxLength: servers.length });
 }
 

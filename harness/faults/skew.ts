@@ -8,9 +8,9 @@ import { shrinkAmount } from "./amount.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import {
   checkTarget,
-  drawTarget,
   explicitTarget,
   findNameProblem,
+  generateTarget,
   onNodes,
   patienceUs,
   simplerNodes,
@@ -35,9 +35,9 @@ export type SkewTarget = Target | { readonly [node: string]: string };
 /** How one of these faults reads, checks, draws and writes its amounts. */
 export interface Amounts {
   readonly word: string;
-  /** The default for `by`: a range, or a description of what `drawUsual` draws. */
+  /** The default for `by`: a range, or a description of what `generateUsual` draws. */
   readonly usual: string;
-  drawUsual?(): fc.Arbitrary<number>;
+  generateUsual?(): fc.Arbitrary<number>;
   check(text: string | undefined, field: string): readonly Problem[];
   draw(text: string): fc.Arbitrary<number>;
   /** The end of a range that is nearer to an amount. */
@@ -84,7 +84,7 @@ export function skewFault<const W extends string>(kind: SkewKind<W>): Fault<Skew
       ...(kind.between && { between: kind.between }),
     }) as unknown as z.ZodType<SkewItem<W>>,
     check: (item, cluster) => checkSkew(kind, item[word], item.by, cluster),
-    draw: (item, cluster) => drawSkew(kind, item[word], item.by, cluster).map((skew) => ({ ...skew, ...betweenOf(item) })),
+    draw: (item, cluster) => generateSkew(kind, item[word], item.by, cluster).map((skew) => ({ ...skew, ...betweenOf(item) })),
     extreme: (item, skew) => extremeSkew(kind, item[word], item.by, skew),
     explicit(skew) {
       const { value, options } = explicitSkew(kind, skew);
@@ -133,7 +133,7 @@ function checkSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, 
   ];
 }
 
-function drawSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, cluster: Cluster): fc.Arbitrary<Skew> {
+function generateSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, cluster: Cluster): fc.Arbitrary<Skew> {
   if (isByNode(value)) {
     return fc
       .record(Object.fromEntries(Object.entries(value).map(([node, text]) => [node, amounts.draw(text)])), {
@@ -141,12 +141,12 @@ function drawSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, c
       })
       .map((each) => ({ each }));
   }
-  const most = cluster.servers.length + cluster.clients.length;
-  const drawn = fc.array(
-    by === undefined && amounts.drawUsual !== undefined ? amounts.drawUsual() : amounts.draw(by ?? amounts.usual),
-    { minLength: most, maxLength: most, size: "max" },
+  const max = cluster.servers.length + cluster.clients.length;
+  const arbitrary = fc.array(
+    by === undefined && amounts.generateUsual !== undefined ? amounts.generateUsual() : amounts.draw(by ?? amounts.usual),
+    { minLength: max, maxLength: max, size: "max" },
   );
-  return fc.tuple(drawTarget(value, cluster), drawn).map(([chosen, list]): Skew => {
+  return fc.tuple(generateTarget(value, cluster), arbitrary).map(([chosen, list]): Skew => {
     if ("select" in chosen) return { select: chosen.select, by: list[0]! };
     return { each: Object.fromEntries(chosen.nodes.map((node, i) => [node, list[i]!])) };
   });

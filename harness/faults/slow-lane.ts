@@ -3,13 +3,13 @@
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";
 import { durations, shares } from "../text/units-schema.ts";
-import { checkPpm, checkUs, drawPpm, drawUs, shrinkAmount } from "./amount.ts";
+import { checkPpm, checkUs, generatePpm, generateUs, shrinkAmount } from "./amount.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usualShare = "2%..20%";
 const usualExtra = "100ms..1s";
-const leastPpm = 10_000;
-const leastUs = 1_000;
+const minPpm = 10_000;
+const minUs = 1_000;
 
 interface Options {
   readonly share?: string | undefined;
@@ -29,11 +29,13 @@ export const slowLane = linkFault<"slow-lane", Options, Lane>({
   },
   check: (item) => [...checkPpm(item.share, "share", [0, 1_000_000]), ...checkUs(item.extra, "extra")],
   draw: (item) =>
-    fc.tuple(drawPpm(item.share ?? usualShare), drawUs(item.extra ?? usualExtra)).map(([ppm, extraUs]) => ({ ppm, extraUs })),
+    fc
+      .tuple(generatePpm(item.share ?? usualShare), generateUs(item.extra ?? usualExtra))
+      .map(([ppm, extraUs]) => ({ ppm, extraUs })),
   explicit: ({ ppm, extraUs }) => ({ share: formatShare(ppm), extra: formatUs(extraUs) }),
   milder: (lane) => [
-    ...shrinkAmount(lane.ppm, leastPpm).map((ppm) => ({ ...lane, ppm })),
-    ...shrinkAmount(lane.extraUs, leastUs).map((extraUs) => ({ ...lane, extraUs })),
+    ...shrinkAmount(lane.ppm, minPpm).map((ppm) => ({ ...lane, ppm })),
+    ...shrinkAmount(lane.extraUs, minUs).map((extraUs) => ({ ...lane, extraUs })),
   ],
   // A zero delay must not count as an effect.
   begin: (world, id, link, lane) => world.worsen(id, link, lane.extraUs === 0 ? {} : { slowLane: lane }),

@@ -2,11 +2,11 @@
 
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usual = "20ms..500ms";
-const leastUs = 1_000;
+const minUs = 1_000;
 
 interface Options {
   readonly extra?: string | undefined;
@@ -24,9 +24,9 @@ export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: numb
     extra: durations.describe(`how much longer each message takes, or a range (default ${usual})`).optional(),
   },
   check: (item) => checkUs(item.extra, "extra"),
-  draw: (item) => drawUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
+  draw: (item) => generateUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
   explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
-  milder: ({ extraUs }) => shrinkAmount(extraUs, leastUs).map((less) => ({ extraUs: less })),
+  milder: ({ extraUs }) => shrinkAmount(extraUs, minUs).map((less) => ({ extraUs: less })),
   // A zero delay must not count as an effect.
   begin: (world, id, link, { extraUs, types }) =>
     world.worsen(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs }, types }),

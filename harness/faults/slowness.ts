@@ -3,11 +3,11 @@
 import type { FaultId, FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
 import type { Fault } from "./fault.ts";
 import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";
 
-const leastUs = 1_000;
+const minUs = 1_000;
 
 interface Options {
   readonly extra?: string | undefined;
@@ -31,9 +31,9 @@ export function slownessFault<const W extends string>({ howLong, usual, begin, e
     examples: ["any", "leader"],
     options: { extra: durations.describe(`${howLong}, or a range (default ${usual})`).optional() },
     check: (item) => checkUs(item.extra, "extra"),
-    draw: (item) => drawUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
+    draw: (item) => generateUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
     explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
-    milder: ({ extraUs }) => shrinkAmount(extraUs, leastUs).map((less) => ({ extraUs: less })),
+    milder: ({ extraUs }) => shrinkAmount(extraUs, minUs).map((less) => ({ extraUs: less })),
     begin(world, id, nodes, { extraUs }) {
       // A zero delay must not count as an effect.
       if (extraUs === 0) return () => undefined;

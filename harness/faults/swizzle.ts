@@ -6,7 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster } from "./fault.ts";
 import { formatLink } from "./links.ts";
-import { drawInOrder, drawPermutation, nodeFault } from "./node-fault.ts";
+import { generateInOrder, generatePermutation, nodeFault } from "./node-fault.ts";
 import { findNameProblem, type Target } from "./target.ts";
 
 /** The time between clogging two nodes, if the fault has no duration. */
@@ -39,13 +39,13 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
     const bad = release === undefined ? undefined : findReleaseProblem(release, value, cluster);
     return bad === undefined ? [] : [{ path: ["release"], code: "swizzle-order", message: bad }];
   },
-  drawTarget: drawInOrder,
-  drawFor({ swizzle: value, release }, { servers, clients }, chosen) {
+  generateTarget: generateInOrder,
+  generateFor({ swizzle: value, release }, { servers, clients }, chosen) {
     if ("select" in chosen) return fc.constant({ release: [] });
     if (release !== undefined) return fc.constant({ release });
     const { nodes } = chosen;
     const named = Array.isArray(value) ? nodes : [...servers.map(({ id }) => id), ...clients].filter((id) => nodes.includes(id));
-    return drawPermutation(named).map((order) => ({ release: order }));
+    return generatePermutation(named).map((order) => ({ release: order }));
   },
   explicit: ({ release }, chosen) => ("select" in chosen || chosen.nodes.length === 1 ? {} : { release: [...release] }),
   without: ({ release }, gone) => ({ release: release.filter((node) => !gone.has(node)) }),

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Cluster } from "./fault.ts";
-import { type Choice, drawTarget, parseTarget } from "./target.ts";
+import { type Choice, generateTarget, parseTarget } from "./target.ts";
 
 function cluster(count: number): Cluster {
   const servers = Array.from({ length: count }, (_, i) => ({ id: `n${i + 1}`, role: "server" }));
@@ -51,14 +51,14 @@ describe("what a target means", () => {
   });
 
   test("any picks every server eventually, and never a client", () => {
-    const drawn = fc.sample(drawTarget("any", cluster(3)), { numRuns: 100, seed: 1 });
-    expect(new Set(drawn.map((chosen) => JSON.stringify(chosen)))).toEqual(
+    const generated = fc.sample(generateTarget("any", cluster(3)), { numRuns: 100, seed: 1 });
+    expect(new Set(generated.map((chosen) => JSON.stringify(chosen)))).toEqual(
       new Set(['{"nodes":["n1"]}', '{"nodes":["n2"]}', '{"nodes":["n3"]}']),
     );
   });
 
   test("a number is that many servers", () => {
-    for (const chosen of fc.sample(drawTarget(2, cluster(5)), { numRuns: 50, seed: 1 })) {
+    for (const chosen of fc.sample(generateTarget(2, cluster(5)), { numRuns: 50, seed: 1 })) {
       expect("nodes" in chosen && new Set(chosen.nodes).size).toBe(2);
     }
   });

@@ -62,18 +62,18 @@ export function parseTarget(value: Target, cluster: Cluster, also: readonly stri
   const zones = cluster.zones ?? {};
   if (Object.hasOwn(zones, value)) return chooseAll(zones[value]!);
 
-  const most = servers.length;
+  const max = servers.length;
   switch (value) {
     case "any":
     case "one":
       return { pool: servers, min: 1, max: 1 };
     case "minority":
-      if (most < 3)
-        return `a cluster of ${countOf(most, "server")} has no minority; give the cluster 3 servers or more, or name a node`;
-      return { pool: servers, min: 1, max: Math.ceil(most / 2) - 1 };
+      if (max < 3)
+        return `a cluster of ${countOf(max, "server")} has no minority; give the cluster 3 servers or more, or name a node`;
+      return { pool: servers, min: 1, max: Math.ceil(max / 2) - 1 };
     case "majority": {
-      const least = Math.floor(most / 2) + 1;
-      return { pool: servers, min: least, max: Math.max(least, most - 1) };
+      const min = Math.floor(max / 2) + 1;
+      return { pool: servers, min, max: Math.max(min, max - 1) };
     }
     case "all":
       return chooseAll(servers);
@@ -108,11 +108,11 @@ export function checkServers(value: Target, cluster: Cluster, word: string, why:
     : [{ path: [word], code: "client-or-server", message: `${client} is a client, and ${why}; name a server` }];
 }
 
-export function drawTarget(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
-  return drawChoice(requireValid(parseTarget(value, cluster)));
+export function generateTarget(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
+  return generateChoice(requireValid(parseTarget(value, cluster)));
 }
 
-export function drawChoice(choice: Choice): fc.Arbitrary<Chosen> {
+export function generateChoice(choice: Choice): fc.Arbitrary<Chosen> {
   if ("select" in choice) return fc.constant(choice);
   if (choice.wholes !== undefined) return fc.constantFrom(...choice.wholes).map((nodes) => ({ nodes }));
   return fc.subarray([...choice.pool], { minLength: choice.min, maxLength: choice.max }).map((nodes) => ({ nodes }));

@@ -4,7 +4,7 @@ import type { NodeId } from "../protocol.ts";
 import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs } from "./amount.ts";
+import { checkUs, generateUs } from "./amount.ts";
 import { downTimes, waitForCrash } from "./crash.ts";
 import { nodeFault } from "./node-fault.ts";
 
@@ -40,7 +40,7 @@ export const terminate = nodeFault<"terminate", Options, { readonly graceUs: num
   },
   usualForUs: (item) => downTimes(item["back-after"]),
   check: (item) => [...checkUs(item.grace, "grace"), ...checkUs(item["back-after"], "back-after")],
-  draw: (item) => drawUs(item.grace ?? usualGrace).map((graceUs) => ({ graceUs })),
+  draw: (item) => generateUs(item.grace ?? usualGrace).map((graceUs) => ({ graceUs })),
   explicit: ({ graceUs }) => ({ grace: formatUs(graceUs) }),
   waitUs: waitForCrash,
   begin(world, id, nodes, { graceUs }, forUs) {

@@ -13,7 +13,7 @@ const cluster: Cluster = {
   selectors: [],
 };
 
-function drawn(item: Readonly<Record<string, unknown>>, of = cluster): readonly Params[] {
+function generate(item: Readonly<Record<string, unknown>>, of = cluster): readonly Params[] {
   const fault = faults.find(({ word }) => word in item)!;
   expect(fault.check(fault.schema.parse(item), of)).toEqual([]);
   return fc.sample(fault.draw(item, of), { numRuns: 40, seed: 1, unbiased: true });
@@ -28,15 +28,15 @@ const problemsOf = (item: Readonly<Record<string, unknown>>, of: Cluster): strin
 
 describe("as a target", () => {
   test("a zone is all of its nodes; zone is one of them as a whole", () => {
-    for (const params of drawn({ pause: "east" })) expect(params).toEqual({ nodes: ["n1", "n2", "c1"] });
-    const wholes = new Set(drawn({ crash: "zone" }).map(({ nodes }) => String(nodes)));
+    for (const params of generate({ pause: "east" })) expect(params).toEqual({ nodes: ["n1", "n2", "c1"] });
+    const wholes = new Set(generate({ crash: "zone" }).map(({ nodes }) => String(nodes)));
     expect(wholes).toEqual(new Set(["n1,n2,c1", "n3"]));
   });
 
   test("of a fault of links, all links of its nodes", () => {
     const hold = faults.find(({ word }) => word === "hold")!;
     const world = new FakeWorld(cluster);
-    hold.begin(world, "h", drawn({ hold: "west", direction: "out" })[0]!);
+    hold.begin(world, "h", generate({ hold: "west", direction: "out" })[0]!);
     expect(world.calls).toEqual(["hold n3 -> n1", "hold n3 -> n2", "hold n3 -> n4", "hold n3 -> c1"]);
   });
 
@@ -57,12 +57,12 @@ describe("partitions", () => {
   }
 
   test("into zones: each on a side of its own, with its clients; a node in no zone keeps all links", () => {
-    const all = cuts(drawn({ partition: "zones" })[0]!).toSorted();
+    const all = cuts(generate({ partition: "zones" })[0]!).toSorted();
     expect(all).toEqual(["c1 -> n3", "n1 -> n3", "n2 -> n3", "n3 -> c1", "n3 -> n1", "n3 -> n2"]);
   });
 
   test("partial: some links, each one way, never all of them", () => {
-    const some = drawn({ partition: "partial" }).map(cuts);
+    const some = generate({ partition: "partial" }).map(cuts);
     expect(new Set(some.map((links) => links.length)).size).toBeGreaterThan(4);
     for (const links of some) expect(links.length > 0 && links.length < 12).toBe(true);
     const oneWay = some.filter((links) => links.includes("n1 -> n2") !== links.includes("n2 -> n1"));

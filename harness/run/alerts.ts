@@ -6,7 +6,7 @@ import type { Detector, Observation } from "../alerts/monitoring/settings.ts";
 import { watch } from "../alerts/monitoring/watch.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Protocol } from "../protocol.ts";
-import { type Catalogue, planDrawer } from "../scenario/index.ts";
+import { type Catalogue, planGenerator } from "../scenario/index.ts";
 import { roots } from "../sim/index.ts";
 import { measureLead, postponed } from "./lead.ts";
 import { type Prepared, withoutPlantedBug } from "./prepared.ts";
@@ -35,18 +35,18 @@ export function assessor(
 }
 
 function rangesOf(detector: Detector, prepared: Prepared, catalogue: Catalogue): Ranges {
-  const { explicit: _, ...drawn } = prepared.scenario;
-  const scenario = { ...drawn, faults: [] };
-  const { observe: observation, servers, clients, options, workload, weather, policy } = scenario;
+  const { explicit: _, ...generated } = prepared.scenario;
+  const scenario = { ...generated, faults: [] };
+  const { observe: observation, servers, clients, options, workload, weather: conditions, policy } = scenario;
   const known = learned.get(prepared.protocol) ?? new Map<string, Ranges>();
   learned.set(prepared.protocol, known);
-  const key = JSON.stringify([detector, observation, servers, clients, options, workload, weather, policy]);
+  const key = JSON.stringify([detector, observation, servers, clients, options, workload, conditions, policy]);
   if (!known.has(key)) {
     const healthy = { ...withoutPlantedBug(prepared), scenario };
-    const [draw, leadUs] = [planDrawer(scenario, catalogue), measureLead(healthy)];
+    const [generate, leadUs] = [planGenerator(scenario, catalogue), measureLead(healthy)];
     const runs = Array.from({ length: detector.kind === "learned" ? detector.seeds : 0 }, (_, i) => {
       const seed = firstHealthySeed - i;
-      const recording = prepared.world.run(healthy, postponed(draw(roots(seed).plan), leadUs), seed, {});
+      const recording = prepared.world.run(healthy, postponed(generate(roots(seed).plan), leadUs), seed, {});
       const { log = [], untilMs = 0 } = recording.monitored ?? {};
       return { watched: watch(observation!, log, readyMsOf(recording)), untilMs };
     });

@@ -31,8 +31,8 @@ class OwnClient implements Node<Request["op"] | null> {
     this.ctx.setTimer("give up", this.policy.timeoutMs);
   }
 
-  onMessage(_from: NodeId, answer: unknown): void {
-    if (this.request !== undefined) this.ctx.reply(this.request, answer);
+  onMessage(_from: NodeId, response: unknown): void {
+    if (this.request !== undefined) this.ctx.reply(this.request, response);
     this.request = undefined;
   }
 
@@ -124,13 +124,14 @@ describe("a request that is sent twice", () => {
 
   it("both while it is under way and after its answer", () => {
     const { trace } = runTraced(load("handover", "faults: [{ resubmit: all, every: 20ms..40ms }]"), 1);
-    const answered = new Set<string>();
+    const completed = new Set<string>();
     const seen = { open: 0, answered: 0 };
     for (const record of trace) {
-      if (record.kind === "deliver" && record.channel === "answer") answered.add((record.message as { request: string }).request);
+      if (record.kind === "deliver" && record.channel === "answer")
+        completed.add((record.message as { request: string }).request);
       const cause = record.kind === "send" && record.channel === "request" ? trace[record.cause - 1] : undefined;
       if (cause?.kind !== "order" || record.kind !== "send") continue;
-      seen[answered.has((record.message as { id: string }).id) ? "answered" : "open"]++;
+      seen[completed.has((record.message as { id: string }).id) ? "answered" : "open"]++;
     }
     expect(seen.open).toBeGreaterThan(0);
     expect(seen.answered).toBeGreaterThan(10);

@@ -56,9 +56,9 @@ describe("a limit", () => {
 
   it("changes nothing in the run", () => {
     // Without a strategy of its own, a scenario with limits searches less: see `strategyOf`.
-    const drawn = `${cut}strategy: random\n`;
-    const limited = runOnce(prepare(load(`${drawn}limits: { latency.p99: 5s }\n`), catalogue), 7);
-    expect(runOnce(prepare(load(drawn), catalogue), 7)).toEqual(limited);
+    const generated = `${cut}strategy: random\n`;
+    const limited = runOnce(prepare(load(`${generated}limits: { latency.p99: 5s }\n`), catalogue), 7);
+    expect(runOnce(prepare(load(generated), catalogue), 7)).toEqual(limited);
     expect(limited.figures.latency.length).toBeGreaterThanOrEqual(limited.operations.ok);
     expect(limited.figures.failover).toHaveLength(1);
   });

@@ -9,7 +9,7 @@ import { runOnce } from "./simulate.ts";
 import { handover } from "./testing/handover.ts";
 
 /** One server, which has nothing to say or answers at once. */
-const answering = (answers: boolean) => ({
+const responder = (responds: boolean) => ({
   ...handover,
   name: "answering",
   roles: [{ name: "server", default: 1, min: 1 }],
@@ -18,15 +18,15 @@ const answering = (answers: boolean) => ({
   mutants: [],
   create: (ctx: Parameters<typeof handover.create>[0]) => ({
     onRequest: (request: { readonly id: string }) => {
-      if (answers) ctx.reply(request as never, null);
+      if (responds) ctx.reply(request as never, null);
     },
     onMessage: () => undefined,
   }),
 });
 
 /** A request is lost on its way shortly before the heal, and its client waits for a second. */
-function sentence(settle: string, answers = true): string | undefined {
-  const catalogue = { protocols: [answering(answers)], workloads, faults };
+function sentence(settle: string, responds = true): string | undefined {
+  const catalogue = { protocols: [responder(responds)], workloads, faults };
   const text = `
 format: 1
 protocol: answering

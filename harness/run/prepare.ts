@@ -7,7 +7,7 @@ import { formatLink } from "../faults/links.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { formatOf } from "../scenario/format.ts";
 import type { Catalogue } from "../scenario/index.ts";
-import { clusterOf, isBound, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
+import { clusterOf, isBound, planGenerator, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
@@ -49,7 +49,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
   const assess = scenario.observe && assessor(scenario.observe, () => prepared, catalogue);
   if (assess !== undefined) checkers.push(alertChecker(assess));
-  const drawn = (seed: number): Plan => draw(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
+  const planOfSeed = (seed: number): Plan => generate(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
   // Strategies plan as if the system were ready at time 0.
   let measuredUs: number | undefined;
   const leadUs = (): number => (measuredUs ??= measureLead(withoutPlantedBug(withoutLemmas(prepared))));
@@ -86,7 +86,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   if (scenario.fewest !== undefined)
     return { ...prepared, plan: plansBySize(scenario, catalogue, shared), covered: () => undefined };
   const reruns = rerunsOf(withoutPlantedBug(prepared), record);
-  const draw = planDrawer(scenario, catalogue, reruns);
+  const generate = planGenerator(scenario, catalogue, reruns);
   const site: Site = {
     scenario,
     source: planSource(scenario, catalogue, reruns),
@@ -97,7 +97,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     orders: protocol.orders ?? {},
     profile: () => {
       // Taken without the planted bug, so that runs with and without it have the same plans and can be compared.
-      shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), (seed) => postponed(drawn(seed), leadUs()));
+      shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), (seed) => postponed(planOfSeed(seed), leadUs()));
       return shared.profile;
     },
     dry(seed, plan, observer) {
@@ -108,7 +108,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     },
   };
   // The other strategies plan by dry runs, which say nothing about a run that will go differently.
-  const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, drawn);
+  const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, planOfSeed);
   return prepared;
 }
 
@@ -118,10 +118,10 @@ function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns):
   const { bySize } = shared;
   const prepared = new Map<string, Prepared>();
   return (seed) => {
-    const drawn = scenarioOfSeed(scenario, seed);
-    const size = drawn.servers.map(({ id }) => id).join();
+    const generated = scenarioOfSeed(scenario, seed);
+    const size = generated.servers.map(({ id }) => id).join();
     if (!bySize.has(size)) bySize.set(size, {});
-    if (!prepared.has(size)) prepared.set(size, prepareSharing(drawn, catalogue, bySize.get(size)!));
+    if (!prepared.has(size)) prepared.set(size, prepareSharing(generated, catalogue, bySize.get(size)!));
     return prepared.get(size)!.plan(seed);
   };
 }
@@ -132,7 +132,7 @@ function aimed({ scenario, workload, faults }: Prepared, plan: Plan, seed: numbe
   const timed = plan.faults.filter(({ fault, moment }) => moment === undefined && faults.get(fault)?.ordinary !== true);
   const chance = new Chance("aim", seed);
   const times = timed.map(({ atUs }) => atUs).sort((a, b) => a - b);
-  const operations = workload.aim(plan.operations, times, (most) => chance.between(0, most));
+  const operations = workload.aim(plan.operations, times, (max) => chance.between(0, max));
   const { clients, servers, policy } = scenario;
   if (!faults.has("bias") || clients.length < 2 || !chance.odds(60)) return { ...plan, operations };
   // The slowest delays differ least, so requests that are sent together arrive together, and meet in a window of microseconds.
@@ -160,12 +160,12 @@ function checksLemma({ expect, explicit }: Scenario, name: string): boolean {
 const dryRuns = 4;
 const firstDrySeed = -1_000;
 
-function takeProfile(prepared: Prepared, drawn: (seed: number) => Plan): Profile {
+function takeProfile(prepared: Prepared, planOfSeed: (seed: number) => Plan): Profile {
   return keptOnDisk(prepared, "profile", () => {
     const census = new Census();
     for (let i = 0; i < dryRuns; i++) {
       const seed = firstDrySeed - i;
-      record(prepared, seed, { plan: drawn(seed), observer: census.begin() });
+      record(prepared, seed, { plan: planOfSeed(seed), observer: census.begin() });
     }
     return census.profile();
   });

@@ -21,7 +21,7 @@ export interface Judged extends Pick<WorldOptions, "step" | "mutation"> {
 const noPlan: Plan = { operations: [], faults: [], healAtUs: 0 };
 
 /** How many results are kept for one system. The one that was used longest ago goes first. */
-const mostKept = 2_000;
+const maxKept = 2_000;
 const kept = new WeakMap<object, Map<string, unknown>>();
 
 export function rerunsOf(
@@ -32,7 +32,11 @@ export function rerunsOf(
   const { protocol, faults } = prepared;
   const scenario = scenarioOfSeed(prepared.scenario, seed);
   const planted = mutation ?? prepared.mutation;
-  const weather = { latency: { kind: "constant", us: usualUs(scenario.weather.latency) }, lossPpm: 0, duplicatePpm: 0 } as const;
+  const conditions = {
+    latency: { kind: "constant", us: usualUs(scenario.weather.latency) },
+    lossPpm: 0,
+    duplicatePpm: 0,
+  } as const;
   let cluster: string | undefined;
   const reruns: Reruns = {
     settings: scenario.workload.settings,
@@ -45,21 +49,21 @@ export function rerunsOf(
     isDrawn: scenario.explicit === undefined && planted === undefined,
     calm(script, { seed, trace = false }) {
       const { from: _, fewest: __, ...own } = scenario;
-      const calm: Scenario = { ...own, weather, explicit: { seed, plan: noPlan } };
+      const calm: Scenario = { ...own, weather: conditions, explicit: { seed, plan: noPlan } };
       const options = { plan: noPlan, script, mutation: planted, trace, sites: false, states: false };
       return record({ ...prepared, scenario: calm, invariants: [] }, seed, options);
     },
     again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),
     keep<T>(own: string, compute: () => T): T {
       const { servers, clients, options, policy, workload, settleUs } = scenario;
-      cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, weather, planted]);
+      cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, planted]);
       const results = kept.get(protocol) ?? new Map<string, unknown>();
       kept.set(protocol, results);
       const key = `${cluster}${own}`;
       const result = results.has(key) ? (results.get(key) as T) : compute();
       results.delete(key);
       results.set(key, result);
-      if (results.size > mostKept) results.delete(results.keys().next().value!);
+      if (results.size > maxKept) results.delete(results.keys().next().value!);
       return result;
     },
     keepOnDisk: (key, compute) =>

@@ -32,7 +32,7 @@ const laidKeyByKey: readonly string[] = [
 ];
 
 /** Each combination is a campaign of its own. */
-const mostVariants = 200;
+const maxVariants = 200;
 
 export const caseName = /^[A-Za-z0-9][\w-]*$/;
 const caseNameExpected = "expected a name made of letters, digits and dashes";
@@ -74,11 +74,11 @@ export function variants(data: Keys, report: Report): readonly Variant[] {
   ];
   if (axes.length === 0 || axes.some((axis) => axis.length === 0)) return [variant(base)];
   const size = axes.reduce((product, axis) => product * axis.length, 1);
-  if (size > mostVariants) {
+  if (size > maxVariants) {
     report(
       [matrix === undefined ? "cases" : "matrix"],
       "cases",
-      `this makes ${size} scenarios; at most ${mostVariants} are allowed`,
+      `this makes ${size} scenarios; at most ${maxVariants} are allowed`,
       "key",
     );
     return [variant(base)];

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Protocol } from "../protocol.ts";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario } from "./load.ts";
-import { drawPlan } from "./plan/plan.ts";
+import { generatePlan } from "./plan/plan.ts";
 import { ScenarioError } from "./problems/problems.ts";
 import { catalogue as small } from "./testing/catalogue.ts";
 import { source } from "./testing/source.ts";
@@ -98,7 +98,7 @@ test("invalid spares", () => {
 
 test("spares are listed by name in an explicit scenario, and are described", () => {
   const scenario = load(and("group", "nodes: { acceptor: 2 }", "spare: 2"));
-  const explicit = asExplicit(scenario, 7, drawPlan(scenario, catalogue, source(7)), catalogue);
+  const explicit = asExplicit(scenario, 7, generatePlan(scenario, catalogue, source(7)), catalogue);
   const text = writeExplicit(explicit, catalogue);
   expect(text).toContain(
     "nodes: { proposer: [proposer], acceptor: [acceptor1, acceptor2] }\nspare: { acceptor: [acceptor3, acceptor4] }\n",
@@ -113,7 +113,7 @@ test("the role that clients send requests to", () => {
   expect(load(and("group", "clients: { count: 1, role: acceptor }")).policy.role).toBe("acceptor");
   const explicit = (text: string) => {
     const scenario = load(text);
-    return writeExplicit(asExplicit(scenario, 7, drawPlan(scenario, catalogue, source(7)), catalogue), catalogue);
+    return writeExplicit(asExplicit(scenario, 7, generatePlan(scenario, catalogue, source(7)), catalogue), catalogue);
   };
   const text = explicit(and("group", "clients: { count: 1, role: acceptor }"));
   expect(text).toContain("clients: { names: [c1], target: leader, role: acceptor, try: 300ms");

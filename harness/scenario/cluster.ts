@@ -12,7 +12,7 @@ import type { ScenarioFile } from "./schema.ts";
 type Servers = Scenario["servers"];
 
 /** More than any test needs, so that a typing mistake does not start a million nodes. */
-const most = 100;
+const upper = 100;
 const defaultClients = 3;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
@@ -58,13 +58,13 @@ function serversOfRole(
   if (fewest > length) report(path, "wrong-range", `the range ${asked} is reversed; did you mean ${length}..${fewest}?`);
   else if (fewest < length && file.format !== undefined)
     report(path, "explicit", `an explicit scenario cannot have random values, found the range ${asked}; write one number`);
-  const max = Math.min(role.max ?? most, most);
+  const max = Math.min(role.max ?? upper, upper);
   const what = (number: number): string => (alone ? countOf(number, "node") : countOf(number, role.name));
   if (fewest < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${fewest}`);
   if (length > max) report(path, "cluster", `${file.protocol} takes at most ${what(max)}, found ${length}`);
   if (typeof size !== "number")
     return (allowsList ? size : readNameList(size, path, file, report)).map((id) => ({ id, role: role.name }));
-  const numbers = Array.from({ length: Math.min(size, most) }, (_, i) => i + first);
+  const numbers = Array.from({ length: Math.min(size, upper) }, (_, i) => i + first);
   const id = (number: number): NodeId => (alone ? `n${number}` : size === 1 ? role.name : `${role.name}${number}`);
   return numbers.map((number) => ({ id: id(number), role: role.name }));
 }
@@ -83,7 +83,7 @@ export function numberingOf(
   const mentioned = new Set(JSON.stringify(rest).match(/\bn\d+\b/g));
   if (Array.isArray(size) || mentioned.size === 0 || mentioned.has("n0")) return { first: 0 };
   const count = typeof size === "string" ? endsOf(size)[0] : size;
-  const list = Array.from({ length: Math.min(count, most) }, (_, i) => `n${i}`).join(", ");
+  const list = Array.from({ length: Math.min(count, upper) }, (_, i) => `n${i}`).join(", ");
   const note = `the nodes are numbered from n1, because the scenario names nodes and not n0; to number them as Maelstrom does, write nodes: [${list}]`;
   return { first: 1, ...(file.format === undefined && { notes: [note] }) };
 }
@@ -104,8 +104,8 @@ export function compileClients(file: ScenarioFile, report: Report): readonly Nod
   }
   if ("names" in asked && asked.names !== undefined) return readNameList(asked.names, ["clients", "names"], file, report);
   const count = asked.count ?? defaultClients;
-  if (count > most) report(["clients"], "cluster", `expected at most ${most} clients, found ${count}`);
-  return Array.from({ length: Math.min(count, most) }, (_, i) => `c${i + 1}`);
+  if (count > upper) report(["clients"], "cluster", `expected at most ${upper} clients, found ${count}`);
+  return Array.from({ length: Math.min(count, upper) }, (_, i) => `c${i + 1}`);
 }
 
 /** The zones as written. Each must have an unused name and contain existing nodes, and no node may be in two of them. */
@@ -171,10 +171,10 @@ export function compileSpares(file: ScenarioFile, { name, roles }: Protocol, mem
   function sparesOfRole(role: Role, size: number | readonly string[], path: Path): Servers {
     if (typeof size !== "number")
       return readNameList(size, path, file, report).map((id) => ({ id, role: role.name, spare: true }));
-    if (size > most) report(path, "cluster", `expected at most ${most} spares, found ${size}`);
+    if (size > upper) report(path, "cluster", `expected at most ${upper} spares, found ${size}`);
     const before = members.filter((member) => member.role === role.name).length;
     const prefix = roles.length === 1 ? "n" : role.name;
-    return Array.from({ length: Math.min(size, most) }, (_, i) => ({
+    return Array.from({ length: Math.min(size, upper) }, (_, i) => ({
       id: `${prefix}${before + i + 1}`,
       role: role.name,
       spare: true as const,

@@ -68,7 +68,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   const cluster = clusterOf(scenario, catalogue);
   const faults = scenario.faults.map((item, i) => {
     const fault = faultOf(item.fault, catalogue);
-    const [params, ...others] = sampleDraws(fault.draw(item.item, cluster));
+    const [params, ...others] = sampleCount(fault.draw(item.item, cluster));
     if (others.length > 0) {
       const one = flow(fault.explicit(params!));
       report(
@@ -117,8 +117,8 @@ function readOperation(raw: object, path: Path, report: Report): Op {
 }
 
 /** The different results of a few draws. There is only one when the item leaves nothing to chance. */
-function sampleDraws(params: fc.Arbitrary<Params>): readonly Params[] {
-  const drawn = [1, 2, 3, 4, 5, 6, 7, 8].map((start) => {
+function sampleCount(params: fc.Arbitrary<Params>): readonly Params[] {
+  const generated = [1, 2, 3, 4, 5, 6, 7, 8].map((start) => {
     let state = start;
     const next = (): number => {
       // This generator reaches every 32-bit number, so that no rejection loop runs forever.
@@ -127,7 +127,7 @@ function sampleDraws(params: fc.Arbitrary<Params>): readonly Params[] {
     };
     return params.generate(randomFrom(next), undefined).value;
   });
-  return [...new Map(drawn.map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map(generated.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 /** The explicit scenario of one plan and one seed: a single run in which nothing is drawn. */

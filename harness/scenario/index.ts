@@ -7,7 +7,7 @@ export { asExplicit } from "./explicit.ts";
 export { loadScenario, loadScenarios, mutationExpected } from "./load.ts";
 export { findMutant, suggestMutant } from "./mutant-names.ts";
 export { writeCase } from "./plan/expand.ts";
-export { type PlanSource, planArbitrary, planDrawer, planSource } from "./plan/plan.ts";
+export { type PlanSource, planArbitrary, planGenerator, planSource } from "./plan/plan.ts";
 export { sized } from "./plan/sizes.ts";
 export { problemLine, ScenarioError } from "./problems/problems.ts";
 export { fullName, isCase, isNamed, type Scenario } from "./scenario.ts";

@@ -119,7 +119,7 @@ function faultWord(keys: Keys, path: Path, faults: readonly Fault[], report: Rep
 }
 
 // Each occurrence is part of the plan, which is drawn, run, shrunk and printed.
-const mostOccurrences = 1_000;
+const maxOccurrences = 1_000;
 
 /** Compiles the items for this cluster. `explicit`: every time must be exact, as nothing is drawn. */
 export function compileItems(
@@ -231,12 +231,12 @@ function compileTimes(
   if (named !== undefined) return { when: named, ...rest };
   if (read.every !== undefined) {
     const every = compileRange(read.every, [...path, "every"], report);
-    const least = Math.max(1_000, Math.ceil(withinUs / mostOccurrences));
-    if (every.minUs < least) {
+    const min = Math.max(1_000, Math.ceil(withinUs / maxOccurrences));
+    if (every.minUs < min) {
       report(
         [...path, "every"],
         "fault-never",
-        `gaps of ${formatUs(every.minUs)} are too short for a run of ${formatUs(withinUs)}; write at least ${formatUs(least)}`,
+        `gaps of ${formatUs(every.minUs)} are too short for a run of ${formatUs(withinUs)}; write at least ${formatUs(min)}`,
       );
     }
     return { when: { every }, ...(lasting === undefined ? durationUntilNext(fault, every) : rest) };

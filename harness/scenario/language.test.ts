@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario, loadScenarios } from "./load.ts";
-import { planDrawer } from "./plan/plan.ts";
+import { planGenerator } from "./plan/plan.ts";
 import { ScenarioError } from "./problems/problems.ts";
 import { fullName, type Scenario } from "./scenario.ts";
 import { catalogue } from "./testing/catalogue.ts";
@@ -252,18 +252,18 @@ test("a moment that is wrong", () => {
 });
 
 test("nth is drawn uniformly; every effect is chosen by the index of the run", () => {
-  const [drawn] = load(...fault("{ crash: n1, when: { fact: acquired, nth: 1..5 }, for: 1s }"));
-  const draw = planDrawer(drawn!, catalogue);
-  const nths = Array.from({ length: 500 }, (_, seed) => draw(source(seed)).faults[0]!.moment!.nth);
+  const [generated] = load(...fault("{ crash: n1, when: { fact: acquired, nth: 1..5 }, for: 1s }"));
+  const generate = planGenerator(generated!, catalogue);
+  const nths = Array.from({ length: 500 }, (_, seed) => generate(source(seed)).faults[0]!.moment!.nth);
   for (const nth of [1, 2, 3, 4, 5]) expect(nths.filter((other) => other === nth).length).toBeGreaterThan(60);
-  expect(draw(source(1)).faults[0]).toMatchObject({
+  expect(generate(source(1)).faults[0]).toMatchObject({
     atUs: 0,
     forUs: 1_000_000,
     moment: { place: "when", what: "fact", name: "acquired" },
   });
 
   const [every] = load(...fault("{ crash: leader, before: every effect }"));
-  const at = (index?: number) => planDrawer(every!, catalogue)(source(1), index).faults[0]!.moment;
+  const at = (index?: number) => planGenerator(every!, catalogue)(source(1), index).faults[0]!.moment;
   expect(at(17)).toEqual({ place: "before", what: "effect", nth: 17 });
   expect(at()).toMatchObject({ nth: 1 });
 });
@@ -273,7 +273,7 @@ test("a moment is written back, and read again", () => {
     "faults: [{ name: nap, crash: [n1], before: { send: commit, nth: 1..5, by: leader }, for: 1s }, { crash: n2, after: every effect }]",
     "cases: { one: { reach: [request redirected], limits: { messages: 40 } } }",
   );
-  const explicit = asExplicit(scenario!, 408, planDrawer(scenario!, catalogue)(source(3), 7), catalogue);
+  const explicit = asExplicit(scenario!, 408, planGenerator(scenario!, catalogue)(source(3), 7), catalogue);
   const text = writeExplicit(explicit, catalogue);
   expect(text).toMatch(/\{ name: nap, crash: \[n1\], before: \{ send: commit, by: leader, nth: [1-5] \}, for: 1s \}/);
   expect(text).toContain("{ name: crash-1, crash: [n2], after: { effect: any, nth: 7 } }");

@@ -54,7 +54,7 @@ export const mutationExpected = `expected the id of a mutation, as \`seedquake m
 
 const defaultSettleUs = 3_000_000;
 /** With more mistakes than this, the file is probably not a scenario. */
-const mostProblems = 50;
+const maxProblems = 50;
 
 /** The value of `mutant:` that means the correct protocol, for cases and matrices that return to it. */
 export const noMutant = "none";
@@ -86,7 +86,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const problems: ScenarioProblem[] = [];
   const reported = new Set<string>();
   const report: Report = (at, code, message, part = "value") => {
-    if (problems.length >= mostProblems) return;
+    if (problems.length >= maxProblems) return;
     const problem = { file: path, ...yaml.position(at, part), code, message: formatProblem(asWritten(at), message) };
     // A mistake outside of the cases is found again in each of them.
     const key = JSON.stringify(problem);
@@ -94,7 +94,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     reported.add(key);
   };
   const reportIn: ObserveContext["reportIn"] = (other, { line, column, message }) => {
-    if (problems.length < mostProblems)
+    if (problems.length < maxProblems)
       problems.push({ file: other, line, column, code: "rule-file", message: formatProblem([], message) });
   };
   const stop = (): void => {
@@ -182,7 +182,7 @@ function readKeys(data: unknown, report: Report): Keys | undefined {
 }
 
 function reportMisspeltKeys(data: Keys, report: Report): void {
-  for (const key of Object.keys(data).slice(0, mostProblems)) {
+  for (const key of Object.keys(data).slice(0, maxProblems)) {
     const meant = topLevelKeys.includes(key) ? undefined : closest(key, topLevelKeys);
     if (meant !== undefined) report([key], "unknown-key", `unknown key; did you mean "${meant}"?`, "key");
   }

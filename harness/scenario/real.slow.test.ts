@@ -11,7 +11,7 @@ import { jsonSchema } from "./docs/json-schema.ts";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario, loadScenarios } from "./load.ts";
 import { writeCase } from "./plan/expand.ts";
-import { drawPlan } from "./plan/plan.ts";
+import { generatePlan } from "./plan/plan.ts";
 import type { FaultItem } from "./scenario.ts";
 import { accepts } from "./testing/draft7.ts";
 import { source } from "./testing/source.ts";
@@ -31,7 +31,7 @@ describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed)
 
   test("its plans are written and read back", () => {
     for (const scenario of loadScenarios(text, file, catalogue)) {
-      const explicit = asExplicit(scenario, seed, drawPlan(scenario, catalogue, source(seed)), catalogue);
+      const explicit = asExplicit(scenario, seed, generatePlan(scenario, catalogue, source(seed)), catalogue);
       const written = writeExplicit(explicit, catalogue);
       expect(accepts(schema, parse(written))).toBe(true);
       expect(loadScenario(written, file, catalogue).explicit).toEqual(explicit.explicit);

@@ -59,9 +59,9 @@ const latestCopyUs = 5_000_000;
 
 /** The items that the word stands for, as a scenario would write them. Their times are shares of `withinUs`, the time in which clients work. */
 function toleratedItems(protocol: Protocol, cluster: Cluster, withinUs: number, faults: readonly Fault[]): readonly Item[] {
-  const percent = (min: number, max: number, mostUs = Number.POSITIVE_INFINITY): string =>
+  const percent = (min: number, max: number, maxUs = Number.POSITIVE_INFINITY): string =>
     [min, max]
-      .map((share) => formatUs(Math.min(mostUs, 1_000 * Math.max(1, Math.round((withinUs * share) / 100_000)))))
+      .map((share) => formatUs(Math.min(maxUs, 1_000 * Math.max(1, Math.round((withinUs * share) / 100_000)))))
       .join("..");
   const often = { every: percent(5, 20) };
   const sometimes = { every: percent(15, 40) };

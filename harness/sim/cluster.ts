@@ -5,7 +5,7 @@ import { DefaultClient } from "./clients/default-client.ts";
 import { type ClientOperation, Operations } from "./clients/operations.ts";
 import { Effects } from "./contract/effects.ts";
 import { forgetHashes } from "./contract/plain.ts";
-import { type CurrentRoots, drawForFault, hashText, type Roots } from "./core/chance.ts";
+import { type CurrentRoots, hashText, type Roots, randomForFault } from "./core/chance.ts";
 import { EventLoop } from "./core/loop.ts";
 import { defaultBudgets, type Stop } from "./model/budgets.ts";
 import { eventKind } from "./model/events.ts";
@@ -16,11 +16,11 @@ import type {
   DiskFault,
   FaultId,
   FaultTarget,
-  Gate,
   Heard,
   Lie,
   Link,
   LinkChange,
+  LinkGate,
   ProcessOnly,
 } from "./model/fault-target.ts";
 import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
@@ -484,7 +484,7 @@ export class Cluster implements FaultTarget {
     this.transport.setWorse(id, this.find(from), this.find(to), undefined);
   }
 
-  gate(id: FaultId, { from, to }: Link, gate: Gate): void {
+  gate(id: FaultId, { from, to }: Link, gate: LinkGate): void {
     this.transport.setGate(id, this.find(from), this.find(to), gate);
   }
 
@@ -644,7 +644,7 @@ export class Cluster implements FaultTarget {
   }
 
   draw(id: FaultId, purpose: string): number {
-    return drawForFault(this.random.roots, id, purpose);
+    return randomForFault(this.random.roots, id, purpose);
   }
 
   private find(node: NodeId): SimNode {

@@ -2,17 +2,17 @@
 
 export type { ClientOperation } from "./clients/operations.ts";
 export { Cluster } from "./cluster.ts";
-export { type Breach, ContractError, lateBreaches } from "./contract/breach.ts";
 export { type Effects, effectKind } from "./contract/effects.ts";
 export { importing, setGuards } from "./contract/guards.ts";
 export type { Observer } from "./contract/observer.ts";
 export { filesOfPaths } from "./contract/sites.ts";
+export { ContractError, type ContractViolation, lateViolations } from "./contract/violation.ts";
 export { finish, hashText, mix, type Roots, roots, stream } from "./core/chance.ts";
 export { type Budgets, defaultBudgets } from "./model/budgets.ts";
 export type { Latency, NetworkConditions } from "./model/fault-target.ts";
 export { type Mutation, mutationId, operators, parseMutation } from "./mutation/mutation.ts";
 export type { MutationSeen } from "./mutation/mutator.ts";
-export { Survey, type Way } from "./mutation/survey.ts";
+export { MutationSiteCollector, type Way } from "./mutation/survey.ts";
 export { epochUs as wallClockAtStartUs } from "./node/clock.ts";
 export { type MomentWord, momentOf } from "./trace/moments.ts";
 export { Monitors, type SilentCheck } from "./trace/monitors.ts";

@@ -6,7 +6,7 @@ import type { Roots } from "./core/chance.ts";
 import type { Budgets } from "./model/budgets.ts";
 import type { NetworkConditions } from "./model/fault-target.ts";
 import type { Mutation } from "./mutation/mutation.ts";
-import type { Survey } from "./mutation/survey.ts";
+import type { MutationSiteCollector } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
 import type { Exporter } from "./trace/recorder.ts";
 
@@ -53,7 +53,7 @@ export interface ClusterOptions {
   /** The bug to plant in the nodes. */
   readonly mutation?: Mutation;
   /** Collects the places that a mutation could change. */
-  readonly survey?: Survey;
+  readonly survey?: MutationSiteCollector;
   /** Called before each handler with the event's number, the node's index and the time: for a watchdog in another thread. */
   readonly beat?: (event: number, node: number, atUs: number) => void;
   /** When the first fault may begin. Until then nothing excuses a process that exits with an error. */

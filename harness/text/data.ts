@@ -29,10 +29,10 @@ export function cut(text: string, width: number): string {
   return characters.length <= width ? text : `${characters.slice(0, width - 1).join("")}~`;
 }
 
-/** The first `most` characters, and a note of how many are left out. */
-export function shortened(text: string, most: number): string {
-  if (text.length <= most) return text;
-  const kept = text.slice(0, most).replace(/[\ud800-\udbff]$/, "");
+/** The first `max` characters, and a note of how many are left out. */
+export function shortened(text: string, max: number): string {
+  if (text.length <= max) return text;
+  const kept = text.slice(0, max).replace(/[\ud800-\udbff]$/, "");
   return `${kept}... (${text.length - kept.length} more characters truncated)`;
 }
 

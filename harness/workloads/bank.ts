@@ -5,7 +5,7 @@ import { z } from "zod";
 import { anomalyChecker } from "../check/checkers/consistency.ts";
 import type { Model } from "../check/model.ts";
 import { checkBankTotal } from "../check/weak/bank.ts";
-import { checkTimed, drawTimed, timed, withinUs } from "./timed.ts";
+import { checkTimed, generateTimed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 /** What an account holds before the first transfer, so that servers need no list of accounts. */
@@ -114,13 +114,13 @@ export const bank: Workload<Settings> = {
       further: fc.integer({ min: 1, max: count - 1 }),
       amount: fc.integer({ min: 1, max: largestAmount }),
     });
-    const moves = drawTimed({ operations: transfers, within }, clients, transfer, (_number, { from, further, amount }) => ({
+    const moves = generateTimed({ operations: transfers, within }, clients, transfer, (_number, { from, further, amount }) => ({
       f: "transfer",
       from: accounts[from]!,
       to: accounts[(from + further) % count]!,
       amount,
     }));
-    const looks = drawTimed({ operations: reads, within }, clients, fc.constant(null), () => ({ f: "read", accounts }));
+    const looks = generateTimed({ operations: reads, within }, clients, fc.constant(null), () => ({ f: "read", accounts }));
     return fc.tuple(moves, looks).map((both) =>
       both
         .flat()
@@ -167,8 +167,8 @@ export const bank: Workload<Settings> = {
 
 function describe(op: BankOp, result: unknown): string {
   if (op.f === "read") return result === undefined ? "read all" : `read all -> ${formatBalances(result)}`;
-  const answer = result === undefined ? "" : result === false ? " -> refused" : " -> ok";
-  return `transfer ${op.amount} from ${op.from} to ${op.to}${answer}`;
+  const resultText = result === undefined ? "" : result === false ? " -> refused" : " -> ok";
+  return `transfer ${op.amount} from ${op.from} to ${op.to}${resultText}`;
 }
 
 /** "a1 95, a2 105" */

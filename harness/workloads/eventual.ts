@@ -8,7 +8,7 @@ import { converges } from "../check/checkers/weak.ts";
 import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
 import { simpleWorkload } from "./simple.ts";
-import { drawTimed, probeNumber, type Timed } from "./timed.ts";
+import { generateTimed, probeNumber, type Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 export function judgedBy(
@@ -47,8 +47,8 @@ const setWithRemoval = judgedBy(
 export const addRemoveSet: Workload<Timed> = {
   ...setWithRemoval,
   draw(settings, clients) {
-    const drawn = fc.record({ kind: fc.nat({ max: 9 }), back: fc.nat({ max: recentElements - 1 }) });
-    return drawTimed(settings, clients, drawn, (number, choice) => ({ f: "draft", number, ...choice })).map((drafts) => {
+    const arbitrary = fc.record({ kind: fc.nat({ max: 9 }), back: fc.nat({ max: recentElements - 1 }) });
+    return generateTimed(settings, clients, arbitrary, (number, choice) => ({ f: "draft", number, ...choice })).map((drafts) => {
       const added: number[] = [];
       const operation = (draft: Op): Op => {
         const { number, kind, back } = draft as Op & Readonly<Record<"number" | "kind" | "back", number>>;

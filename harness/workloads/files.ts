@@ -9,8 +9,8 @@ import {
   checkMix,
   checkRange,
   checkTimed,
-  drawKind,
-  drawTimed,
+  generateKind,
+  generateTimed,
   lengthMs,
   probeNumber,
   type Timed,
@@ -102,12 +102,12 @@ export const files: Workload<Settings> = {
   check: (settings) => [...checkTimed(settings), ...checkRange(settings.hold, "hold"), ...checkMix(settings.mix)],
 
   draw(settings, clients) {
-    const drawn = fc.record({
-      f: drawKind(words, settings.mix),
+    const arbitrary = fc.record({
+      f: generateKind(words, settings.mix),
       file: fc.integer({ min: 1, max: settings.files }),
       hold: lengthMs(settings.hold),
     });
-    return drawTimed(settings, clients, drawn, (value, { f, file, hold }) => ({
+    return generateTimed(settings, clients, arbitrary, (value, { f, file, hold }) => ({
       ...operation(settings, f, `f${file}`, hold, value),
     }));
   },
@@ -136,8 +136,8 @@ export const files: Workload<Settings> = {
       case "write":
         return `write ${file.file} = ${file.value}${result === undefined ? "" : " -> ok"}`;
       case "use": {
-        const answer = result === undefined ? "" : ` -> ok, generation ${(result as FileUsed).generation}`;
-        return `use the lock of ${file.file} for ${file.hold}ms${file.write === undefined ? "" : `, write ${file.value}`}${answer}`;
+        const resultText = result === undefined ? "" : ` -> ok, generation ${(result as FileUsed).generation}`;
+        return `use the lock of ${file.file} for ${file.hold}ms${file.write === undefined ? "" : `, write ${file.value}`}${resultText}`;
       }
     }
   },

@@ -5,8 +5,8 @@ import { z } from "zod";
 import { converges, onRequest, registerCheckers, staleness } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { keyValue as model } from "../check/models.ts";
-import { common, drawPlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
-import { checkTimed, drawTimed, type Timed, timed, withinUs } from "./timed.ts";
+import { common, generatePlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
+import { checkTimed, generateTimed, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 interface Settings extends Shared {
@@ -27,7 +27,7 @@ export const keyValue: Workload<Settings> = {
   name: "key-value",
   doc: "Clients read, write and compare-and-set the values of a few keys, each of which holds null at first.",
   schema: z.strictObject({ ...settings, keys }),
-  draw: (settings, clients) => drawPlan(settings, clients, keyNames(settings.keys)),
+  draw: (settings, clients) => generatePlan(settings, clients, keyNames(settings.keys)),
   probes: (settings, client, round) => probeOps(client, round, keyNames(settings.keys)),
   finalReads({ keys }, nth) {
     const names = keyNames(keys);
@@ -52,8 +52,8 @@ export const cells: Workload<Timed & Pick<Settings, "keys">> = {
   withinUs,
   check: checkTimed,
   draw(settings, clients) {
-    const drawn = fc.record({ kind: fc.nat({ max: 9 }), key: fc.constantFrom(...keyNames(settings.keys)) });
-    return drawTimed(settings, clients, drawn, (number, { kind, key }) =>
+    const arbitrary = fc.record({ kind: fc.nat({ max: 9 }), key: fc.constantFrom(...keyNames(settings.keys)) });
+    return generateTimed(settings, clients, arbitrary, (number, { kind, key }) =>
       kind < 5 ? { f: "read", key } : { f: "write", key, value: kind < 8 ? number : null },
     );
   },

@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Model } from "../check/model.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
-import { checkMix, checkTimed, drawKind, drawTimed, type Timed, timed, weight, withinUs } from "./timed.ts";
+import { checkMix, checkTimed, generateKind, generateTimed, type Timed, timed, weight, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 /** A client extends and releases what it acquired last, whether it still has it or not. */
@@ -121,8 +121,8 @@ export const lease: Workload<Settings> = {
   },
 
   draw(settings, clients) {
-    const word = drawKind(words, settings.mix);
-    return drawTimed(settings, clients, word, (_number, f) => ({ ...operation(settings, f) }));
+    const word = generateKind(words, settings.mix);
+    return generateTimed(settings, clients, word, (_number, f) => ({ ...operation(settings, f) }));
   },
 
   /** A lease that is never released blocks only the next round. */

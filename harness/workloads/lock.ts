@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { parseDuration, parseRange } from "../text/units.ts";
 import { duration, durations } from "../text/units-schema.ts";
-import { checkRange, checkTimed, drawTimed, lengthMs, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
+import { checkRange, checkTimed, generateTimed, lengthMs, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Workload } from "./workload.ts";
 
 /** Answered when it is all over, the lock given back. Lengths in ms, so that a client needs nothing but its operation. */
@@ -70,7 +70,7 @@ export const lock: Workload<Settings> = {
   },
 
   draw: (settings, clients) =>
-    drawTimed(settings, clients, lengthMs(settings.hold), (value, hold) => ({ ...use(settings, hold, value) })),
+    generateTimed(settings, clients, lengthMs(settings.hold), (value, hold) => ({ ...use(settings, hold, value) })),
 
   /** One operation for each client: each is answered only after all others have released the lock. */
   probes: (settings, client, round) => [
@@ -92,8 +92,8 @@ export const lock: Workload<Settings> = {
   describe(op, result) {
     const { hold, write, value } = op as unknown as Use;
     const token = (result as Used | undefined)?.token;
-    const answer = result === undefined ? "" : ` -> ${token === undefined ? "ok" : `ok, token ${token}`}`;
-    return `use the lock for ${hold}ms${write === undefined ? "" : `, write ${value}`}${answer}`;
+    const resultText = result === undefined ? "" : ` -> ${token === undefined ? "ok" : `ok, token ${token}`}`;
+    return `use the lock for ${hold}ms${write === undefined ? "" : `, write ${value}`}${resultText}`;
   },
 };
 

@@ -56,9 +56,9 @@ describe("the plan", () => {
 
 describe("the judgement", () => {
   const d1 = (value: number): Propose => ({ f: "propose", key: "d1", value });
-  const verdictOf = (...answers: readonly (readonly [Propose, number])[]): string =>
+  const verdictOf = (...responses: readonly (readonly [Propose, number])[]): string =>
     checkLinearizable(
-      answers.map(([input, output], i) => {
+      responses.map(([input, output], i) => {
         const times = { invoked: i, returned: i + 10, invokedAtUs: i, returnedAtUs: i + 10 };
         return { id: `o${i}`, client: `c${i}`, process: i, input, output, outcome: "ok" as const, ...times };
       }),

@@ -85,8 +85,8 @@ export const common: Common = {
       case "write":
         return `write${key === "" ? "" : `${key} =`} ${operation.value}${result === undefined ? "" : " -> ok"}`;
       case "cas": {
-        const answer = result === undefined ? "" : result === false ? " -> no match" : " -> ok";
-        return `cas${key} ${operation.from} to ${operation.to}${answer}`;
+        const resultText = result === undefined ? "" : result === false ? " -> no match" : " -> ok";
+        return `cas${key} ${operation.from} to ${operation.to}${resultText}`;
       }
     }
   },
@@ -115,7 +115,7 @@ interface Draft {
 }
 
 /** As many operations as stated, at uniform moments, by uniform clients; on the only register when `keys` is empty. */
-export function drawPlan(
+export function generatePlan(
   settings: Settings,
   clients: readonly NodeId[],
   keys: readonly string[],

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkRange, checkTimed, drawTimed, lengthMs, type Timed, timed, withinUs } from "./timed.ts";
+import { checkRange, checkTimed, generateTimed, lengthMs, type Timed, timed, withinUs } from "./timed.ts";
 import type { Workload } from "./workload.ts";
 
 export interface Work {
@@ -38,9 +38,9 @@ export const requests: Workload<Settings> = {
   draw(settings, clients) {
     const { keys } = settings;
     const cost = lengthMs(settings.cost);
-    if (keys === undefined) return drawTimed(settings, clients, cost, (_number, cost) => ({ f: "request", cost }));
-    const drawn = fc.record({ cost, key: fc.integer({ min: 1, max: keys }) });
-    return drawTimed(settings, clients, drawn, (_number, { cost, key }) => ({ f: "request", cost, key: `k${key}` }));
+    if (keys === undefined) return generateTimed(settings, clients, cost, (_number, cost) => ({ f: "request", cost }));
+    const arbitrary = fc.record({ cost, key: fc.integer({ min: 1, max: keys }) });
+    return generateTimed(settings, clients, arbitrary, (_number, { cost, key }) => ({ f: "request", cost, key: `k${key}` }));
   },
   probes: () => [{ f: "request", cost: 1 }],
   simpler: (op) => (op["cost"] === 1 ? [] : [{ ...op, cost: 1 }]),

@@ -60,7 +60,10 @@ export function checkMix(mix: Readonly<Record<string, number>>): readonly Proble
 }
 
 /** One of `kinds`, chosen by its weight in `mix`. */
-export function drawKind<Kind extends string>(kinds: readonly Kind[], mix: Readonly<Record<Kind, number>>): fc.Arbitrary<Kind> {
+export function generateKind<Kind extends string>(
+  kinds: readonly Kind[],
+  mix: Readonly<Record<Kind, number>>,
+): fc.Arbitrary<Kind> {
   return fc.oneof(...kinds.map((kind) => ({ arbitrary: fc.constant(kind), weight: mix[kind] })));
 }
 
@@ -71,11 +74,11 @@ export function lengthMs(text: string): fc.Arbitrary<number> {
 }
 
 /** As many operations as stated; `op` makes each from its number in the order of time (from 1) and what was drawn for it. */
-export function drawTimed<Drawn>(
+export function generateTimed<Generated>(
   settings: Timed,
   clients: readonly NodeId[],
-  drawn: fc.Arbitrary<Drawn>,
-  op: (number: number, drawn: Drawn) => Op,
+  drawn: fc.Arbitrary<Generated>,
+  op: (number: number, generated: Generated) => Op,
 ): fc.Arbitrary<readonly PlannedOperation[]> {
   const { operations: count } = settings;
   const one = fc.record({

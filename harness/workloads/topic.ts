@@ -7,7 +7,7 @@ import {
   checkMix,
   checkRange,
   checkTimed,
-  drawTimed,
+  generateTimed,
   lengthMs,
   probeNumber,
   type Timed,
@@ -65,12 +65,12 @@ export const topic: Workload<Settings> = {
 
   draw(settings, clients) {
     const { send, poll } = settings.mix;
-    const drawn = fc.record({
+    const arbitrary = fc.record({
       f: fc.oneof({ arbitrary: fc.constant("send"), weight: send }, { arbitrary: fc.constant("poll"), weight: poll }),
       key: fc.integer({ min: 1, max: settings.keys }),
       work: lengthMs(settings.work),
     });
-    return drawTimed(settings, clients, drawn, (value, { f, key, work }) =>
+    return generateTimed(settings, clients, arbitrary, (value, { f, key, work }) =>
       f === "send" ? { f, key: `k${key}`, value } : { f, work },
     );
   },
@@ -99,8 +99,9 @@ export const topic: Workload<Settings> = {
   describe(op, result) {
     const asked = op as unknown as TopicOp;
     if (asked.f === "poll") return `poll${result === undefined ? "" : ` -> ${formatRecords(result as readonly Polled[])}`}`;
-    const answer = result === undefined ? "" : ` -> ${(result as Position).partition} at offset ${(result as Position).offset}`;
-    return `send ${asked.value} with key ${asked.key}${answer}`;
+    const resultText =
+      result === undefined ? "" : ` -> ${(result as Position).partition} at offset ${(result as Position).offset}`;
+    return `send ${asked.value} with key ${asked.key}${resultText}`;
   },
 };
 

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { show } from "../check/anomaly.ts";
 import { isolationCheckers } from "../check/checkers/consistency.ts";
 import type { TransactionModel, TransactionStep } from "../check/transactions/steps.ts";
-import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
+import { checkTimed, generateTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 interface Settings extends Timed {
@@ -13,7 +13,7 @@ interface Settings extends Timed {
   readonly steps: number;
 }
 
-const mostSteps = 10;
+const maxSteps = 10;
 
 const schema = z.strictObject({
   ...timed,
@@ -26,7 +26,7 @@ const schema = z.strictObject({
   steps: z
     .int({ error: "expected a count of steps such as 4" })
     .min(1)
-    .max(mostSteps)
+    .max(maxSteps)
     .default(4)
     .describe("the most reads and writes in one transaction (default 4)"),
 });
@@ -42,8 +42,8 @@ function describe(op: Op, result: unknown): string {
   const found = steps.flatMap(([f, key], i) =>
     f === "r" && Array.isArray(result) ? [`${String(key)} = ${show(result[i]?.[2])}`] : [],
   );
-  const answer = result === false ? "aborted" : found.join(", ");
-  return `txn ${asked.join(", ")}${answer && ` -> ${answer}`}`;
+  const resultText = result === false ? "aborted" : found.join(", ");
+  return `txn ${asked.join(", ")}${resultText && ` -> ${resultText}`}`;
 }
 
 function transactions(name: TransactionModel, write: string, doc: string): Workload<Settings> {
@@ -56,15 +56,15 @@ function transactions(name: TransactionModel, write: string, doc: string): Workl
     draw(settings, clients) {
       const step = fc.record({ reads: fc.boolean(), key: fc.integer({ min: 1, max: settings.keys }) });
       const steps = fc.array(step, { minLength: 1, maxLength: settings.steps, size: "max" });
-      return drawTimed(settings, clients, steps, (number, drawn) => ({
+      return generateTimed(settings, clients, steps, (number, generated) => ({
         f: "txn",
-        value: drawn.map(({ reads, key }, i) => (reads ? ["r", `k${key}`, null] : [write, `k${key}`, mostSteps * number + i])),
+        value: generated.map(({ reads, key }, i) => (reads ? ["r", `k${key}`, null] : [write, `k${key}`, maxSteps * number + i])),
       }));
     },
     /** The read of all keys shows the order of the last writes. */
     probes: ({ keys }, client, round) => [
       { f: "txn", value: Array.from({ length: keys }, (_, i) => ["r", `k${i + 1}`, null]) },
-      { f: "txn", value: [[write, `k${(probeNumber(client, round) % keys) + 1}`, mostSteps * probeNumber(client, round)]] },
+      { f: "txn", value: [[write, `k${(probeNumber(client, round) % keys) + 1}`, maxSteps * probeNumber(client, round)]] },
     ],
     checkers: isolationCheckers(name, describe),
     simpler(op) {

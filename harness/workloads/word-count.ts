@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import { checkTimed, drawTimed, type Timed, timed, withinUs } from "./timed.ts";
+import { checkTimed, generateTimed, type Timed, timed, withinUs } from "./timed.ts";
 import type { Workload } from "./workload.ts";
 
 export type Counts = Readonly<Record<string, number>>;
@@ -42,9 +42,9 @@ export const wordCount: Workload<Settings> = {
       size: "max",
     });
     const documents = fc.array(document, { minLength: settings.documents, maxLength: settings.documents, size: "max" });
-    return drawTimed(settings, clients, documents, (_number, drawn) => ({
+    return generateTimed(settings, clients, documents, (_number, generated) => ({
       f: "count",
-      documents: drawn.map((words) => words.join(" ")),
+      documents: generated.map((words) => words.join(" ")),
     }));
   },
 
@@ -58,8 +58,8 @@ export const wordCount: Workload<Settings> = {
 
   describe(op, result) {
     const { documents } = op as unknown as CountWords;
-    const answer = result === undefined ? "" : ` -> ${formatCounts(result as Counts)}`;
-    return `count the words of ${documents.map((document) => `"${document}"`).join(", ")}${answer}`;
+    const resultText = result === undefined ? "" : ` -> ${formatCounts(result as Counts)}`;
+    return `count the words of ${documents.map((document) => `"${document}"`).join(", ")}${resultText}`;
   },
 };
 

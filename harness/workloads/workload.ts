@@ -35,11 +35,11 @@ export interface Workload<Settings = unknown> {
   ): readonly { readonly path: readonly (string | number)[]; readonly code?: Code; readonly message: string }[];
   /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated. */
   draw(settings: Settings, clients: readonly NodeId[], reruns?: Reruns): fc.Arbitrary<readonly PlannedOperation[]>;
-  /** Moves operations so that they are under way when faults begin. `draw` gives a whole number from 0 to `most`. */
+  /** Moves operations so that they are under way when faults begin. `nextRandom` gives a whole number from 0 to `most`. */
   aim?(
     operations: readonly PlannedOperation[],
     faultsAtUs: readonly number[],
-    draw: (most: number) => number,
+    nextRandom: (max: number) => number,
   ): readonly PlannedOperation[];
   /** For a workload that searches by itself: the operations of each failing plan that it has found. If there are any, seeds run them in turn. */
   findings?(reruns: Reruns): readonly (readonly PlannedOperation[])[];

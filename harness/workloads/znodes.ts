@@ -9,8 +9,8 @@ import {
   checkMix,
   checkRange,
   checkTimed,
-  drawKind,
-  drawTimed,
+  generateKind,
+  generateTimed,
   lengthMs,
   probeNumber,
   type Timed,
@@ -109,12 +109,12 @@ export const znodes: Workload<Settings> = {
   check: (settings) => [...checkTimed(settings), ...checkRange(settings.hold, "hold"), ...checkMix(settings.mix)],
 
   draw(settings, clients) {
-    const drawn = fc.record({
-      f: drawKind(words, settings.mix),
+    const arbitrary = fc.record({
+      f: generateKind(words, settings.mix),
       znode: fc.integer({ min: 1, max: settings.znodes }),
       hold: lengthMs(settings.hold),
     });
-    return drawTimed(settings, clients, drawn, (value, { f, znode, hold }) => ({
+    return generateTimed(settings, clients, arbitrary, (value, { f, znode, hold }) => ({
       ...operation(settings, f, `k${znode}`, hold, value),
     }));
   },
@@ -142,21 +142,21 @@ export const znodes: Workload<Settings> = {
 
   describe(op, result) {
     const of = op as unknown as ZnodeOp;
-    const answer = (text: string): string => (result === undefined ? "" : ` -> ${text}`);
+    const withResult = (text: string): string => (result === undefined ? "" : ` -> ${text}`);
     switch (of.f) {
       case "read":
       case "peek":
-        return `${of.f} ${of.key}${answer(String(result))}`;
+        return `${of.f} ${of.key}${withResult(String(result))}`;
       case "swap":
-        return `swap ${of.key} for ${of.value}${answer(String(result))}`;
+        return `swap ${of.key} for ${of.value}${withResult(String(result))}`;
       case "use": {
         const token = (result as { readonly token: number } | undefined)?.token;
-        return `use the lock for ${of.hold}ms${of.write === undefined ? "" : `, write ${of.value}`}${answer(`ok, token ${token}`)}`;
+        return `use the lock for ${of.hold}ms${of.write === undefined ? "" : `, write ${of.value}`}${withResult(`ok, token ${token}`)}`;
       }
       case "close":
-        return `close the barrier for ${of.hold}ms${answer(result === false ? "it was closed" : "ok")}`;
+        return `close the barrier for ${of.hold}ms${withResult(result === false ? "it was closed" : "ok")}`;
       case "pass":
-        return `pass the barrier${answer("ok")}`;
+        return `pass the barrier${withResult("ok")}`;
     }
   },
 

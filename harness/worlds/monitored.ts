@@ -1,6 +1,6 @@
 /** Adds the monitor node of `observe` to a simulated cluster, and gives the recording what it noted. */
 
-import { answerTo, type MonitorRun, ProtocolMonitor } from "../alerts/monitoring/monitor.ts";
+import { type MonitorRun, ProtocolMonitor, responseTo } from "../alerts/monitoring/monitor.ts";
 import { Registry } from "../alerts/monitoring/registry.ts";
 import type { FaultPeriod, Monitored } from "../check/checkers/recording.ts";
 import type { Context, Node } from "../protocol.ts";
@@ -33,7 +33,7 @@ export function monitoringOf(setup: Setup, clusterOf: () => Cluster, create?: Cr
   };
   const exporter: MonitorOptions["exporter"] = {
     add: (node, sample) => registryOf(node).add(sample),
-    answer: (node, scrape) => answerTo(scrape, registryOf(node).page()),
+    answer: (node, scrape) => responseTo(scrape, registryOf(node).page()),
   };
   const id = observation.node;
   return {

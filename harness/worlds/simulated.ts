@@ -197,8 +197,8 @@ function createCluster(
           options.beat?.(event, node, atUs);
           step?.(event, cluster);
           if (event !== halt?.event) return;
-          const { event: _, ...breach } = halt;
-          cluster.halt(breach);
+          const { event: _, ...violation } = halt;
+          cluster.halt(violation);
           throw halted;
         };
   let sharedView: ClusterView | undefined;

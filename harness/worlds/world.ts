@@ -5,7 +5,7 @@ import type { Script } from "../check/checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Format, Plan, Scenario } from "../scenario/scenario.ts";
-import type { Budgets, Cluster, MomentWord, Mutation, Observer, Survey } from "../sim/index.ts";
+import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -146,7 +146,7 @@ export interface WorldOptions {
   /** Called after each handler, also when no trace is kept. */
   readonly observer?: Observer | undefined;
   /** Records what the nodes send, write and set, as places where bugs can be planted. */
-  readonly survey?: Survey | undefined;
+  readonly survey?: MutationSiteCollector | undefined;
   /** The bug that is planted in the nodes, instead of the scenario's own, if any. */
   readonly mutation?: Mutation | undefined;
 }

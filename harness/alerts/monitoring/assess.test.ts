@@ -74,7 +74,7 @@ function assessed(setting: Setting) {
   return assess(observation, detecting, { history, monitored } as unknown as Recording);
 }
 
-const breachesOf = (setting: Setting): string[] =>
+const violationsOf = (setting: Setting): string[] =>
   assessed(setting).alerts.flatMap(({ breaches }) => breaches.map(({ code }) => code.replace("alert-", "")));
 const scoresOf = (setting: Setting) => assessed(setting).scoresOf(1);
 
@@ -100,8 +100,8 @@ describe("among random outages, with much or little traffic", () => {
         return { from, to: from + 15 * random() ** 3, share: random() < 0.5 ? 1 : random() ** 2 };
       });
       const operations = Array.from({ length: run % 2 === 0 ? 2_400 : 600 }, () => 40 * random()).sort((a, b) => a - b);
-      const breaches = breachesOf({ rules: [rule], alerts: { A: { when } }, outages, operations, random });
-      return breaches.map((code) => `run ${run}: ${code}`);
+      const violations = violationsOf({ rules: [rule], alerts: { A: { when } }, outages, operations, random });
+      return violations.map((code) => `run ${run}: ${code}`);
     }).flat();
   }
 
@@ -130,7 +130,7 @@ describe("harm", () => {
     // Three of twenty operations fail, in one burst.
     let count = 0;
     const random = (): number => (count++ % 20 < 3 ? 0 : 0.9);
-    expect(breachesOf({ rules: [never], alerts: onErrors, outages: [{ from: 10, to: 20, share: 0.5 }], random })).toEqual([
+    expect(violationsOf({ rules: [never], alerts: onErrors, outages: [{ from: 10, to: 20, share: 0.5 }], random })).toEqual([
       "missed",
     ]);
   });
@@ -138,15 +138,15 @@ describe("harm", () => {
   it("is not assumed between two failed operations if the fault ended in between", () => {
     const setting = { rules: [never], alerts: onErrors, operations: [1, 5, 10, 15, 20, 25, 39] };
     const brief = [10, 15].map((at) => ({ from: at - 0.1, to: at + 0.1 }));
-    expect(breachesOf({ ...setting, outages: brief })).toEqual([]);
-    expect(breachesOf({ ...setting, outages: [{ from: 9, to: 16 }] })).toEqual(["missed"]);
+    expect(violationsOf({ ...setting, outages: brief })).toEqual([]);
+    expect(violationsOf({ ...setting, outages: [{ from: 9, to: 16 }] })).toEqual(["missed"]);
   });
 
   it("may have begun before the first client met it", () => {
     const rules = ["{ alert: A, expr: up == 0, for: 1m }"];
     const outages = [...outage, { from: 10, to: 20, crashes: "a" }];
-    expect(breachesOf({ rules, alerts: onErrors, outages, operations: [1, 9, 14, 25, 39] })).toEqual([]);
-    expect(breachesOf({ rules, alerts: onErrors, outages, operations: [1, 9, 25, 39] })).toEqual(["false"]);
+    expect(violationsOf({ rules, alerts: onErrors, outages, operations: [1, 9, 14, 25, 39] })).toEqual([]);
+    expect(violationsOf({ rules, alerts: onErrors, outages, operations: [1, 9, 25, 39] })).toEqual(["false"]);
   });
 
   it.each([
@@ -154,7 +154,7 @@ describe("harm", () => {
     ["{ status }", (status: number) => ({ status })],
     ["{ statusCode }", (statusCode: number) => ({ statusCode })],
   ])("is seen in an operation that returns %s", (_, answer) => {
-    expect(breachesOf({ rules: [errorRule()], alerts: onErrors, outages: outage, answer })).toEqual([]);
+    expect(violationsOf({ rules: [errorRule()], alerts: onErrors, outages: outage, answer })).toEqual([]);
   });
 
   it("is not seen in a count that passes 500", () => {
@@ -170,20 +170,22 @@ describe("an alert on crashes", () => {
     [...nodes].map((node, i) => ({ from: 10 + i * (minutes + 0.5), to: 10 + i * (minutes + 0.5) + minutes, crashes: node }));
 
   it("may clear when the node is back, and fire for the next crash", () => {
-    expect(breachesOf({ ...setting, outages: crashes("aa", 5) })).toEqual([]);
+    expect(violationsOf({ ...setting, outages: crashes("aa", 5) })).toEqual([]);
   });
 
   it("must fire for a loop of brief crashes of one node, but not for those of different nodes", () => {
-    expect(breachesOf({ ...setting, outages: crashes("aaaaaa", 0.75) })).toEqual(["missed"]);
-    expect(breachesOf({ ...setting, outages: crashes("ababab", 0.75) })).toEqual([]);
+    expect(violationsOf({ ...setting, outages: crashes("aaaaaa", 0.75) })).toEqual(["missed"]);
+    expect(violationsOf({ ...setting, outages: crashes("ababab", 0.75) })).toEqual([]);
   });
 });
 
 describe("the start of a run", () => {
   it("is not held against a rule that compares with the past", () => {
     const rules = ["{ alert: A, expr: 'rate(errors_total[1m]) > rate(errors_total[1m] offset 10m) + 0.1', for: 2m }"];
-    expect(breachesOf({ rules, alerts: onErrors, outages: [{ from: 2, to: 9 }] })).toEqual([]);
-    expect(breachesOf({ rules: [errorRule("10m", "20m")], alerts: onErrors, outages: [{ from: 2, to: 9 }] })).toEqual(["missed"]);
+    expect(violationsOf({ rules, alerts: onErrors, outages: [{ from: 2, to: 9 }] })).toEqual([]);
+    expect(violationsOf({ rules: [errorRule("10m", "20m")], alerts: onErrors, outages: [{ from: 2, to: 9 }] })).toEqual([
+      "missed",
+    ]);
   });
 
   it.each([
@@ -196,14 +198,14 @@ describe("the start of a run", () => {
   it("does not make a group in Alertmanager that delays a later page", () => {
     const rules = [errorRule(), "{ alert: B, expr: time() - process_start_time_seconds < 360 }"];
     const alerts = { A: { ...onErrors.A, "fires-within": "4m" } };
-    expect(breachesOf({ rules, alerts, outages: [{ from: 4, to: 20 }], alertmanager: paging() })).toEqual([]);
+    expect(violationsOf({ rules, alerts, outages: [{ from: 4, to: 20 }], alertmanager: paging() })).toEqual([]);
   });
 
   it("lasts until the clients begin", () => {
     const outages = [{ from: 0.3, to: 3, crashes: "a" }];
-    expect(breachesOf({ rules: ["{ alert: A, expr: up == 0 }"], alerts: { A: "silent" }, outages, operations: [3, 39] })).toEqual(
-      [],
-    );
+    expect(
+      violationsOf({ rules: ["{ alert: A, expr: up == 0 }"], alerts: { A: "silent" }, outages, operations: [3, 39] }),
+    ).toEqual([]);
   });
 });
 
@@ -212,15 +214,15 @@ describe("a rule that the run proves nothing about", () => {
 
   it("neither inhibits nor delays another", () => {
     const alertmanager = paging("inhibit_rules: [{ source_matchers: [alertname=B], target_matchers: [alertname=A] }]");
-    expect(breachesOf({ rules: [errorRule(), lacking("B")], alerts: onErrors, outages: outage, alertmanager })).toEqual([]);
+    expect(violationsOf({ rules: [errorRule(), lacking("B")], alerts: onErrors, outages: outage, alertmanager })).toEqual([]);
     const rules = [errorRule(), errorRule("1m", "1m", "B")];
-    expect(breachesOf({ rules, alerts: onErrors, outages: outage, alertmanager })).toEqual(["missed"]);
+    expect(violationsOf({ rules, alerts: onErrors, outages: outage, alertmanager })).toEqual(["missed"]);
   });
 
   it("is no false alarm of a rule with the same name, and may have fired in its place", () => {
-    expect(breachesOf({ rules: [errorRule(), lacking("A")], alerts: onErrors, outages: outage })).toEqual([]);
-    expect(breachesOf({ rules: [never, errorRule("6h")], alerts: onErrors, outages: outage })).toEqual([]);
-    expect(breachesOf({ rules: [never, lacking("A")], alerts: onErrors, outages: outage })).toEqual(["missed"]);
+    expect(violationsOf({ rules: [errorRule(), lacking("A")], alerts: onErrors, outages: outage })).toEqual([]);
+    expect(violationsOf({ rules: [never, errorRule("6h")], alerts: onErrors, outages: outage })).toEqual([]);
+    expect(violationsOf({ rules: [never, lacking("A")], alerts: onErrors, outages: outage })).toEqual(["missed"]);
   });
 
   it.each([
@@ -243,8 +245,8 @@ describe("a rule that the run proves nothing about", () => {
 
 it("gives a rule with a long window the time to clear, unless the scenario says how soon it must", () => {
   const setting = { rules: [errorRule("30m")], outages: [{ from: 35, to: 45 }], minutes: 90 };
-  expect(breachesOf({ ...setting, alerts: onErrors })).toEqual([]);
-  expect(breachesOf({ ...setting, alerts: { A: { ...onErrors.A, "clears-within": "15m" } } })).toEqual(["never-cleared"]);
+  expect(violationsOf({ ...setting, alerts: onErrors })).toEqual([]);
+  expect(violationsOf({ ...setting, alerts: { A: { ...onErrors.A, "clears-within": "15m" } } })).toEqual(["never-cleared"]);
 });
 
 it("does not count a harm as missed by an alert that is to stay silent", () => {

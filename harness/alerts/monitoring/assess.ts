@@ -6,7 +6,7 @@ import { labelOf } from "../promql/labels.ts";
 import type { Rule } from "../promql/rule-file.ts";
 import {
   type AlertTimeline,
-  type Breach,
+  type AlertViolation,
   findIncidents,
   type GroundTruth,
   type Interval,
@@ -27,7 +27,7 @@ export interface AssessedAlert extends AlertTimeline {
   /** Undefined if it is only scored, or must stay silent. */
   readonly demand: Demand | undefined;
   /** Only those that violate the scenario. */
-  readonly breaches: readonly Breach[];
+  readonly breaches: readonly AlertViolation[];
   readonly score: AlertScore;
 }
 
@@ -106,13 +106,13 @@ export function assess(observation: Observation, detecting: Detecting, recording
     const rules = all.filter((rule) => proven.has(rule));
     const expectation = expectationOf(observation, name);
     const demand = typeof expectation === "string" ? undefined : expectation;
-    const most = (figure: (rule: Rule) => number): number => Math.max(0, ...rules.map(figure));
+    const maxOf = (figure: (rule: Rule) => number): number => Math.max(0, ...rules.map(figure));
     const timeline: AlertTimeline = {
       firings: mergeIntervals(firings.get(name) ?? []),
-      lookbackMs: most((rule) => provability.reachMs(rule)),
-      keepFiringForMs: most((rule) => rule.keepFiringForMs),
-      warmUpEndMs: most((rule) => warm.get(rule)!),
-      canDetectFromMs: most((rule) => Math.max(2 * everyMs, provability.blindMs(rule))),
+      lookbackMs: maxOf((rule) => provability.reachMs(rule)),
+      keepFiringForMs: maxOf((rule) => rule.keepFiringForMs),
+      warmUpEndMs: maxOf((rule) => warm.get(rule)!),
+      canDetectFromMs: maxOf((rule) => Math.max(2 * everyMs, provability.blindMs(rule))),
       untestedFirings: untestedFirings.filter((one) => one.name === name),
     };
     const kind = detectors.find((detector) => detector.name === name)?.kind ?? "rule";
@@ -125,9 +125,9 @@ export function assess(observation: Observation, detecting: Detecting, recording
           ? judgeDemand(demand, timeline, truth)
           : judgeDemand({ ...usualDemand, firesWithinMs: 0 }, timeline, truth, usualIncidents);
     const noise = shown.map(
-      (firing): Breach => ({ code: "alert-false", atMs: Math.max(firing.fromMs, timeline.warmUpEndMs), firing }),
+      (firing): AlertViolation => ({ code: "alert-false", atMs: Math.max(firing.fromMs, timeline.warmUpEndMs), firing }),
     );
-    const count = (code: Breach["code"]): number => breaches.filter((breach) => breach.code === code).length;
+    const count = (code: AlertViolation["code"]): number => breaches.filter((violation) => violation.code === code).length;
     const score: AlertScore = {
       kind,
       isJudged: expectation !== "ignored",

@@ -3,7 +3,7 @@
 import { type Checker, valid } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { AssessedAlert, Assessment } from "./assess.ts";
-import type { Breach } from "./demands.ts";
+import type { AlertViolation } from "./demands.ts";
 import { alertsCheck } from "./settings.ts";
 import { sentenceOf } from "./story.ts";
 
@@ -11,7 +11,9 @@ export const alertsDemand =
   "An alert fires in time when its condition holds, stays on while it does, clears afterwards, and fires at no other time.";
 
 /** The earliest breach of any alert. */
-export function firstBreach({ alerts }: Assessment): { readonly alert: AssessedAlert; readonly breach: Breach } | undefined {
+export function firstViolation({
+  alerts,
+}: Assessment): { readonly alert: AssessedAlert; readonly breach: AlertViolation } | undefined {
   const all = alerts.flatMap((alert) => alert.breaches.map((breach) => ({ alert, breach })));
   return all.sort((a, b) => a.breach.atMs - b.breach.atMs)[0];
 }
@@ -22,7 +24,7 @@ export function alertChecker(assessmentOf: (recording: Recording) => Assessment 
     demands: alertsDemand,
     judge(recording) {
       const assessment = assessmentOf(recording);
-      const found = assessment && firstBreach(assessment);
+      const found = assessment && firstViolation(assessment);
       if (found === undefined) return valid;
       const { alert, breach } = found;
       const sentence = sentenceOf(assessment!, alert, breach);

@@ -30,7 +30,7 @@ interface Setting {
 }
 
 /** `firings` are in minutes. */
-function breaches(
+function violations(
   attempts: readonly Attempt[],
   firings: readonly (readonly [number, number])[],
   setting: Setting = {},
@@ -72,10 +72,10 @@ describe("an outage of ten minutes", () => {
       ],
       ["false"],
     ],
-  ] as const)("an alert that %s", (_, firings, expected) => expect(breaches(outage, firings)).toEqual(expected));
+  ] as const)("an alert that %s", (_, firings, expected) => expect(violations(outage, firings)).toEqual(expected));
 
   it("demands nothing if the run ends before the deadline", () => {
-    expect(breaches(outage.slice(0, 870), [], { untilMs: 14.5 * minute })).toEqual([]);
+    expect(violations(outage.slice(0, 870), [], { untilMs: 14.5 * minute })).toEqual([]);
   });
 });
 
@@ -86,27 +86,27 @@ describe("between half and twice the condition, either outcome is right", () => 
     ["3.3 % of errors", traffic(10, 30)],
     ["8.3 % of errors", traffic(10, 12)],
   ])("%s", (_, attempts) => {
-    expect([breaches(attempts, []), breaches(attempts, [[12.5, 14]])]).toEqual([[], []]);
+    expect([violations(attempts, []), violations(attempts, [[12.5, 14]])]).toEqual([[], []]);
   });
 
   it("but not beyond", () => {
-    expect(breaches(traffic(4.1), [])).toEqual(["missed"]);
-    expect(breaches(traffic(10, 9), [])).toEqual(["missed"]);
-    expect(breaches(traffic(10, 100), [[12.5, 14]])).toEqual(["false"]);
-    expect(breaches(traffic(0.2), [[10.3, 11.3]])).toEqual(["false"]);
+    expect(violations(traffic(4.1), [])).toEqual(["missed"]);
+    expect(violations(traffic(10, 9), [])).toEqual(["missed"]);
+    expect(violations(traffic(10, 100), [[12.5, 14]])).toEqual(["false"]);
+    expect(violations(traffic(0.2), [[10.3, 11.3]])).toEqual(["false"]);
   });
 
   it("a rule over five minutes may fire for half a minute of outage, if it has waited", () => {
-    expect(breaches(traffic(0.5), [[12.3, 15.3]], { lookbackMs: 5 * minute })).toEqual([]);
-    expect(breaches(traffic(0.5), [[10.3, 15.3]], { lookbackMs: 5 * minute })).toEqual(["false"]);
+    expect(violations(traffic(0.5), [[12.3, 15.3]], { lookbackMs: 5 * minute })).toEqual([]);
+    expect(violations(traffic(0.5), [[10.3, 15.3]], { lookbackMs: 5 * minute })).toEqual(["false"]);
   });
 });
 
 it("judges latency by how long operations took, whether or not they failed", () => {
   const demand = { ...errors, when: { share: 0.05, forMs: 2 * minute, countsErrors: false, slowerThanMs: 500 } };
-  expect(breaches(traffic(10, 1, { tookMs: 1_100 }), [], { demand })).toEqual(["missed"]);
-  expect(breaches(traffic(10, 1, { tookMs: 900 }), [], { demand })).toEqual([]);
-  expect(breaches(traffic(10), [[13, 20]], { demand })).toEqual(["false"]);
+  expect(violations(traffic(10, 1, { tookMs: 1_100 }), [], { demand })).toEqual(["missed"]);
+  expect(violations(traffic(10, 1, { tookMs: 900 }), [], { demand })).toEqual([]);
+  expect(violations(traffic(10), [[13, 20]], { demand })).toEqual(["false"]);
 });
 
 it("takes the crashes of a loop as one fault, and another fault as none", () => {
@@ -116,7 +116,7 @@ it("takes the crashes of a loop as one fault, and another fault as none", () => 
       const fromMs = (10 + i * everyMinutes) * minute;
       return { id: `${name}.${i + 1}`, fault: "kill", what: "", hadEffect: true, fromMs, toMs: fromMs + 5_000 };
     });
-  expect(breaches(traffic(0), [], { demand, faults: loop("loop", 1) })).toEqual(["missed"]);
-  expect(breaches(traffic(0), [], { demand, faults: loop("loop", 4) })).toEqual([]);
-  expect(breaches(traffic(0), [[13, 20]], { demand, faults: loop("other", 1) })).toEqual(["false"]);
+  expect(violations(traffic(0), [], { demand, faults: loop("loop", 1) })).toEqual(["missed"]);
+  expect(violations(traffic(0), [], { demand, faults: loop("loop", 4) })).toEqual([]);
+  expect(violations(traffic(0), [[13, 20]], { demand, faults: loop("other", 1) })).toEqual(["false"]);
 });

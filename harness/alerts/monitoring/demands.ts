@@ -18,7 +18,7 @@ export interface Interval {
   readonly toMs: number;
 }
 
-export interface Breach {
+export interface AlertViolation {
   readonly code: "alert-missed" | "alert-late" | "alert-false" | "alert-flapping" | "alert-never-cleared";
   /** When the demand was violated. */
   readonly atMs: number;
@@ -58,7 +58,7 @@ export interface DemandResult {
   readonly due: number;
   /** For each of those that it fired for: the time from the start of the incident to the firing. */
   readonly delaysMs: readonly number[];
-  readonly breaches: readonly Breach[];
+  readonly breaches: readonly AlertViolation[];
 }
 
 /** The incidents of a run, as measured by the condition of one demand. */
@@ -126,14 +126,14 @@ export function judgeDemand(
 ): DemandResult {
   const context: Context = { demand, alert, truth, incidents, clearsWithinMs: clearingMs(demand, alert) };
   const judged = incidents.severe.flatMap((incident) => judgeIncident(incident, context) ?? []);
-  const breaches = [
+  const violations = [
     ...judged.flatMap((result) => result.breaches),
     ...alert.firings.flatMap((firing) => judgeFiring(firing, context) ?? []),
   ];
   return {
     due: judged.length,
     delaysMs: judged.flatMap(({ delayMs }) => delayMs ?? []),
-    breaches: breaches.sort((a, b) => a.atMs - b.atMs),
+    breaches: violations.sort((a, b) => a.atMs - b.atMs),
   };
 }
 
@@ -146,7 +146,7 @@ export function clearingMs({ clearsWithinMs }: Demand, { lookbackMs, keepFiringF
 function judgeIncident(
   incident: Episode,
   { demand, alert, truth, incidents, clearsWithinMs }: Context,
-): { readonly delayMs?: number; readonly breaches: readonly Breach[] } | undefined {
+): { readonly delayMs?: number; readonly breaches: readonly AlertViolation[] } | undefined {
   // Only the part that the rule could detect counts.
   const episode = { ...incident, fromMs: Math.max(incident.fromMs, alert.canDetectFromMs) };
   if (episode.toMs - episode.fromMs < incidents.minSevereMs) return undefined;
@@ -166,7 +166,7 @@ function judgeIncident(
   if (first === undefined)
     return isDeadlineInRun ? { breaches: [{ code: "alert-missed", atMs: deadlineMs, episode }] } : undefined;
 
-  const breaches: Breach[] = [];
+  const breaches: AlertViolation[] = [];
   if (first.fromMs > deadlineMs && isDeadlineInRun)
     breaches.push({ code: "alert-late", atMs: first.fromMs, episode, firing: first });
   // Flapping: the alert cleared and fired again, both during the incident.
@@ -176,7 +176,7 @@ function judgeIncident(
 }
 
 /** Checks that one firing had a reason, and that it cleared in time. */
-function judgeFiring(firing: Interval, context: Context): Breach | undefined {
+function judgeFiring(firing: Interval, context: Context): AlertViolation | undefined {
   const { alert, truth, incidents, clearsWithinMs } = context;
   // Only the part between the warm-up and the end of the run counts.
   const fromMs = Math.max(firing.fromMs, alert.warmUpEndMs);

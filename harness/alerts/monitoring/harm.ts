@@ -25,13 +25,13 @@ const isStatus = (value: unknown): value is number => typeof value === "number" 
 /** In the order in which they began. An answer with an HTTP status of 500 or more is an error too. */
 export function attemptsOf(history: readonly RecordedOperation[]): readonly Attempt[] {
   // A bare number is a status only if all are, as a count may pass 500 too.
-  const answers = history.flatMap(({ outcome, output }) => (outcome === "ok" && typeof output === "number" ? [output] : []));
-  const areStatuses = answers.every(isStatus) && answers.some((status) => status < 300);
+  const responses = history.flatMap(({ outcome, output }) => (outcome === "ok" && typeof output === "number" ? [output] : []));
+  const areStatuses = responses.every(isStatus) && responses.some((status) => status < 300);
   return history
     .flatMap(({ outcome, output, reason, invokedAtUs, returnedAtUs, infoAtUs = returnedAtUs }) => {
       if (!Number.isFinite(infoAtUs) || invokedAtUs < 0) return [];
-      const answer = output as { readonly status?: unknown; readonly statusCode?: unknown } | null | undefined;
-      const status = answer?.status ?? answer?.statusCode ?? (areStatuses ? output : undefined);
+      const response = output as { readonly status?: unknown; readonly statusCode?: unknown } | null | undefined;
+      const status = response?.status ?? response?.statusCode ?? (areStatuses ? output : undefined);
       const isServerError = isStatus(status) && status >= 500;
       const error = outcome !== "ok" ? (reason ?? outcome) : isServerError ? `status ${status}` : undefined;
       return [{ atMs: invokedAtUs / 1_000, tookMs: (infoAtUs - invokedAtUs) / 1_000, error }];

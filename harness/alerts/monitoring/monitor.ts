@@ -141,6 +141,6 @@ export class ProtocolMonitor extends Monitor {
 }
 
 /** The answer of a protocol's node to a scrape. */
-export function answerTo(scrape: unknown, page: string): ScrapeMessage {
+export function responseTo(scrape: unknown, page: string): ScrapeMessage {
   return { type: "metrics", n: (scrape as ScrapeMessage).n, page };
 }

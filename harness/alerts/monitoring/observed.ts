@@ -4,7 +4,7 @@ import type { MonitorEntry, Recording } from "../../check/checkers/recording.ts"
 import { formatLabels, labelOf, projection } from "../promql/labels.ts";
 import type { Series } from "../promql/store.ts";
 import type { Assessment } from "./assess.ts";
-import { firstBreach } from "./checker.ts";
+import { firstViolation } from "./checker.ts";
 import { type Interval, mergeIntervals } from "./demands.ts";
 import { type AlertStep, storyOf } from "./story.ts";
 
@@ -57,7 +57,7 @@ export function observedOf(assessment: Assessment, { monitored, endUs }: Recordi
       });
     }),
   );
-  const found = firstBreach(assessment);
+  const found = firstViolation(assessment);
   const rank = (alert: (typeof alerts)[number]): number => (alert === found?.alert ? 0 : alert.firings.length > 0 ? 1 : 2);
   return {
     series: watched.store.all,

@@ -45,7 +45,7 @@ export interface Scores {
   readonly notes: readonly string[];
 }
 
-const [mostBlindSpots, mostNotes] = [5, 20];
+const [maxBlindSpots, maxNotes] = [5, 20];
 
 export function addScores(one: Scores | undefined, other: Scores | undefined): Scores | undefined {
   if (one === undefined || other === undefined) return one ?? other;
@@ -55,8 +55,8 @@ export function addScores(one: Scores | undefined, other: Scores | undefined): S
     runs: one.runs + other.runs,
     alerts: one.alerts.map(([name, score]) => [name, others.has(name) ? addScore(score, others.get(name)!) : score]),
     blindSpots: one.blindSpots + other.blindSpots,
-    firstBlindSpots: spots.slice(0, mostBlindSpots),
-    notes: [...new Set([...one.notes, ...other.notes])].sort().slice(0, mostNotes),
+    firstBlindSpots: spots.slice(0, maxBlindSpots),
+    notes: [...new Set([...one.notes, ...other.notes])].sort().slice(0, maxNotes),
   };
 }
 

@@ -3,14 +3,14 @@
 import { countOf } from "../../text/count.ts";
 import { type Expression, selectorsOf } from "../promql/expression.ts";
 import { formatLabels, labelOf, projection } from "../promql/labels.ts";
-import { formatMs, greatest, least } from "../promql/numbers.ts";
+import { formatMs, greatest, minOf } from "../promql/numbers.ts";
 import { comparisons } from "../promql/operators.ts";
 import { parse } from "../promql/parse.ts";
 import type { Rule } from "../promql/rule-file.ts";
 import type { Alert } from "../promql/rules.ts";
 import { countUntil, type Series } from "../promql/store.ts";
 import { type AssessedAlert, type Assessment, describeHarm } from "./assess.ts";
-import { type Breach, clearingMs, type Interval } from "./demands.ts";
+import { type AlertViolation, clearingMs, type Interval } from "./demands.ts";
 import { isBad } from "./harm.ts";
 import { scrapeMs } from "./settings.ts";
 
@@ -21,15 +21,19 @@ export interface AlertStep {
   readonly weight: "violation" | "fault" | "operation" | "fact";
 }
 
-const mostSteps = 10;
-const mostFaults = 3;
+const maxSteps = 10;
+const maxFaults = 3;
 
 /** "5m12s": in whole seconds, unless it is short. */
 export const formatTime = (ms: number): string =>
   formatMs(ms < 10_000 ? Math.round(ms / 100) * 100 : Math.round(ms / 1_000) * 1_000);
 const figure = (value: number): string => String(Number(value.toPrecision(3)));
 
-export function sentenceOf(assessment: Assessment, alert: AssessedAlert, { code, atMs, episode, firing }: Breach): string {
+export function sentenceOf(
+  assessment: Assessment,
+  alert: AssessedAlert,
+  { code, atMs, episode, firing }: AlertViolation,
+): string {
   const { name, demand } = alert;
   const [fires, fired] = assessment.held === undefined ? ["fire", "fired"] : ["page", "paged"];
   if (demand === undefined) return `${name} ${fired} at ${formatTime(firing!.fromMs)}, but it is expected to stay silent`;
@@ -45,7 +49,7 @@ export function sentenceOf(assessment: Assessment, alert: AssessedAlert, { code,
   return `${name} had not cleared ${formatMs(clearingMs(demand, alert))} after the incident ended: ${what}`;
 }
 
-const verdicts: Readonly<Record<Breach["code"], string>> = {
+const verdicts: Readonly<Record<AlertViolation["code"], string>> = {
   "alert-missed": "is missed",
   "alert-late": "is late",
   "alert-false": "is a false alarm",
@@ -53,8 +57,8 @@ const verdicts: Readonly<Record<Breach["code"], string>> = {
   "alert-never-cleared": "should have cleared by now",
 };
 
-export function storyOf(assessment: Assessment, alert: AssessedAlert, breach: Breach): readonly AlertStep[] {
-  const { code, atMs, episode } = breach;
+export function storyOf(assessment: Assessment, alert: AssessedAlert, violation: AlertViolation): readonly AlertStep[] {
+  const { code, atMs, episode } = violation;
   const { name, rules, lookbackMs, demand } = alert;
   const lookMs = lookbackMs + Math.max(...rules.map(({ forMs }) => forMs)) + scrapeMs(assessment.observation);
   const fromMs = Math.max(0, episode?.fromMs ?? atMs - lookMs);
@@ -72,7 +76,7 @@ export function storyOf(assessment: Assessment, alert: AssessedAlert, breach: Br
     ...(code === "alert-missed" ? [] : teller.firings()),
     ...teller.scraping(),
     ...(code === "alert-false" ? teller.risers() : isSlow ? teller.births() : []),
-  ].slice(0, mostSteps - 1);
+  ].slice(0, maxSteps - 1);
   const text = `${name}${file === "" ? "" : ` (${file.replace(/^.*\//, "")}:${line})`} ${verdicts[code]}${deadline}`;
   return [...steps.sort((a, b) => a.atMs - b.atMs), { atMs: toMs, who: "", text, weight: "violation" }];
 }
@@ -113,7 +117,7 @@ class Teller {
   faults(): readonly AlertStep[] {
     const begun = this.assessment.truth.faults.filter(({ fromMs, hadEffect }) => hadEffect && fromMs <= this.time.toMs);
     const items = new Map(begun.map(({ what }) => [what, begun.filter((other) => other.what === what)]));
-    return [...items].slice(-mostFaults).map(([what, all]) => {
+    return [...items].slice(-maxFaults).map(([what, all]) => {
       const [first, last] = [all[0]!, all.at(-1)!];
       const until = last.toMs > first.fromMs ? `, until ${formatTime(last.toMs)}` : "";
       return {
@@ -203,7 +207,7 @@ class Teller {
     if (values.length === 0) return `no series is left to compare with ${op} ${limit}`;
     if (values.some((value) => comparisons[op]!(value, limit)))
       return `${op} ${limit} holds, but the rest of its expression does not`;
-    const nearest = op.startsWith(">") ? `at most ${figure(greatest(values))}` : `at least ${figure(least(values))}`;
+    const nearest = op.startsWith(">") ? `at most ${figure(greatest(values))}` : `at least ${figure(minOf(values))}`;
     return `its value is ${nearest}, and must be ${op} ${limit}`;
   }
 

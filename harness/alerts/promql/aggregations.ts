@@ -2,13 +2,13 @@
 
 import { type Aggregation, type Element, EvaluationError, type ValueType, type Vector } from "./expression.ts";
 import { formatLabels, type Projection, projection, withLabels } from "./labels.ts";
-import { formatFloat, greatest, least, mean, quantile, sum, variance } from "./numbers.ts";
+import { formatFloat, greatest, mean, minOf, quantile, sum, variance } from "./numbers.ts";
 
 /** Each reduces the values of a group, or of a range as `<name>_over_time`. */
 export const reducers: Readonly<Record<string, (values: readonly number[]) => number>> = {
   sum,
   avg: mean,
-  min: least,
+  min: minOf,
   max: greatest,
   count: (values) => values.length,
   stdvar: variance,

@@ -20,7 +20,7 @@ if (program === undefined) console.warn("Alertmanager is not installed, so ours 
 
 /** Times are steps. Alerts come and go at even steps, and groups are flushed at odd ones, so that no two things race. */
 const lastStep = 22;
-const even = (least: number, most: number) => fc.integer({ min: least / 2, max: most / 2 }).map((half) => 2 * half);
+const even = (min: number, max: number) => fc.integer({ min: min / 2, max: max / 2 }).map((half) => 2 * half);
 
 const matchers = fc.subarray(['severity="page"', "severity != page", 'alertname=~"A|B"', "alertname !~ A", 'zone=""', "zone=x"], {
   maxLength: 2,

@@ -20,7 +20,7 @@ import { applyBinary } from "./operators.ts";
 import { countUntil, type Store } from "./store.ts";
 
 /** Of one subquery at one time. */
-const mostSteps = 200_000;
+const maxSteps = 200_000;
 
 export interface EvaluatorOptions {
   /** The step of a subquery that states none, in milliseconds. Default: a minute. */
@@ -132,7 +132,7 @@ export class Evaluator {
     const toMs = this.shifted(subquery, atMs);
     const fromMs = toMs - subquery.range(this.query);
     const stepMs = subquery.step?.(this.query) || (this.options.stepMs ?? 60_000);
-    if ((toMs - fromMs) / stepMs > mostSteps) throw new EvaluationError(`a subquery has more than ${mostSteps} steps`);
+    if ((toMs - fromMs) / stepMs > maxSteps) throw new EvaluationError(`a subquery has more than ${maxSteps} steps`);
     const known = this.steps.get(subquery) ?? new Map<number, Vector>();
     this.steps.set(subquery, known);
     const series = new Map<string, { labels: Labels; times: number[]; values: number[]; dropsName: boolean | undefined }>();

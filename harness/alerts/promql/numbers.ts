@@ -70,11 +70,11 @@ export function variance(values: readonly number[]): number {
 
 /** NaN only if all are NaN. */
 export function greatest(values: readonly number[]): number {
-  return values.reduce((most, value) => (value > most || Number.isNaN(most) ? value : most));
+  return values.reduce((best, value) => (value > best || Number.isNaN(best) ? value : best));
 }
 
-export function least(values: readonly number[]): number {
-  return values.reduce((most, value) => (value < most || Number.isNaN(most) ? value : most));
+export function minOf(values: readonly number[]): number {
+  return values.reduce((best, value) => (value < best || Number.isNaN(best) ? value : best));
 }
 
 /** Interpolates between the two nearest values. NaN sorts first. */

@@ -203,9 +203,9 @@ function operandOf(syntax: Syntax): Expression {
   if (!Object.hasOwn(name === "FunctionCall" ? functions : aggregationParameters, word)) throw experimental(called);
   const written = parts.find((part) => part.name === "FunctionCallBody")!.parts;
   const args = written.map(expressionOf);
-  const check = (takes: readonly ValueType[], least = takes.length, most = takes.length): void => {
-    if (args.length < least || args.length > most) {
-      const expected = least === most ? least : most > takes.length ? `at least ${least}` : `${least} or ${most}`;
+  const check = (takes: readonly ValueType[], min = takes.length, max = takes.length): void => {
+    if (args.length < min || args.length > max) {
+      const expected = min === max ? min : max > takes.length ? `at least ${min}` : `${min} or ${max}`;
       throw new ParseError(`expected ${expected} arguments for ${word}, found ${args.length}`, called.from);
     }
     for (const [i, arg] of args.entries()) requireType(arg, [takes[i] ?? takes.at(-1)!], `in ${word}`, written[i]!.from);

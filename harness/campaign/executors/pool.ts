@@ -52,16 +52,16 @@ interface WorkerSlot extends Thread {
  * than many campaigns. They do not keep the process alive.
  */
 const idleWorkers = new Map<WorkerSlot, string>();
-const mostIdle = 4;
+const maxIdle = 4;
 
 /** A handler that uses no processor is given up after this many times as long. */
-const mostPatience = 20;
+const maxTimeoutFactor = 20;
 
 /** Outside handlers a checker may be at work on a long history, so the watchdog waits this many times as long. */
 const patienceOutside = 4;
 
 /** Buffers lie outside the heap, whose limit ends a worker by itself. One event may take as much again of them, and at least 1 GB. */
-const mostBytesOfEvent = (): number => Math.max(1e9, getHeapStatistics().heap_size_limit);
+const maxBytesOfEvent = (): number => Math.max(1e9, getHeapStatistics().heap_size_limit);
 
 interface ClockReading {
   readonly wallMs: number;
@@ -159,7 +159,7 @@ export class Pool implements Executor {
     this.closed = true;
     await Promise.all(
       this.slots.map((slot) => {
-        if (this.hurried || slot.job !== undefined || idleWorkers.size >= mostIdle) return slot.worker.terminate();
+        if (this.hurried || slot.job !== undefined || idleWorkers.size >= maxIdle) return slot.worker.terminate();
         idleWorkers.set(slot, this.describeLoaded());
         slot.worker.unref();
         return undefined;
@@ -275,11 +275,11 @@ export class Pool implements Executor {
     if ((this.hurried || slot.unneeded) && mayBeDropped && forMs >= this.options.hurriedMs)
       return new TaskDroppedError("it hung after it was asked to stop");
     const working = this.slots.filter((one) => one.job !== undefined).length;
-    if ((now.bytes - seenAt.bytes) / working > mostBytesOfEvent())
+    if ((now.bytes - seenAt.bytes) / working > maxBytesOfEvent())
       return new UnfinishedRunError("out-of-memory", positionOf(slot));
     const patience = this.options.watchdogMs * (beats[beatAt.event] === 0 ? patienceOutside : 1);
     const usedMs = (now.cpuMs - seenAt.cpuMs) / working;
-    const hangs = forMs >= patience && (usedMs >= patience / 2 || forMs >= patience * mostPatience);
+    const hangs = forMs >= patience && (usedMs >= patience / 2 || forMs >= patience * maxTimeoutFactor);
     return hangs ? new UnfinishedRunError("endless", positionOf(slot)) : undefined;
   }
 

@@ -2,7 +2,7 @@
 
 import type { Run } from "../../run/run.ts";
 import type { Catalogue } from "../../scenario/index.ts";
-import { type Breach, lateBreaches } from "../../sim/index.ts";
+import { type ContractViolation, lateViolations } from "../../sim/index.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
 import { withoutExit } from "../project/foreign-code.ts";
 import type { Executor } from "./executor.ts";
@@ -37,14 +37,14 @@ export class ThisThread implements Executor {
   /** A batch whose protocol used ctx after the end of a run is run again one seed at a time, to find out which. */
   private async batch(task: BatchTask): Promise<Run[]> {
     const all = await this.start(task);
-    if ((await breachAfterwards()) === undefined) return all;
+    if ((await findLateViolation()) === undefined) return all;
     const runs: Run[] = [];
     for (let i = 0; i < all.length; i++) {
       const observer = { ...this.observer, begins: () => this.observer.begins?.(i) };
       const [run] = await this.start({ ...task, firstSeed: task.firstSeed + i, count: 1, untilMs: undefined }, observer);
-      const breach = await breachAfterwards();
+      const violation = await findLateViolation();
       if (run === undefined) break;
-      runs.push(breach === undefined ? run : addBreach(run, breach));
+      runs.push(violation === undefined ? run : addViolation(run, violation));
       if (task.bail === true && runs.at(-1)!.verdict === "invalid") break;
     }
     return runs;
@@ -59,12 +59,12 @@ function nowMs(): number {
 }
 
 /** The first breach of the contract by code that a run left behind, once everything that waits only for its turn has had it. */
-async function breachAfterwards(): Promise<Breach | undefined> {
+async function findLateViolation(): Promise<ContractViolation | undefined> {
   await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
-  return lateBreaches()[0];
+  return lateViolations()[0];
 }
 
-function addBreach(run: Run, { sentence, code, data }: Breach): Run {
+function addViolation(run: Run, { sentence, code, data }: ContractViolation): Run {
   const violation = { family: "contract", check: "async", sentence, code, data, atUs: run.virtualUs } as const;
   return { ...run, verdict: "invalid", violation };
 }

@@ -3,7 +3,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
-import { recordLateBreach } from "../../sim/contract/breach.ts";
+import { recordLateViolation } from "../../sim/contract/violation.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
 import { printing } from "../../worlds/app/diagnostics/printing.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
@@ -63,7 +63,11 @@ async function load({ registry, own }: WorkerSetting): Promise<ThisThread> {
 process.on("unhandledRejection", (error) => {
   if (error instanceof ContractError) return;
   const thrown = describeForeignError(error) ?? String(error);
-  recordLateBreach({ sentence: `a handler left a promise behind, which was rejected with ${thrown}`, code: "async", data: {} });
+  recordLateViolation({
+    sentence: `a handler left a promise behind, which was rejected with ${thrown}`,
+    code: "async",
+    data: {},
+  });
 });
 
 let job = 0;
@@ -115,7 +119,7 @@ function say(message: WorkerMessage): void {
   port.postMessage(message);
 }
 
-async function answer({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
+async function respond({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
   try {
     const executor = await loaded;
     job = id;
@@ -136,5 +140,5 @@ async function answer({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Pro
 
 port.once("message", (setting: WorkerSetting) => {
   const loaded = load(setting);
-  port.on("message", (next) => answer(next, loaded));
+  port.on("message", (next) => respond(next, loaded));
 });

@@ -31,14 +31,14 @@ export function owns({ index, of }: Shard, slice: number, turn: number): boolean
   return (slice + turn) % of === index - 1;
 }
 
-/** The stretches of runs below `most` that are still to be done, in order, none longer than `size`. With `mine`, each is within one of those slices. */
+/** The stretches of runs below `max` that are still to be done, in order, none longer than `size`. With `mine`, each is within one of those slices. */
 export function* stretches(
-  most: number,
+  max: number,
   size: number | (() => number),
   mine: ((slice: number) => boolean) | undefined,
   done: readonly Entry[],
 ): Generator<Stretch, undefined> {
-  const end = Math.min(most, lastOf(done));
+  const end = Math.min(max, lastOf(done));
   const taken = done.toSorted((a, b) => a.from - b.from);
   let next = 0;
   let at = 0;
@@ -63,7 +63,7 @@ export function* stretches(
 
 /** The index behind the run that ends the campaign; infinite when none does. */
 export function lastOf(entries: readonly Entry[]): number {
-  return entries.reduce((least, { ends, to }) => (ends ? Math.min(least, to) : least), Number.POSITIVE_INFINITY);
+  return entries.reduce((min, { ends, to }) => (ends ? Math.min(min, to) : min), Number.POSITIVE_INFINITY);
 }
 
 /** What counts: nothing that lies behind the run which ends the campaign. */

@@ -9,7 +9,7 @@ import { initialState } from "../../check/formats/index.ts";
 import { checkLinearizable } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { models } from "../../check/models/registry.ts";
-import { ticketModels, ticketsAnswered, writeTicketModels } from "../../check/testing/ticket-model.ts";
+import { ticketHistory, ticketModels, writeTicketModels } from "../../check/testing/ticket-model.ts";
 import { importModel, readHistory } from "./histories.ts";
 
 const shared = resolve(import.meta.dirname, "../../..", process.env["SEEDQUAKE_HISTORIES"] ?? "../shared/histories");
@@ -160,7 +160,7 @@ describe("reading histories and models", () => {
     expect((await importModel(file("named.mjs", `export const model = { name: "tickets", ...${step} };`))).name).toBe("tickets");
     const typed = "export default { init: 0 as number, step: (state: number): number => state + 1 };";
     expect((await importModel(file("typed.ts", typed))).name).toBe("typed");
-    const path = file("tickets.jsonl", ticketsAnswered(1, 2, 2));
+    const path = file("tickets.jsonl", ticketHistory(1, 2, 2));
     const { operations } = await readHistory(path, { format: "auto", model: "" });
     expect(checkLinearizable(operations, one)).toMatchObject({ verdict: "invalid" });
     expect(checkLinearizable(operations.slice(0, 2), one)).toMatchObject({ verdict: "valid" });
@@ -188,8 +188,8 @@ describe("a model in many files", () => {
     ticketModels,
   )("is imported from %s, with packages, data beside it, and TypeScript that Node alone does not run", async (name) => {
     const model = await importModel(join(place, name));
-    const verdictOn = async (...answers: readonly number[]): Promise<string> => {
-      const { operations } = await readHistory(file("tickets.jsonl", ticketsAnswered(...answers)), { format: "auto", model: "" });
+    const verdictOn = async (...responses: readonly number[]): Promise<string> => {
+      const { operations } = await readHistory(file("tickets.jsonl", ticketHistory(...responses)), { format: "auto", model: "" });
       return checkLinearizable(operations, model).verdict;
     };
     expect([model.name, await verdictOn(1, 2, 3), await verdictOn(1, 2, 2)]).toEqual(["tickets", "valid", "invalid"]);

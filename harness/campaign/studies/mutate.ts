@@ -42,9 +42,9 @@ const removals = {
 } as const;
 
 /** If a line uses more names than this, they are taken to be generated ("votes t17") and count as one. */
-const mostNames = 8;
+const maxNames = 8;
 /** A helper with more callers than this is mutated as a whole, not once per caller. */
-const mostCallers = 6;
+const maxCallers = 6;
 
 /**
  * Lists the mutations: every operator at every line to which it applies. A line that sends several message types gets one per
@@ -60,7 +60,7 @@ export function mutationsOf(
   const planned: PlannedMutation[] = [];
   for (const atSite of groups(acts, ({ word, path }) => `${word} ${path[0]}`).values()) {
     const names = new Set(atSite.map(({ name }) => name));
-    const byName = names.size > mostNames ? new Map([["*", atSite]]) : groups(atSite, ({ name }) => name);
+    const byName = names.size > maxNames ? new Map([["*", atSite]]) : groups(atSite, ({ name }) => name);
     for (const [name, alike] of byName) {
       for (const [via, own] of callersOf(alike)) {
         const { word, path } = own[0]!;
@@ -90,7 +90,7 @@ function callersOf(ways: readonly FoundWay[]): ReadonlyMap<string | undefined, r
   if (word !== "sync" && word !== "write") return new Map([[undefined, ways]]);
   for (let depth = 1; ; depth++) {
     const callers = groups(ways, ({ path }) => path[depth]);
-    if (callers.has(undefined) || callers.size > mostCallers) return new Map([[undefined, ways]]);
+    if (callers.has(undefined) || callers.size > maxCallers) return new Map([[undefined, ways]]);
     if (callers.size > 1) return callers;
   }
 }
@@ -99,7 +99,7 @@ function callersOf(ways: readonly FoundWay[]): ReadonlyMap<string | undefined, r
 function planStaleRecords(acts: readonly FoundWay[]): readonly PlannedMutation[] {
   const writes = acts.filter(({ word }) => word === "write");
   const byName = groups(writes, ({ name }) => name);
-  const all = byName.size > mostNames ? new Map([["*", writes]]) : byName;
+  const all = byName.size > maxNames ? new Map([["*", writes]]) : byName;
   return [...all].map(([name, ways]) =>
     plan(
       { operator: "older", name },

@@ -24,9 +24,9 @@ export type Threshold =
   | { readonly found: false; readonly all: "hold" | "fail"; readonly least: number; readonly most: number };
 
 /** An end that is not given is looked for so many times, each time twice or half as far away. */
-const mostSteps = 10;
+const maxSteps = 10;
 /** So often it goes on from a value that fails although a nearer one holds. */
-const mostRounds = 6;
+const maxRounds = 6;
 /** Beyond the two ends these multiples are tried too, as what breaks need not stay broken. */
 const beyond: Readonly<Record<"above" | "below", readonly (readonly [number, number])[]>> = {
   above: [
@@ -75,7 +75,7 @@ export function* search(space: SearchSpace): Generator<number, Threshold, Outcom
     const strays = [...seen].flatMap(([value, outcome]) =>
       outcome === "fails" && (up ? value < holds : value > holds) ? [value] : [],
     );
-    if (strays.length === 0 || round === mostRounds) break;
+    if (strays.length === 0 || round === maxRounds) break;
     const stray = up ? Math.min(...strays) : Math.max(...strays);
     const good = yield* findHoldingValue(stray, up, space, seen, probe);
     if (good === undefined) break;
@@ -114,7 +114,7 @@ function* findHoldingValue(
   );
   if (known.length > 0) return up ? Math.max(...known) : Math.min(...known);
   let at = stray;
-  for (let i = 0; i < mostSteps; i++) {
+  for (let i = 0; i < maxSteps; i++) {
     const next = up ? Math.max(from, Math.floor(at / 2)) : Math.min(to ?? at * 2, at * 2);
     if (next === at) return undefined;
     if ((yield* probe(next)) === "holds") return next;
@@ -143,7 +143,7 @@ function* bracket(
     next: (value: number) => number | undefined,
   ): Generator<number, { holds: number; fails: number } | undefined, Outcome> {
     let at = first;
-    for (let i = 0; i < mostSteps; i++) {
+    for (let i = 0; i < maxSteps; i++) {
       const value = next(at);
       if (value === undefined) return undefined;
       const outcome = yield* probe(value);
@@ -175,7 +175,7 @@ function* bracket(
       if (from !== undefined) return at <= from ? undefined : from;
       halved++;
       if (at === 0) return undefined;
-      return halved >= mostSteps ? 0 : Math.floor(at / 2);
+      return halved >= maxSteps ? 0 : Math.floor(at / 2);
     });
   };
   // More of it usually breaks more; where it is the other way round, the other end is tried too.

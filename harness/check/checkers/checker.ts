@@ -55,7 +55,7 @@ export interface Checker<Subject = Recording> {
   /** What is asked of each server once the time to settle is over, given the workload's settings. Each gets the field `replica`. */
   lastReads?(settings: unknown): readonly Op[];
   /** The same checker for a scenario that bounds the figure which it measures, in microseconds. */
-  bounded?(mostUs: number): Checker<Subject>;
+  bounded?(maxUs: number): Checker<Subject>;
   /** `reruns` is given with the recording of a scenario's run. */
   judge(subject: Subject, reruns?: Reruns): Finding;
 }

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { checkLinearizable, type Model, type Operation } from "../index.ts";
 import { counter } from "../models/counters.ts";
-import { expectedAnswers } from "./expected.ts";
+import { expectedResponses } from "./expected.ts";
 
 const model = counter as Model<unknown, unknown, unknown>;
 const never = Number.POSITIVE_INFINITY;
@@ -30,7 +30,7 @@ describe("expected answers", () => {
     ["nothing of what began later", [add(4, 1, 2), add(1, 21, 22)], [4]],
   ])("are %s", (_, others, expected) => {
     const culprit = read(9, 10, 20);
-    expect(expectedAnswers([...others, culprit], model, culprit)).toEqual(expected);
+    expect(expectedResponses([...others, culprit], model, culprit)).toEqual(expected);
     // Its simple twin: every number is tried.
     const fits = (sum: number): boolean => checkLinearizable([...others, read(sum, 10, 20)], model).verdict === "valid";
     expect(Array.from({ length: 12 }, (_, sum) => sum).filter(fits)).toEqual(expected);
@@ -39,6 +39,6 @@ describe("expected answers", () => {
   it("are not listed where there are too many", () => {
     const culprit = read(-1, 100, 101);
     const lost = Array.from({ length: 20 }, (_, i) => add(2 ** i, i, never));
-    expect(expectedAnswers([...lost, culprit], model, culprit)).toBeUndefined();
+    expect(expectedResponses([...lost, culprit], model, culprit)).toBeUndefined();
   });
 });

@@ -4,13 +4,13 @@ import { checkLinearizable, type Model, type Operation } from "../index.ts";
 import { fingerprint } from "../search/fingerprint.ts";
 
 /** Beyond these the search gives up, as a report must not wait for it. */
-const [mostOperations, mostPlaces, mostAnswers, steps] = [200, 5_000, 24, 20_000];
+const [maxOperations, maxPlaces, maxResponses, steps] = [200, 5_000, 24, 20_000];
 
 /**
  * The answers with which the history until the culprit's return is linearizable. Each is checked. Those tried are what the model answers in
  * every state that the culprit can have met; without `answer`, the state itself, true and false. Undefined if none fits, or there are too many.
  */
-export function expectedAnswers<O extends Operation>(
+export function expectedResponses<O extends Operation>(
   history: readonly O[],
   model: Model<unknown, O["input"], unknown>,
   culprit: O,
@@ -19,20 +19,22 @@ export function expectedAnswers<O extends Operation>(
   const others = history
     .filter((one) => one !== culprit && one.outcome !== "fail" && one.invoked < culprit.returned)
     .filter(({ input }) => model.partition?.(input) === part)
-    .map((one) => (one.returned < culprit.returned ? one : unanswered(one)));
-  const states = others.length > mostOperations ? undefined : statesBefore(others, model, culprit);
+    .map((one) => (one.returned < culprit.returned ? one : withoutResponse(one)));
+  const states = others.length > maxOperations ? undefined : statesBefore(others, model, culprit);
   if (states === undefined) return undefined;
   const tried = states.flatMap((state) =>
     model.answer === undefined ? [state, true, false] : [model.answer(state, culprit.input)],
   );
-  const answers = [...new Map(tried.map((answer) => [fingerprint(answer), answer])).values()].filter((one) => one !== undefined);
-  if (answers.length > mostAnswers) return undefined;
-  const verdicts = answers.map((output) => checkLinearizable([...others, { ...culprit, output }], model, { steps }).verdict);
-  const fitting = answers.filter((_, i) => verdicts[i] === "valid");
+  const responses = [...new Map(tried.map((response) => [fingerprint(response), response])).values()].filter(
+    (one) => one !== undefined,
+  );
+  if (responses.length > maxResponses) return undefined;
+  const verdicts = responses.map((output) => checkLinearizable([...others, { ...culprit, output }], model, { steps }).verdict);
+  const fitting = responses.filter((_, i) => verdicts[i] === "valid");
   return fitting.length === 0 || verdicts.includes("unknown") ? undefined : fitting;
 }
 
-function unanswered<O extends Operation>(operation: O): O {
+function withoutResponse<O extends Operation>(operation: O): O {
   return { ...operation, outcome: "info", output: undefined, returned: Number.POSITIVE_INFINITY };
 }
 
@@ -46,7 +48,7 @@ function statesBefore<O extends Operation>(
   const seen = new Set<string>();
   const places = [{ state: model.init, left: others.map((_, i) => i) }];
   for (const { state, left } of places) {
-    if (places.length > mostPlaces) return undefined;
+    if (places.length > maxPlaces) return undefined;
     const firstEnd = Math.min(...left.map((i) => (others[i]!.outcome === "ok" ? others[i]!.returned : Number.POSITIVE_INFINITY)));
     if (firstEnd > culprit.invoked) found.push(state);
     for (const i of left) {

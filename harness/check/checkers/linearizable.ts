@@ -3,7 +3,7 @@
 import { cut, formatData } from "../../text/data.ts";
 import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../index.ts";
 import type { Checker, Evidence, Judgement } from "./checker.ts";
-import { expectedAnswers } from "./expected.ts";
+import { expectedResponses } from "./expected.ts";
 import type { Op } from "./recording.ts";
 
 export const linearizability = "linearizable";
@@ -21,7 +21,7 @@ export function linearizable(model: Model<unknown, Op, unknown>): Checker {
     judge({ history, endUs }) {
       const result = checkLinearizable(history, model, { steps });
       const evidence = (): Evidence => {
-        const expected = result.culprit && expectedAnswers(history, model, result.culprit);
+        const expected = result.culprit && expectedResponses(history, model, result.culprit);
         return { ...evidenceOf(history, model, result), ...(expected && { expected }) };
       };
       const sentence = result.reason;

@@ -44,12 +44,12 @@ const demands: Readonly<Record<SessionGuarantee, string>> = {
 export const boundedStaleness = "bounded-staleness";
 
 /** Without a bound, it measures how old reads were, and fails only where no age explains them. */
-export function staleness(model: Model, describe: Describe, mostUs = Infinity): Checker {
+export function staleness(model: Model, describe: Describe, maxUs = Infinity): Checker {
   const demands = "The history is linearizable if reads may be stale by at most the staleness limit.";
   return anomalyChecker(
     { name: boundedStaleness, demands, bounded: (us) => staleness(model, describe, us) },
     describe,
-    ({ history }) => checkStaleness(history, model, mostUs / 1_000),
+    ({ history }) => checkStaleness(history, model, maxUs / 1_000),
   );
 }
 

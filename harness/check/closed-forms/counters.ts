@@ -44,14 +44,14 @@ function decideCounter(columns: Columns): Finding {
   const { size, kind, x, ret, end, events } = columns;
   const open = new Heap(ret);
   const done = new Uint8Array(size);
-  const least = new Int32Array(size);
+  const min = new Int32Array(size);
   let sum = 0;
   for (let rank = 0; rank < events.length; rank++) {
     const event = events[rank]!;
     const i = event >= 0 ? event : -1 - event;
     if (event >= 0) {
       if (kind[i] === ADD) open.push(i);
-      else least[i] = sum;
+      else min[i] = sum;
     } else if (ret[i] !== end && kind[i] === ADD) {
       while (done[i] === 0) {
         done[open.pop()] = 1;
@@ -60,7 +60,7 @@ function decideCounter(columns: Columns): Finding {
     } else if (ret[i] !== end && kind[i] === READ) {
       const shown = x![i]!;
       if (!(shown >= 0 && Number.isInteger(shown))) return reportImpossibleSum(i);
-      if (shown < least[i]!) return reportSumTooLow(i, columns);
+      if (shown < min[i]!) return reportSumTooLow(i, columns);
       while (sum < shown && open.size > 0) {
         done[open.pop()] = 1;
         sum++;
@@ -168,7 +168,7 @@ export const counterForm: Form = {
 };
 
 const FETCH = 1;
-const ANSWERED = 2;
+const RETURNED = 2;
 
 function readFetchAdd(operations: readonly Operation[], model: Model): Columns | string {
   const size = operations.length;
@@ -181,7 +181,7 @@ function readFetchAdd(operations: readonly Operation[], model: Model): Columns |
     if (!Number.isSafeInteger(value) || value === 0) return "an amount is 0 or not a whole number";
     if (amount !== 0 && value !== amount) return "different amounts are added";
     amount = value as number;
-    kind[i] = outcome === "ok" ? ANSWERED : FETCH;
+    kind[i] = outcome === "ok" ? RETURNED : FETCH;
     if (outcome !== "ok") continue;
     if (output === undefined) return "a result is unknown";
     x[i] = typeof output === "number" ? output - (model.init as number) : Number.NaN;
@@ -201,7 +201,7 @@ function decideFetchAdd(columns: Columns): Finding {
     const event = events[rank]!;
     if (event >= 0) begun++;
     const i = -1 - event;
-    if (event >= 0 || ret[i] === end || kind[i] !== ANSWERED) continue;
+    if (event >= 0 || ret[i] === end || kind[i] !== RETURNED) continue;
     const place = x![i]!;
     if (!(place >= 0 && Number.isInteger(place))) return reportImpossibleSum(i);
     if (place >= begun) return reportTooFewAdditions(i);
@@ -258,7 +258,7 @@ function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number)
   for (let i = 0; i < size && inv[i]! < ret[one]!; i++) {
     if (i === one) continue;
     begun++;
-    if (kind[i] === ANSWERED && x![i]! > x![one]!) others.push(i);
+    if (kind[i] === RETURNED && x![i]! > x![one]!) others.push(i);
   }
   return invalid(
     [one, ...others.slice(0, begun - x![one]! + 1)],
@@ -273,7 +273,7 @@ function orderFetchAdd(columns: Columns): Int32Array {
   const at = new Int32Array(size).fill(-1);
   let last = -1;
   for (let i = 0; i < size; i++) {
-    if (kind[i] !== ANSWERED) continue;
+    if (kind[i] !== RETURNED) continue;
     at[x![i]!] = i;
     last = Math.max(last, x![i]!);
   }
@@ -294,7 +294,7 @@ function orderFetchAdd(columns: Columns): Int32Array {
 }
 
 function replayFetchAdd({ kind, x }: Columns, order: Int32Array): boolean {
-  for (let n = 0; n < order.length; n++) if (kind[order[n]!] === ANSWERED && x![order[n]!] !== n) return false;
+  for (let n = 0; n < order.length; n++) if (kind[order[n]!] === RETURNED && x![order[n]!] !== n) return false;
   return true;
 }
 

@@ -9,8 +9,8 @@ import { bruteForce } from "../search/brute-force.ts";
 import { Frontier } from "../search/frontier.ts";
 import { atoms } from "../testing/atoms.ts";
 import { compared, comparedSearches, modes } from "../testing/comparing.ts";
-import { drawHistory } from "../testing/drawing.ts";
 import { objection, upTo } from "../testing/explains.ts";
+import { generateHistory } from "../testing/generate.ts";
 import { chance, simulated } from "../testing/simulated.ts";
 import { subjects } from "../testing/subjects.ts";
 
@@ -26,7 +26,7 @@ interface Input {
 function story(model: string, drawing: string): readonly Operation<Input>[] {
   const operations = drawing.split("\n").flatMap((line, row) =>
     [...line.matchAll(/\|([^|?]*)([|?])/g)].map((match, nth): Operation<Input> => {
-      const [asked, answered] = match[1]!.replaceAll(/-{2,}/g, " ").trim().split("=");
+      const [asked, output] = match[1]!.replaceAll(/-{2,}/g, " ").trim().split("=");
       const [f, ...words] = asked!.trim().split(/\s+/);
       const args = words.map((word) => JSON.parse(word) as unknown);
       const crashed = match[2] === "?";
@@ -35,7 +35,7 @@ function story(model: string, drawing: string): readonly Operation<Input>[] {
       return {
         process: crashed ? 100 * (nth + 1) + row : row,
         input: { f: f!, ...inputs(model, f!, args) },
-        output: crashed ? undefined : answered === undefined ? "ok" : (JSON.parse(answered.trim()) as unknown),
+        output: crashed ? undefined : output === undefined ? "ok" : (JSON.parse(output.trim()) as unknown),
         outcome: crashed ? "info" : "ok",
         invoked: at(match.index),
         returned: crashed ? Infinity : at(match.index + match[0].length - 1),
@@ -286,7 +286,7 @@ describe.each(covered)("on random histories of a %s", (name) => {
     const crashes = name.startsWith("lock") ? 0 : 4;
     let invalid = 0;
     for (let seed = 0; seed < 20; seed++) {
-      const history = drawHistory(subjects[name]!, chance(seed), { operations: 24, processes: 3, crashes, lies: 2 });
+      const history = generateHistory(subjects[name]!, chance(seed), { operations: 24, processes: 3, crashes, lies: 2 });
       const found = checkLinearizable(history, model, { engine: "closed" });
       if (found.verdict !== "invalid") continue;
       invalid++;
@@ -309,7 +309,7 @@ describe.each(covered)("on random histories of a %s", (name) => {
   it("a valid history shows an order that the model and real time allow", () => {
     let shown = 0;
     for (let seed = 0; seed < 12; seed++) {
-      const history = drawHistory(subjects[name]!, chance(seed), { operations: 14, processes: 3, crashes: 4, lies: 0 });
+      const history = generateHistory(subjects[name]!, chance(seed), { operations: 14, processes: 3, crashes: 4, lies: 0 });
       const { verdict, reason, witness } = checkLinearizable(history, model);
       expect(verdict, reason).toBe("valid");
       const order = witness?.();

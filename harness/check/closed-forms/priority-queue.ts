@@ -21,7 +21,7 @@ function sweep(columns: Columns, items: Items, wrong: (operation: number, from: 
   const out = new Uint8Array(items.count);
   // Moments (the rank of the event before each), and the least value inside.
   const moments = new Int32Array(events.length + 1);
-  const least = new Float64Array(events.length + 1);
+  const min = new Float64Array(events.length + 1);
   let steps = 0;
   const highest = (from: number): number => {
     let low = 0;
@@ -31,7 +31,7 @@ function sweep(columns: Columns, items: Items, wrong: (operation: number, from: 
       if (moments[middle]! < from) low = middle + 1;
       else high = middle;
     }
-    return least[low]!;
+    return min[low]!;
   };
   for (let rank = 0; rank < events.length; rank++) {
     const event = events[rank]!;
@@ -50,9 +50,9 @@ function sweep(columns: Columns, items: Items, wrong: (operation: number, from: 
     while (inside.size > 0 && out[inside.top] === 1) inside.pop();
     const now = inside.size === 0 ? Infinity : value[inside.top]!;
     // A moment is stored at the last rank it is known to last to, so that the search above finds it.
-    while (steps > 0 && least[steps - 1]! <= now) steps--;
+    while (steps > 0 && min[steps - 1]! <= now) steps--;
     moments[steps] = rank;
-    least[steps++] = now;
+    min[steps++] = now;
   }
 }
 
@@ -111,7 +111,7 @@ function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   const value = valuesOf(columns, items);
   const wronged = new Set<number>();
   const empties: number[] = [];
-  let most = Number.NEGATIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
   let since = Infinity;
   let until = 0;
   sweep(columns, items, (i, from) => {
@@ -119,14 +119,14 @@ function operationsToSearch(columns: Columns, items: Items): readonly number[] {
     until = Math.max(until, ret[i]!);
     if (kind[i] === EMPTY) empties.push(i);
     else wronged.add(a[i]!);
-    most = Math.max(most, kind[i] === EMPTY ? Infinity : value[a[i]!]!);
+    max = Math.max(max, kind[i] === EMPTY ? Infinity : value[a[i]!]!);
     return false;
   });
   let first = 0;
   while (first < size && kind[first] !== LOST) first++;
   since = Math.min(since, inv[first] ?? Infinity);
   const among = (item: number): boolean =>
-    wronged.has(item) || (put[item]! >= 0 && value[item]! < most && er[item]! < until && di[item]! > since);
+    wronged.has(item) || (put[item]! >= 0 && value[item]! < max && er[item]! < until && di[item]! > since);
   return [...restOf(columns, among, until), ...empties].sort((one, other) => one - other);
 }
 
@@ -198,13 +198,13 @@ function order(columns: Columns): Int32Array | undefined {
       if (rank < di[item]!) inside.push(item);
     }
     while (inside.size > 0 && out[inside.top] === 1) inside.pop();
-    const least = inside.size === 0 ? Infinity : value[inside.top]!;
-    while (taking.size > 0 && value[taking.top]! < least) {
+    const min = inside.size === 0 ? Infinity : value[inside.top]!;
+    while (taking.size > 0 && value[taking.top]! < min) {
       const next = taking.pop();
       enter(next);
       sequence[length++] = take[next]!;
     }
-    while (least === Infinity && waiting.length > 0) sequence[length++] = waiting.pop()!;
+    while (min === Infinity && waiting.length > 0) sequence[length++] = waiting.pop()!;
   }
   return sequence.subarray(0, length);
 }

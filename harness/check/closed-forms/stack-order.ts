@@ -50,7 +50,7 @@ export function orderStack(columns: Columns): Int32Array | undefined {
     foundAt[i] = Math.max(0, segments.vacant[lastSegment(columns, segments, i)]!);
     found[n++] = i;
   }
-  const answers = sorted(found, foundAt);
+  const responses = sorted(found, foundAt);
 
   const order = new Int32Array(size);
   let length = 0;
@@ -75,10 +75,11 @@ export function orderStack(columns: Columns): Int32Array | undefined {
     until(inv[i]!);
     order[length++] = i;
   };
-  let [pushing, popping, answering] = [0, 0, 0];
+  let [pushing, popping, responding] = [0, 0, 0];
   for (let segment = 0; segment < segments.count; segment++) {
     for (; popping < pops.length && popped[pops[popping]!] === segment; popping++) next(take[pops[popping]!]!);
-    for (; answering < answers.length && foundAt[answers[answering]!] === segment; answering++) next(answers[answering]!);
+    for (; responding < responses.length && foundAt[responses[responding]!] === segment; responding++)
+      next(responses[responding]!);
     for (; pushing < pushes.length && pushed[pushes[pushing]!] === segment; pushing++) next(put[pushes[pushing]!]!);
   }
   until(events.length);
@@ -86,9 +87,9 @@ export function orderStack(columns: Columns): Int32Array | undefined {
 }
 
 /** Sorts in place, by keys from 0 to `keys`; stable. */
-function createSorter(keys: number, most: number): (items: Int32Array, key: Int32Array) => Int32Array {
+function createSorter(keys: number, max: number): (items: Int32Array, key: Int32Array) => Int32Array {
   const starts = new Int32Array(keys + 2);
-  const scratch = new Int32Array(most);
+  const scratch = new Int32Array(max);
   return (items, key) => {
     starts.fill(0);
     for (let n = 0; n < items.length; n++) starts[key[items[n]!]! + 1]!++;
@@ -118,9 +119,9 @@ class OrderedBitSet {
     }
   }
 
-  /** The largest member that is no more than `most`; -1 for none. */
-  upTo(most: number): number {
-    let at = most + 1;
+  /** The largest member that is no more than `max`; -1 for none. */
+  upTo(max: number): number {
+    let at = max + 1;
     for (let depth = 0; depth < this.#levels.length; depth++) {
       const rest = this.#levels[depth]![at >>> 5]! & ((1 << (at & 31)) - 1);
       if (rest !== 0) return this.#down(depth, ((at >>> 5) << 5) | (31 - Math.clz32(rest)), true);
@@ -129,9 +130,9 @@ class OrderedBitSet {
     return -1;
   }
 
-  /** The smallest member that is at least `least`; -1 for none. */
-  from(least: number): number {
-    let at = least;
+  /** The smallest member that is at least `min`; -1 for none. */
+  from(min: number): number {
+    let at = min;
     for (let depth = 0; depth < this.#levels.length; depth++) {
       const rest = this.#levels[depth]![at >>> 5]! & ~((1 << (at & 31)) - 1);
       if (rest !== 0) return this.#down(depth, ((at >>> 5) << 5) | (31 - Math.clz32(rest & -rest)), false);

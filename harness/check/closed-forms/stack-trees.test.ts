@@ -7,7 +7,7 @@ import { type Covers, coversOf, DeepCovers, ShallowCovers, WaitTree } from "./st
 type Interval = readonly [from: number, to: number];
 
 /** Intervals of segments, each not empty, and how many cover each segment. */
-function drawIntervals(seed: number) {
+function generateIntervals(seed: number) {
   const random = chance(seed);
   const segments = 1 + random(70);
   const cover = new Int32Array(segments);
@@ -33,7 +33,7 @@ it.each([
   ["deep", DeepCovers],
 ])("a segment is vacant once, when nothing covers it any more (%s)", (_, Kind) => {
   for (let seed = 1; seed <= 300; seed++) {
-    const { segments, cover, intervals } = drawIntervals(seed);
+    const { segments, cover, intervals } = generateIntervals(seed);
     const covers = new Kind(cover);
     const left = cover.slice();
     const all = Array.from({ length: segments }, (_, i) => i);
@@ -54,7 +54,7 @@ it("takes a tree where items lie deep, and none where they do not", () => {
 it("a segment lets go of all that span it and wait", () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = chance(seed);
-    const { segments, intervals } = drawIntervals(seed);
+    const { segments, intervals } = generateIntervals(seed);
     // As operations come: in order of their first segment, numbered by that; the returns in order of the last.
     const spans = intervals.map(([from, to]) => [from, to - 1] as const).sort(([one], [other]) => one - other);
     const returns = spans.map((_, i) => i).sort((one, other) => spans[one]![1] - spans[other]![1]);

@@ -44,22 +44,22 @@ export class ShallowCovers implements Covers {
 /** A tree of what is least, and of what was added to all below. */
 export class DeepCovers implements Covers {
   readonly #leaves: number;
-  readonly #least: Int32Array;
+  readonly #min: Int32Array;
   readonly #added: Int32Array;
 
   constructor(cover: Int32Array) {
     const segments = cover.length;
     this.#leaves = 2 ** (32 - Math.clz32(Math.max(2, segments) - 1));
-    this.#least = new Int32Array(2 * this.#leaves).fill(TAKEN);
+    this.#min = new Int32Array(2 * this.#leaves).fill(TAKEN);
     this.#added = new Int32Array(this.#leaves);
-    for (let i = 0; i < segments; i++) this.#least[this.#leaves + i] = cover[i]!;
+    for (let i = 0; i < segments; i++) this.#min[this.#leaves + i] = cover[i]!;
     for (let node = this.#leaves - 1; node > 0; node--) {
-      this.#least[node] = Math.min(this.#least[2 * node]!, this.#least[2 * node + 1]!);
+      this.#min[node] = Math.min(this.#min[2 * node]!, this.#min[2 * node + 1]!);
     }
   }
 
   lower(from: number, to: number): void {
-    const least = this.#least;
+    const min = this.#min;
     const added = this.#added;
     const leaves = this.#leaves;
     let left = from + leaves;
@@ -68,13 +68,13 @@ export class DeepCovers implements Covers {
     let last = right - 1;
     for (; left < right; left >>= 1, right >>= 1) {
       if (left & 1) {
-        least[left]!--;
+        min[left]!--;
         if (left < leaves) added[left]!--;
         left++;
       }
       if (right & 1) {
         right--;
-        least[right]!--;
+        min[right]!--;
         if (right < leaves) added[right]!--;
       }
     }
@@ -88,15 +88,15 @@ export class DeepCovers implements Covers {
   }
 
   takeVacant(): number {
-    const least = this.#least;
-    if (least[1] !== 0) return -1;
+    const min = this.#min;
+    if (min[1] !== 0) return -1;
     let node = 1;
     while (node < this.#leaves) {
-      const needed = least[node]! - this.#added[node]!;
+      const needed = min[node]! - this.#added[node]!;
       node *= 2;
-      if (least[node] !== needed) node++;
+      if (min[node] !== needed) node++;
     }
-    least[node] = TAKEN;
+    min[node] = TAKEN;
     this.#repair(node);
     return node - this.#leaves;
   }
@@ -107,12 +107,12 @@ export class DeepCovers implements Covers {
 
   /** True when that changes something. */
   #mend(node: number): boolean {
-    const least = this.#least;
-    const a = least[2 * node]!;
-    const b = least[2 * node + 1]!;
+    const min = this.#min;
+    const a = min[2 * node]!;
+    const b = min[2 * node + 1]!;
     const now = (a < b ? a : b) + this.#added[node]!;
-    if (least[node] === now) return false;
-    least[node] = now;
+    if (min[node] === now) return false;
+    min[node] = now;
     return true;
   }
 }
@@ -201,8 +201,8 @@ export class WaitTree {
     const highest = this.#highest;
     // Nodes of higher levels are multiples of the stride. Mostly none is near enough.
     const near = segment & (stride - 1);
-    const most = near > span && stride - near > span ? stride : nodes;
-    for (let bit = 1; bit < most; bit *= 2) {
+    const max = near > span && stride - near > span ? stride : nodes;
+    for (let bit = 1; bit < max; bit *= 2) {
       const node = (segment & -(2 * bit)) | bit;
       if (node >= nodes) continue;
       if (segment < node) {

@@ -36,15 +36,15 @@ interface Transactions extends Columns {
 
 function read(operations: readonly Operation[]): Transactions | string {
   const size = operations.length;
-  if (!operations.every(answersLists)) return "a read did not return a list";
+  if (!operations.every(returnsLists)) return "a read did not return a list";
   const kind = new Uint8Array(size);
   const values = new ValuesByKey();
   const keys = new Map<string, number>();
   const transactions = operations.map(({ input, output, outcome }, i) => {
     kind[i] = outcome === "ok" ? DONE : OPEN;
     const { value: steps } = input as { readonly value: readonly ListAppendStep[] };
-    const answers = Array.isArray(output) ? (output as readonly ListAppendStep[]) : undefined;
-    return transactionOf(steps, answers, keys, values);
+    const responses = Array.isArray(output) ? (output as readonly ListAppendStep[]) : undefined;
+    return transactionOf(steps, responses, keys, values);
   });
   const a = new Int32Array(size).fill(-1);
   const x = Float64Array.from({ length: size }, (_, i) => i);
@@ -67,7 +67,7 @@ class ValuesByKey {
   }
 }
 
-function answersLists({ input, output }: Operation): boolean {
+function returnsLists({ input, output }: Operation): boolean {
   if (!Array.isArray(output)) return true;
   const { value } = input as { readonly value: readonly ListAppendStep[] };
   return value.every(
@@ -77,7 +77,7 @@ function answersLists({ input, output }: Operation): boolean {
 
 function transactionOf(
   steps: readonly ListAppendStep[],
-  answers: readonly ListAppendStep[] | undefined,
+  responses: readonly ListAppendStep[] | undefined,
   keys: Map<string, number>,
   values: ValuesByKey,
 ): Transaction {
@@ -96,9 +96,9 @@ function transactionOf(
       appended.push(values.of(access.key, value));
       continue;
     }
-    const answer = answers?.[i]?.[2];
-    if (answer === undefined) continue;
-    const list = (answer ?? []) as readonly unknown[];
+    const response = responses?.[i]?.[2];
+    if (response === undefined) continue;
+    const list = (response ?? []) as readonly unknown[];
     const shown = new Int32Array(list.length);
     for (let n = 0; n < list.length; n++) shown[n] = values.of(access.key, list[n]);
     const base = shown.subarray(0, Math.max(0, shown.length - appended.length));

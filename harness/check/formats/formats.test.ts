@@ -59,8 +59,8 @@ describe("JSONL", () => {
   });
 });
 
-const pair = (f: string, asked: unknown, answered: unknown): string =>
-  ["invoke", "ok"].map((type, i) => JSON.stringify({ process: 3, type, f, value: i === 0 ? asked : answered })).join("\n");
+const pair = (f: string, asked: unknown, output: unknown): string =>
+  ["invoke", "ok"].map((type, i) => JSON.stringify({ process: 3, type, f, value: i === 0 ? asked : output })).join("\n");
 
 describe("values by model", () => {
   it.each([
@@ -95,8 +95,8 @@ describe("values by model", () => {
       'txn value=[["read","x",null]] [0, 1] -> [["read","x",1]]',
     ],
     ["", "transfer", { from: "a" }, "done", 'transfer value={"from":"a"} [0, 1] -> "done"'],
-  ])("%s: %s %j answered %j", (model, f, asked, answered, expected) => {
-    expect(formatOperations(read(pair(f, asked, answered), model))).toEqual([`p3 ${expected}`]);
+  ])("%s: %s %j answered %j", (model, f, asked, output, expected) => {
+    expect(formatOperations(read(pair(f, asked, output), model))).toEqual([`p3 ${expected}`]);
   });
 });
 

@@ -150,7 +150,7 @@ export class HistoryReader implements Sink {
               model,
               shape,
               nilReads: this.#reading.nilReads ?? (shape !== undefined && nilSaysNothing.has(format) ? "unknown" : "absent"),
-              failedCasIsAnswer: format === "etcd-log",
+              failedCasIsResponse: format === "etcd-log",
               isFile: this.#reading.isFile ?? true,
             },
             this.#timeIsNs,
@@ -278,7 +278,7 @@ function packedRecording(calls: Calls, packing: Packing, timeIsNs: boolean): Rec
     refused: [],
     nilReads: 0,
     unjudgedReads: [],
-    noAnswers: new Map(),
+    negativeResponses: new Map(),
     abandoned,
     observations: operations.length,
   };

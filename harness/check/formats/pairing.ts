@@ -26,12 +26,12 @@ export class Calls {
   readonly #isAbandoned: Uint8Array;
 
   constructor(placed: ProcessEvents, order: RealTimeOrder) {
-    const most = placed.events.length;
+    const max = placed.events.length;
     this.order = order;
     this.#placed = placed;
-    this.#invoked = new Int32Array(most);
-    this.#returned = new Int32Array(most);
-    this.#isAbandoned = new Uint8Array(most);
+    this.#invoked = new Int32Array(max);
+    this.#returned = new Int32Array(max);
+    this.#isAbandoned = new Uint8Array(max);
   }
 
   /** Adds a call that has not returned, and returns its number. */

@@ -9,7 +9,7 @@ export type PlainEvent = Record<"process" | "type" | "f" | "key" | "value" | "ti
 const [LINE_FEED, RETURN, SPACE, QUOTE, COMMA, MINUS, ZERO, NINE] = [10, 13, 32, 34, 44, 45, 48, 57];
 const [OPEN_LIST, BACKSLASH, CLOSE_LIST, LETTER_L, LETTER_N, LETTER_U, OPEN, CLOSE] = [91, 92, 93, 108, 110, 117, 123, 125];
 /** A number with more digits may not be exact. */
-const mostDigits = 15;
+const maxDigits = 15;
 /** The size of the table of words, a power of two. */
 const places = 4096;
 /** Zeros behind the text, so that a label can be looked for at its very end. */
@@ -133,7 +133,7 @@ export class PlainEvents {
     for (; code >= ZERO && code <= NINE; code = codes[++at]!) number = number * 10 + (code - ZERO);
     this.#at = at;
     const digits = at - first;
-    return digits === 0 || digits > mostDigits || (isZero && digits > 1) ? undefined : sign * number;
+    return digits === 0 || digits > maxDigits || (isZero && digits > 1) ? undefined : sign * number;
   }
 
   #word(codes: Uint8Array, quote: number): string | undefined {

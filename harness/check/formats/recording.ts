@@ -1,10 +1,10 @@
 /** Makes the operations that a model judges of recorded calls: what was asked, what was answered, and what that says. */
 
 import type { Operation } from "../history.ts";
-import { EqualObjects, isNullOrOk, type NegativeAnswer, normalizeYesOrNo } from "./answers.ts";
 import { FormatError, formatValue, type HistoryEvent } from "./event.ts";
 import { knownOperation, operationShape } from "./operation-names.ts";
 import { type Call, type Calls, withArticle } from "./pairing.ts";
+import { EqualObjects, isNullOrOk, type NegativeResponse, normalizeYesOrNo } from "./responses.ts";
 import { DID_NOT_HAPPEN, type OperationShape, type Shape, userModelShape } from "./shape.ts";
 
 /** An operation that knows where it was written down. */
@@ -24,7 +24,7 @@ export interface ValueSemantics {
   /** Whether a read that answered nil found no value, or says nothing. */
   readonly nilReads: "absent" | "unknown";
   /** A failed cas compared unequal, unless it carries an error; other failures did not happen. */
-  readonly failedCasIsAnswer: boolean;
+  readonly failedCasIsResponse: boolean;
   /** False when the operations have no lines. */
   readonly isFile: boolean;
 }
@@ -42,7 +42,7 @@ export interface Recording {
   /** Those of them that are not among `operations`, because nil was their whole response. */
   readonly unjudgedReads: readonly FileOperation[];
   /** By operation, where the answers 0 or null were taken for no. */
-  readonly noAnswers: ReadonlyMap<string, NegativeAnswer>;
+  readonly negativeResponses: ReadonlyMap<string, NegativeResponse>;
   /** Operations whose outcome is unknown although their process went on. */
   readonly abandoned: number;
   /** Operations whose answer says something about the object, so that it could be wrong. */
@@ -79,7 +79,7 @@ class Interpreter {
   readonly #hasKeys: boolean;
   /** True when false is a value that some operation puts in, and not the answer "empty". Worked out when it first matters. */
   #falseIsHeld: boolean | undefined;
-  readonly #noAnswers: ReadonlyMap<string, NegativeAnswer>;
+  readonly #negativeResponses: ReadonlyMap<string, NegativeResponse>;
   readonly #objects = new EqualObjects();
   #nilReads = 0;
 
@@ -88,7 +88,7 @@ class Interpreter {
     this.#meaning = meaning;
     this.#timeIsNs = timeIsNs;
     this.#hasKeys = meaning.shape !== undefined && areTuples(calls, meaning.model, meaning.shape);
-    this.#noAnswers = this.#findNoAnswers();
+    this.#negativeResponses = this.#findNegativeResponses();
   }
 
   recording(): Recording {
@@ -101,7 +101,7 @@ class Interpreter {
       const shape = this.#shapeOf(call.invocation);
       const operation = this.#asked(call, shape);
       if (call.isAbandoned) abandoned++;
-      const what = this.#answered(operation, call, shape);
+      const what = this.#completedOperation(operation, call, shape);
       if (what !== "judged") {
         others[what].push(operation);
         continue;
@@ -111,7 +111,16 @@ class Interpreter {
     }
     const { failed, refused, nil } = others;
     const nilReads = this.#nilReads + nil.length;
-    return { operations, failed, refused, nilReads, unjudgedReads: nil, noAnswers: this.#noAnswers, abandoned, observations };
+    return {
+      operations,
+      failed,
+      refused,
+      nilReads,
+      unjudgedReads: nil,
+      negativeResponses: this.#negativeResponses,
+      abandoned,
+      observations,
+    };
   }
 
   /** The operation as it was invoked, still open. */
@@ -174,17 +183,17 @@ class Interpreter {
   }
 
   /** Enters what the completion says. "failed", "nil" and "refused" are operations that are not to be judged. */
-  #answered(
+  #completedOperation(
     operation: Draft,
     { invocation, completion, returned, isAbandoned }: Call,
     shape: OperationShape,
   ): "judged" | "failed" | "nil" | "refused" {
     if (completion === undefined) return "judged";
     const { type, f, line, at } = completion;
-    const { failedCasIsAnswer, nilReads } = this.#meaning;
-    const isAnswer = type === "fail" && f === "cas" && failedCasIsAnswer && completion.hasError !== true;
+    const { failedCasIsResponse, nilReads } = this.#meaning;
+    const isResponse = type === "fail" && f === "cas" && failedCasIsResponse && completion.hasError !== true;
     // A failed cas without its value says neither that it compared unequal nor that it did not happen.
-    if (type === "info" || (isAnswer && !Array.isArray(completion.value))) {
+    if (type === "info" || (isResponse && !Array.isArray(completion.value))) {
       if (isAbandoned || type === "fail") operation.returned = returned;
       return "judged";
     }
@@ -192,20 +201,27 @@ class Interpreter {
     if (this.#meaning.isFile) operation.returnedLine = line;
     if (at !== undefined && operation.invokedAtUs !== undefined) operation.returnedAtUs = at / 1000;
     if (type === "fail") {
-      operation.outcome = isAnswer ? "ok" : "fail";
-      if (isAnswer) operation.output = false;
-      return isAnswer ? "judged" : "failed";
+      operation.outcome = isResponse ? "ok" : "fail";
+      if (isResponse) operation.output = false;
+      return isResponse ? "judged" : "failed";
     }
-    const { key, value: answer } = this.#contentOf(completion);
+    const { key, value: response } = this.#contentOf(completion);
     if (this.#hasKeys && key !== undefined) refuseAnotherKey(operation, key, completion);
     const value =
-      shape.mayBeNo === true ? normalizeYesOrNo(answer, this.#contentOf(invocation).value, this.#noAnswers.get(f)) : answer;
+      shape.mayBeNo === true
+        ? normalizeYesOrNo(response, this.#contentOf(invocation).value, this.#negativeResponses.get(f))
+        : response;
     if (value === null && (operation.input as { readonly f?: string }).f === "read" && nilReads === "unknown") return "nil";
     const isEmpty = value === false && shape.falseIsEmpty === true && !this.#holdsFalse();
     const output = shape.output(isEmpty ? null : value, operation.input);
     if (output === DID_NOT_HAPPEN) return "refused";
     if (output === undefined)
-      throw new FormatError(line, `the result of ${withArticle(f)} to be ${shape.answers}`, formatValue(answer), "history-event");
+      throw new FormatError(
+        line,
+        `the result of ${withArticle(f)} to be ${shape.answers}`,
+        formatValue(response),
+        "history-event",
+      );
     operation.outcome = "ok";
     operation.output = output;
     if (nilReads === "unknown" && shape.withoutNil !== undefined) {
@@ -235,23 +251,23 @@ class Interpreter {
   }
 
   /** By operation: which answers mean no. Numbers do when all are 0 or 1, and do not just repeat what was asked. */
-  #findNoAnswers(): ReadonlyMap<string, NegativeAnswer> {
-    const answers = new Map<string, unknown[]>();
+  #findNegativeResponses(): ReadonlyMap<string, NegativeResponse> {
+    const responses = new Map<string, unknown[]>();
     const others = new Set<string>();
     const mayHaveAny = [...(this.#meaning.shape?.values() ?? [])].some(({ digitsMeanNo }) => digitsMeanNo !== undefined);
     for (const { invocation, completion } of mayHaveAny ? this.#calls : []) {
       if (completion?.type !== "ok" || this.#shapeOf(invocation).digitsMeanNo === undefined) continue;
       const { f } = invocation;
       const { value } = this.#contentOf(completion);
-      const known = answers.get(f);
-      if (known === undefined) answers.set(f, [value]);
+      const known = responses.get(f);
+      if (known === undefined) responses.set(f, [value]);
       else known.push(value);
       if (typeof value === "number" && value !== this.#contentOf(invocation).value) others.add(f);
     }
-    const found = new Map<string, NegativeAnswer>();
-    for (const [f, all] of answers) {
+    const found = new Map<string, NegativeResponse>();
+    for (const [f, all] of responses) {
       const shape = operationShape(this.#meaning.model, this.#meaning.shape!, f)!;
-      const numbers = all.filter((answer) => typeof answer === "number");
+      const numbers = all.filter((response) => typeof response === "number");
       if (isNullOrOk(all)) found.set(f, null);
       else if (others.has(f) && numbers.every((one) => one === 0 || one === 1) && shape.digitsMeanNo!(numbers)) found.set(f, 0);
     }

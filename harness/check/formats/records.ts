@@ -166,10 +166,10 @@ export class Records {
     const type = returned === undefined ? undefined : saysOutcome ? output : ended;
     const f = chosen.f === undefined && this.#isOwnModel ? "" : operationName(get(chosen.f), line, this.#onlyOperation);
     const common = { line, process, f, key: get(chosen.key) ?? undefined };
-    const answer = chosen.output === undefined || saysOutcome ? value : (output ?? null);
+    const response = chosen.output === undefined || saysOutcome ? value : (output ?? null);
     this.#sink.operation(
       { ...common, type: "invoke", value, at: called },
-      type === undefined ? undefined : { ...common, type, value: answer, at: returned },
+      type === undefined ? undefined : { ...common, type, value: response, at: returned },
     );
   }
 

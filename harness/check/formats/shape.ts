@@ -28,7 +28,7 @@ export interface OperationShape {
   /** True when the answer may be yes or no, so that words for these are read as true and false. */
   readonly mayBeNo?: boolean;
   /** Whether a history's answers, which are all 0 or 1, mean no and yes. */
-  digitsMeanNo?(answers: readonly number[]): boolean;
+  digitsMeanNo?(responses: readonly number[]): boolean;
 }
 
 /** The operations of one model, by their name in the file. */
@@ -112,8 +112,8 @@ function takesValue(
   };
 }
 
-const takesNumber = (f: string, answers?: string, output?: OperationShape["output"]): OperationShape =>
-  takesValue(f, answers, output, "a number", readNumber);
+const takesNumber = (f: string, responses?: string, output?: OperationShape["output"]): OperationShape =>
+  takesValue(f, responses, output, "a number", readNumber);
 
 /** [1, 2], or {"from": 1, "to": 2} */
 function pairOf(value: unknown): readonly unknown[] | undefined {
@@ -192,7 +192,8 @@ function takesOwner(f: "acquire" | "release"): OperationShape {
     answers: "anything",
     mayBeNo: true,
     // The answers to an acquire may be fencing tokens: these grow, and the first may be 0 or 1.
-    digitsMeanNo: (answers) => f === "release" || (answers.includes(0) && answers.join() !== "0" && answers.join() !== "0,1"),
+    digitsMeanNo: (responses) =>
+      f === "release" || (responses.includes(0) && responses.join() !== "0" && responses.join() !== "0,1"),
     output: (value, input) =>
       typeof value === "number" && value !== (input as { readonly owner: unknown }).owner ? value : readRefusal(value),
   };

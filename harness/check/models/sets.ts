@@ -36,15 +36,15 @@ function stepSet(state: ReadonlySet<string>, input: SetInput, output: unknown): 
   if (input.f === "read") return output === undefined || matchesState(state, output) ? state : undefined;
   const element = nameOf(input.value);
   const present = state.has(element);
-  const answer = typeof output === "boolean" ? output : undefined;
+  const response = typeof output === "boolean" ? output : undefined;
   switch (input.f) {
     case "contains":
-      return answer === undefined || answer === present ? state : undefined;
+      return response === undefined || response === present ? state : undefined;
     case "add":
-      if (answer === present) return undefined;
+      if (response === present) return undefined;
       return present ? state : new Set([...state, element]);
     case "remove":
-      if (answer === !present) return undefined;
+      if (response === !present) return undefined;
       return present ? new Set([...state].filter((other) => other !== element)) : state;
   }
 }

@@ -20,10 +20,10 @@ export function formatCall(
   input: Keyed & { readonly f: string },
   asked: readonly unknown[],
   output: unknown,
-  answers = true,
+  hasOutput = true,
 ): string {
   const words = [input.f, ...(input.key === undefined ? [] : [input.key]), ...asked.map(formatValue)];
-  return words.join(" ") + (answers ? ` -> ${output === undefined ? "?" : formatValue(output)}` : "");
+  return words.join(" ") + (hasOutput ? ` -> ${output === undefined ? "?" : formatValue(output)}` : "");
 }
 
 function formatValue(value: unknown): string {

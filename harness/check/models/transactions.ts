@@ -25,9 +25,9 @@ export const multiRegister: Model<Registers, MultiRegisterInput, unknown> = {
   name: "multi-register",
   init: {},
   step: (registers, input, output) =>
-    applySteps(registers, input.value, output, (after, [f, key, value], answered) => {
+    applySteps(registers, input.value, output, (after, [f, key, value], result) => {
       if (f === "write") after[key] = value;
-      else if (answered !== undefined && !isSameData(answered, after[key] ?? null)) return false;
+      else if (result !== undefined && !isSameData(result, after[key] ?? null)) return false;
       return true;
     }),
   key: (registers) => fingerprint(registers) ?? "",
@@ -40,9 +40,9 @@ export const listAppend: Model<Lists, ListAppendInput, unknown> = {
   name: "list-append",
   init: {},
   step: (lists, input, output) =>
-    applySteps(lists, input.value, output, (after, [f, key, value], answered) => {
+    applySteps(lists, input.value, output, (after, [f, key, value], result) => {
       if (f === "append") after[key] = [...(after[key] ?? []), value];
-      else if (answered !== undefined && !isSameData(answered ?? [], after[key] ?? [])) return false;
+      else if (result !== undefined && !isSameData(result ?? [], after[key] ?? [])) return false;
       return true;
     }),
   key: (lists) => fingerprint(lists) ?? "",
@@ -55,11 +55,11 @@ function applySteps<V>(
   before: Readonly<Record<string, V>>,
   steps: readonly Step[],
   output: unknown,
-  take: (after: Record<string, V>, step: Step, answered: V | null | undefined) => boolean,
+  take: (after: Record<string, V>, step: Step, result: V | null | undefined) => boolean,
 ): Readonly<Record<string, V>> | undefined {
-  const answers = Array.isArray(output) ? (output as readonly Step[]) : undefined;
+  const responses = Array.isArray(output) ? (output as readonly Step[]) : undefined;
   const after = { ...before };
-  const isPossible = steps.every((step, i) => take(after, step, answers?.[i]?.[2] as V | null | undefined));
+  const isPossible = steps.every((step, i) => take(after, step, responses?.[i]?.[2] as V | null | undefined));
   return isPossible ? after : undefined;
 }
 
@@ -69,20 +69,20 @@ function isReading({ value }: { readonly value: readonly Step[] }): boolean {
 
 /** "txn write x 1, read y -> 2" */
 function formatSteps({ value }: { readonly value: readonly Step[] }, output: unknown): string {
-  const answers = Array.isArray(output) ? (output as readonly Step[]) : undefined;
+  const responses = Array.isArray(output) ? (output as readonly Step[]) : undefined;
   const steps = value.map(([f, key, given], i) => {
     if (f !== "read") return `${f} ${key} ${json(given)}`;
-    const answer = answers?.[i]?.[2];
-    return `read ${key} -> ${answer === undefined ? "?" : abbreviateList(answer)}`;
+    const response = responses?.[i]?.[2];
+    return `read ${key} -> ${response === undefined ? "?" : abbreviateList(response)}`;
   });
   const text = `txn ${steps.join(", ")}`;
   return text.length <= 200 ? text : `${text.slice(0, 197)}...`;
 }
 
 /** Of a long list, its end says most: "[... 96 values, 97, 98]" */
-function abbreviateList(answer: unknown): string {
-  if (!Array.isArray(answer) || answer.length <= 10) return json(answer);
-  return `[... ${answer.length - 3} values, ${answer
+function abbreviateList(response: unknown): string {
+  if (!Array.isArray(response) || response.length <= 10) return json(response);
+  return `[... ${response.length - 3} values, ${response
     .slice(-3)
     .map((value) => json(value))
     .join(", ")}]`;

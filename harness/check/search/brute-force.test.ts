@@ -7,7 +7,7 @@ import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";
 import { models } from "../models/registry.ts";
 import { casRegister, keyValue, register } from "../models.ts";
-import { type Drawable, histories } from "../testing/arbitrary.ts";
+import { type GeneratedModel, histories } from "../testing/arbitrary.ts";
 import { modes } from "../testing/comparing.ts";
 import { objection, upTo } from "../testing/explains.ts";
 import { queue } from "../testing/models.ts";
@@ -23,7 +23,7 @@ const write = fc.record({ f: fc.constant("write" as const), value });
 const cas = fc.record({ f: fc.constant("cas" as const), from: value, to: value });
 const key = fc.constantFrom("x", "y");
 
-const drawables: Readonly<Record<string, Drawable>> = {
+const testModels: Readonly<Record<string, GeneratedModel>> = {
   register: { model: register, input: fc.oneof(read, write), answers: [null, 0, 1, 2] },
   "cas-register": { model: casRegister, input: fc.oneof(read, write, cas, cas), answers: [null, 0, 1, 2, true, false] },
   "cas-register that gives no hints": {
@@ -38,7 +38,7 @@ const drawables: Readonly<Record<string, Drawable>> = {
   },
 };
 
-const byKey: Drawable = {
+const byKey: GeneratedModel = {
   model: { name: "both keys", init: { x: null, y: null }, step: stepBoth } as Model,
   input: fc.oneof(read, write, cas).chain((input) => key.map((name) => ({ ...input, key: name }))),
   answers: [null, 0, 1, 2, true, false],
@@ -76,13 +76,13 @@ function tally() {
   };
 }
 
-describe.each(Object.entries(drawables))("on random histories of a %s", (_, drawable) => {
-  const { model } = drawable;
+describe.each(Object.entries(testModels))("on random histories of a %s", (_, testModel) => {
+  const { model } = testModel;
 
   it("the checker agrees with brute force under every search configuration", () => {
     const seen = tally();
     fc.assert(
-      fc.property(histories(drawable, small), (history) => {
+      fc.property(histories(testModel, small), (history) => {
         const expected = bruteForce(history, model);
         seen.add(expected, history);
         const { verdict, culprit, longestPrefix } = checkLinearizable(history, model);
@@ -100,7 +100,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
 
   it("larger histories get the same verdict and culprit under every search configuration", () => {
     fc.assert(
-      fc.property(histories(drawable, { operations: 24, processes: 6, lies: 2 }), (history) => {
+      fc.property(histories(testModel, { operations: 24, processes: 6, lies: 2 }), (history) => {
         const [first, ...others] = Object.values(modes).map((patience) => {
           const frontier = new Frontier(patience);
           const operations = judgeable(history, model);
@@ -123,7 +123,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
 
   it("a history of a correct object is never invalid", () => {
     fc.assert(
-      fc.property(histories(drawable, { operations: 60, processes: 5, lies: 0 }), (history) => {
+      fc.property(histories(testModel, { operations: 60, processes: 5, lies: 0 }), (history) => {
         const { verdict, reason } = checkLinearizable(history, model);
         expect(verdict, reason).toBe("valid");
       }),
@@ -132,9 +132,9 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
   });
 
   it("a valid history stays valid when an operation takes longer or crashes, or a crashed one is added", () => {
-    const drawn = fc.tuple(histories(drawable, { ...small, lies: 1 }), fc.nat(100), fc.nat(20), fc.nat(20));
+    const arbitrary = fc.tuple(histories(testModel, { ...small, lies: 1 }), fc.nat(100), fc.nat(20), fc.nat(20));
     fc.assert(
-      fc.property(drawn, ([history, which, earlier, later]) => {
+      fc.property(arbitrary, ([history, which, earlier, later]) => {
         fc.pre(history.length > 0 && checkLinearizable(history, model).verdict === "valid");
         const chosen = history[which % history.length]!;
         const others = history.filter((operation) => operation !== chosen);
@@ -156,7 +156,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
 
   it("the longest prefix is an order that the model and real time allow", () => {
     fc.assert(
-      fc.property(histories(drawable, { operations: 20, processes: 6, lies: 3 }), (history) => {
+      fc.property(histories(testModel, { operations: 20, processes: 6, lies: 3 }), (history) => {
         const { culprit, longestPrefix } = checkLinearizable(history, model);
         fc.pre(culprit !== undefined && longestPrefix !== undefined);
         expect(objection(longestPrefix, upTo(history, culprit.returned - 1), model)).toBe(undefined);
@@ -167,7 +167,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
 
   it("the core is a contradiction by itself, and every operation in it is needed", () => {
     fc.assert(
-      fc.property(histories(drawable, { ...small, lies: 3 }), (history) => {
+      fc.property(histories(testModel, { ...small, lies: 3 }), (history) => {
         const { core } = checkLinearizable(history, model);
         fc.pre(core !== undefined);
         expect(bruteForce(core, model), "the core by itself").toBe(false);
@@ -190,10 +190,10 @@ it("the core of a long, truncated history is a contradiction whatever the other 
   const writes = fc.record({ f: fc.constant("write" as const), value: many });
   const swaps = fc.record({ f: fc.constant("cas" as const), from: many, to: many });
   const answers = [null, ...Array.from({ length: 31 }, (_, i) => i), true, false];
-  const drawable: Drawable = { model: casRegister, input: fc.oneof(read, writes, swaps), answers };
+  const testModel: GeneratedModel = { model: casRegister, input: fc.oneof(read, writes, swaps), answers };
   let shown = 0;
   fc.assert(
-    fc.property(histories(drawable, { operations: 90, processes: 5, lies: 1 }), (history) => {
+    fc.property(histories(testModel, { operations: 90, processes: 5, lies: 1 }), (history) => {
       const { core, culprit } = checkLinearizable(history, casRegister, { engine: "search" });
       fc.pre(core !== undefined && history.length > 40);
       const optional = new Set<Operation>();
@@ -275,7 +275,7 @@ it("checking keys separately gives the verdict of brute force on both keys", () 
 
 it("lookahead on append-only strings changes no verdict", () => {
   const kv = models["kv"]!;
-  const grow: Drawable = {
+  const grow: GeneratedModel = {
     model: kv,
     input: fc
       .tuple(fc.constantFrom("get", "append", "append", "put"), fc.constantFrom("a", "b"))
@@ -297,9 +297,9 @@ it("lookahead on append-only strings changes no verdict", () => {
 
 it("an optional operation may be included or left out", () => {
   const seen = tally();
-  const drawn = histories(drawables["cas-register"]!, { ...small, operations: 6, lies: 3 });
+  const arbitrary = histories(testModels["cas-register"]!, { ...small, operations: 6, lies: 3 });
   fc.assert(
-    fc.property(drawn, fc.nat(), (all, bits) => {
+    fc.property(arbitrary, fc.nat(), (all, bits) => {
       const history = all
         .filter(({ outcome }) => outcome !== "fail")
         .map((operation, i) => ((bits >>> (8 + i)) % 4 === 1 ? { ...operation, output: undefined } : operation));

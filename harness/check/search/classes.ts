@@ -24,8 +24,8 @@ export class Classes {
         this.whole[i] = input;
       } else {
         // An optional one cannot stand in for one that must happen, so these two are never equal.
-        const answered = optional.has(operation) ? "optional" : fingerprint(operation.output);
-        this.whole[i] = this.#number(asked && answered && `${asked} ${answered}`);
+        const output = optional.has(operation) ? "optional" : fingerprint(operation.output);
+        this.whole[i] = this.#number(asked && output && `${asked} ${output}`);
       }
     }
   }

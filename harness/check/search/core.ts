@@ -55,14 +55,14 @@ export function minimalCore<O extends Operation>(
 /** A search for many small judgements that share one budget. */
 class Budget {
   readonly model: Model;
-  readonly #most: number;
+  readonly #max: number;
   readonly #frontier = new Frontier();
   #left: number;
 
   constructor(model: Model, steps: number) {
     this.model = model;
     this.#left = steps;
-    this.#most = Math.ceil(steps / 10);
+    this.#max = Math.ceil(steps / 10);
   }
 
   get spent(): boolean {
@@ -79,7 +79,7 @@ class Budget {
       this.#left -= steps + 1;
       return valid ? "valid" : "invalid";
     }
-    const steps = Math.min(this.#left, this.#most);
+    const steps = Math.min(this.#left, this.#max);
     const limits = { steps, configurations: 200_000, states: 20_000, stop: () => this.#frontier.work > steps };
     const verdict = this.#frontier.judge(history, model, limits, optional);
     this.#left -= this.#frontier.work;
@@ -140,10 +140,10 @@ class CoreReducer<O extends Operation> {
   /** Adds what the answers of the core come from; then some of it may go. */
   close(): void {
     const closure = [...this.kept];
-    for (const answered of closure) {
-      if (this.#budget.spent || this.#explained(answered, closure)) continue;
-      const earlier = this.#operations.filter((other) => !closure.includes(other) && other.invoked < answered.returned);
-      const enough = (some: readonly O[]) => this.#explained(answered, [...closure, ...some]);
+    for (const completed of closure) {
+      if (this.#budget.spent || this.#explained(completed, closure)) continue;
+      const earlier = this.#operations.filter((other) => !closure.includes(other) && other.invoked < completed.returned);
+      const enough = (some: readonly O[]) => this.#explained(completed, [...closure, ...some]);
       const one = this.#distinct(earlier).findLast((other) => !this.#budget.spent && enough([other]));
       closure.push(...(one === undefined ? minimizeItems(earlier.slice(-NEAREST), enough) : [one]));
     }
@@ -215,9 +215,9 @@ class CoreReducer<O extends Operation> {
   }
 
   /** True when some of these, in whatever order, can bring about the answer of this operation. */
-  #explained(answered: O, among: readonly O[]): boolean {
-    if (answered.outcome !== "ok") return true;
-    return this.#budget.judge([...without(among, answered).map(relaxTiming), answered]) === "valid";
+  #explained(completed: O, among: readonly O[]): boolean {
+    if (completed.outcome !== "ok") return true;
+    return this.#budget.judge([...without(among, completed).map(relaxTiming), completed]) === "valid";
   }
 }
 

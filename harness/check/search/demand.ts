@@ -135,13 +135,13 @@ function isSet(mask: Int32Array, bit: number): boolean {
   return (mask[bit >>> 5]! & (1 << (bit & 31))) !== 0;
 }
 
-/** The index of the first entry of an ascending list that is at least `least`. */
-function firstFrom(list: readonly number[], least: number): number {
+/** The index of the first entry of an ascending list that is at least `min`. */
+function firstFrom(list: readonly number[], min: number): number {
   let low = 0;
   let high = list.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (list[middle]! < least) low = middle + 1;
+    if (list[middle]! < min) low = middle + 1;
     else high = middle;
   }
   return low;

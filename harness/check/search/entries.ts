@@ -12,7 +12,7 @@ export interface Entry {
 }
 
 /** The most entries that are useful. */
-const MOST = 40;
+const MAX = 40;
 
 /**
  * Everything that operations may have led to that were invoked before a moment, each of which may have happened or not, with any
@@ -49,7 +49,7 @@ export function entriesAt(past: readonly Operation[], moment: number, model: Mod
         const next = used.has(operation) ? undefined : model.step(state, operation.input, undefined);
         if (next !== undefined) add(next, new Set([...used, operation]));
       }
-      if (entries.length > MOST) return undefined;
+      if (entries.length > MAX) return undefined;
     }
   }
   return entries;

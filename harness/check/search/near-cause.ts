@@ -157,8 +157,8 @@ function explainBySpelling(suspect: FileOperation, invalid: Invalid): string | u
     for (const [other, { invoked }] of invalid.written) {
       const difference = invoked < suspect.returned ? differenceOf(value, other) : undefined;
       if (difference === undefined) continue;
-      const [answer, what] = [json(value), json(other)];
-      return `${formatOperation(suspect, invalid.model)} returned ${answer}, but the value written was ${what}: ${difference}`;
+      const [response, what] = [json(value), json(other)];
+      return `${formatOperation(suspect, invalid.model)} returned ${response}, but the value written was ${what}: ${difference}`;
     }
   }
   return undefined;

@@ -4,7 +4,7 @@ import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
 
 /** At most this many entries in the lists of open operations (256 MB); more is refused as too wide to search. */
-const MOST_OPEN = 1 << 26;
+const MAX_OPEN = 1 << 26;
 
 /**
  * The tables of one part of a history. Operations are numbered 0, 1, ... in the order of invocation.
@@ -81,7 +81,7 @@ export class Windows {
       this.observer[i] = model.readOnly?.(operation.input, operation.output) ? 1 : 0;
       returned[i] = operation.returned;
       const length = to - from;
-      if (to + length + 1 > MOST_OPEN) return false;
+      if (to + length + 1 > MAX_OPEN) return false;
       if (this.open.length < to + length + 1) this.open = growArray(this.open, to + length + 1);
       if (shared) {
         this.open.copyWithin(to, from, to);

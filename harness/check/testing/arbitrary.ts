@@ -9,7 +9,7 @@ export interface Input {
 }
 
 /** A model with what it takes to draw histories of it. */
-export interface Drawable {
+export interface GeneratedModel {
   readonly model: Model;
   readonly input: fc.Arbitrary<Input>;
   /** All answers that any operation may give; the first possible one is given. */
@@ -25,7 +25,7 @@ export interface Shape {
 }
 
 /** Histories of a correct copy whose clients overlap, fail and crash, and of which some answers may then be falsified. */
-export function histories({ model, input, answers }: Drawable, shape: Shape): fc.Arbitrary<readonly Operation<Input>[]> {
+export function histories({ model, input, answers }: GeneratedModel, shape: Shape): fc.Arbitrary<readonly Operation<Input>[]> {
   const { operations, processes, lies } = shape;
   const chance = fc.nat(2 ** 20);
   return fc
@@ -34,7 +34,9 @@ export function histories({ model, input, answers }: Drawable, shape: Shape): fc
       moves: fc.array(chance, { minLength: 4 * operations, maxLength: 4 * operations, size: "max" }),
       lies: fc.array(fc.tuple(chance, fc.constantFrom(...answers)), { maxLength: lies }),
     })
-    .map((drawn) => falsifyAnswers(performOperations(model, answers, drawn.inputs, drawn.moves, processes), drawn.lies));
+    .map((generated) =>
+      falsifyResponses(performOperations(model, answers, generated.inputs, generated.moves, processes), generated.lies),
+    );
 }
 
 interface Open {
@@ -46,7 +48,7 @@ interface Open {
 
 function performOperations(
   model: Model,
-  answers: readonly unknown[],
+  responses: readonly unknown[],
   inputs: readonly Input[],
   moves: readonly number[],
   processes: number,
@@ -84,7 +86,7 @@ function performOperations(
     } else if (fate === 1) {
       leave(process, "fail");
     } else {
-      here.output = answers.find((answer) => model.step(state, here.input, answer) !== undefined);
+      here.output = responses.find((response) => model.step(state, here.input, response) !== undefined);
       here.done = here.output !== undefined;
       if (here.done) state = model.step(state, here.input, here.output);
       else leave(process, "fail");
@@ -94,11 +96,14 @@ function performOperations(
   return operations.sort((a, b) => a.invoked - b.invoked);
 }
 
-function falsifyAnswers(history: Operation<Input>[], lies: readonly (readonly [number, unknown])[]): readonly Operation<Input>[] {
-  const answered = history.flatMap(({ outcome }, index) => (outcome === "ok" ? [index] : []));
-  if (answered.length === 0) return history;
+function falsifyResponses(
+  history: Operation<Input>[],
+  lies: readonly (readonly [number, unknown])[],
+): readonly Operation<Input>[] {
+  const succeeded = history.flatMap(({ outcome }, index) => (outcome === "ok" ? [index] : []));
+  if (succeeded.length === 0) return history;
   for (const [which, output] of lies) {
-    const index = answered[which % answered.length]!;
+    const index = succeeded[which % succeeded.length]!;
     history[index] = { ...history[index]!, output };
   }
   return history;

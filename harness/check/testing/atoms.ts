@@ -13,9 +13,9 @@ function registers(random: Chance, mix: { read: number; cas: number }, values: n
   const value = (): number => (values === 0 ? next++ : random(values));
   return {
     ask() {
-      const draw = random(100);
-      if (draw < mix.read) return { f: "read" };
-      if (draw < mix.read + mix.cas) return { f: "cas", from: values === 0 ? state : random(values), to: value() };
+      const randomValue = random(100);
+      if (randomValue < mix.read) return { f: "read" };
+      if (randomValue < mix.read + mix.cas) return { f: "cas", from: values === 0 ? state : random(values), to: value() };
       return { f: "write", value: value() };
     },
     answer(input) {
@@ -62,10 +62,10 @@ function container(random: Chance, put: string, take: string, place: (items: num
   };
 }
 
-function leastOf(items: readonly number[]): number {
-  let least = 0;
-  for (let i = 1; i < items.length; i++) if (items[i]! < items[least]!) least = i;
-  return least;
+function minOf(items: readonly number[]): number {
+  let min = 0;
+  for (let i = 1; i < items.length; i++) if (items[i]! < items[min]!) min = i;
+  return min;
 }
 
 /** Every element is added once, and removed once at most. */
@@ -74,11 +74,11 @@ function setOf(random: Chance): Atom {
   const removable: number[] = [];
   return {
     ask(_client, nth) {
-      const draw = random(16);
+      const randomValue = random(16);
       // -1 is never added, so it cannot be there.
-      if (draw === 0) return { f: "contains", value: -1 };
-      if (draw < 7) return { f: "contains", value: random(nth + 1) };
-      if (draw < 11 && removable.length > 0) {
+      if (randomValue === 0) return { f: "contains", value: -1 };
+      if (randomValue < 7) return { f: "contains", value: random(nth + 1) };
+      if (randomValue < 11 && removable.length > 0) {
         const [value] = removable.splice(Math.max(0, removable.length - 1 - random(100)), 1);
         return { f: "remove", value };
       }
@@ -222,7 +222,7 @@ export const atoms: Readonly<Record<string, AtomMaker>> = {
   "cas-register": (seed) => registers(chance(seed), { read: 40, cas: 20 }, 0),
   "fifo-queue": (seed) => container(chance(seed), "enqueue", "dequeue", () => 0),
   stack: (seed) => container(chance(seed), "push", "pop", (items) => items.length - 1),
-  "priority-queue": (seed) => container(chance(seed), "insert", "delete-min", leastOf),
+  "priority-queue": (seed) => container(chance(seed), "insert", "delete-min", minOf),
   set: (seed) => setOf(chance(seed)),
   "g-set": (seed, operations) => growOnlySetAtom(chance(seed), operations),
   counter: (seed) => counterAtom(chance(seed), "counter"),

@@ -8,8 +8,8 @@ import type { Model } from "../model.ts";
 import { bruteForce } from "../search/brute-force.ts";
 import { judgeFew } from "../search/few.ts";
 import { type EscalationThreshold, Frontier } from "../search/frontier.ts";
-import { drawHistory, type Shape } from "./drawing.ts";
 import { objection, upTo } from "./explains.ts";
+import { generateHistory, type Shape } from "./generate.ts";
 import { chance } from "./simulated.ts";
 import { type Input, subjects } from "./subjects.ts";
 
@@ -43,7 +43,7 @@ export function compared(
   const tally = emptyTally();
   for (let run = 0; run < runs; run++) {
     const random = chance(base + run);
-    const history = drawHistory(subject, random, { ...shape, lies: random(3) > 0 ? 1 + random(4) : 0 });
+    const history = generateHistory(subject, random, { ...shape, lies: random(3) > 0 ? 1 + random(4) : 0 });
     let right: boolean | undefined = true;
     for (const part of partsOf(history, model)) {
       const expected = twin === "brute force" ? bruteForce(part, model) : judgeBySearch(part, model);
@@ -166,7 +166,7 @@ export function comparedSearches(name: string, runs: number, shape: Omit<Shape, 
   const limits = { steps: 1e6, configurations: 1e5 };
   for (let run = 0; run < runs; run++) {
     const random = chance(base + run);
-    const history = drawHistory(few, random, { ...shape, lies: random(2) > 0 ? 1 + random(3) : 0 });
+    const history = generateHistory(few, random, { ...shape, lies: random(2) > 0 ? 1 + random(3) : 0 });
     tally.histories++;
     tally.operations += history.length;
     tally.crashed += history.filter(({ outcome }) => outcome === "info").length;

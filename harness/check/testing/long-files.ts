@@ -15,9 +15,9 @@ export function invalidFile(model: string, size: number): string {
     const { f, key, from, to, owner, offset } = input;
     const value = f === "cas" ? [from, to] : (input["value"] ?? owner ?? offset ?? null);
     const isBare = output === undefined || output === "ok" || f === "cas" || f === "release" || f === "acquire";
-    const answer = isBare ? value : model === "log" && f === "read" ? [offset, output] : output;
+    const response = isBare ? value : model === "log" && f === "read" ? [offset, output] : output;
     lines[invoked] = JSON.stringify({ process, type: "invoke", f, key, value });
-    lines[returned] = JSON.stringify({ process, type: f === "cas" && output === false ? "fail" : "ok", f, key, value: answer });
+    lines[returned] = JSON.stringify({ process, type: f === "cas" && output === false ? "fail" : "ok", f, key, value: response });
   }
   return `${lines.filter((line) => line !== undefined).join("\n")}\n`;
 }

@@ -27,9 +27,9 @@ const container = (name: string, put: string, take: string, out: (items: readonl
   input: (random, next) => (random(9) < 5 ? { f: put, value: next() } : { f: take }),
   answer: (state, { f }) => (f === put ? "ok" : (out(state as readonly number[]) ?? null)),
 });
-const setOf = (name: string, draw: Subject["input"]): Subject => ({
+const setOf = (name: string, generate: Subject["input"]): Subject => ({
   model: modelNamed(name),
-  input: draw,
+  input: generate,
   answer(state, { f, value, isAnswered }) {
     const elements = state as ReadonlySet<string>;
     const there = elements.has(String(value));
@@ -38,12 +38,12 @@ const setOf = (name: string, draw: Subject["input"]): Subject => ({
     return isAnswered === false ? "ok" : f === "add" ? !there : there;
   },
 });
-const logOf = (isAnswered: boolean, offsets: boolean): Subject => ({
+const logOf = (hasResponse: boolean, offsets: boolean): Subject => ({
   model: modelNamed("log"),
   input: (random, next) => (random(2) === 0 ? { f: "append", value: next() } : { f: "read", offset: offsets ? random(4) : 0 }),
   answer(state, { f, offset }) {
     const values = state as readonly number[];
-    return f === "append" ? (isAnswered ? values.length : "ok") : values.slice(offset as number);
+    return f === "append" ? (hasResponse ? values.length : "ok") : values.slice(offset as number);
   },
 });
 const lockOf = (tokens: boolean, owner: (random: Chance, next: () => number, process: number) => number): Subject => ({

@@ -66,7 +66,7 @@ export function writeTicketModels(folder: string): void {
 }
 
 /** Tickets that were answered one after the other, as JSON Lines. */
-export function ticketsAnswered(...answers: readonly number[]): string {
+export function ticketHistory(...responses: readonly number[]): string {
   const event = (type: string, value: unknown): string => `${JSON.stringify({ process: 0, type, f: "take", value })}\n`;
-  return answers.map((answer) => event("invoke", null) + event("ok", answer)).join("");
+  return responses.map((response) => event("invoke", null) + event("ok", response)).join("");
 }

@@ -60,9 +60,9 @@ export function findCycles(edges: Edges): ReadonlyMap<string, Cycle> {
       for (const length of lengths) {
         search.budget = EDGES + 2 * graph.to.length;
         for (const [state, edge] of firsts) {
-          const most = Math.min(length, shortest() - 1);
-          if (most < fewest || search.budget < 0) break;
-          const cycle = search.cycleThrough(state, edge, paths, back | order, component, most);
+          const max = Math.min(length, shortest() - 1);
+          if (max < fewest || search.budget < 0) break;
+          const cycle = search.cycleThrough(state, edge, paths, back | order, component, max);
           if (cycle === undefined) continue;
           const own = nameOf(cycle);
           if (cycle.length < (found.get(own)?.length ?? Infinity)) found.set(own, cycle);
@@ -134,8 +134,8 @@ class Search {
     this.#cameBy = new Int32Array(2 * graph.nodes);
   }
 
-  /** The shortest cycle of at most `most` transactions that leaves `home` by the edge `first`, and comes back along edges of `back`. */
-  cycleThrough(home: number, first: number, paths: Paths, back: number, component: Int32Array, most: number): Cycle | undefined {
+  /** The shortest cycle of at most `max` transactions that leaves `home` by the edge `first`, and comes back along edges of `back`. */
+  cycleThrough(home: number, first: number, paths: Paths, back: number, component: Int32Array, max: number): Cycle | undefined {
     const graph = this.#graph;
     const { apart } = paths;
     const onward = { kinds: back, apart };
@@ -150,7 +150,7 @@ class Search {
       (state >> apart < graph.transactions ? reached : open).push(state);
     };
     enter(follow(graph, paths, home, first), home, first);
-    for (let length = 1; length <= most && open.length + reached.length > 0; length++) {
+    for (let length = 1; length <= max && open.length + reached.length > 0; length++) {
       for (let i = 0; i < open.length; i++) {
         const state = open[i]!;
         const end = graph.start[(state >> apart) + 1]!;

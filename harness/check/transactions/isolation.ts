@@ -44,12 +44,12 @@ export function checkTransactions(
     throw new RangeError(`expected one of the levels ${isolationLevels.join(", ")}, found ${show(level)}`);
   const steps = new Steps(model);
   const transactions = history.map(({ process, input, output, outcome, invoked, returned }, i): Transaction => {
-    const isAnswered = outcome === "ok" && output !== false && output !== null && output !== undefined;
-    const given = isAnswered ? output : (input as { readonly value?: unknown } | null)?.value;
-    const row = steps.add(given, isAnswered);
+    const hasResponse = outcome === "ok" && output !== false && output !== null && output !== undefined;
+    const given = hasResponse ? output : (input as { readonly value?: unknown } | null)?.value;
+    const row = steps.add(given, hasResponse);
     if (row === -1)
       throw new HistoryError(
-        `expected ${isAnswered ? "the result of" : "the value of"} operation ${i} to be ${stepsExample(model)}, found ${show(given)}`,
+        `expected ${hasResponse ? "the result of" : "the value of"} operation ${i} to be ${stepsExample(model)}, found ${show(given)}`,
       );
     return { process, outcome: outcome === "ok" && output === false ? "fail" : outcome, invoked, returned, row };
   });

@@ -45,10 +45,10 @@ export class Steps {
 
   /**
    * Adds the steps of one transaction and returns their row. Returns -1 if they are no steps; nothing can be added after that.
-   * @param answered false if what the reads hold says nothing
+   * @param hasOutput false if what the reads hold says nothing
    * @param nilIsUnknown true if a read of null says nothing
    */
-  add(steps: unknown, answered: boolean, nilIsUnknown = false): number {
+  add(steps: unknown, hasOutput: boolean, nilIsUnknown = false): number {
     if (!Array.isArray(steps)) return -1;
     for (const step of steps as readonly unknown[]) {
       if (!Array.isArray(step) || step.length < 2 || step.length > 3) return -1;
@@ -58,7 +58,7 @@ export class Steps {
       let kind = WRITE;
       if (f === "r" || f === "read") {
         if (step.length === 2) value = null;
-        kind = !answered || value === undefined || (nilIsUnknown && value === null) ? ASKED : READ;
+        kind = !hasOutput || value === undefined || (nilIsUnknown && value === null) ? ASKED : READ;
       } else if (f !== this.#write && f !== this.#shortWrite) return -1;
       if (kind === ASKED) value = 0;
       else value = kind === READ && this.model === "list-append" ? this.#list(key, value ?? none) : this.single(value);

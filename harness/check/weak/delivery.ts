@@ -105,7 +105,7 @@ export function checkKafka(history: History): ConsistencyResult {
     const ranks = new Map(([...byOffset.keys()] as number[]).sort((a, b) => a - b).map((offset, rank) => [offset, rank]));
     const byValue = grouped(messages, ({ value }) => fingerprint(value));
     const furthest = messages.reduce<Message | undefined>(
-      (most, one) => (one.isPolled && one.offset > (most?.offset ?? -1) ? one : most),
+      (max, one) => (one.isPolled && one.offset > (max?.offset ?? -1) ? one : max),
       undefined,
     );
     const before = new Map<string, Message>();

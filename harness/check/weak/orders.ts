@@ -10,7 +10,7 @@ import { grouped, type Placed, placed, resultOf } from "./shared.ts";
 
 const STEPS = 2_000_000;
 /** The search gives up when the states that it remembers have this many characters. */
-const MOST_TEXT = 20_000_000;
+const MAX_TEXT = 20_000_000;
 
 /** Registers: one order of all operations, which keeps that of each process, explains every answer. */
 export function checkSequential(history: History, model: Model): ConsistencyResult {
@@ -83,7 +83,7 @@ function searchOrder(operations: readonly Placed[], model: Model): readonly numb
     for (const move of read === undefined ? moves.sort((a, b) => b.one.invoked - a.one.invoked) : [read]) {
       const name = `${move.at} ${fingerprint(move.states)}`;
       text += name.length;
-      if (text > MOST_TEXT) return "too hard";
+      if (text > MAX_TEXT) return "too hard";
       if (!seen.has(name)) open.push(move);
       seen.add(name);
     }

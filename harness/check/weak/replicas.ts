@@ -82,12 +82,12 @@ function findOutOfBounds(operations: readonly Placed[], fresh: ReadonlySet<Place
     if (isAdd(one)) (ends ? ended : begun)[amountOf(one) < 0 ? "down" : "up"] += amountOf(one);
     else if (!ends) certain.set(one, fresh.has(one) ? { ...ended } : { up: 0, down: 0 });
     else {
-      const [least, most] = [certain.get(one)!.up + begun.down, certain.get(one)!.down + begun.up];
+      const [min, max] = [certain.get(one)!.up + begun.down, certain.get(one)!.down + begun.up];
       const { output } = one;
-      if (typeof output === "number" && output >= least && output <= most) continue;
-      const allowed = least === most ? least : `${least} to ${most}`;
+      if (typeof output === "number" && output >= min && output <= max) continue;
+      const allowed = min === max ? min : `${min} to ${max}`;
       found.add(
-        Number(output) < least ? "too-low" : "too-high",
+        Number(output) < min ? "too-low" : "too-high",
         [one.place],
         () => `T1 read ${show(output)}, but the additions give ${allowed}.`,
       );
@@ -103,14 +103,14 @@ export function checkCounterBounds(history: History): ConsistencyResult {
 }
 
 /** More sums than this are not listed; the bounds alone judge then. */
-const MOST_SUMS = 10_000;
+const MAX_SUMS = 10_000;
 
 function counterConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
   findOutOfBounds(operations, new Set(last), found);
   const adds = operations.filter(isAdd);
   let sums = new Set([adds.reduce((sum, add) => sum + (add.outcome === "ok" ? amountOf(add) : 0), 0)]);
   for (const add of adds.filter(({ outcome }) => outcome === "info")) {
-    if (sums.size > MOST_SUMS) return;
+    if (sums.size > MAX_SUMS) return;
     sums = new Set([...sums].flatMap((sum) => [sum, sum + amountOf(add)]));
   }
   if (found.has("too-low") || found.has("too-high")) return;

@@ -40,7 +40,7 @@ export function accessesOf(history: History): readonly Access[] {
 }
 
 /** The work grows with operations times processes. */
-const MOST_WORK = 20_000_000;
+const MAX_WORK = 20_000_000;
 
 const why: Readonly<Record<SessionGuarantee, string>> = {
   "read-your-writes": "its process had written T1",
@@ -62,11 +62,11 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
     writers.set(access.writes, access);
   }
   const sessions = grouped(accesses, ({ operation }) => operation.process);
-  if (sessions.size * accesses.length > MOST_WORK)
+  if (sessions.size * accesses.length > MAX_WORK)
     return resultOf(
       guarantee,
       found,
-      `the number of operations times the number of processes exceeds ${MOST_WORK}; check a part of the history.`,
+      `the number of operations times the number of processes exceeds ${MAX_WORK}; check a part of the history.`,
     );
   const isCausal = guarantee === "causal";
   /** For each write, by process: the position of the last operation among its causes. */

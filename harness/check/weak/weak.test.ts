@@ -13,13 +13,13 @@ import { checkSessions } from "./sessions.ts";
 /** "0 write/x 1; 1 read/x - 1": process, operation with key, value, answer ("?": none came). One begins every 10 ms and takes 1. */
 function parse(text: string): History {
   return text.split("; ").map((words, i) => {
-    const [process, name, value = "-", answer = "null"] = words.split(" ");
+    const [process, name, value = "-", response = "null"] = words.split(" ");
     const [f, key] = name!.split("/");
     const input = { f, ...(key !== undefined && { key }), value: value === "-" ? null : JSON.parse(value) };
     const asked = { process: Number(process), input, invoked: 2 * i, invokedAtUs: 10_000 * i };
-    return answer === "?"
+    return response === "?"
       ? { ...asked, outcome: "info", output: undefined, returned: Infinity }
-      : { ...asked, outcome: "ok", output: JSON.parse(answer), returned: 2 * i + 1, returnedAtUs: 10_000 * i + 1000 };
+      : { ...asked, outcome: "ok", output: JSON.parse(response), returned: 2 * i + 1, returnedAtUs: 10_000 * i + 1000 };
   });
 }
 

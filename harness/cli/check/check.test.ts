@@ -16,9 +16,9 @@ type Call = readonly [process: number, f: string, asked: string, answered?: stri
 /** One call after the other. Each event is 10 ms after the previous one. */
 function edn(...calls: Call[]): string {
   return calls
-    .flatMap(([process, f, asked, answered = asked, outcome = "ok"]) => [
+    .flatMap(([process, f, asked, output = asked, outcome = "ok"]) => [
       `:process ${process}, :type :invoke, :f :${f}, :value ${asked}`,
-      `:process ${process}, :type :${outcome}, :f :${f}, :value ${answered}`,
+      `:process ${process}, :type :${outcome}, :f :${f}, :value ${output}`,
     ])
     .map((event, i) => `{:index ${i}, :time ${i * 10_000_000}, ${event}}\n`)
     .join("");

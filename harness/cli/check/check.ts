@@ -10,7 +10,7 @@ import { unjudgedOperations } from "../../check/formats/recording.ts";
 import { HistoryError, type LinearizabilityBudget, type Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
-import type { RecordedHistory as DrawnHistory } from "../../report/html/recorded-page.ts";
+import type { RecordedHistory as PageHistory } from "../../report/html/recorded-page.ts";
 import { visible } from "../../text/data.ts";
 import type { Add } from "../command.ts";
 import { duration } from "../options.ts";
@@ -243,7 +243,11 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
     const { operations, faults } = history;
     const found = judgementOf(operations, model, judgement);
     const unjudged = unjudgedOperations(history);
-    await draw({ file, model, operations, unjudged, faults, judgement: found, engine: judgement.engine }, flags.html, flags);
+    await writeHistoryPage(
+      { file, model, operations, unjudged, faults, judgement: found, engine: judgement.engine },
+      flags.html,
+      flags,
+    );
   }
   return statusOf[verdict];
 }
@@ -281,7 +285,7 @@ async function checkPromise(file: string, { model, reading, judge }: PromiseChec
   if (flags.html !== undefined) {
     const operations = Array.from({ length: count }, (_, place) => operation(place));
     const judgement = { check: consistency, verdict, sentence: reason, evidence: anomalyEvidence(anomalies) };
-    await draw(
+    await writeHistoryPage(
       { file, model, operations, faults: history.faults, judgement, engine: "a search for anomalies" },
       flags.html,
       flags,
@@ -290,7 +294,7 @@ async function checkPromise(file: string, { model, reading, judge }: PromiseChec
   return statusOf[verdict];
 }
 
-async function draw(history: DrawnHistory, html: string, { json }: CheckFlags): Promise<void> {
+async function writeHistoryPage(history: PageHistory, html: string, { json }: CheckFlags): Promise<void> {
   // Loaded only here: whoever wants a verdict does not wait for the pages.
   const [{ historyHtml }, { writePage }] = await Promise.all([
     import("../../report/html/index.ts"),

@@ -31,15 +31,15 @@ export function checkEcho(history: History): ConsistencyResult {
   const found = new Anomalies();
   const operations = placed(history);
   expectNames(operations, ["echo"]);
-  const answered = operations.filter(({ outcome }) => outcome === "ok");
-  for (const { input, output, place } of answered) {
+  const succeeded = operations.filter(({ outcome }) => outcome === "ok");
+  for (const { input, output, place } of succeeded) {
     const echoed = typeof output === "object" && output !== null && "echo" in output ? output.echo : output;
     if (fingerprint(echoed) !== fingerprint(input.value)) found.add("changed", [place], () => `T1 got ${show(echoed)} back.`);
   }
   return resultOf(
     "echoes",
     found,
-    answered.length === 0 ? "the history is inconclusive, because no echo got a response." : undefined,
+    succeeded.length === 0 ? "the history is inconclusive, because no echo got a response." : undefined,
   );
 }
 

@@ -75,7 +75,7 @@ function sortUserPartsFirst<T>(all: readonly T[], nameOf: (one: T) => string): r
 }
 
 /** The least width of the last column, however wide the others are. */
-const leastText = 30;
+const minTextWidth = 30;
 
 /** A table with aligned columns; the text of the last one is wrapped to the width. Columns without any text are left out. */
 export function tableLines(head: Row, rows: readonly Row[], width: number): string[] {
@@ -89,7 +89,7 @@ export function tableLines(head: Row, rows: readonly Row[], width: number): stri
       .slice(0, -1)
       .map((cell, i) => `${cell.padEnd(widths[i]!)}  `)
       .join("");
-    return wrapped(text, first, " ".repeat(first.length), Math.max(width, first.length + leastText));
+    return wrapped(text, first, " ".repeat(first.length), Math.max(width, first.length + minTextWidth));
   });
   return [paint("bold", lines[0]!), ...lines.slice(1), ""];
 }

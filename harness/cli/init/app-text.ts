@@ -3,7 +3,7 @@
 import type { Learned } from "../../races/learn/learn.ts";
 import { type Config, environmentOf, migrationsOf, roleNames, type Service } from "./start/config.ts";
 import type { Codebase } from "./survey/codebase.ts";
-import type { Survey } from "./survey/survey.ts";
+import type { ProjectSurvey } from "./survey/survey.ts";
 
 /** A server for which files can be written. */
 export interface Server {
@@ -11,7 +11,7 @@ export interface Server {
   /** What its files are called. */
   readonly name: string;
   readonly base: Codebase;
-  readonly survey: Survey;
+  readonly survey: ProjectSurvey;
 }
 
 /** A string literal of JavaScript. */

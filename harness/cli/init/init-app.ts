@@ -201,11 +201,11 @@ async function explore(job: Job): Promise<{ readonly start: Start; readonly requ
     if (own !== undefined) return { start: seen, requests };
     const repaired = repair(base, config, seen);
     // The stub has answered for its new hosts already, unless they need another port or a DNS lookup.
-    const unanswered = observed(seen, "connection").filter(
+    const pending = observed(seen, "connection").filter(
       ({ peer, port = 0 }) => peer !== roleNames.httpStub || ![80, 443].includes(port),
     );
     const others = seen.observations.filter(({ kind }) => kind !== "connection");
-    const hasLacked = !isSame(repair(base, config, { ...seen, observations: [...others, ...unanswered] }), config);
+    const hasLacked = !isSame(repair(base, config, { ...seen, observations: [...others, ...pending] }), config);
     // A server error may come from a variable that only a handler needs, such as the lifetime of a token.
     const filled =
       !hasLacked && requests.hasServerErrors === true ? withLackingVariables(base, repaired, seen, "read") : repaired;

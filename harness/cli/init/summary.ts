@@ -53,17 +53,17 @@ export function findings({ base, survey }: Server, { config, outcome }: Start): 
 
 /** What one run without faults shows. */
 export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly needed: string[] } {
-  const answered = (least: number, most: number): string[] => {
-    const own = run.history.filter(({ output }) => Object(output).status >= least && Object(output).status <= most);
+  const withStatus = (min: number, max: number): string[] => {
+    const own = run.history.filter(({ output }) => Object(output).status >= min && Object(output).status <= max);
     return [...new Set(own.map(({ input }) => input.f))].sort();
   };
   const hasFailed = (f: string): boolean =>
     [run.unknown, ...(run.notes ?? [])].some((note) => note?.includes(`${f} never succeeded`));
   const explored = run.coverage?.operations.filter(({ name, status }) => status !== "skipped" && !hasFailed(name)) ?? [];
-  const good = [...new Set([...answered(200, 299), ...explored.map(({ name }) => name)])]
+  const good = [...new Set([...withStatus(200, 299), ...explored.map(({ name }) => name)])]
     .filter((f) => !f.includes(" /.seedquake/"))
     .sort();
-  const redirected = answered(300, 399).filter((f) => !good.includes(f));
+  const redirected = withStatus(300, 399).filter((f) => !good.includes(f));
   // A server that has served requests and then crashes has shown a bug, and needs no other configuration.
   const isFinding = run.violation !== undefined && good.length > 0;
   return {

@@ -35,17 +35,17 @@ export async function startRecorder(target: URL, port: number, log: (line: strin
     // The recording needs every body, so nothing may come compressed or from a cache. Host stays, so that redirects lead back here.
     const { "accept-encoding": _encoding, "if-none-match": _tag, "if-modified-since": _time, ...headers } = asked.headers;
     const sent = collect(asked);
-    const upstream = request({ ...address, method, path, headers, agent: false }, (answer) => {
-      const received = collect(answer);
-      const { location, "content-type": mimeType = "" } = answer.headers;
+    const upstream = request({ ...address, method, path, headers, agent: false }, (reply) => {
+      const received = collect(reply);
+      const { location, "content-type": mimeType = "" } = reply.headers;
       const moved = location?.startsWith(`${target.origin}/`) ? { location: location.slice(target.origin.length) } : {};
-      const { connection: _connection, ...passed } = answer.headers;
-      response.writeHead(answer.statusCode!, { ...passed, ...moved });
-      answer.on("end", () => {
+      const { connection: _connection, ...passed } = reply.headers;
+      response.writeHead(reply.statusCode!, { ...passed, ...moved });
+      reply.on("end", () => {
         const [body, content] = [sent(), received()];
         const text = body?.toString();
         const isKept = body !== undefined && isUtf8(body);
-        log(`${method} ${path} ${answer.statusCode}${isKept ? "" : " (not recorded: its body is binary or too large)"}`);
+        log(`${method} ${path} ${reply.statusCode}${isKept ? "" : " (not recorded: its body is binary or too large)"}`);
         if (!isKept) return;
         entries.push({
           startedDateTime,
@@ -56,13 +56,13 @@ export async function startRecorder(target: URL, port: number, log: (line: strin
             ...(text !== "" && { postData: { mimeType: asked.headers["content-type"] ?? "", text } }),
           },
           response: {
-            status: answer.statusCode,
-            headers: pairsOf(answer),
+            status: reply.statusCode,
+            headers: pairsOf(reply),
             content: { mimeType, ...(isText.test(mimeType) && content && { size: content.length, text: content.toString() }) },
           },
         });
       });
-      pipeline(answer, response, () => {});
+      pipeline(reply, response, () => {});
     });
     upstream.on("error", (error: NodeJS.ErrnoException) => {
       if (response.headersSent || response.destroyed) return void response.destroy();

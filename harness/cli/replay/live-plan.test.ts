@@ -22,15 +22,15 @@ it("every second try of a short plan is slower from its first step on, with its 
   const of = (healAtUs: number): Scenario => {
     const operations = [{ id: "o1", client: "c1", atUs: 1_000, op: { f: "add", waitUs: 5 } }];
     const plan: Plan = { operations, faults: [{ ...kill, atUs: 9_000 }], healAtUs };
-    const weather = { latency: { kind: "constant", us: 3_000 }, lossPpm: 7, duplicatePpm: 0 };
-    return { explicit: { seed: 1, plan }, weather, settleUs: 1, policy: { timeoutMs: 2_000 } } as unknown as Scenario;
+    const conditions = { latency: { kind: "constant", us: 3_000 }, lossPpm: 7, duplicatePpm: 0 };
+    return { explicit: { seed: 1, plan }, weather: conditions, settleUs: 1, policy: { timeoutMs: 2_000 } } as unknown as Scenario;
   };
-  const { explicit, weather } = scenarioOfTry(of(11_000), 2).scenario;
+  const { explicit, weather: conditions } = scenarioOfTry(of(11_000), 2).scenario;
   expect(explicit!.plan).toEqual({
     ...of(0).explicit!.plan,
     faults: [{ ...kill, atUs: 321_000, forUs: 80_000 }],
     healAtUs: 401_000,
   });
-  expect(weather).toMatchObject({ latency: { us: 120_000 }, lossPpm: 7 });
+  expect(conditions).toMatchObject({ latency: { us: 120_000 }, lossPpm: 7 });
   expect([scenarioOfTry(of(11_000), 3).times, scenarioOfTry(of(5_000_000), 2).times]).toEqual([1, 1]);
 });

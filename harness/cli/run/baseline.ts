@@ -23,7 +23,7 @@ export interface BaselineFlags {
   readonly shard?: string;
 }
 
-export class Gate {
+export class BaselineGate {
   private readonly file: string | undefined;
   private readonly bail: boolean;
   private entries: readonly BaselineEntry[] = [];

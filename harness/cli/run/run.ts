@@ -42,7 +42,7 @@ import { complain, exit, noteProblem, out, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { complainAbout } from "../user-errors.ts";
 import { announcer } from "./announce.ts";
-import { Gate } from "./baseline.ts";
+import { BaselineGate } from "./baseline.ts";
 import { ciPrefix, summarize } from "./ci.ts";
 import { destinations, reporterDoc } from "./destinations.ts";
 import { catchInterrupts } from "./interrupts.ts";
@@ -183,7 +183,7 @@ async function begin(paths: string[], flags: RunFlags): Promise<number> {
 export async function run(paths: string[], given: RunFlags): Promise<number> {
   let flags = given;
   const { terminal, beside, files: into } = destinations(flags.reporter, process.env);
-  const gate = new Gate(flags);
+  const gate = new BaselineGate(flags);
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
   const address = queueOf(flags);
   const { files, includes, names } = openScenarios(paths);

@@ -11,7 +11,7 @@ import { correct, writeApp } from "../../races/testing/apps.ts";
 import { correctWithDatabase } from "../../races/testing/database-apps.ts";
 import { initialised, tryProject } from "../../races/testing/projects.ts";
 import { usual } from "../../races/testing/usual-apps.ts";
-import { installPackages, type Mistake, mistakes } from "../testing/fixtures/buggy-apps/projects.ts";
+import { type BuggyApp, bugs, installPackages } from "../testing/fixtures/buggy-apps/projects.ts";
 
 const [only, ...names] = process.argv.slice(2);
 const seeds = Number(process.env["SEEDQUAKE_SEEDS"] ?? 50);
@@ -33,7 +33,7 @@ async function report(name: string, scenario: string, isWrong: boolean): Promise
 }
 
 for (const twin of ["wrong", "fixed"] as const) {
-  for (const name of Object.keys(mistakes) as Mistake[])
+  for (const name of Object.keys(bugs) as BuggyApp[])
     if (isAsked(twin, name)) await report(`${name} (${twin})`, await initialised(name, twin, root), twin === "wrong");
 }
 for (const [name, app] of Object.entries({ ...correct, ...usual, ...correctWithDatabase }))

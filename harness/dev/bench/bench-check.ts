@@ -62,8 +62,8 @@ interface Row {
 }
 
 /** What a closed form may take for a million operations, and the engine and all etcd logs together. */
-const MOST_MS = 3_000;
-const MOST_MB = 1_500;
+const MAX_MS = 3_000;
+const MAX_MB = 1_500;
 const ENGINE_MS = 1_000;
 const ETCD_MS = 60;
 
@@ -108,8 +108,8 @@ function forms(): void {
         for (const row of some) {
           const speed = (1000 * row.operations) / row.ms;
           const expected = expectedOf(bad);
-          const slow = row.ms > MOST_MS;
-          const large = row.peakMb > MOST_MB;
+          const slow = row.ms > MAX_MS;
+          const large = row.peakMb > MAX_MB;
           if (row.verdict !== expected || slow || large) wrong++;
           const verdict = row.verdict === expected ? row.verdict : `${row.verdict}!`;
           print(

@@ -26,7 +26,7 @@ interface Round {
 
 class Server implements Node<Round> {
   private readonly ctx: Context<Round>;
-  private answers = 0;
+  private responseCount = 0;
 
   constructor(ctx: Context<Round>) {
     this.ctx = ctx;
@@ -38,7 +38,8 @@ class Server implements Node<Round> {
 
   onMessage(from: NodeId, { round }: Round): void {
     if (this.ctx.id !== "n0") this.ctx.send(from, { type: "round", round });
-    else if (++this.answers % followers === 0 && round + 1 < rounds) this.ctx.broadcast({ type: "round", round: round + 1 });
+    else if (++this.responseCount % followers === 0 && round + 1 < rounds)
+      this.ctx.broadcast({ type: "round", round: round + 1 });
   }
 }
 

@@ -50,10 +50,10 @@ function bareLoop(): number {
   const queue = new EventQueue<() => void>();
   let order = 0;
   let events = 0;
-  const most = 2_000_000;
+  const max = 2_000_000;
   let now = 0;
   const again = (): void => {
-    if (++events < most) queue.push(now + 1000 + (events % 4000), order++, again);
+    if (++events < max) queue.push(now + 1000 + (events % 4000), order++, again);
   };
   for (let i = 0; i < 2; i++) queue.push(i, order++, again);
   const start = performance.now();

@@ -24,7 +24,7 @@ export interface HiddenBug {
 /** One mutant of so many is also planted in a weaker scenario. Most stay hidden there, which costs all runs. */
 const weakerFor = 3;
 /** For the same reason, a weaker scenario is skipped if its first run has more events than this. */
-const mostEvents = 2_200;
+const maxEvents = 2_200;
 
 /** A number below `count` that depends only on the text, so that a new mutant changes no other choice. */
 const choose = (text: string, count: number): number => (finish(hashText(text)) >>> 0) % count;
@@ -45,7 +45,7 @@ export function plantBugs(catalogue: Catalogue): HiddenBug[] {
     return mutants.flatMap(({ name: mutant }) => {
       const id = `${protocol}/${mutant}`;
       const weaker = choose(`weaker ${id}`, weakerFor) === 0 ? others[choose(`scenario ${id}`, others.length)] : undefined;
-      const isCheap = weaker !== undefined && runOnce(prepare(weaker, catalogue), 1).events <= mostEvents;
+      const isCheap = weaker !== undefined && runOnce(prepare(weaker, catalogue), 1).events <= maxEvents;
       return [general ?? [], isCheap ? weaker : []].flat().map((scenario) => ({
         name: `${id} in ${fullName(scenario)}`,
         scenario: { ...scenario, mutant },

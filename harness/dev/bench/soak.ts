@@ -42,14 +42,16 @@ for (const scenario of scenarios) {
     runs: hostsApp(scenario) ? Math.ceil(seeds / appCost) : seeds,
   });
   const { asked, ok, fail } = campaign.operations;
-  const answered = asked === 0 ? 1 : (ok + fail) / asked;
+  const successRate = asked === 0 ? 1 : (ok + fail) / asked;
   const good =
-    campaign.invalid === 0 && campaign.unknown === 0 && (hostsApp(scenario) ? answered >= 0.5 : campaign.code !== "not-answered");
+    campaign.invalid === 0 &&
+    campaign.unknown === 0 &&
+    (hostsApp(scenario) ? successRate >= 0.5 : campaign.code !== "not-answered");
   if (!good) failed++;
   const goals = Object.entries(campaign.goals);
   console.log(
     `${good ? "held  " : "FAILED"} ${fullName(scenario)}: ${campaign.runs} runs, ${campaign.invalid} violations, ${campaign.unknown} unknown, ` +
-      `${(answered * 100).toFixed(1)} % answered, ${goals.filter(([, times]) => times > 0).length}/${goals.length} goals, ` +
+      `${(successRate * 100).toFixed(1)} % answered, ${goals.filter(([, times]) => times > 0).length}/${goals.length} goals, ` +
       `${Math.round(campaign.events / campaign.runs)} events a run, ${(campaign.timing.wallMs / 1000).toFixed(1)} s`,
   );
   for (const failure of campaign.failures)

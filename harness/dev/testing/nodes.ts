@@ -10,7 +10,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ticketModels, ticketsAnswered, writeTicketModels } from "../../check/testing/ticket-model.ts";
+import { ticketHistory, ticketModels, writeTicketModels } from "../../check/testing/ticket-model.ts";
 import { installNode } from "./install-node.ts";
 
 const versions = ["20", "22", "24"] as const;
@@ -27,8 +27,8 @@ function outputOf(node: string, cwd: string, args: readonly string[]): string {
 }
 
 writeTicketModels(folder);
-writeFileSync(join(folder, "right.jsonl"), ticketsAnswered(1, 2, 3));
-writeFileSync(join(folder, "wrong.jsonl"), ticketsAnswered(1, 2, 2));
+writeFileSync(join(folder, "right.jsonl"), ticketHistory(1, 2, 3));
+writeFileSync(join(folder, "wrong.jsonl"), ticketHistory(1, 2, 2));
 
 /** Each must print the same everywhere, and this in it. */
 const commands: readonly { readonly cwd: string; readonly args: readonly string[]; readonly expected: RegExp }[] = [

@@ -8,11 +8,11 @@ import type {
   DiskFault,
   FaultId,
   FaultTarget,
-  Gate,
   Heard,
   Lie,
   Link,
   LinkChange,
+  LinkGate,
 } from "../../sim/model/fault-target.ts";
 import type { Cluster } from "../fault.ts";
 
@@ -115,7 +115,7 @@ export class FakeWorld implements FaultTarget {
   mend(id: FaultId, link: Link): void {
     this.link("mend", id, link);
   }
-  gate(id: FaultId, link: Link, gate: Gate): void {
+  gate(id: FaultId, link: Link, gate: LinkGate): void {
     this.link("gate", id, link, ` ${JSON.stringify(gate)}`);
   }
   ungate(id: FaultId, link: Link): void {

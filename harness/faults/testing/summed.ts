@@ -23,7 +23,7 @@ class Summed implements Node<Message, Op> {
   private readonly checks: boolean;
   private value: unknown = null;
   /** At the first server: what was answered, so that a request which comes twice is carried out once. */
-  private readonly answered = new Map<string, unknown>();
+  private readonly completed = new Map<string, unknown>();
   /** At the others. */
   private readonly waiting = new Map<string, Request<Op>>();
 
@@ -66,11 +66,11 @@ class Summed implements Node<Message, Op> {
   }
 
   private carryOut(id: string, op: Op): unknown {
-    if (!this.answered.has(id)) {
+    if (!this.completed.has(id)) {
       if (op.f === "write") this.value = op.value;
-      this.answered.set(id, op.f === "read" ? this.value : null);
+      this.completed.set(id, op.f === "read" ? this.value : null);
     }
-    return this.answered.get(id);
+    return this.completed.get(id);
   }
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { catalogueFor, readCases } from "../../campaign/project/load.ts";
 import { findServer, initApp } from "../../cli/init/init-app.ts";
 import { readCodebase } from "../../cli/init/survey/codebase.ts";
-import { copyProject, type Mistake } from "../../dev/testing/fixtures/buggy-apps/projects.ts";
+import { type BuggyApp, copyProject } from "../../dev/testing/fixtures/buggy-apps/projects.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
@@ -12,7 +12,7 @@ import { inMacrotask } from "../../worlds/app/drain.ts";
 const registry = new URL(`../../../protocols/index.${import.meta.url.slice(-2)}`, import.meta.url).href;
 
 /** Returns the path of the scenario. */
-export async function initialised(name: Mistake, twin: "wrong" | "fixed", folder: string): Promise<string> {
+export async function initialised(name: BuggyApp, twin: "wrong" | "fixed", folder: string): Promise<string> {
   const project = copyProject(name, twin, folder);
   return join(project, (await initApp(findServer(project, readCodebase(project))!)).scenario);
 }

@@ -20,7 +20,7 @@ import type { CauseStep } from "./step.ts";
 
 /** Violations of these families do not show in the answers of clients. */
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
-const mostAnswers = 4;
+const maxResponses = 4;
 
 export interface Cause extends Advice {
   readonly headline: string;
@@ -91,14 +91,14 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     const end = trace.find((record) => record.kind === "return" && record.op === op);
     if (end === undefined) continue;
     add(end.cause === 0 ? end.n : end.cause, i === 0 ? 1 : 0.95);
-    const answer = trace[end.cause - 1];
-    if (answer?.kind !== "deliver") continue;
-    for (const n of eventsBehindState(run, changes, answer.from, answer.cause)) add(n, 0.85);
-    for (const n of findRetriedDeliveries(trace, op, answer)) add(n, 0.9);
+    const response = trace[end.cause - 1];
+    if (response?.kind !== "deliver") continue;
+    for (const n of eventsBehindState(run, changes, response.from, response.cause)) add(n, 0.85);
+    for (const n of findRetriedDeliveries(trace, op, response)) add(n, 0.9);
   }
   if (violation !== undefined && operations.length === 0 && !otherCauses.has(violation.family)) {
     // No operations are named, so use the answer at the time of the violation and those before it.
-    const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-mostAnswers);
+    const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-maxResponses);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }
   const facts = trace.filter((record) => record.kind === "fact");
@@ -120,12 +120,12 @@ function eventsBehindState({ trace }: TracedRun, changes: Changes, node: string,
 }
 
 /** For a request that arrived more than once: its first delivery (preferring one that caused a write) and its last. */
-function findRetriedDeliveries(trace: TracedRun["trace"], op: string, answer: Deliver): number[] {
+function findRetriedDeliveries(trace: TracedRun["trace"], op: string, response: Deliver): number[] {
   const invoke = trace.find((record) => record.kind === "invoke" && record.op === op);
-  const asked = trace[(trace[answer.cause - 1]?.cause ?? 0) - 1];
-  const client = answer.node;
+  const asked = trace[(trace[response.cause - 1]?.cause ?? 0) - 1];
+  const client = response.node;
   const came = trace.filter((record): record is Deliver => record.kind === "deliver" && record.from === client);
-  const own = came.filter(({ n }) => n > (invoke?.n ?? 0) && n < answer.n);
+  const own = came.filter(({ n }) => n > (invoke?.n ?? 0) && n < response.n);
   // Match a directly answered request by message name, and one that another node answered by id.
   const same =
     asked?.kind === "deliver" && asked.from === client

@@ -25,9 +25,9 @@ const alone: ReadonlySet<TraceRecord["kind"]> = new Set([
 ]);
 
 /** Bounds on the number of steps besides the violation. Beyond `fewest`, only events with enough weight are shown. */
-const [fewest, mostSteps] = [4, 9];
-/** Up to `fewFaults` faults are all shown. Of more, only the `mostFaults` most relevant are. */
-const [fewFaults, mostFaults] = [6, 4];
+const [fewest, maxSteps] = [4, 9];
+/** Up to `fewFaults` faults are all shown. Of more, only the `maxFaults` most relevant are. */
+const [fewFaults, maxFaults] = [6, 4];
 const littleToDo = 0.75;
 
 export type Weights = ReadonlyMap<number, number>;
@@ -39,7 +39,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
   const operations = operationWords(run, words);
   const causes = causesIn(trace);
   const clients = new Set(run.history.map(({ client }) => client));
-  const answered = new Set(trace.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
+  const completed = new Set(trace.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
   const lines = new Map<number, StoryLine[]>();
   for (const record of trace) {
     const line = storyLine(record, operations, causes);
@@ -53,7 +53,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
     if (record.atUs > endUs && alone.has(record.kind)) return [];
     // A client's state is its request, which the operation already shows.
     const own = clients.has(record.node) ? [] : (changes.get(record.n) ?? []);
-    const usual = weightOf(record, weights, own, answered);
+    const usual = weightOf(record, weights, own, completed);
     if (usual === 0) return [];
     const weight = Math.max(usual, usesLost(own, changes) ? 0.95 : 0, ends.get(record.n) ?? 0);
     const step = stepOf(
@@ -74,11 +74,11 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
     .sort((a, b) => b.weight - a.weight || b.step.n - a.step.n);
   const allFaults = others.filter(({ step }) => step.weight === "fault").map(({ step }) => step);
   // After shrinking each fault that is left is needed. Before, most have nothing to do with the violation.
-  const faults = allFaults.length <= fewFaults ? allFaults : rankFaults(trace, allFaults, weights, endUs).slice(0, mostFaults);
+  const faults = allFaults.length <= fewFaults ? allFaults : rankFaults(trace, allFaults, weights, endUs).slice(0, maxFaults);
   const rest = others
     .filter(({ step }) => step.weight !== "fault")
     .filter(({ weight }, i) => i < fewest || weight >= littleToDo)
-    .slice(0, mostSteps - Math.min(faults.length, mostFaults));
+    .slice(0, maxSteps - Math.min(faults.length, maxFaults));
   return [
     ...faults.flatMap((step) => [mergeWithEnd(step, trace, changes), ...endOfFault(step, trace, operations, endUs)]),
     ...[...rest, ...violation].map(({ step }) => step),
@@ -86,7 +86,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
 }
 
 /** A timer-driven step that repeats this often counts as routine. */
-const leastRoutine = 3;
+const minRoutineRepeats = 3;
 
 /** Finds routine steps such as health checks and pings. They are interchangeable and explain nothing. */
 function routineOf(trace: readonly TraceRecord[], candidates: readonly { readonly step: CauseStep }[]): ReadonlySet<CauseStep> {
@@ -96,7 +96,7 @@ function routineOf(trace: readonly TraceRecord[], candidates: readonly { readonl
     const key = [step.who, step.text, ...step.changes].join("|");
     groups.set(key, [...(groups.get(key) ?? []), step]);
   }
-  return new Set([...groups.values()].filter(({ length }) => length >= leastRoutine).flat());
+  return new Set([...groups.values()].filter(({ length }) => length >= minRoutineRepeats).flat());
 }
 
 function isBegunByTimer(trace: readonly TraceRecord[], n: number): boolean {
@@ -108,7 +108,12 @@ function isBegunByTimer(trace: readonly TraceRecord[], n: number): boolean {
 }
 
 /** An event's relevance. Faults have fixed weights, because every fault that survives shrinking matters. */
-function weightOf(record: TraceRecord, weights: Weights, changes: readonly StateChange[], answered: ReadonlySet<string>): number {
+function weightOf(
+  record: TraceRecord,
+  weights: Weights,
+  changes: readonly StateChange[],
+  completed: ReadonlySet<string>,
+): number {
   const own = weights.get(record.n) ?? 0;
   switch (record.kind) {
     case "violation":
@@ -122,7 +127,7 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
       return record.phase !== "begin" || stopsNode(record) || isSearchFault(record) ? 0 : 0.75;
     case "invoke":
       // An answered operation is shown at its answer.
-      return answered.has(record.op) ? 0 : own;
+      return completed.has(record.op) ? 0 : own;
     case "return":
       // A return with a cause is shown with the delivery of its answer.
       return record.cause === 0 ? own : 0;

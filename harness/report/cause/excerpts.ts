@@ -11,7 +11,7 @@ export interface Excerpt extends Mark, SourceLines {
 }
 
 /** The maximum number of excerpts. The most informative come first. */
-const most = 2;
+const max = 2;
 /** The number of context lines before and after the marked line. */
 const around = 3;
 
@@ -32,7 +32,7 @@ export function excerptsOf({ steps, departure }: Cause, source: (site: string) =
   const sites = new Set<string>();
   const excerpts: Excerpt[] = [];
   for (const mark of marks) {
-    if (excerpts.length === most || sites.has(mark.site)) continue;
+    if (excerpts.length === max || sites.has(mark.site)) continue;
     sites.add(mark.site);
     const line = Number(/:(\d+)/.exec(mark.site)?.[1]);
     const found = source(mark.site);

@@ -79,7 +79,7 @@ it("counts similar operations instead of listing each", () => {
   const model: Model<number, { readonly f: string; readonly value?: unknown }, unknown> = {
     name: "sum",
     init: 0,
-    step: (sum, { f, value }, answer) => (f === "write" ? sum + Number(value) : answer === sum ? sum : undefined),
+    step: (sum, { f, value }, response) => (f === "write" ? sum + Number(value) : response === sum ? sum : undefined),
   };
   const violation = { family: "linearizable", check: "linearizable", sentence: "wrong", atUs: 3_000 } as const;
   const headlineAfter = headline(judgedBy(model as never, { ...run, history: twice, violation }), {

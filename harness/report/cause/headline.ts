@@ -16,14 +16,14 @@ export interface Headline {
   because?(reason: string | undefined): string;
 }
 
-const mostNamed = 4;
+const maxNamed = 4;
 
 /** Undefined when nothing was violated. An invariant's own sentence names its nodes and values already. */
 export function headline(run: TracedRun, words: Words): Headline | undefined {
   const { violation } = run;
   if (violation === undefined) return undefined;
   const own = { sentence: visible(violation.sentence), operations: [] };
-  if (violation.check === "liveness") return unansweredHeadline(run, words) ?? own;
+  if (violation.check === "liveness") return noResponseHeadline(run, words) ?? own;
   if (violation.check === "responses")
     return { ...own, operations: run.history.filter(({ id }) => id === violation.data?.["operation"]) };
   const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
@@ -43,15 +43,19 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
 }
 
 /** "4", "3 or 4". Undefined if the answers are not known, or too many to be listed. */
-function expectedText(operations: ResultWords, culprit: RecordedOperation, answers: readonly unknown[] = []): string | undefined {
-  const texts = [...new Set(answers.map((output) => quoted(answerText(operations, { ...culprit, output }))))];
-  if (texts.length === 0 || texts.length > mostNamed) return undefined;
+function expectedText(
+  operations: ResultWords,
+  culprit: RecordedOperation,
+  responses: readonly unknown[] = [],
+): string | undefined {
+  const texts = [...new Set(responses.map((output) => quoted(responseText(operations, { ...culprit, output }))))];
+  if (texts.length === 0 || texts.length > maxNamed) return undefined;
   return texts.length === 1 ? texts[0] : `${texts.slice(0, -1).join(", ")} or ${texts.at(-1)}`;
 }
 
-const quoted = (answer: string): string => (/ /.test(answer) && !/^["[{]/.test(answer) ? `"${answer}"` : answer);
+const quoted = (response: string): string => (/ /.test(response) && !/^["[{]/.test(response) ? `"${response}"` : response);
 
-const answerText = (operations: ResultWords, { id, outcome, output }: RecordedOperation): string =>
+const responseText = (operations: ResultWords, { id, outcome, output }: RecordedOperation): string =>
   operations.result({ op: id, outcome, output });
 
 /** `said`: what the culprit returned. `hasExpected`: it says what was expected too, so that the rest gives the reason. */
@@ -84,11 +88,11 @@ function contradictionHeadline(
       words.model?.readOnly?.(operation.input, operation.output) !== true,
   );
   const twice = describeDuplicate(run.history, culprit);
-  if (twice !== undefined) return { sentence: `${said}: ${twice}.`, operations: [culprit, ...done.slice(-mostNamed)] };
-  const last = mergeEqualPhrases(done.slice(-mostNamed), phrase);
+  if (twice !== undefined) return { sentence: `${said}: ${twice}.`, operations: [culprit, ...done.slice(-maxNamed)] };
+  const last = mergeEqualPhrases(done.slice(-maxNamed), phrase);
   const until =
     last.length === 0 ? (hasExpected ? "" : ", which no earlier operation explains") : `; before that, ${last.join(", then ")}`;
-  return { sentence: `${said}${until}.`, operations: [culprit, ...done.slice(-mostNamed)] };
+  return { sentence: `${said}${until}.`, operations: [culprit, ...done.slice(-maxNamed)] };
 }
 
 /**
@@ -134,8 +138,8 @@ function mergeEqualPhrases(operations: readonly RecordedOperation[], phrase: Phr
 
 /** Lists the last phrases, which explain most, and counts the rest. */
 function joinPhrases(phrases: readonly string[]): string {
-  const left = phrases.length - mostNamed;
-  return `${left > 0 ? `${left} other operations had ended, then ` : ""}${phrases.slice(-mostNamed).join(", then ")}`;
+  const left = phrases.length - maxNamed;
+  return `${left > 0 ? `${left} other operations had ended, then ` : ""}${phrases.slice(-maxNamed).join(", then ")}`;
 }
 
 type Tense = "did" | "had";
@@ -153,10 +157,10 @@ function phrases(operations: OperationWords & ResultWords): Phrase {
         : `${times === 2 ? "two" : times} operations "${words}" of ${client}`;
     const had = tense === "had" ? "had " : "";
     if (outcome === "info") return `${asked} ${had}ended with an unknown outcome`;
-    const answer = answerText(operations, operation);
-    if (answer === "ok") return `${asked} ${tense === "had" ? "had been" : "was"} acknowledged`;
-    if (outcome === "fail") return `${asked} ${had}${answer}`;
-    return `${asked} ${had}returned ${quoted(answer)}`;
+    const response = responseText(operations, operation);
+    if (response === "ok") return `${asked} ${tense === "had" ? "had been" : "was"} acknowledged`;
+    if (outcome === "fail") return `${asked} ${had}${response}`;
+    return `${asked} ${had}returned ${quoted(response)}`;
   };
 }
 
@@ -173,15 +177,15 @@ export function openOperations({ history }: TracedRun): readonly RecordedOperati
   );
 }
 
-function unansweredHeadline(run: TracedRun, words: Words): Headline | undefined {
+function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined {
   const open = openOperations(run);
   const [first, ...others] = open;
   if (first === undefined) return undefined;
   const clients = [...new Set(open.map(({ client }) => client))];
   const healUs = run.trace.find(({ kind }) => kind === "heal")?.atUs ?? first.invokedAtUs;
   // What was asked before the heal may still have been answered after it.
-  const answered = run.history.filter(({ client, outcome }) => clients.includes(client) && outcome === "ok");
-  const sinceUs = Math.max(healUs, ...answered.map(({ returnedAtUs }) => returnedAtUs));
+  const succeeded = run.history.filter(({ client, outcome }) => clients.includes(client) && outcome === "ok");
+  const sinceUs = Math.max(healUs, ...succeeded.map(({ returnedAtUs }) => returnedAtUs));
   const calm = run.trace.some(({ kind }) => kind === "fault") ? "all faults had ended" : "there was no fault";
   const last = `"${operationWords(run, words).asked(first.id)}"`;
   const asked =

@@ -9,8 +9,8 @@ type Send = Extract<TraceRecord, { kind: "send" }>;
 type Drop = Extract<TraceRecord, { kind: "drop" }>;
 
 /** A message that is sent more often than this counts as periodic, like a heartbeat. */
-const mostSent = 2;
-const mostReported = 2;
+const maxSent = 2;
+const maxReported = 2;
 
 /** `untilUs`: when the violation was found. */
 export function missedMessages(trace: readonly TraceRecord[], untilUs: number): CauseStep[] {
@@ -29,8 +29,8 @@ export function missedMessages(trace: readonly TraceRecord[], untilUs: number): 
     if (isFault && (record.fate === "lost" || record.fate === "cut")) missed.set(key, record);
   }
   return [...missed]
-    .filter(([key, { channel }]) => channel === "message" && !arrived.has(key) && sent.get(key)! <= mostSent)
-    .slice(0, mostReported)
+    .filter(([key, { channel }]) => channel === "message" && !arrived.has(key) && sent.get(key)! <= maxSent)
+    .slice(0, maxReported)
     .map(([, record]) => ({
       n: record.n,
       atUs: record.atUs,

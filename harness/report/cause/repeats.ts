@@ -19,10 +19,10 @@ export interface Repeat {
 
 type Send = Extract<TraceRecord, { kind: "send" }>;
 
-const least = 3;
+const min = 3;
 
 /** Messages repeated since the heal: refusals first, then those involving `clients`, then the most frequent. */
-export function findRepeats({ trace }: TracedRun, clients: readonly string[], most: number): Repeat[] {
+export function findRepeats({ trace }: TracedRun, clients: readonly string[], max: number): Repeat[] {
   const heal = trace.findIndex(({ kind }) => kind === "heal");
   const groups = new Map<string, { readonly first: Send; readonly to: Set<string>; last: Send; times: number }>();
   for (const record of trace.slice(Math.max(0, heal))) {
@@ -39,7 +39,7 @@ export function findRepeats({ trace }: TracedRun, clients: readonly string[], mo
   const weight = ({ refuses, who, to, times }: Repeat): number =>
     (refuses ? 1_000_000 : 0) + (clients.some((client) => client === who || to.includes(client)) ? 100_000 : 0) + times;
   return [...groups.values()]
-    .filter(({ times }) => times >= least)
+    .filter(({ times }) => times >= min)
     .map(({ first, to, last, times }): Repeat => {
       const refuses =
         flags(first).some(([, value]) => value === false) ||
@@ -47,7 +47,7 @@ export function findRepeats({ trace }: TracedRun, clients: readonly string[], mo
       return { who: first.node, to: [...to].sort(), what: wordsOf(first), times, refuses, n: last.n, atUs: last.atUs };
     })
     .sort((a, b) => weight(b) - weight(a))
-    .slice(0, most);
+    .slice(0, max);
 }
 
 export function describeRepeat({ what, to, times }: Repeat): string {

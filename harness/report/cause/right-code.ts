@@ -23,7 +23,7 @@ export interface Departure {
   readonly mends: boolean;
 }
 
-const most = 3;
+const max = 3;
 const longest = 90;
 
 type Trace = readonly TraceRecord[];
@@ -160,7 +160,7 @@ function summarizeEffects(records: Trace): string[] {
   const texts = [
     ...new Set((significant.length > 0 ? significant : records).map((record) => cut(describeEffect(record), longest))),
   ];
-  return texts.length <= most ? texts : [...texts.slice(0, most), `${texts.length - most} more`];
+  return texts.length <= max ? texts : [...texts.slice(0, max), `${texts.length - max} more`];
 }
 
 /** If two effects differ only in their contents, describes just the differing fields. */
@@ -171,7 +171,7 @@ function describeFieldDifferences(
   if (right === undefined || wrong === undefined || right.kind !== wrong.kind || nameEffect(right) !== nameEffect(wrong))
     return undefined;
   const all = places(right, wrong).filter(({ path }) => !/^(?:atUs|cause|fate|by)\b/.test(path));
-  if (all.length === 0 || all.length > most) return undefined;
+  if (all.length === 0 || all.length > max) return undefined;
   const side = (of: "left" | "right"): string =>
     `${nameEffect(right)} with ${all.map((place) => `${place.path.replace(/^(?:value|data|message)\.?/, "") || "value"} ${formatValue(place[of])}`).join(", ")}`;
   return { right: cut(side("left"), longest), wrong: cut(side("right"), longest) };

@@ -28,7 +28,7 @@ export function handlerOf(trace: Trace, n: number): number {
 
 /** The share of an event's weight that passes to its causes. State lost in a crash is the most common cause. */
 const weights = { message: 0.8, state: 0.85, lost: 1, timer: 0.4 } as const;
-const least = 0.15;
+const min = 0.15;
 
 /** The weight of each event that led to one of `ends`, from 1 downwards. `ends`: events with the weight that they begin with. */
 export function slice(
@@ -41,7 +41,7 @@ export function slice(
   for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
     const [n, weight] = next;
     const record = trace[n - 1];
-    if (record === undefined || weight < least || (found.get(n) ?? 0) >= weight) continue;
+    if (record === undefined || weight < min || (found.get(n) ?? 0) >= weight) continue;
     found.set(n, weight);
     const lead = (to: number, share: number): void => {
       if (to > 0 && to < n) queue.push([to, weight * share]);

@@ -84,7 +84,7 @@ export function lastChangesOf(
 
 const longestValue = 44;
 /** The maximum number of differences shown for a large value. */
-const mostPlaces = 2;
+const maxPlaces = 2;
 
 /** "votedFor n2 -> null" */
 export function describeChange({ field, before, after }: StateChange): string {
@@ -93,7 +93,7 @@ export function describeChange({ field, before, after }: StateChange): string {
     return `${visible(field)} ${describePair(was, is)}`;
   const inner = places({ value: before } as unknown as TraceRecord, { value: after } as unknown as TraceRecord);
   return inner
-    .slice(0, mostPlaces)
+    .slice(0, maxPlaces)
     .map(
       ({ path, left, right }) =>
         `${visible(path.replace(/^value/, field).replace(/\.$/, '[""]'))} ${describePair(formatValue(left), formatValue(right))}`,

@@ -35,7 +35,7 @@ export interface CauseStep {
   readonly weight: "violation" | "fault" | "operation" | "fact" | "message";
 }
 
-const mostChanges = 2;
+const maxChanges = 2;
 
 export function stepOf(
   record: TraceRecord,
@@ -59,13 +59,13 @@ export function stepOf(
     ({ after, lost }) => lost || line === undefined || typeof after === "object" || !said.has(String(after)),
   );
   const site = trace.find(({ cause, site: where }) => cause === n && where !== undefined)?.site ?? record.site;
-  const marks = record.kind === "crash" ? crashMarks(record, trace) : answerMark(record, trace);
+  const marks = record.kind === "crash" ? crashMarks(record, trace) : responseMark(record, trace);
   return {
     n,
     atUs,
     who: line?.who ?? node,
     text,
-    changes: news.slice(0, mostChanges).map(describeChange),
+    changes: news.slice(0, maxChanges).map(describeChange),
     ...(site === undefined ? {} : { site }),
     ...(marks.length === 0 ? {} : { marks }),
     weight: weightOfRank(line?.rank),
@@ -156,7 +156,7 @@ function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
 }
 
 /** The source line that sent the answer which a client receives. */
-function answerMark(record: TraceRecord, trace: readonly TraceRecord[]): Mark[] {
+function responseMark(record: TraceRecord, trace: readonly TraceRecord[]): Mark[] {
   if (record.kind !== "deliver" || record.channel !== "answer") return [];
   const site = trace[record.cause - 1]?.site;
   return site === undefined ? [] : [{ site, says: `${record.from} responds to ${record.node}` }];
@@ -182,5 +182,5 @@ export function mergeWithEnd(
   const lost = (isMachine ? [] : (changes.get(over.n) ?? [])).toSorted(
     (a, b) => Number(isSignificant(b)) - Number(isSignificant(a)),
   );
-  return { ...step, text: `${step.text}, restarts after ${lasted}`, changes: lost.slice(0, mostChanges).map(describeChange) };
+  return { ...step, text: `${step.text}, restarts after ${lasted}`, changes: lost.slice(0, maxChanges).map(describeChange) };
 }

@@ -32,7 +32,7 @@ export function parseExplanations(page: string): readonly Group[] {
 
 function parseSection(section: string): Explanation {
   const [heading = "", ...blocks] = section.trim().split(/\n{2,}/);
-  const mistake = (expected: string): never => {
+  const fail = (expected: string): never => {
     throw new Error(`docs/reference/errors.md, section ${heading}: expected ${expected}`);
   };
   /** Removes the next block if it has this form, and returns the form's group. */
@@ -41,15 +41,15 @@ function parseSection(section: string): Explanation {
     if (found !== undefined) blocks.shift();
     return found;
   };
-  const list = (): string[] => (take(/^- (.+)$/s) ?? mistake("a list")).split("\n- ").map(plainText);
+  const list = (): string[] => (take(/^- (.+)$/s) ?? fail("a list")).split("\n- ").map(plainText);
 
-  const code = codes.find((one) => heading === `\`${one}\``) ?? mistake("a code of harness/codes.ts, in backquotes");
-  const title = plainText(take(/^\*\*(.+)\.\*\*$/) ?? mistake("a title in bold that ends with a full stop"));
-  const example = take(/^```text\n(.+)\n```$/s) ?? mistake("an example in a ```text block after the title");
-  const means = plainText(take(/^(.+)$/s) ?? mistake("a paragraph after the example"));
+  const code = codes.find((one) => heading === `\`${one}\``) ?? fail("a code of harness/codes.ts, in backquotes");
+  const title = plainText(take(/^\*\*(.+)\.\*\*$/) ?? fail("a title in bold that ends with a full stop"));
+  const example = take(/^```text\n(.+)\n```$/s) ?? fail("an example in a ```text block after the title");
+  const means = plainText(take(/^(.+)$/s) ?? fail("a paragraph after the example"));
   const causes = take(/^(Usual causes):$/) === undefined ? [] : list();
-  const todo = take(/^(What to do):$/) === undefined ? mistake('"What to do:" after one paragraph and its causes') : list();
-  if (blocks.length > 0) mistake('nothing after the list under "What to do:"');
+  const todo = take(/^(What to do):$/) === undefined ? fail('"What to do:" after one paragraph and its causes') : list();
+  if (blocks.length > 0) fail('nothing after the list under "What to do:"');
   // In the terminal a title follows its code and a colon.
   const lowered = title.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase());
   return { code, title: lowered, example: example.replace(/\s+/g, " "), means, causes, todo };

@@ -19,7 +19,7 @@ export interface Side {
 const following = { first: 6, last: 3 } as const;
 const longestLine = 160;
 /** The maximum number of differing fields shown, and the maximum length of each value. */
-const [mostPlaces, longestValue] = [3, 60] as const;
+const [maxPlaces, longestValue] = [3, 60] as const;
 
 /** `where`: the scenario and the seed. The whole text, without colours. */
 export function diffLines(where: string, left: Side, right: Side, found: Difference | undefined, words: Words): string[] {
@@ -78,11 +78,11 @@ function placeLines(one: Side, other: Side, { left, right }: Difference, words: 
   const all = places(left, right);
   return [
     "fields that differ",
-    ...all.slice(0, mostPlaces).map((place) => {
+    ...all.slice(0, maxPlaces).map((place) => {
       const [a, b] = truncateAtDifference(valueText(place.left), valueText(place.right));
       return `  ${visible(place.path)}: ${a} in ${one.name}, ${b} in ${other.name}`;
     }),
-    ...(all.length <= mostPlaces ? [] : [`  (${count(all.length - mostPlaces, "more place")})`]),
+    ...(all.length <= maxPlaces ? [] : [`  (${count(all.length - maxPlaces, "more place")})`]),
   ];
 }
 

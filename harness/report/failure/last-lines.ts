@@ -4,9 +4,9 @@ import type { TracedRun } from "../../run/run.ts";
 import { cut, visible } from "../words/text.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
 
-const mostLines = 5;
+const maxLines = 5;
 const longest = 300;
-const mostNodes = 3;
+const maxNodes = 3;
 const maxStuckNodes = 5;
 
 /**
@@ -50,7 +50,7 @@ function printedLines({ violation, trace }: TracedRun, node: string): string[] {
     else runs.push({ line, times: 1 });
   }
   const last = runs
-    .slice(-mostLines)
+    .slice(-maxLines)
     .map(({ line, times }) => `  ${visible(cut(line, longest))}${times > 1 ? ` (${times} times)` : ""}`);
   return last.length === 0 ? [] : ["", `${node} printed last:`, ...last];
 }
@@ -62,7 +62,7 @@ function failedNodes({ violation, states }: TracedRun): readonly string[] {
     const last = new Map(
       states.filter(({ changed }) => "process" in changed).map(({ node, changed }) => [node, changed["process"]]),
     );
-    return [...last.keys()].filter((node) => last.get(node) === "down").slice(0, mostNodes);
+    return [...last.keys()].filter((node) => last.get(node) === "down").slice(0, maxNodes);
   }
   return typeof node === "string" && (violation?.family === "contract" || violation?.code === "cannot-start") ? [node] : [];
 }

@@ -7,7 +7,7 @@ import type { Setting } from "../reporter.ts";
 import type { PageCause, SourceFile, StoryStep } from "./model.ts";
 
 /** The maximum number of source lines in a page, which may be loaded over a slow link. */
-const mostLines = 600;
+const maxLines = 600;
 
 export function causePart({ headline, steps, departure, race, nearest, rows, remedy }: Cause): PageCause {
   return {
@@ -41,7 +41,7 @@ export function sourcePart(
   const own = cause === undefined ? [] : [...excerptsOf(cause, source), ...cause.steps].flatMap(({ site }) => site ?? []);
   const sites = new Set([...own, ...trace.flatMap(({ site }) => site ?? [])]);
   const files = new Map<string, Map<number, string>>();
-  let left = mostLines;
+  let left = maxLines;
   for (const site of sites) {
     const found = source(site);
     if (found === undefined) continue;

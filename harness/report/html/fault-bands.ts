@@ -7,7 +7,7 @@ import { visible } from "../words/text.ts";
 import type { FaultBand } from "./model.ts";
 
 /** More links than this are not named. */
-const mostLinks = 6;
+const maxLinks = 6;
 
 type FaultRecord = Extract<TraceRecord, { kind: "fault" }>;
 
@@ -78,5 +78,5 @@ function whereOf(trace: readonly TraceRecord[], id: string): string | undefined 
   if (first === undefined) return undefined;
   const common = first.filter((node) => rest.every((link) => link.includes(node)));
   if (common.length === 1) return common[0];
-  return links.size > mostLinks ? undefined : [...links.keys()].sort().join(", ");
+  return links.size > maxLinks ? undefined : [...links.keys()].sort().join(", ");
 }

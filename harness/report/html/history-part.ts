@@ -18,7 +18,7 @@ export function runHistory(run: TracedRun, words: Words): PageHistory {
       process,
       client,
       asked,
-      text: outcome === "ok" ? visible(words.describe(input, output)) : describeUnanswered(asked, outcome, reason),
+      text: outcome === "ok" ? visible(words.describe(input, output)) : describeNoResponse(asked, outcome, reason),
       outcome,
       fromUs: invokedAtUs,
       toUs: Number.isFinite(endUs) ? endUs : null,
@@ -30,7 +30,7 @@ export function runHistory(run: TracedRun, words: Words): PageHistory {
   return { operations, timed: true, ...(shown !== undefined && { judged: pageJudgement(shown) }) };
 }
 
-function describeUnanswered(asked: string, outcome: "fail" | "info", reason: string | undefined): string {
+function describeNoResponse(asked: string, outcome: "fail" | "info", reason: string | undefined): string {
   const because = reason === undefined ? "" : `: ${visible(reason)}`;
   return `${asked} -> ${outcome === "fail" ? "failed" : "outcome unknown"}${because}`;
 }

@@ -40,18 +40,18 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
 };
 const kinds = Object.keys(shapes) as readonly Kind[];
 
-/** The most characters of a text on a page, and the most once all values together have `mostCharacters`. */
+/** The most characters of a text on a page, and the most once all values together have `maxCharacters`. */
 const longestValue = 10_000;
 const shortestValue = 500;
-const mostCharacters = 10_000_000;
+const maxCharacters = 10_000_000;
 
 /** The value with its texts and lists cut, each with a note. */
-function withShortTexts(value: unknown, most: number): unknown {
-  if (typeof value === "string") return shortened(value, most);
+function withShortTexts(value: unknown, max: number): unknown {
+  if (typeof value === "string") return shortened(value, max);
   if (typeof value !== "object" || value === null) return value;
   if (!Array.isArray(value))
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withShortTexts(inner, most)]));
-  const kept = value.slice(0, most / 10).map((inner) => withShortTexts(inner, most));
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withShortTexts(inner, max)]));
+  const kept = value.slice(0, max / 10).map((inner) => withShortTexts(inner, max));
   return kept.length === value.length ? kept : [...kept, `... (${value.length - kept.length} more items are cut)`];
 }
 
@@ -71,9 +71,9 @@ export class Values {
     let place = this.places.get(text);
     if (place === undefined) {
       // A page with every byte of large messages would not open.
-      const most = this.characters > mostCharacters ? shortestValue : longestValue;
-      this.characters += Math.min(text.length, most);
-      place = this.all.push(text.length > most ? withShortTexts(value, most) : value);
+      const max = this.characters > maxCharacters ? shortestValue : longestValue;
+      this.characters += Math.min(text.length, max);
+      place = this.all.push(text.length > max ? withShortTexts(value, max) : value);
       this.places.set(text, place);
     }
     this.known.set(value, place);

@@ -22,7 +22,7 @@ export interface RecordedHistory {
 }
 
 /** More operations are not drawn. */
-const mostOperations = 20_000;
+const maxOperations = 20_000;
 /** Times beyond a day count from some epoch: the page counts from the first. */
 const dayUs = 86_400_000_000;
 
@@ -50,10 +50,10 @@ export function recordedPage(recorded: RecordedHistory): RunPage {
       ["decided by", engine],
       ...(left === 0
         ? []
-        : [["not drawn", `${count(left, "operation")}: a page shows at most ${mostOperations}`] as [string, string]]),
+        : [["not drawn", `${count(left, "operation")}: a page shows at most ${maxOperations}`] as [string, string]]),
     ],
     commands: [],
-    endUs: ends.reduce((most, end) => Math.max(most, end), 0),
+    endUs: ends.reduce((max, end) => Math.max(max, end), 0),
     faults: bands,
     history,
   };
@@ -106,10 +106,10 @@ function selectOperations(
   all: PageJudgement,
   clock: Clock,
 ): { readonly history: PageHistory; readonly left: number } {
-  const end = Math.min(operations.length, Math.max(mostOperations, (all.culprit ?? all.core[0] ?? 0) + mostOperations / 4));
-  const from = Math.max(0, end - mostOperations);
+  const end = Math.min(operations.length, Math.max(maxOperations, (all.culprit ?? all.core[0] ?? 0) + maxOperations / 4));
+  const from = Math.max(0, end - maxOperations);
   // The operations that contradict each other may lie far apart, so they take the place of the earliest ones.
-  const outside = [...new Set(all.core)].filter((of) => of < from || of >= end).slice(0, mostOperations / 4);
+  const outside = [...new Set(all.core)].filter((of) => of < from || of >= end).slice(0, maxOperations / 4);
   const within = Array.from({ length: end - from }, (_, i) => from + i);
   const core = new Set(all.core);
   const kept = [...outside, ...within.filter((of, i) => i >= outside.length || core.has(of))].sort((a, b) => a - b);
@@ -152,8 +152,8 @@ function faultBands(
     timed && timeNs !== undefined ? Math.round(timeNs / 1000 - sinceUs) : after - 0.5;
   const drawn = timed ? faults.filter(({ timeNs }) => timeNs !== undefined) : faults;
   const last = timed
-    ? drawn.reduce((most, fault) => Math.max(most, at(fault)), 0)
-    : operations.reduce((most, { invoked, returned }) => Math.max(most, invoked, Number.isFinite(returned) ? returned : 0), 0);
+    ? drawn.reduce((max, fault) => Math.max(max, at(fault)), 0)
+    : operations.reduce((max, { invoked, returned }) => Math.max(max, invoked, Number.isFinite(returned) ? returned : 0), 0);
   return faultIntervals(drawn).map(({ from, to, value, lasts }) => {
     const words = value === null || value === undefined ? "" : cut(typeof value === "string" ? value : formatData(value), 80);
     const fromUs = at(from);

@@ -17,7 +17,7 @@ import { htmlDocument } from "./document.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";
 import { pack, packState, unpack, unpackState, Values } from "./pack.ts";
-import { mostRecords, runPage } from "./run-page.ts";
+import { maxRecords, runPage } from "./run-page.ts";
 import { storyStepsOf } from "./steps.ts";
 import { suitePage } from "./suite-page.ts";
 
@@ -71,9 +71,9 @@ describe("the page of a failure", () => {
   });
 
   it("leaves out the earliest records of a run that is too long, and counts them", () => {
-    const many = traceOf(Array.from({ length: mostRecords + 7 }, (_, i) => [i, "n1", { kind: "sync" }] as const));
+    const many = traceOf(Array.from({ length: maxRecords + 7 }, (_, i) => [i, "n1", { kind: "sync" }] as const));
     const { diagram } = runPage(reportedRun(scenario, { ...run, trace: many }), setting);
-    expect([diagram!.left, diagram!.trace.rows.length]).toEqual([8, mostRecords]);
+    expect([diagram!.left, diagram!.trace.rows.length]).toEqual([8, maxRecords]);
   });
 
   it("does not let a protocol's data close the script tag or load anything", () => {

@@ -23,7 +23,7 @@ import { storyStepsOf } from "./steps.ts";
 /** A few more lines than on a terminal: a page scrolls. */
 const longestStory = 30;
 /** More records are not drawn: the earliest are left out. */
-export const mostRecords = 20_000;
+export const maxRecords = 20_000;
 
 export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { run, origin, scenario, failure, why } = reported;
@@ -150,13 +150,13 @@ function numberViolation(trace: readonly TraceRecord[], headline: string | undef
     if (found.kind !== "violation") return found;
     const record = headline === undefined ? found : { ...found, sentence: headline };
     if (record.n !== 0) return record;
-    const answer = trace.slice(0, i).findLast(({ kind, atUs }) => kind === "return" && atUs === record.atUs);
-    return { ...record, n: (trace[i - 1]?.n ?? 0) + 0.5, cause: answer?.n ?? 0 };
+    const response = trace.slice(0, i).findLast(({ kind, atUs }) => kind === "return" && atUs === record.atUs);
+    return { ...record, n: (trace[i - 1]?.n ?? 0) + 0.5, cause: response?.n ?? 0 };
   });
 }
 
 function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[]): Diagram {
-  const drawn = trace.slice(-mostRecords);
+  const drawn = trace.slice(-maxRecords);
   const firstN = drawn[0]?.n ?? 0;
   const values = new Values();
   const packed = pack(drawn, values);

@@ -50,7 +50,7 @@ export interface OperationTrail {
  */
 export function followOperation(view: View, op: string): OperationTrail {
   const invoke = view.records.find((record) => record.kind === "invoke" && record.op === op);
-  const answer = view.records.find((record) => record.kind === "return" && record.op === op);
+  const response = view.records.find((record) => record.kind === "return" && record.op === op);
   const found = new Set<number>();
   let id: string | undefined;
   if (invoke !== undefined) {
@@ -62,9 +62,9 @@ export function followOperation(view: View, op: string): OperationTrail {
       id ??= String((record.message as { readonly id?: unknown }).id);
     }
   }
-  if (answer !== undefined) {
-    found.add(answer.n);
-    for (const n of causesOf(view, answer.n)) if (n >= (invoke?.n ?? 0)) found.add(n);
+  if (response !== undefined) {
+    found.add(response.n);
+    for (const n of causesOf(view, response.n)) if (n >= (invoke?.n ?? 0)) found.add(n);
   }
   if (id !== undefined) {
     for (const record of view.records) {
@@ -81,7 +81,7 @@ export function followOperation(view: View, op: string): OperationTrail {
     writes: records.filter(({ kind }) => kind === "write" || kind === "append" || kind === "truncate").length,
     nodes: view.lanes.map(({ id: lane }) => lane).filter((lane) => nodes.has(lane)),
     fromUs: records[0]?.atUs ?? 0,
-    toUs: (answer ?? records.at(-1))?.atUs ?? 0,
+    toUs: (response ?? records.at(-1))?.atUs ?? 0,
   };
 }
 

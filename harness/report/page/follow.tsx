@@ -18,7 +18,7 @@ interface Props {
 }
 
 /** More lines than this are counted, not shown. */
-const most = 400;
+const max = 400;
 
 export function FollowSection({ view, list, operations, found, cursor, onFollow, onCursor }: Props): JSX.Element {
   return (
@@ -42,7 +42,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
             {ms(found.fromUs)} to {ms(found.toUs)} ms. The diagram now shows only these.
           </p>
           <ol class="links followed">
-            {found.records.slice(0, most).map((n) => {
+            {found.records.slice(0, max).map((n) => {
               const record = recordOf(view, n)!;
               return (
                 <li key={n} class={isDisputedRecord(view, operations, n) ? "disputed" : undefined}>
@@ -53,7 +53,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
               );
             })}
           </ol>
-          {found.records.length > most && <p class="faint">and {found.records.length - most} more</p>}
+          {found.records.length > max && <p class="faint">and {found.records.length - max} more</p>}
         </>
       )}
     </section>

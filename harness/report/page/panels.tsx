@@ -20,7 +20,7 @@ interface Props {
 }
 
 /** The maximum number of causes, and of effects, that are listed. */
-const most = 12;
+const max = 12;
 
 export function EventPanel({
   view,
@@ -31,7 +31,7 @@ export function EventPanel({
   sources,
 }: Props & { readonly pinned: boolean; readonly sources: readonly SourceFile[] }): JSX.Element {
   const record = recordOf(view, cursor);
-  const causes = useMemo(() => causesOf(view, cursor).slice(0, most), [view, cursor]);
+  const causes = useMemo(() => causesOf(view, cursor).slice(0, max), [view, cursor]);
   const effects = useMemo(() => effectsOf(view, cursor), [view, cursor]);
   if (record === undefined) return <section class="panel" aria-label="the event" />;
   const item = (n: number): JSX.Element => {
@@ -58,11 +58,11 @@ export function EventPanel({
       )}
       <h4>what led to it</h4>
       {causes.length === 0 ? <p class="faint">no event of the trace led to it</p> : <ol class="links">{causes.map(item)}</ol>}
-      <h4>what followed {effects.length > most ? `(the first ${most} of ${effects.length})` : ""}</h4>
+      <h4>what followed {effects.length > max ? `(the first ${max} of ${effects.length})` : ""}</h4>
       {effects.length === 0 ? (
         <p class="faint">no event followed from it</p>
       ) : (
-        <ul class="links">{effects.slice(0, most).map(item)}</ul>
+        <ul class="links">{effects.slice(0, max).map(item)}</ul>
       )}
     </section>
   );

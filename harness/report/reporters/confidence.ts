@@ -133,14 +133,14 @@ function isCorrect({ scenario }: Campaign): boolean {
 }
 
 /** Up to this many protocols get a line each. With more, only totals are printed, and summary.json has the details. */
-const mostLines = 6;
+const maxLines = 6;
 
 /** The "what was tested" summary. Empty unless every campaign is as expected, because failures matter more. */
 export function confidenceLines(suite: Suite, measured: readonly Detection[], scores: readonly Scored[] = []): string[] {
   if (suite.interrupted || suite.campaigns.some(({ verdict }) => verdict !== "as expected")) return [];
   const all = confidence(suite, measured, scores);
   if (all.length === 0) return [];
-  if (all.length <= mostLines)
+  if (all.length <= maxLines)
     return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one)}`), ...ruledOut(suite)];
   const lacking = all.filter((one) => one.measured === undefined).length;
   const sum = (of: (one: Confidence) => number): number => all.reduce((total, one) => total + of(one), 0);

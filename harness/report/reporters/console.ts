@@ -48,7 +48,7 @@ const indent = 4;
 const verdictWidth = Math.max(...looks.map(([verdict]) => verdict.length));
 const runsWidth = "10000 runs".length;
 /** The maximum number of other seeds listed. The rest are only counted. */
-const mostSeeds = 10;
+const maxSeeds = 10;
 
 function lookOf(status: Standing): (typeof looks)[number] {
   return looks.find(([name]) => name === status)!;
@@ -106,8 +106,8 @@ function smallerLine(reported: ReportedRun, out: string, paint: Paint): string[]
 
 function otherSeeds({ otherSeeds: seeds, moreSeeds = 0 }: Failure): string[] {
   if (seeds.length === 0) return [];
-  const more = seeds.length > mostSeeds ? ` and ${seeds.length - mostSeeds + moreSeeds} more` : "";
-  return [`also at   ${seeds.length === 1 ? "seed" : "seeds"} ${seeds.slice(0, mostSeeds).join(", ")}${more}`];
+  const more = seeds.length > maxSeeds ? ` and ${seeds.length - maxSeeds + moreSeeds} more` : "";
+  return [`also at   ${seeds.length === 1 ? "seed" : "seeds"} ${seeds.slice(0, maxSeeds).join(", ")}${more}`];
 }
 
 /** What the failure needs, and the moment that decided it. */
@@ -230,7 +230,7 @@ export function campaignLines(
 }
 
 /** More failures than this are counted at the end; index.html has them all. */
-const mostNamed = 10;
+const maxNamed = 10;
 
 /**
  * Three lines per failure: headline, report path, replay command. Includes expected failures if there is only one
@@ -263,9 +263,9 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
       ];
     });
   });
-  const left = all.length - mostNamed;
+  const left = all.length - maxNamed;
   return [
-    ...all.slice(0, mostNamed).flatMap((lines) => ["", ...lines]),
+    ...all.slice(0, maxNamed).flatMap((lines) => ["", ...lines]),
     ...(left > 0 ? ["", `${count(left, "more failure")}: ${inFolder(out, "index.html")}`] : []),
   ];
 }

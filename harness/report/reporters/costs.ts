@@ -8,8 +8,9 @@ import { count, percent } from "../words/text.ts";
 /** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per answer, 2% lost, 1% cut" */
 export function campaignCosts({ metrics, operations }: Campaign): string {
   const { sent, lost, cut } = metrics.messages;
-  const answers = operations.ok + operations.fail;
-  const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages per response`;
+  const responseCount = operations.ok + operations.fail;
+  const each =
+    responseCount === 0 ? count(sent, "message") : `${Math.round((sent * 10) / responseCount) / 10} messages per response`;
   return [...formatDurations(metrics, metrics.unavailable.max), [each, ...formatShares(sent, { lost, cut })].join(", ")].join(
     "; ",
   );

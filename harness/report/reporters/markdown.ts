@@ -16,7 +16,7 @@ import { count, percent, visible } from "../words/text.ts";
 /**
  * GitHub limits a job summary to 1 MB, and a story takes up to about 3 kB. Further failures appear only in the table.
  */
-const mostStories = 50;
+const maxStories = 50;
 
 const marks: Readonly<Record<Standing, string>> = {
   "as expected": "\u2705",
@@ -131,11 +131,9 @@ export function markdown(suite: Suite, setting: Setting): string {
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(bad.length + known.length === 0 ? [] : [...table([...bad, ...known], setting), ""]),
     ...failures
-      .slice(0, mostStories)
+      .slice(0, maxStories)
       .flatMap(([campaign, failure]) => failureLines(campaign, failure, reported.get(failure)!, setting)),
-    ...(failures.length <= mostStories
-      ? []
-      : [`${count(failures.length - mostStories, "further failure")}: see index.html.`, ""]),
+    ...(failures.length <= maxStories ? [] : [`${count(failures.length - maxStories, "further failure")}: see index.html.`, ""]),
     ...testedSection(campaigns),
     ...(good.length === 0
       ? []

@@ -25,7 +25,7 @@ function describeMutation({ operator, name, places, through }: Outcome): readonl
     case "no-send":
       return [`the send${of} ${at}`, "can be removed"];
     case "no-reply":
-      return [`the ${answers[name] ?? "response"} ${at}`, "can be removed"];
+      return [`the ${responseMethods[name] ?? "response"} ${at}`, "can be removed"];
     case "no-timer":
       return [`the setTimer${called} ${at}`, "can be removed"];
     case "no-cancel":
@@ -41,7 +41,7 @@ function describeMutation({ operator, name, places, through }: Outcome): readonl
 }
 
 /** The method of ctx that gives each kind of answer. */
-const answers: Readonly<Record<string, string>> = { ok: "reply", fail: "fail", redirect: "redirect", info: "giveUp" };
+const responseMethods: Readonly<Record<string, string>> = { ok: "reply", fail: "fail", redirect: "redirect", info: "giveUp" };
 
 /** Shortens a source location by the folder that it shares with `other`. */
 function shortenSite(place: string, other: string): string {

@@ -36,14 +36,14 @@ type Point = z.output<typeof point>;
 export class TrendError extends CodedError {}
 
 function pointOf({ verdict, runs, digest, goals, operations, metrics }: SummaryCampaign): Point {
-  const answers = operations.ok + operations.fail;
+  const responseCount = operations.ok + operations.fail;
   const quantiles = (["failover", "unavailable", "latency"] as const).flatMap((figure) =>
     (["p50", "p95", "p99", "max"] as const).map((name) => [`${figure}.${name}`, metrics[figure][name]] as const),
   );
   const figures: (readonly [string, number | undefined])[] = [
-    ["answered", operations.asked === 0 ? undefined : Math.round((answers * 10_000) / operations.asked) / 100],
+    ["answered", operations.asked === 0 ? undefined : Math.round((responseCount * 10_000) / operations.asked) / 100],
     ...quantiles,
-    ["messages", answers === 0 ? undefined : Math.round((metrics.messages.sent * 100) / answers) / 100],
+    ["messages", responseCount === 0 ? undefined : Math.round((metrics.messages.sent * 100) / responseCount) / 100],
   ];
   return {
     verdict,

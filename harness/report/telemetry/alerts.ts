@@ -22,8 +22,8 @@ export function alertCause({ violation, observed, trace }: TracedRun): Cause | u
 }
 
 /** Rules that were not judged and never fired are only counted, if there are more than this. */
-const mostQuiet = 8;
-const mostReasons = 8;
+const maxQuietRules = 8;
+const maxReasons = 8;
 
 export const scoreColumns = ["alert", "due", "missed", "late", "mean delay", "longest", "fired", "false alarms"];
 
@@ -40,13 +40,13 @@ export function scoreParts({ runs, alerts, blindSpots, firstBlindSpots, notes }:
 } {
   const proven = alerts.filter(([, { unproven }]) => unproven < runs);
   const quiet = proven.filter(([, { fired, due, kind, isJudged }]) => fired === 0 && kind === "rule" && !(isJudged && due > 0));
-  const shown = quiet.length > mostQuiet ? proven.filter((one) => !quiet.includes(one)) : proven;
+  const shown = quiet.length > maxQuietRules ? proven.filter((one) => !quiet.includes(one)) : proven;
   const reasons = new Map<string, string[]>();
   for (const [name, { unproven, why }] of alerts) {
     const reason = `${unproven < runs ? ` in ${unproven} of ${count(runs, "run")}` : ""}: ${why}`;
     if (unproven > 0) reasons.set(reason, [...(reasons.get(reason) ?? []), name]);
   }
-  const [told, untold] = [[...reasons].slice(0, mostReasons), [...reasons.values()].slice(mostReasons).flat()];
+  const [told, untold] = [[...reasons].slice(0, maxReasons), [...reasons.values()].slice(maxReasons).flat()];
   const spots = firstBlindSpots.map(({ seed, fromMs, toMs, harm, faults }) => {
     const during = faults.length === 0 ? "" : `, during ${faults.slice(0, 3).join(" and ")}`;
     return `blind spot: at seed ${seed}, ${harm} from ${formatTime(fromMs)} to ${formatTime(toMs)}${during}, and nothing fired`;

@@ -11,7 +11,7 @@ export interface Causality {
 }
 
 /** After an operation has returned, so many more handlers count as its work. A heartbeat that it set off would go on for ever. */
-const mostAfterwards = 60;
+const maxHandlersAfterReturn = 60;
 
 const known = new WeakMap<readonly TraceRecord[], Causality>();
 
@@ -34,7 +34,7 @@ export function causalityOf({ trace, world }: TracedRun): Causality {
     if (record.kind === "return") afterwards.set(record.op, 0);
     const since = afterwards.get(operation.op);
     if (since !== undefined && (record.kind === "timer" || record.kind === "deliver")) {
-      if (since >= mostAfterwards || (record.kind === "timer" && !sharesTimer)) continue;
+      if (since >= maxHandlersAfterReturn || (record.kind === "timer" && !sharesTimer)) continue;
       afterwards.set(operation.op, since + 1);
     }
     operations.set(record.n, operation);

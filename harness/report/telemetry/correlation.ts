@@ -16,7 +16,7 @@ interface Request {
 }
 
 const traceparent = "traceparent";
-const mostLines = 5;
+const maxLines = 5;
 
 /** The requests that operations caused, each once, however often TCP sent it. */
 function requestsOf(run: TracedRun, header: string, monitor: string | undefined): readonly Request[] {
@@ -70,7 +70,7 @@ export function correlationLines(run: TracedRun, { observe }: Pick<Scenario, "ob
   }
   if (observe?.header !== undefined && owners.size === 0) return [`no request carries the header ${header}`];
   const lines = [...breaks].map(([what, { example, ops }]) => `${what}: ${example} (${count(ops.size, "operation")})`);
-  return lines.slice(0, mostLines).map(visible);
+  return lines.slice(0, maxLines).map(visible);
 }
 
 /** 8 hexadecimal digits for each part, never all 0. */

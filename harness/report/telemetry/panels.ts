@@ -18,23 +18,23 @@ export interface Panel {
   readonly threshold?: number;
 }
 
-const [mostRules, mostSignals] = [6, 12];
+const [maxRules, maxSignals] = [6, 12];
 /** Of one panel of the report. */
-const [mostSeries, mostPoints] = [6, 240];
+const [maxSeries, maxPoints] = [6, 240];
 
 /** What clients saw, what the alerts compare, and then every metric of the system. */
 export function panelsOf(reported: ReportedRun): readonly Panel[] {
   const metrics = metricsOfRun(reported);
   const window = `[${formatMs(4 * metrics.stepMs)}]`;
   const types = new Map([...metrics.types].filter(([name]) => !name.startsWith("seedquake_")));
-  const rules = (reported.run.observed?.rules ?? []).slice(0, mostRules).map(({ name, expr }): Panel => {
+  const rules = (reported.run.observed?.rules ?? []).slice(0, maxRules).map(({ name, expr }): Panel => {
     const limit = comparisonIn(parse(expr))?.limit;
     const left = /^(.*?)\s*(?:[<>]=?|[=!]=)\s*[\d.e]+\s*$/s.exec(expr)?.[1];
     const isPlain =
       left !== undefined && limit !== undefined && (parse(expr) as { right?: { kind: string } }).right?.kind === "number";
     return isPlain ? { title: name, expr: left, threshold: limit } : { title: name, expr };
   });
-  const signals = signalsOf({ ...metrics, types }, metrics.stepMs).slice(0, mostSignals);
+  const signals = signalsOf({ ...metrics, types }, metrics.stepMs).slice(0, maxSignals);
   return [
     { title: "operations of clients per second", expr: `rate(seedquake_operations_total${window})` },
     {
@@ -56,7 +56,7 @@ const legendOf = projection("all but", ["__name__", "job"]);
 export function dashboardPart(reported: ReportedRun): PageDashboard {
   const { run } = reported;
   const { store, startMs, stepMs: sampleMs, lengthMs } = metricsOfRun(reported);
-  const stepMs = sampleMs * Math.ceil(Math.max(1, lengthMs / sampleMs / mostPoints));
+  const stepMs = sampleMs * Math.ceil(Math.max(1, lengthMs / sampleMs / maxPoints));
   const rules = new RuleEvaluator(store, { stepMs: sampleMs });
   const steps = Math.floor(lengthMs / stepMs) + 1;
   const panels = panelsOf(reported).map((panel) => {
@@ -68,7 +68,7 @@ export function dashboardPart(reported: ReportedRun): PageDashboard {
         if (Number.isFinite(value)) series.get(name)![step] = Number(value.toPrecision(4));
       }
     }
-    const shown = [...series].slice(0, mostSeries).map(([name, values]) => ({ name, values }));
+    const shown = [...series].slice(0, maxSeries).map(([name, values]) => ({ name, values }));
     return { ...panel, series: shown, left: series.size - shown.length };
   });
   const inUs = <T extends { readonly fromMs: number; readonly toMs: number }>({ fromMs, toMs, ...rest }: T) => ({

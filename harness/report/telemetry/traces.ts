@@ -12,7 +12,7 @@ import { exportedSpans } from "./exported.ts";
 const kinds = { internal: 1, server: 2, client: 3, producer: 4 } as const;
 const errorStatus = 2;
 /** Of a longer run, only the last operations are kept. */
-const mostOperations = 5_000;
+const maxOperations = 5_000;
 
 interface Span {
   readonly name: string;
@@ -32,7 +32,7 @@ export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
   const startUs = BigInt(exportedStartMs(scenario.observe)) * 1_000n;
   const nanos = (us: number): string => String((startUs + BigInt(Math.round(us))) * 1_000n);
   const traceIdOf = traceIdsOf(run);
-  const kept = new Map(history.slice(-mostOperations).map((operation) => [operation.id, operation]));
+  const kept = new Map(history.slice(-maxOperations).map((operation) => [operation.id, operation]));
   /** By the number of a send: its first delivery or drop. */
   const arrivals = new Map<number, TraceRecord>();
   for (const record of trace)

@@ -16,11 +16,11 @@ export function tableLines(
   paint: Paint,
 ): readonly string[] {
   const all = rows.map((row) => row.map(visible));
-  const most = width - narrowest - between;
+  const max = width - narrowest - between;
   const columns = Math.max(head.length, ...all.map((row) => row.length)) - 1;
   const widths = Array.from({ length: columns }, (_, i) => {
     const cells = [head[i] ?? "", ...all.map((row) => row[i] ?? "")].map(({ length }) => length);
-    return Math.max(0, ...cells.filter((length) => length <= most));
+    return Math.max(0, ...cells.filter((length) => length <= max));
   });
   const line = (row: readonly string[]): string[] => {
     const last = row[columns] ?? "";

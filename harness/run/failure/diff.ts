@@ -3,7 +3,7 @@
 import type { TraceRecord } from "../../sim/model/trace.ts";
 
 /** How many causes are reported. */
-const mostCauses = 4;
+const maxCauses = 4;
 
 export interface Difference {
   /** So many records are the same on both sides. */
@@ -75,7 +75,7 @@ function* findDifferingPlaces(path: string, left: unknown, right: unknown): Gene
 /** The records that led to this one, nearest first. */
 function chain(trace: Trace, record: TraceRecord | undefined): TraceRecord[] {
   const found: TraceRecord[] = [];
-  for (let cause = record?.cause ?? 0; cause > 0 && found.length < mostCauses; cause = trace[cause - 1]!.cause)
+  for (let cause = record?.cause ?? 0; cause > 0 && found.length < maxCauses; cause = trace[cause - 1]!.cause)
     found.push(trace[cause - 1]!);
   return found;
 }

@@ -12,7 +12,7 @@ import { describeDivergence } from "./forensics.ts";
 let runs = 5;
 
 /** Answers a read with a number that it gets from somewhere. */
-function answering(number: (ctx: Context) => number): Protocol {
+function responder(number: (ctx: Context) => number): Protocol {
   const create = (ctx: Context): Node => {
     let last = 0;
     return {
@@ -40,7 +40,7 @@ function answering(number: (ctx: Context) => number): Protocol {
 }
 
 function diagnose(number: (ctx: Context) => number): string | undefined {
-  const catalogue = { protocols: [answering(number)], workloads, faults };
+  const catalogue = { protocols: [responder(number)], workloads, faults };
   const text =
     "protocol: answering\nnodes: 1\nclients: 1\nworkload: { register: { operations: 2, within: 1s, mix: { read: 1 } } }\nstrategy: random\n";
   return describeDivergence(prepare(loadScenario(text, "x.yaml", catalogue), catalogue), 1);

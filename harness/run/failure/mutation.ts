@@ -1,7 +1,7 @@
 /** The runs of mutation testing: a survey of the effects that can be mutated, and the trial of one mutation. */
 
 import type { Scenario } from "../../scenario/scenario.ts";
-import { filesOfPaths, type Mutation, Survey, type Way } from "../../sim/index.ts";
+import { filesOfPaths, type Mutation, MutationSiteCollector, type Way } from "../../sim/index.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run } from "../run.ts";
 import { runMutated, runOnce } from "../simulate.ts";
@@ -29,7 +29,7 @@ export interface FoundWay extends Way {
 export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask): SurveyResult {
   const runs: Run[] = [];
   const seeds = new Map<string, { way: Way; seeds: number[] }>();
-  const stock = new Survey();
+  const stock = new MutationSiteCollector();
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     runs.push(runOnce(prepared, seed, { survey: stock }));
     for (const way of stock.take()) {

@@ -6,7 +6,7 @@ import { runOnce, runTraced } from "../simulate.ts";
 import { type Candidate, preparedFor } from "./shrink/search.ts";
 
 /** Of each kind of change, so that a run that was not shrunk costs no more than a few others. */
-const mostTried = 3;
+const maxTried = 3;
 
 /** `run` is the failing run of this prepared explicit scenario. Smaller changes are tried first. */
 export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
@@ -24,13 +24,13 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
   };
   const changes: readonly (readonly [NearestRun["change"], Candidate])[] = [
     ...faults
-      .slice(-mostTried)
+      .slice(-maxTried)
       .reverse()
       .map(
         ({ id }) => [{ kind: "without-fault", id }, withPlan({ faults: plan.faults.filter((one) => one.id !== id) })] as const,
       ),
     ...(faults.length === 0 && scenario.clients.length > 1 ? [[{ kind: "apart" }, alone] as const] : []),
-    ...Array.from({ length: mostTried }, (_, i) => [{ kind: "delays" }, { ...whole, networkSeed: seed + i + 1 }] as const),
+    ...Array.from({ length: maxTried }, (_, i) => [{ kind: "delays" }, { ...whole, networkSeed: seed + i + 1 }] as const),
   ];
   for (const [change, candidate] of changes) {
     const other = preparedFor(prepared, candidate);

@@ -31,14 +31,14 @@ interface Reduction extends Omit<Need, "needed" | "without"> {
 /** Nothing is made shorter than this. */
 const shortestUs = 1_000;
 /** Parts beyond these are not tried: a story that was not made small has hundreds. */
-const mostNeeds = 60;
+const maxNeeds = 60;
 
 /** The run that has the violation is that of this prepared explicit scenario. */
 export function necessity(prepared: Prepared, catalogue: Catalogue, violation: Violation): readonly Need[] {
   const { explicit } = prepared.scenario;
   const whole: Candidate = { scenario: prepared.scenario, plan: explicit!.plan, networkSeed: explicit!.seed };
   return [...faults(whole, catalogue), ...operations(whole, catalogue), ...nodes(prepared, whole), ...noise(whole)]
-    .slice(0, mostNeeds)
+    .slice(0, maxNeeds)
     .map(({ candidate, ...part }) => {
       if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} cannot run without it` };
       const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets });
@@ -102,19 +102,19 @@ function* nodes(prepared: Prepared, whole: Candidate): Iterable<Reduction> {
 }
 
 function* noise(whole: Candidate): Iterable<Reduction> {
-  const { weather } = whole.scenario;
-  const under = (other: typeof weather): Candidate => ({ ...whole, scenario: { ...whole.scenario, weather: other } });
-  const { latency, lossPpm, duplicatePpm, links, ...rest } = weather;
+  const { weather: conditions } = whole.scenario;
+  const under = (other: typeof conditions): Candidate => ({ ...whole, scenario: { ...whole.scenario, weather: other } });
+  const { latency, lossPpm, duplicatePpm, links, ...rest } = conditions;
   const base = { ...rest, latency, lossPpm, duplicatePpm };
   if (links !== undefined) yield { part: "slow links", what: `${links.length} with custom latency`, candidate: under(base) };
-  if (lossPpm > 0) yield { part: "loss", what: formatShare(lossPpm), candidate: under({ ...weather, lossPpm: 0 }) };
+  if (lossPpm > 0) yield { part: "loss", what: formatShare(lossPpm), candidate: under({ ...conditions, lossPpm: 0 }) };
   if (duplicatePpm > 0)
-    yield { part: "doubling", what: formatShare(duplicatePpm), candidate: under({ ...weather, duplicatePpm: 0 }) };
+    yield { part: "doubling", what: formatShare(duplicatePpm), candidate: under({ ...conditions, duplicatePpm: 0 }) };
   if (latency.kind === "constant") return;
   const us = latency.kind === "heavy-tail" ? latency.medianUs : latency.minUs;
   yield {
     part: "varying delays",
     what: `${latency.kind}; tried with ${formatUs(us)} for every message`,
-    candidate: under({ ...weather, latency: { kind: "constant", us } }),
+    candidate: under({ ...conditions, latency: { kind: "constant", us } }),
   };
 }

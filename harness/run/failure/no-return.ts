@@ -58,7 +58,7 @@ const firstLooks = 8;
 /** A future so much longer than the failing run will not fail any more. */
 const longer = { times: 2, events: 2_000 } as const;
 /** A smaller change is none. */
-const leastJump = 0.1;
+const minJump = 0.1;
 
 /** `run` is the failing run of this prepared explicit scenario, with its trace. Undefined when nothing led to the violation. */
 export function noReturn(prepared: Prepared, run: TracedRun, budget: FutureBudget = fewFutures): NoReturn | undefined {
@@ -94,7 +94,7 @@ function findJump(player: Futures, marks: readonly Mark[], records: readonly Tra
 }
 
 function isJump(before: Share, after: Share): boolean {
-  return shareOf(after) - shareOf(before) >= leastJump;
+  return shareOf(after) - shareOf(before) >= minJump;
 }
 
 function shareOf({ failed, of }: Share): number {
@@ -231,11 +231,11 @@ class Futures {
   steepest(from = 0, to = Number.POSITIVE_INFINITY): [number, number] {
     const looked = this.all().filter(([place]) => place >= from && place <= to);
     let best: [number, number] = [looked[0]![0], looked.at(-1)![0]];
-    let most = Number.NEGATIVE_INFINITY;
+    let max = Number.NEGATIVE_INFINITY;
     for (let i = 1; i < looked.length; i++) {
       const growth = shareOf(looked[i]![1]) - shareOf(looked[i - 1]![1]);
-      if (growth < most) continue;
-      most = growth;
+      if (growth < max) continue;
+      max = growth;
       best = [looked[i - 1]![0], looked[i]![0]];
     }
     return best;

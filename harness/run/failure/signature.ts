@@ -10,7 +10,7 @@ import type { TracedRun, Violation } from "../run.ts";
 import { violationShape } from "./violation-shape.ts";
 
 /** How many events that led to the violation count. A wrong answer of a judged history counts in addition, as it says little by itself. */
-const mostCauses = 2;
+const maxCauses = 2;
 /**
  * Made of what was violated and how, whether a node crashed, and which kinds of events led to the violation, nearest first. Names of nodes,
  * times, counts and faults are left out: a message that is late by a hold is as late by a pause.
@@ -30,8 +30,8 @@ function causesOf(trace: readonly TraceRecord[], { atUs }: Violation): TraceReco
   const violation = trace.find(({ kind }) => kind === "violation");
   const from = violation ?? trace.findLast((record) => record.kind === "return" && record.atUs === atUs);
   const found: TraceRecord[] = violation === undefined && from !== undefined ? [from] : [];
-  const most = mostCauses + found.length;
-  for (let n = from?.cause ?? 0; n > 0 && found.length < most; n = trace[n - 1]!.cause) {
+  const max = maxCauses + found.length;
+  for (let n = from?.cause ?? 0; n > 0 && found.length < max; n = trace[n - 1]!.cause) {
     const record = trace[n - 1]!;
     // The delivery already stands for its sending.
     if (record.kind !== "send") found.push(record);

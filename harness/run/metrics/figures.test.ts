@@ -38,8 +38,8 @@ describe("figures of a run", () => {
 });
 
 describe("limits", () => {
-  const tally = (quantile: "p50" | "p95" | "max", most: number): FigureTotals => {
-    const sum = new FigureTotals([{ figure: "latency", quantile, most: most * s }]);
+  const tally = (quantile: "p50" | "p95" | "max", max: number): FigureTotals => {
+    const sum = new FigureTotals([{ figure: "latency", quantile, most: max * s }]);
     for (let seed = 1; seed <= 50; seed++) sum.add(seed, figures([ok(0, seed), ok(0, seed + 50)]));
     return sum;
   };

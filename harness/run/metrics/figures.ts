@@ -35,10 +35,10 @@ export function figuresOf(
   effectsAtUs: Iterable<number>,
   endUs: number,
 ): Figures {
-  const answers = operations.filter(isAnswered).map(({ returnedAtUs }) => returnedAtUs);
-  answers.sort((a, b) => a - b);
+  const responseTimes = operations.filter(hasResponse).map(({ returnedAtUs }) => returnedAtUs);
+  responseTimes.sort((a, b) => a - b);
   const failover = [...effectsAtUs].flatMap((atUs) => {
-    const next = answers.find((answer) => answer >= atUs);
+    const next = responseTimes.find((response) => response >= atUs);
     return next === undefined ? [] : [next - atUs];
   });
   return {
@@ -47,23 +47,23 @@ export function figuresOf(
     latency: operations
       .filter(({ outcome }) => outcome === "ok")
       .map(({ invokedAtUs, returnedAtUs }) => returnedAtUs - invokedAtUs),
-    messages: answers.length === 0 ? [] : [messages / answers.length],
+    messages: responseTimes.length === 0 ? [] : [messages / responseTimes.length],
   };
 }
 
-function isAnswered({ outcome }: TimedOperation): boolean {
+function hasResponse({ outcome }: TimedOperation): boolean {
   return outcome === "ok" || outcome === "fail";
 }
 
 /** Counts only while something is open, from one answer to the next. */
 function unavailable(operations: readonly TimedOperation[], endUs: number): number {
   // Time and kind are one number, as numbers are sorted many times faster than pairs.
-  const [answer, over, opening] = [0, 1, 2];
+  const [response, over, opening] = [0, 1, 2];
   const changes = new Float64Array(2 * operations.length);
   for (const [i, operation] of operations.entries()) {
     changes[2 * i] = 4 * operation.invokedAtUs + opening;
     changes[2 * i + 1] =
-      4 * Math.min(operation.infoAtUs ?? operation.returnedAtUs, endUs) + (isAnswered(operation) ? answer : over);
+      4 * Math.min(operation.infoAtUs ?? operation.returnedAtUs, endUs) + (hasResponse(operation) ? response : over);
   }
   let [open, since, sum, longest] = [0, 0, 0, 0];
   for (const change of changes.sort()) {
@@ -73,13 +73,13 @@ function unavailable(operations: readonly TimedOperation[], endUs: number): numb
     since = atUs;
     open += what === opening ? 1 : -1;
     longest = Math.max(longest, sum);
-    if (what === answer) sum = 0;
+    if (what === response) sum = 0;
   }
   return longest;
 }
 
 /** How many distinct values of a figure are kept exactly. With more, quantiles are accurate to one part in 128. */
-const mostExact = 20_000;
+const maxExact = 20_000;
 /** Messages for each answer have fractions. */
 const scale = 1_000;
 
@@ -96,7 +96,7 @@ class Values {
       return;
     }
     this.exact.set(value, (this.exact.get(value) ?? 0) + times);
-    if (this.exact.size <= mostExact) return;
+    if (this.exact.size <= maxExact) return;
     const { exact } = this;
     this.exact = undefined;
     this.count -= [...exact.values()].reduce((sum, each) => sum + each, 0);

@@ -16,9 +16,9 @@ export function findRefusedInputs(inputs: readonly Input[]): readonly Input[] {
 
 /** Crashes the node so that it restarts just before this input arrives. */
 export function comeback(site: Site, base: Plan, { node, atUs }: Input, id: string, chance: Chance): Plan | undefined {
-  const drawn = briefest(site, node, chance);
-  if (drawn?.forUs === undefined || drawn.forUs >= atUs) return undefined;
-  const crash = { id, atUs: atUs - drawn.forUs - 1, ...drawn };
+  const generated = briefest(site, node, chance);
+  if (generated?.forUs === undefined || generated.forUs >= atUs) return undefined;
+  const crash = { id, atUs: atUs - generated.forUs - 1, ...generated };
   return { ...base, operations: postponeOperations(base, atUs, chance), faults: [crash, ...base.faults] };
 }
 

@@ -22,7 +22,7 @@ export const sliceOfCoverage = 250;
 /** The number of runs at the start of a slice that always use a fresh plan. */
 const fresh = 20;
 /** The maximum size of a corpus. The oldest plan is evicted first. */
-const mostKept = 40;
+const maxKept = 40;
 
 interface CorpusEntry {
   readonly plan: Plan;
@@ -51,14 +51,14 @@ class Slice {
     }
     if (news === 0) return;
     this.corpus.push({ plan, energy: news });
-    if (this.corpus.length > mostKept) this.corpus.shift();
+    if (this.corpus.length > maxKept) this.corpus.shift();
   }
 }
 
 /** `other` makes fresh plans. */
-export function coverage(site: Site, drawn: (seed: number) => Plan, other: Transform): Transform {
+export function coverage(site: Site, planOfSeed: (seed: number) => Plan, other: Transform): Transform {
   let slice: Slice | undefined;
-  const made = (seed: number): Plan => other(drawn(seed), new Chance("coverage fresh", seed), seed);
+  const made = (seed: number): Plan => other(planOfSeed(seed), new Chance("coverage fresh", seed), seed);
   return (_plan, _chance, seed) => {
     const number = Math.floor((seed - 1) / sliceOfCoverage);
     if (slice?.number !== number) slice = new Slice(number);

@@ -10,7 +10,15 @@ import type { NodeId } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import { Chance } from "./chance.ts";
 import { comeback, findRefusedInputs } from "./comebacks.ts";
-import { briefCrashAt, briefest, type CrashPoint, crashAt, drawCompanionFault, Recorder, withoutCrashes } from "./deviations.ts";
+import {
+  briefCrashAt,
+  briefest,
+  type CrashPoint,
+  crashAt,
+  generateCompanionFault,
+  Recorder,
+  withoutCrashes,
+} from "./deviations.ts";
 import { type Rivalry, rivalries, rivalry } from "./rivals.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
@@ -111,7 +119,7 @@ function addCrash(site: Site, base: Plan, point: CrashPoint, again: boolean, id:
   const fall = again && chance.odds(point.exposed ? 80 : 50) ? briefCrashAt : crashAt;
   const crash = fall(site, point, id, chance);
   if (crash === undefined) return undefined;
-  const other = again ? drawCompanionFault(site, point, chance) : undefined;
+  const other = again ? generateCompanionFault(site, point, chance) : undefined;
   return { ...base, faults: [...(other === undefined ? [] : [other]), crash, ...base.faults] };
 }
 
@@ -130,8 +138,8 @@ function byKind<T extends { readonly kind: string }>(all: readonly T[], chance: 
     else kind.push(one);
   }
   const rows = [...kinds.values()].map((row) => chance.shuffled(row));
-  const most = Math.max(0, ...rows.map((row) => row.length));
-  return Array.from({ length: most }, (_, i) =>
+  const max = Math.max(0, ...rows.map((row) => row.length));
+  return Array.from({ length: max }, (_, i) =>
     rows.flatMap((row) => (row[i] === undefined ? [] : { one: row[i], again: i > 0 })),
   ).flat();
 }

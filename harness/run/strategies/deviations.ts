@@ -140,13 +140,13 @@ export class Recorder {
 }
 
 /** Draws a crash of this node from one of the items, if possible. It never wipes the disk or specifies its own crash point. */
-function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, chance: Chance): DrawnFault | undefined {
+function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, chance: Chance): GeneratedFault | undefined {
   for (const item of items) {
     for (let i = 0; i < 40; i++) {
-      const drawn = source.params(chance.next, item.id);
-      const nodes = drawn["nodes"];
+      const generated = source.params(chance.next, item.id);
+      const nodes = generated["nodes"];
       if (!Array.isArray(nodes)) break;
-      const params = nodes.length === 1 && nodes[0] === node ? atBegin(drawn) : undefined;
+      const params = nodes.length === 1 && nodes[0] === node ? atBegin(generated) : undefined;
       if (params === undefined) continue;
       return { fault: item.fault, params, ...durationField(source.lasting(chance.next, item.id)) };
     }
@@ -154,7 +154,7 @@ function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, ch
   return undefined;
 }
 
-export type DrawnFault = Pick<PlannedFault, "fault" | "params" | "forUs">;
+export type GeneratedFault = Pick<PlannedFault, "fault" | "params" | "forUs">;
 
 function durationField(forUs: number | undefined): Pick<PlannedFault, "forUs"> {
   return forUs === undefined ? {} : { forUs };
@@ -177,27 +177,27 @@ export function findRepeatingItems({ scenario, traits }: Site, does: (traits: Tr
 
 /** Crashes the node just before this effect. */
 export function crashAt(site: Site, point: CrashPoint, id: string, chance: Chance): PlannedFault | undefined {
-  const drawn = crashOf(site, crashItems(site), point.node, chance);
-  return drawn === undefined ? undefined : { id, ...triggerBefore(point), ...drawn };
+  const generated = crashOf(site, crashItems(site), point.node, chance);
+  return generated === undefined ? undefined : { id, ...triggerBefore(point), ...generated };
 }
 
 /** Like `crashAt`, with a short downtime, so that the other nodes make little progress meanwhile. */
 export function briefCrashAt(site: Site, point: CrashPoint, id: string, chance: Chance): PlannedFault | undefined {
-  const drawn = briefest(site, point.node, chance);
-  return drawn === undefined ? undefined : { id, ...triggerBefore(point), ...drawn };
+  const generated = briefest(site, point.node, chance);
+  return generated === undefined ? undefined : { id, ...triggerBefore(point), ...generated };
 }
 
 /** Draws several crashes of the node and returns the shortest. */
-export function briefest(site: Site, node: NodeId, chance: Chance): DrawnFault | undefined {
-  let best: DrawnFault | undefined;
-  for (let i = 0; i < briefDraws; i++) {
-    const drawn = crashOf(site, chance.shuffled(crashItems(site)), node, chance);
-    if (best === undefined || (drawn?.forUs ?? Infinity) < (best.forUs ?? Infinity)) best = drawn ?? best;
+export function briefest(site: Site, node: NodeId, chance: Chance): GeneratedFault | undefined {
+  let best: GeneratedFault | undefined;
+  for (let i = 0; i < briefSamples; i++) {
+    const generated = crashOf(site, chance.shuffled(crashItems(site)), node, chance);
+    if (best === undefined || (generated?.forUs ?? Infinity) < (best.forUs ?? Infinity)) best = generated ?? best;
   }
   return best;
 }
 
-const briefDraws = 4;
+const briefSamples = 4;
 
 /** `isLate`: faults that delay messages. `isAway`: faults that make a node unreachable for a while in any way. */
 const isLate = ({ delaysMessages }: Traits): boolean => delaysMessages === true;
@@ -207,7 +207,7 @@ const isAway = (traits: Traits): boolean => isLate(traits) || isCrash(traits) ||
  * Draws a second fault from the scenario that begins at this point. Prefers one that separates the crashing node from a receiver
  * of its messages.
  */
-export function drawCompanionFault(site: Site, point: CrashPoint, chance: Chance): PlannedFault | undefined {
+export function generateCompanionFault(site: Site, point: CrashPoint, chance: Chance): PlannedFault | undefined {
   // Lost state shows best if the message is still in flight when its sender has restarted.
   const items = findRepeatingItems(site, chance.odds(point.exposed ? 80 : 50) ? isLate : isAway);
   const { source } = site;

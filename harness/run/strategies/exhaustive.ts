@@ -93,12 +93,12 @@ export function combination(n: number, index: number): readonly number[] {
 }
 
 function describeCoverage(n: number, from: number, runs: number): string {
-  let most = 0;
+  let max = 0;
   let all = 1;
   const until = from + runs;
-  while (most < n && all < until) all += choose(n, ++most);
+  while (max < n && all < until) all += choose(n, ++max);
   const share = formatShare(Math.floor((Math.min(runs, all - from) / all) * 1_000_000));
-  const things = most === 1 ? "1 deviation" : `${most} deviations`;
+  const things = max === 1 ? "1 deviation" : `${max} deviations`;
   return `${formatCount(Math.min(runs, all))} of ${formatCount(all)} schedules with at most ${things}: ${share}`;
 }
 

@@ -7,7 +7,7 @@ import type { FaultItem, Scenario } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { holds } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
-import { drawMoment } from "./profile.ts";
+import { generateMoment } from "./profile.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 /** The id prefix of the faults that this strategy adds. */
@@ -16,7 +16,7 @@ const fateName = "fate";
 /** The duration of a link fault that is meant for a single send. */
 const momentUs = 1;
 const allPpm = 1_000_000;
-const leastLateUs = 1_000;
+const minLateUs = 1_000;
 
 /** The number of messages targeted per run. Some of them are never sent. */
 const messages = 40;
@@ -33,13 +33,13 @@ export const fates: Strategy = (site) => (plan, chance) => {
   const words = wordsOf(scenario, held);
   if (sends.length === 0 || words.length === 0) return plan;
   const faults: PlannedFault[] = [];
-  let losses = site.usesTcp === true ? mostLosses(scenario.weather.lossPpm) : messages;
+  let losses = site.usesTcp === true ? maxLosses(scenario.weather.lossPpm) : messages;
   for (let i = 1; i <= messages; i++) {
     const kind = chance.pick(sends);
     const by = chance.pick([...kind.at.keys()].filter((node) => servers.has(node)));
     const what = fateOf(site, chance.pick(words), by, held, chance);
     if (what === undefined) continue;
-    const moment = drawMoment("before", kind, by, profile.runs, chance);
+    const moment = generateMoment("before", kind, by, profile.runs, chance);
     if (what.fault === "loss" && losses-- <= 0) continue;
     faults.push({ id: `${fateName}.${i}`, ...what, atUs: 0, moment, forUs: momentUs });
   }
@@ -50,19 +50,19 @@ export const fates: Strategy = (site) => (plan, chance) => {
  * How many losses the search adds to a run of an app. They may all hit one segment and its retransmissions, so there are only as many as the
  * network would lose in a row once in 10,000 times.
  */
-function mostLosses(lossPpm: number): number {
+function maxLosses(lossPpm: number): number {
   let count = 0;
   for (let ppm = lossPpm; ppm >= 100 && count < messages; ppm = Math.floor((ppm * lossPpm) / allPpm)) count++;
   return Math.max(1, count);
 }
 
-function wordsOf({ weather }: Scenario, held: readonly FaultItem[]): readonly Word[] {
+function wordsOf({ weather: conditions }: Scenario, held: readonly FaultItem[]): readonly Word[] {
   const words: Word[] = [];
   // Double weight: stale messages find the most bugs.
   if (held.length > 0) words.push("held up", "held up");
-  if (weather.latency.kind !== "constant") words.push("slow");
-  if (weather.duplicatePpm > 0) words.push("twice");
-  if (weather.lossPpm > 0) words.push("lost");
+  if (conditions.latency.kind !== "constant") words.push("slow");
+  if (conditions.duplicatePpm > 0) words.push("twice");
+  if (conditions.lossPpm > 0) words.push("lost");
   return words;
 }
 
@@ -100,10 +100,10 @@ function delayMessage(site: Site, by: NodeId, item: FaultItem, chance: Chance): 
 
 /** Draws a delay as a share of a hold's duration, because a message may arrive at any time during the hold. */
 function latenessUs({ source }: Site, { id }: FaultItem, chance: Chance): number | undefined {
-  const mostUs = source.lasting(chance.next, id);
-  if (mostUs === undefined) return undefined;
-  const [least, most] = chance.odds(50) ? [2, 30] : [30, 100];
-  return Math.max(leastLateUs, Math.floor((mostUs * chance.between(least, most)) / 100));
+  const maxUs = source.lasting(chance.next, id);
+  if (maxUs === undefined) return undefined;
+  const [min, max] = chance.odds(50) ? [2, 30] : [30, 100];
+  return Math.max(minLateUs, Math.floor((maxUs * chance.between(min, max)) / 100));
 }
 
 /** Whether a fault's parameters may cover a link on which this node sends. */

@@ -31,14 +31,14 @@ const transforms = {
   "crash-points": crashPoints,
 } satisfies Readonly<Record<Exclude<StrategyName, "coverage" | "exhaustive">, Strategy>>;
 
-/** `drawn` is the plan that the scenario itself draws for a seed. */
-export function planner(name: StrategyName, site: Site, drawn: (seed: number) => Plan): Planner {
+/** `planOfSeed` is the plan that the scenario itself draws for a seed. */
+export function planner(name: StrategyName, site: Site, planOfSeed: (seed: number) => Plan): Planner {
   if (name === "exhaustive") {
-    const { plan, covered } = exhaustive(site, () => drawn(exhaustiveRoot));
-    return { plan: (seed) => plan(drawn(seed), new Chance(name, seed), seed), covered };
+    const { plan, covered } = exhaustive(site, () => planOfSeed(exhaustiveRoot));
+    return { plan: (seed) => plan(planOfSeed(seed), new Chance(name, seed), seed), covered };
   }
-  const transform = name === "coverage" ? coverage(site, drawn, mixture(site)) : transforms[name](site);
-  return { plan: (seed) => transform(drawn(seed), new Chance(name, seed), seed) };
+  const transform = name === "coverage" ? coverage(site, planOfSeed, mixture(site)) : transforms[name](site);
+  return { plan: (seed) => transform(planOfSeed(seed), new Chance(name, seed), seed) };
 }
 
 /**

@@ -14,7 +14,7 @@ import { briefly, type Crowd, crowds } from "./swarm.ts";
  * Keeps the scenario's fault durations. Long faults find bugs that short ones miss, but let less work complete, so only
  * some runs use them.
  */
-const long: Crowd = { leftOut: 0, asDrawn: 30, short: false };
+const long: Crowd = { leftOut: 0, asGenerated: 30, short: false };
 
 export const mixture: Strategy = (site) => {
   const [placed, fated, chains, races] = [places(site), fates(site), pct(site), pos(site)];

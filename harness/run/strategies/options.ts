@@ -12,9 +12,9 @@ export function varyOptions({ scenario, traits }: Site, plan: Plan, chance: Chan
   const { openOptions, openWithSteadyTimers = {}, options } = scenario;
   if (openOptions === undefined) return plan;
   const isSteady = plan.faults.every(({ fault, params }) => (traits(fault).timerErrorPpm?.(params) ?? 0) <= steadyPpm);
-  const drawn = Object.entries(openOptions).map(([name, values]) => [
+  const generated = Object.entries(openOptions).map(([name, values]) => [
     name,
     chance.pick(isSteady ? [...values, ...(openWithSteadyTimers[name] ?? [])] : values),
   ]);
-  return { ...plan, options: { ...options, ...Object.fromEntries(drawn) } };
+  return { ...plan, options: { ...options, ...Object.fromEntries(generated) } };
 }

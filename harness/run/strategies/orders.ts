@@ -25,11 +25,11 @@ export function addOrders(site: Site, plan: Plan, chance: Chance): Plan {
   const known = Object.keys(orders).filter((name) => orders[name]!.givenTo !== undefined);
   if (known.length === 0 || findRepeatingItems(site, isCrash).length === 0) return plan;
   if (scenario.faults.some(({ fault }) => givesOrders(fault))) return plan;
-  const drawn = chance.odds(50) ? known : [chance.pick(known)];
+  const generated = chance.odds(50) ? known : [chance.pick(known)];
   const everyUs = chance.pick(paces);
   const given: PlannedFault[] = [];
   for (let atUs = chance.between(0, everyUs.max); atUs < plan.healAtUs; atUs += chance.between(everyUs.min, everyUs.max)) {
-    const order = chance.pick(drawn);
+    const order = chance.pick(generated);
     given.push({ id: `operator.${given.length + 1}`, fault: word, atUs, params: { select: orders[order]!.givenTo!, order } });
   }
   return withFaults(plan, [...plan.faults, ...given]);

@@ -70,10 +70,10 @@ describe("the default strategy", () => {
   });
 
   it("draws other values of the options that Raft lets vary, and only those that the scenario leaves open", () => {
-    const drawn = plans.flatMap(({ plan }) => (plan.options === undefined ? [] : [plan.options]));
-    expect(drawn.length).toBeGreaterThan(15);
-    expect(new Set(drawn.map((options) => options["snapshot-every"])).size).toBe(4);
-    expect(new Set(drawn.map((options) => options["reads"]))).toEqual(new Set(["index", "lease"]));
+    const generated = plans.flatMap(({ plan }) => (plan.options === undefined ? [] : [plan.options]));
+    expect(generated.length).toBeGreaterThan(15);
+    expect(new Set(generated.map((options) => options["snapshot-every"])).size).toBe(4);
+    expect(new Set(generated.map((options) => options["reads"]))).toEqual(new Set(["index", "lease"]));
     const set = readFileSync(path, "utf8").replace("spare:", "options: { snapshot-every: 7 }\nspare:");
     const other = prepare(loadScenarios(set, "set.yaml", catalogue)[0]!, catalogue);
     for (let seed = 1; seed <= 10; seed++) expect(other.plan(seed).options?.["snapshot-every"] ?? 7).toBe(7);

@@ -14,7 +14,7 @@ import { givesOrders } from "./orders.ts";
 import type { Site } from "./strategy.ts";
 
 /** A long outage lasts at least this long, however short the servers' timers are. */
-const leastUs = 1_000_000;
+const minUs = 1_000_000;
 
 /** The outages that may be stretched: none unless the scenario has `longest-outage`. */
 function outagesOf(site: Site, plan: Plan): readonly PlannedFault[] {
@@ -29,7 +29,7 @@ export function extendOutage(site: Site, plan: Plan, chance: Chance): Plan {
   const outages = outagesOf(site, plan);
   if (outages.length === 0) return plan;
   const { moment: _, ...outage } = chance.pick(outages);
-  const timerUs = Math.min(Math.floor(site.scenario.longestOutageUs! / 2), Math.max(leastUs, site.profile().longestTimerUs));
+  const timerUs = Math.min(Math.floor(site.scenario.longestOutageUs! / 2), Math.max(minUs, site.profile().longestTimerUs));
   const forUs = chance.between(timerUs, 2 * timerUs);
   const atUs = chance.between(0, plan.healAtUs - 1);
   const longer: PlannedFault = { ...outage, atUs, forUs };
@@ -82,9 +82,9 @@ export function keepServersAway(site: Site, plan: Plan, chance: Chance): Plan {
   const roles = Object.keys(survivesWithout).filter((role) => survivesWithout[role]! > 0);
   if (spoiled || shrinks || ways.length === 0 || roles.length === 0) return plan;
   const role = chance.pick(roles);
-  const most = survivesWithout[role]!;
+  const max = survivesWithout[role]!;
   const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
-  const nodes = chance.some(servers, chance.odds(50) ? most : chance.between(1, most));
+  const nodes = chance.some(servers, chance.odds(50) ? max : chance.between(1, max));
   // Just before the heal, the servers have all taken part in the work. Earlier, the remaining ones must make progress
   // under faults.
   const atUs = chance.odds(50) ? plan.healAtUs - 1 : chance.between(0, plan.healAtUs - 1);

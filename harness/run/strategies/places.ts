@@ -9,7 +9,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { type Group, groupFaults, withFaults } from "./groups.ts";
-import { type Cut, drawMoment, type Kind, type Profile } from "./profile.ts";
+import { type Cut, generateMoment, type Kind, type Profile } from "./profile.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 export const places: Strategy = (site) => (plan, chance) => placeFaults(site, plan, chance);
@@ -46,7 +46,7 @@ function startAtEvent({ scenario }: Site, profile: Profile, fault: PlannedFault,
   const own =
     targets !== undefined && targets.length === 1 && kind.at.has(targets[0]!) && chance.odds(50) ? targets[0]! : undefined;
   const by = own ?? chance.pick([...kind.at.keys()]);
-  return at(fault, drawMoment(place, kind, by, profile.runs, chance));
+  return at(fault, generateMoment(place, kind, by, profile.runs, chance));
 }
 
 /** A crash between events: just before a message is received, or a timer fires. */
@@ -54,7 +54,7 @@ function crashes(site: Site, profile: Profile, group: Group, fault: PlannedFault
   const kinds = profile.kinds.filter(({ what }) => what === "receive" || what === "timer");
   const { kind, params, by } = chooseTarget(site, group, fault, kinds, chance);
   if (kind === undefined) return fault;
-  return at({ ...fault, params }, drawMoment("before", kind, by, profile.runs, chance));
+  return at({ ...fault, params }, generateMoment("before", kind, by, profile.runs, chance));
 }
 
 /** A crash inside a handler. The item selects handlers that persist, send, or have two effects. */
@@ -71,7 +71,10 @@ function cutShort(site: Site, profile: Profile, group: Group, fault: PlannedFaul
     const { kind, params, by } = chooseTarget(site, group, fault, kinds, chance);
     if (kind === undefined) return fault;
     const { where: _, ...plain } = params;
-    return at({ ...fault, params: plain }, drawMoment(chance.pick(["before", "after"] as const), kind, by, profile.runs, chance));
+    return at(
+      { ...fault, params: plain },
+      generateMoment(chance.pick(["before", "after"] as const), kind, by, profile.runs, chance),
+    );
   }
   const cuts = profile.cuts.filter(({ persists, sends }) => (where === "persists" ? persists : where === "sends" ? sends : true));
   const handlers = [...new Set(cuts.map(({ handler }) => handler))];
@@ -91,7 +94,7 @@ function cutShort(site: Site, profile: Profile, group: Group, fault: PlannedFaul
   if (cut === undefined) return fault;
   const exact = { ...fault, params: { ...params, where: { handler: cut.handler, after: cut.after } } };
   const trigger = findTrigger(cut, profile);
-  return trigger === undefined ? exact : at(exact, drawMoment("before", trigger, by, profile.runs, chance));
+  return trigger === undefined ? exact : at(exact, generateMoment("before", trigger, by, profile.runs, chance));
 }
 
 /** The kind of event that triggers this handler. */

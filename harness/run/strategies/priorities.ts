@@ -57,8 +57,8 @@ interface Way {
   readonly inside: boolean;
 }
 
-function linksOf({ servers, clients, weather }: Scenario): readonly Way[] {
-  if (weather.latency.kind === "constant" && (weather.links ?? []).length === 0) return [];
+function linksOf({ servers, clients, weather: conditions }: Scenario): readonly Way[] {
+  if (conditions.latency.kind === "constant" && (conditions.links ?? []).length === 0) return [];
   const names = servers.map(({ id }) => id);
   const inside = names.flatMap((from) => names.filter((to) => to !== from).map((to) => ({ from, to, inside: true })));
   const outside = clients.flatMap((client) =>

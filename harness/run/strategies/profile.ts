@@ -36,7 +36,7 @@ export interface Profile {
 }
 
 /** Cut positions beyond this number of effects are counted as this position. */
-const mostPlaces = 12;
+const maxPlaces = 12;
 
 export class Census {
   private readonly kinds = new Map<string, Kind>();
@@ -80,7 +80,7 @@ export class Census {
       if (moment !== undefined && moment.what !== "effect") this.count(moment.what, moment.name, node);
     }
     for (let after = 1; after < count; after++) {
-      const far = Math.min(after, mostPlaces);
+      const far = Math.min(after, maxPlaces);
       const key = `${handler}\n${far}\n${persists}${sends}`;
       const cut = this.cuts.get(key) ?? { handler, after: far, persists, sends, at: new Map<NodeId, number>() };
       cut.at.set(node, (cut.at.get(node) ?? 0) + 1);
@@ -105,7 +105,7 @@ function sortValues<T>(map: ReadonlyMap<string, T>): T[] {
 }
 
 /** Draws one occurrence of this kind of event, up to its average count in a dry run. */
-export function drawMoment(
+export function generateMoment(
   place: PlannedMoment["place"],
   { what, name, at: counts }: Kind,
   by: NodeId | undefined,

@@ -11,7 +11,16 @@ import { formatLink } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { briefest, crashAt, type DrawnFault, holds, type Input, Recorder, type SendPoint, triggerBefore } from "./deviations.ts";
+import {
+  briefest,
+  crashAt,
+  type GeneratedFault,
+  holds,
+  type Input,
+  Recorder,
+  type SendPoint,
+  triggerBefore,
+} from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
@@ -30,7 +39,7 @@ export interface Rivalry {
 }
 
 /** The maximum number of rivals per input. The nearest in time are kept. */
-const mostRivals = 3;
+const maxRivals = 3;
 
 export function rivalries(site: Site, inputs: readonly Input[]): readonly Rivalry[] {
   const { scenario } = site;
@@ -54,7 +63,7 @@ export function rivalries(site: Site, inputs: readonly Input[]): readonly Rivalr
         const rivals = asked
           .filter((other) => areRivals(input, other) && apartUs(other) < withinUs)
           .toSorted((one, other) => apartUs(one) - apartUs(other))
-          .slice(0, mostRivals);
+          .slice(0, maxRivals);
         const alone = servers.has(input.sending.from) ? [{ kind: `${input.handler}, alone`, input }] : [];
         return [...rivals.map((rival) => ({ kind: input.handler, input, rival })), ...alone];
       }),
@@ -76,16 +85,16 @@ function inOrder(one: InputWithSender, other: InputWithSender): readonly [InputW
 
 /** A plan with a crash between two rival messages. Undefined if that could not be arranged. */
 export function rivalry(site: Site, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {
-  const drawn = briefest(site, both.input.node, chance);
-  if (drawn?.forUs === undefined) return undefined;
-  const { forUs } = drawn;
-  const nudges = drawNudges(site, both, forUs, chance).map(
+  const generated = briefest(site, both.input.node, chance);
+  if (generated?.forUs === undefined) return undefined;
+  const { forUs } = generated;
+  const nudges = generateNudges(site, both, forUs, chance).map(
     (fault, i): PlannedFault => ({ id: `${rivalName}.${i + 1}`, ...fault }),
   );
   const plan = withFaults(base, [...nudges, ...base.faults]);
   const between = choosePair(site, plan, seed, both, forUs, chance);
   if (between === undefined) return undefined;
-  return { ...plan, faults: [placeCrash(site, between, { ...drawn, forUs }, id, chance), ...plan.faults] };
+  return { ...plan, faults: [placeCrash(site, between, { ...generated, forUs }, id, chance), ...plan.faults] };
 }
 
 /** How long after the original messages a rival may still arrive. */
@@ -117,7 +126,7 @@ function choosePair(
   if (pairs.length === 0) return undefined;
   const meant = pairs.filter(([first, second]) => isSame(first, younger) && isSame(second, elder));
   const exposed = pairs.filter(([first]) => first.points.some((point) => point.exposed));
-  return chance.pick([meant, exposed, pairs].find((some) => some.length > 0)!.slice(0, mostRivals));
+  return chance.pick([meant, exposed, pairs].find((some) => some.length > 0)!.slice(0, maxRivals));
 }
 
 function isSame({ sending: one }: InputWithSender, { sending: other }: InputWithSender): boolean {
@@ -131,14 +140,14 @@ function isSame({ sending: one }: InputWithSender, { sending: other }: InputWith
 function placeCrash(
   site: Site,
   [first, second]: readonly [InputWithSender, InputWithSender],
-  drawn: DrawnFault & { readonly forUs: number },
+  generated: GeneratedFault & { readonly forUs: number },
   id: string,
   chance: Chance,
 ): PlannedFault {
   const exposed = first.points.filter((point) => point.exposed);
   const at = exposed.length > 0 && chance.odds(80) ? crashAt(site, chance.pick(exposed), id, chance) : undefined;
-  if (at !== undefined) return { ...at, ...drawn };
-  return { id, atUs: chance.odds(50) ? first.atUs + 1 : second.atUs - drawn.forUs - 1, ...drawn };
+  if (at !== undefined) return { ...at, ...generated };
+  return { id, atUs: chance.odds(50) ? first.atUs + 1 : second.atUs - generated.forUs - 1, ...generated };
 }
 
 /** A fault without its name. */
@@ -148,12 +157,12 @@ type Nudge = Omit<PlannedFault, "id">;
 const momentUs = 1;
 const allPpm = 1_000_000;
 
-function drawNudges(site: Site, { input, rival }: Rivalry, forUs: number, chance: Chance): readonly Nudge[] {
-  const answers = speedUpLinks(site, input, chance);
-  if (rival === undefined) return [...isolateSender(site, input, chance), ...answers];
+function generateNudges(site: Site, { input, rival }: Rivalry, forUs: number, chance: Chance): readonly Nudge[] {
+  const responses = speedUpLinks(site, input, chance);
+  if (rival === undefined) return [...isolateSender(site, input, chance), ...responses];
   const [elder, younger] = inOrder(input, rival);
   const unheard = [input, younger].flatMap((one) => (chance.odds(50) ? isolateSender(site, one, chance) : []));
-  return [...swapArrivals(site, elder, younger, forUs, chance), ...unheard, ...answers];
+  return [...swapArrivals(site, elder, younger, forUs, chance), ...unheard, ...responses];
 }
 
 /** Faults that make the later message arrive first, and the earlier one after the restart. */
@@ -164,22 +173,22 @@ function swapArrivals(
   forUs: number,
   chance: Chance,
 ): readonly Nudge[] {
-  const { weather } = site.scenario;
+  const { weather: conditions } = site.scenario;
   const one = ({ sending, node }: InputWithSender, fault: string, params: Params): Nudge => ({
     fault,
     ...triggerBefore({ node: sending.from, nth: sending.nth }),
     forUs: momentUs,
     params: { links: [formatLink({ from: sending.from, to: node })], ...params },
   });
-  const mostUs = heldUs(site, elder.sending.from, elder.node, chance) ?? 0;
+  const maxUs = heldUs(site, elder.sending.from, elder.node, chance) ?? 0;
   const extraUs = younger.atUs - elder.sending.atUs + forUs + chance.between(1_000, 50_000);
-  if (extraUs <= mostUs && chance.odds(80)) {
+  if (extraUs <= maxUs && chance.odds(80)) {
     // A duplicate leaves the original in place, so the rest of the run stays the same.
-    return weather.duplicatePpm > 0 && chance.odds(60)
+    return conditions.duplicatePpm > 0 && chance.odds(60)
       ? [one(elder, "duplicate", { ppm: allPpm, copies: 1, lateUs: extraUs })]
-      : [one(elder, "slow-lane", { ppm: allPpm, extraUs: chance.between(extraUs, Math.min(mostUs, extraUs + 500_000)) })];
+      : [one(elder, "slow-lane", { ppm: allPpm, extraUs: chance.between(extraUs, Math.min(maxUs, extraUs + 500_000)) })];
   }
-  if (weather.latency.kind === "constant") return [];
+  if (conditions.latency.kind === "constant") return [];
   return [elder, younger].flatMap((asked) =>
     chance.odds(50) ? [one(asked, "bias", { toward: chance.pick(["late", "early"]) })] : [],
   );

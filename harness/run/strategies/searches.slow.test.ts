@@ -33,10 +33,10 @@ function against(protocol: string, mutant: string, strategy: Scenario["strategy"
 
 describe("crash-points", () => {
   /** How many seeds it takes with the plan and the network of each of these runs, counted from 0. */
-  const runsToFind = (protocol: string, mutant: string, bases: readonly number[], most: number) => {
+  const runsToFind = (protocol: string, mutant: string, bases: readonly number[], max: number) => {
     const prepared = prepare(against(protocol, mutant, "crash-points"), catalogue);
     return bases.map((base) => {
-      for (let i = 1; i <= most; i++) if (runOnce(prepared, base * pointsOfARun + i).verdict === "invalid") return i;
+      for (let i = 1; i <= max; i++) if (runOnce(prepared, base * pointsOfARun + i).verdict === "invalid") return i;
       return undefined;
     });
   };

@@ -17,21 +17,21 @@ export const swarm: Strategy = (site) => (plan, chance) => fewerClients(site, cr
  */
 export interface Crowd {
   readonly leftOut: number;
-  readonly asDrawn: number;
+  readonly asGenerated: number;
   /** Whether to use the shortest of three drawn durations. */
   readonly short: boolean;
 }
 
 /** Frequent, short faults. More of them begin and end, and almost as much time remains for work. */
-export const briefly: Crowd = { leftOut: 5, asDrawn: 5, short: true };
+export const briefly: Crowd = { leftOut: 5, asGenerated: 5, short: true };
 
 /** Decides for each item whether to drop it, keep it as drawn, or repeat it with near-minimal gaps. */
-export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asDrawn, short }: Crowd): Plan {
+export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asGenerated, short }: Crowd): Plan {
   const { groups, rest } = groupFaults(site, plan);
   const faults = groups.flatMap((group) => {
     const roll = chance.between(0, 99);
     if (roll < leftOut) return [];
-    return roll < leftOut + asDrawn ? group.faults : repeatDensely(site, group, plan.healAtUs, chance, short);
+    return roll < leftOut + asGenerated ? group.faults : repeatDensely(site, group, plan.healAtUs, chance, short);
   });
   return withFaults(plan, [...rest, ...faults]);
 }
@@ -49,8 +49,8 @@ function repeatDensely(
   const made: PlannedFault[] = [];
   // Items with equal gaps stay in step. Different faults find more bugs together than apart.
   for (let atUs = gap(); atUs < untilUs; atUs += gap()) {
-    const drawn = faults[made.length];
-    const lengths = [drawn?.forUs, source.lasting(chance.next, item.id), source.lasting(chance.next, item.id)];
+    const generated = faults[made.length];
+    const lengths = [generated?.forUs, source.lasting(chance.next, item.id), source.lasting(chance.next, item.id)];
     const known = lengths.filter((us) => us !== undefined);
     const forUs = short ? shortest(known) : known[0];
     made.push({
@@ -58,7 +58,7 @@ function repeatDensely(
       fault: item.fault,
       atUs,
       ...(forUs === undefined ? {} : { forUs }),
-      params: drawn?.params ?? source.params(chance.next, item.id),
+      params: generated?.params ?? source.params(chance.next, item.id),
     });
   }
   return made;

@@ -77,7 +77,7 @@ class Notebook implements Node<Message, Op> {
   }
 }
 
-const onePromptAnswer: Invariant = {
+const onePromptResponse: Invariant = {
   name: "one prompt answer",
   states: "Every write is asked for once, and none is left to the guard.",
   monitor: (_cluster, fail) => {
@@ -112,7 +112,7 @@ export const notebook: Protocol = {
   client: { target: "any", role: "owner", tryMs: 300, timeoutMs: 1_500, retry: false },
   tolerates: () => ({ wiped: 0 }),
   create: made(false),
-  invariants: [onePromptAnswer],
+  invariants: [onePromptResponse],
   mutants: [{ name: "forgets", breaks: "The page is kept in memory alone.", create: made(true) }],
 };
 

@@ -6,7 +6,7 @@ import { loadScenario } from "../load.ts";
 import type { Plan } from "../scenario.ts";
 import { catalogue, good } from "../testing/catalogue.ts";
 import { source } from "../testing/source.ts";
-import { drawPlan, planArbitrary, planDrawer } from "./plan.ts";
+import { generatePlan, planArbitrary, planGenerator } from "./plan.ts";
 
 const load = (text: string) => loadScenario(text, "x.yaml", catalogue);
 const textWith = (...items: string[]): string =>
@@ -14,14 +14,14 @@ const textWith = (...items: string[]): string =>
 const withFaults = (...items: string[]) => load(textWith(...items));
 
 function plans(scenario: ReturnType<typeof load>, count: number): Plan[] {
-  const draw = planDrawer(scenario, catalogue);
-  return Array.from({ length: count }, (_, seed) => draw(source(seed)));
+  const generate = planGenerator(scenario, catalogue);
+  return Array.from({ length: count }, (_, seed) => generate(source(seed)));
 }
 
 test("the same random numbers give the same plan, different ones a different plan", () => {
   const scenario = load(good);
-  expect(drawPlan(scenario, catalogue, source(1))).toEqual(drawPlan(scenario, catalogue, source(1)));
-  expect(drawPlan(scenario, catalogue, source(1))).not.toEqual(drawPlan(scenario, catalogue, source(2)));
+  expect(generatePlan(scenario, catalogue, source(1))).toEqual(generatePlan(scenario, catalogue, source(1)));
+  expect(generatePlan(scenario, catalogue, source(1))).not.toEqual(generatePlan(scenario, catalogue, source(2)));
 });
 
 test("a plan is plain data, has as many operations as stated, and everything in it an id of its own", () => {
@@ -58,9 +58,9 @@ describe("a fault without a time", () => {
 
 describe("a fault at a time", () => {
   test("happens once, under the item's id, somewhere in its range", () => {
-    const drawn = plans(withFaults("{ name: nap, crash: any, at: 1s..3s, for: 2s..4s }"), 4_000).map((plan) => plan.faults);
-    expect(drawn.every((faults) => faults.length === 1 && faults[0]!.id === "nap")).toBe(true);
-    const times = drawn.map(([fault]) => fault!.atUs);
+    const generated = plans(withFaults("{ name: nap, crash: any, at: 1s..3s, for: 2s..4s }"), 4_000).map((plan) => plan.faults);
+    expect(generated.every((faults) => faults.length === 1 && faults[0]!.id === "nap")).toBe(true);
+    const times = generated.map(([fault]) => fault!.atUs);
     expect(Math.min(...times)).toBeGreaterThanOrEqual(1_000_000);
     expect(Math.max(...times)).toBeLessThanOrEqual(3_000_000);
     // Evenly: fast-check's bias would crowd the ends. Each tenth of the range holds about a tenth of 4,000.
@@ -114,7 +114,7 @@ test("without `for`, a fault lasts for its default duration, or else until the h
   };
   const text = textWith("{ crash: any, every: 1s }", "{ crash: any, at: 1s, for: 5s }");
   const scenario = loadScenario(text, "x.yaml", lasting);
-  const { faults: usual } = planDrawer(scenario, lasting)(source(1));
+  const { faults: usual } = planGenerator(scenario, lasting)(source(1));
   const stated = usual.filter(({ id }) => id === "crash-2").map(({ forUs }) => forUs);
   const own = usual.filter(({ id }) => id !== "crash-2").map(({ forUs }) => forUs!);
   expect(stated).toEqual([5_000_000]);
@@ -133,7 +133,7 @@ test("an explicit scenario has its one plan, whatever the numbers", () => {
 test("a plan shrinks by leaving out parts, which moves no other part; also one that was not drawn", () => {
   const scenario = load(good);
   const arbitrary = planArbitrary(scenario, catalogue);
-  const plan = drawPlan(scenario, catalogue, source(3));
+  const plan = generatePlan(scenario, catalogue, source(3));
   const needed = (smaller: Plan): boolean =>
     smaller.operations.some(({ id }) => id === "o7") &&
     smaller.operations.some(({ id }) => id === "o50") &&

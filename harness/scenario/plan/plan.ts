@@ -16,27 +16,27 @@ import { withMembers } from "./sizes.ts";
 /** Plans as a fast-check arbitrary, always drawn without bias. It shrinks any plan, also one from a file, by removing parts. */
 export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbitrary<Plan> {
   const { explicit } = scenario;
-  return new PlanArbitrary(explicit === undefined ? createDrawer(scenario, catalogue) : () => explicit.plan);
+  return new PlanArbitrary(explicit === undefined ? createGenerator(scenario, catalogue) : () => explicit.plan);
 }
 
 /**
  * Draws the plan of each run from a source of whole numbers in 0..2^32-1. Create it once for a scenario and call it once for each run.
  * `index`: the effect that a fault with "every effect" hits in this run (default: the first).
  */
-export function planDrawer(
+export function planGenerator(
   scenario: Scenario,
   catalogue: Catalogue,
   reruns?: Reruns,
 ): (next: () => number, index?: number) => Plan {
   const { explicit } = scenario;
   if (explicit !== undefined) return () => explicit.plan;
-  const draw = createDrawer(scenario, catalogue, reruns);
-  return (next, index) => draw(randomFrom(next), index);
+  const generate = createGenerator(scenario, catalogue, reruns);
+  return (next, index) => generate(randomFrom(next), index);
 }
 
-/** Draws a single plan. To draw many for one scenario, keep a `planDrawer`. */
-export function drawPlan(scenario: Scenario, catalogue: Catalogue, next: () => number): Plan {
-  return planDrawer(scenario, catalogue)(next);
+/** Draws a single plan. To draw many for one scenario, keep a `planGenerator`. */
+export function generatePlan(scenario: Scenario, catalogue: Catalogue, next: () => number): Plan {
+  return planGenerator(scenario, catalogue)(next);
 }
 
 /** Draws single parts of a scenario's plans. Search strategies compose their own plans from them. */
@@ -68,15 +68,15 @@ export function planSource(scenario: Scenario, catalogue: Catalogue, reruns?: Re
 }
 
 class PlanArbitrary extends fc.Arbitrary<Plan> {
-  readonly #draw: (random: fc.Random) => Plan;
+  readonly #generate: (random: fc.Random) => Plan;
 
-  constructor(draw: (random: fc.Random) => Plan) {
+  constructor(generate: (random: fc.Random) => Plan) {
     super();
-    this.#draw = draw;
+    this.#generate = generate;
   }
 
   override generate(random: fc.Random): fc.Value<Plan> {
-    return new fc.Value(this.#draw(random), undefined);
+    return new fc.Value(this.#generate(random), undefined);
   }
 
   override canShrinkWithoutContext(value: unknown): value is Plan {
@@ -100,7 +100,7 @@ function* shrinkList<T>(list: readonly T[]): Generator<readonly T[]> {
   }
 }
 
-function createDrawer(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns): (random: fc.Random, index?: number) => Plan {
+function createGenerator(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns): (random: fc.Random, index?: number) => Plan {
   const workload = workloadOf(scenario, catalogue);
   const { settings } = scenario.workload;
   const withinUs = workload.withinUs(settings);
@@ -112,7 +112,7 @@ function createDrawer(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns)
   return (random, index = 1) => {
     const asked = operations.generate(random, undefined).value;
     const faults = selectItems(items, random)
-      .flatMap((item) => drawOccurrences(item, withinUs, index, random))
+      .flatMap((item) => generateOccurrences(item, withinUs, index, random))
       .sort((a, b) => a.atUs - b.atUs);
     return { operations: asked, faults, healAtUs: healAt(withinUs, faults, scenario.faults) };
   };
@@ -136,13 +136,13 @@ interface PreparedFault {
 function prepareFault(item: FaultItem, fault: Fault, cluster: Cluster): PreparedFault {
   const params = fault.draw(item.item, cluster);
   const range = item.for;
-  if (range !== undefined) return { item, params, lasting: (random) => drawWithin(range, random) };
+  if (range !== undefined) return { item, params, lasting: (random) => generateWithin(range, random) };
   const usual = fault.usualForUs?.(item.item);
   return { item, params, lasting: usual && ((random) => usual.generate(random, undefined).value) };
 }
 
 /** Draws one occurrence, or with `every` as many as fit in before the clients finish. */
-function drawOccurrences(
+function generateOccurrences(
   { item, params, lasting }: PreparedFault,
   withinUs: number,
   index: number,
@@ -154,20 +154,20 @@ function drawOccurrences(
     return { id, fault: item.fault, atUs, ...waiting, ...length, params: params.generate(random, undefined).value };
   };
   const { when } = item;
-  if ("at" in when) return [one(item.id, drawWithin(when.at, random))];
+  if ("at" in when) return [one(item.id, generateWithin(when.at, random))];
   if ("enumerate" in when) return [one(item.id, 0, { ...when.enumerate, what: "effect", nth: index })];
   if ("moment" in when) {
     const { min, max } = when.moment.nth;
     return [one(item.id, 0, { ...when.moment, nth: min === max ? min : random.nextInt(min, max) })];
   }
   const list: PlannedFault[] = [];
-  for (let atUs = drawWithin(when.every, random); atUs < withinUs; atUs += drawWithin(when.every, random)) {
+  for (let atUs = generateWithin(when.every, random); atUs < withinUs; atUs += generateWithin(when.every, random)) {
     list.push(one(`${item.id}.${list.length + 1}`, atUs));
   }
   return list;
 }
 
-function drawWithin({ minUs, maxUs }: RangeUs, random: fc.Random): number {
+function generateWithin({ minUs, maxUs }: RangeUs, random: fc.Random): number {
   return minUs === maxUs ? minUs : random.nextInt(minUs, maxUs);
 }
 

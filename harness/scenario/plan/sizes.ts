@@ -22,9 +22,9 @@ export function withMembers<Some extends Pick<Scenario, "servers">>(
 export function sized(scenario: Scenario, rootSeed: number): Scenario {
   if (scenario.fewest === undefined) return scenario;
   const { fewest, ...fixed } = scenario;
-  const counts = Object.entries(fewest).map(([role, least]) => {
-    const most = scenario.servers.filter((server) => server.role === role && server.spare !== true).length;
-    return [role, least + (stream("size", role, rootSeed)() % (most - least + 1))];
+  const counts = Object.entries(fewest).map(([role, min]) => {
+    const max = scenario.servers.filter((server) => server.role === role && server.spare !== true).length;
+    return [role, min + (stream("size", role, rootSeed)() % (max - min + 1))];
   });
   return withMembers(fixed, Object.fromEntries(counts));
 }

@@ -11,7 +11,7 @@ import { describeValue, type Path, type Report } from "./problems.ts";
 type Issue = z.core.$ZodIssue;
 
 /** With more unknown keys in one map, the others are not reported. */
-const mostKeys = 50;
+const maxKeys = 50;
 
 /** For an unknown key: the end of the sentence that says where it belongs, when that is known. */
 export type Hint = (key: string) => string | undefined;
@@ -43,7 +43,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
   };
   for (const issue of issues) {
     if (issue.code !== "unrecognized_keys") continue;
-    for (const key of issue.keys.slice(0, mostKeys)) {
+    for (const key of issue.keys.slice(0, maxKeys)) {
       const meant = suggestKey(issue, key);
       if (meant !== undefined) slips.add([...base, ...(issue.path as (string | number)[]), meant].join("."));
     }
@@ -52,7 +52,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
   const reportIssue = (issue: Issue, above: Path): void => {
     const path = [...above, ...(issue.path as (string | number)[])];
     if (issue.code === "unrecognized_keys") {
-      for (const key of issue.keys.slice(0, mostKeys)) {
+      for (const key of issue.keys.slice(0, maxKeys)) {
         const known = keys.get(issue.input);
         const meant = suggestKey(issue, key);
         const end =

@@ -82,8 +82,8 @@ function operations(
     fc.constantFrom("read", "write"),
     fc.integer({ min: 1, max: keys }),
   );
-  return fc.array(one, { minLength: operations, maxLength: operations, size: "max" }).map((drawn) =>
-    drawn
+  return fc.array(one, { minLength: operations, maxLength: operations, size: "max" }).map((generated) =>
+    generated
       .sort(([a], [b]) => a - b)
       .map(([atUs, client, f, key], i): PlannedOperation => {
         const op: Op = f === "read" ? { f, key: `k${key}` } : { f, key: `k${key}`, value: i };

@@ -9,7 +9,7 @@ const indentation =
 /** Only the first error: most others follow from it. */
 export function syntaxFlaws(text: string, errors: readonly YAMLError[], at: (offset: number) => Position): readonly Flaw[] {
   const first = errors.reduce<YAMLError | undefined>(
-    (least, error) => (least === undefined || error.pos[0] < least.pos[0] ? error : least),
+    (smallest, error) => (smallest === undefined || error.pos[0] < smallest.pos[0] ? error : smallest),
     undefined,
   );
   if (first === undefined) return [];

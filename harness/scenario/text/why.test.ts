@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { asExplicit } from "../explicit.ts";
 import { loadScenario } from "../load.ts";
-import { drawPlan } from "../plan/plan.ts";
+import { generatePlan } from "../plan/plan.ts";
 import { ScenarioError } from "../problems/problems.ts";
 import { catalogue, good } from "../testing/catalogue.ts";
 import { source } from "../testing/source.ts";
@@ -31,7 +31,7 @@ limits: { failover.p95: 2s, messages: 40 }
   expect(why(scenario, catalogue)).toMatchInlineSnapshot(
     `"1 coordinator and 3 participants run commit. 3 clients run the workload log for 8s (operations 60, keys 3, mix (read 1, write 1)). Messages take 1ms to 5ms, and none is lost. There are no faults. At the end every client must get a response within 3s. Only liveness is checked. The expected result is no violation in 100 runs."`,
   );
-  const explicit = asExplicit(scenario, 7, drawPlan(scenario, catalogue, source(7)), catalogue);
+  const explicit = asExplicit(scenario, 7, generatePlan(scenario, catalogue, source(7)), catalogue);
   expect(why(explicit, catalogue)).toContain("exactly the 60 operations of its plan; seed 7 decides message delays and losses");
 });
 

@@ -123,7 +123,7 @@ const field = fc.oneof(
 );
 const ms = fc.integer({ min: 1, max: 5_000_000 }).map((n) => n / 1_000);
 
-const weather = fc.record({
+const conditions = fc.record({
   latency: fc.oneof(
     us.map((us) => ({ kind: "constant", us }) as const),
     fc.tuple(us, fc.constantFrom(0, 7_000)).map(([minUs, more]) => ({ kind: "uniform", minUs, maxUs: minUs + more }) as const),
@@ -156,7 +156,7 @@ test("any explicit scenario survives being written and read", () => {
   const any = fc.record({
     description: text,
     options,
-    weather,
+    weather: conditions,
     operations,
     drawn: planArbitrary(scenario, catalogue),
     seed: fc.maxSafeNat(),
@@ -164,8 +164,8 @@ test("any explicit scenario survives being written and read", () => {
     healAtUs: us,
   });
   fc.assert(
-    fc.property(any, ({ description, options, weather, operations, drawn, seed, servers, healAtUs }) => {
-      const changed: Scenario = { ...scenario, description, options, weather, servers };
+    fc.property(any, ({ description, options, weather: conditions, operations, drawn, seed, servers, healAtUs }) => {
+      const changed: Scenario = { ...scenario, description, options, weather: conditions, servers };
       const explicit = asExplicit(changed, seed, { operations, faults: drawn.faults, healAtUs }, catalogue);
       expect(lineless(read(writeExplicit(explicit, catalogue, [description])))).toEqual(lineless(explicit));
     }),

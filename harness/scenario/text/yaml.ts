@@ -13,9 +13,9 @@ export interface Yaml {
 }
 
 // Far more than people or counterexamples need. A larger or deeper file is not a scenario and must not take minutes to read.
-const mostCharacters = 1_000_000;
-const mostLevels = 50;
-const mostAliases = 100;
+const maxCharacters = 1_000_000;
+const maxLevels = 50;
+const maxAliases = 100;
 
 export function readYaml(written: string): Yaml | readonly Flaw[] {
   // Old editors end lines with a single carriage return, which YAML takes for a part of the line.
@@ -44,7 +44,7 @@ export function readYaml(written: string): Yaml | readonly Flaw[] {
   const { flaws, aliases } = checkContents(document, at);
   if (flaws.length > 0) return flaws;
   try {
-    const data: unknown = document.contents === null ? undefined : document.toJS({ maxAliasCount: mostAliases });
+    const data: unknown = document.contents === null ? undefined : document.toJS({ maxAliasCount: maxAliases });
     return { data, position: (path, part) => at(offsetOf(document, aliases, path, part)) };
   } catch (error) {
     // Too many nested aliases: the library counts the values that they would expand to.
@@ -57,8 +57,8 @@ export function readYaml(written: string): Yaml | readonly Flaw[] {
 
 /** Text that cannot be a scenario: too long, or with control characters. */
 function checkText(text: string): Flaw | undefined {
-  if (text.length > mostCharacters) {
-    const message = `this is not a scenario: it has ${text.length} characters, and at most ${mostCharacters} are allowed`;
+  if (text.length > maxCharacters) {
+    const message = `this is not a scenario: it has ${text.length} characters, and at most ${maxCharacters} are allowed`;
     return { line: 1, column: 1, code: "not-a-scenario", message };
   }
   // Control characters, unpaired surrogates, and the character that a decoder inserts for bytes that are not UTF-8.
@@ -83,8 +83,8 @@ function checkContents(
   };
   visit(document, {
     Node(_key, node, ancestors) {
-      if (ancestors.length > 2 * mostLevels) {
-        flaw(node, "not-a-scenario", `this is nested more than ${mostLevels} levels deep; a scenario needs about five`);
+      if (ancestors.length > 2 * maxLevels) {
+        flaw(node, "not-a-scenario", `this is nested more than ${maxLevels} levels deep; a scenario needs about five`);
         return visit.BREAK;
       }
       if (isAlias(node)) {
@@ -111,7 +111,7 @@ function checkContents(
 function badAlias(name: string, meant: unknown, ancestors: readonly unknown[], before: number): string | undefined {
   if (meant === undefined) return `the alias *${name} refers to nothing; write the anchor &${name} before it`;
   if (ancestors.includes(meant)) return `the alias *${name} is inside the value that it refers to; write the value out`;
-  return before < mostAliases ? undefined : `too many aliases: at most ${mostAliases} are allowed; write the values out`;
+  return before < maxAliases ? undefined : `too many aliases: at most ${maxAliases} are allowed; write the values out`;
 }
 
 function* badKeys(pairs: readonly Pair[], at: (offset: number) => Position): Generator<Flaw> {

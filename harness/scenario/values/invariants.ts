@@ -81,9 +81,9 @@ export function compileInvariants(
   const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
   return (file[key] ?? []).flatMap((written, i) => {
-    const mistake = mistakeOf(written, worldOf(protocol).showsOnlyFacts === true);
-    if (mistake !== undefined) {
-      report([key, i, ...mistake[0]], "wrong-value", mistake[1]);
+    const error = errorOf(written, worldOf(protocol).showsOnlyFacts === true);
+    if (error !== undefined) {
+      report([key, i, ...error[0]], "wrong-value", error[1]);
       return [];
     }
     const shape = written as PromiseShape;
@@ -95,7 +95,7 @@ export function compileInvariants(
   });
 }
 
-function mistakeOf(written: Item, showsOnlyFacts: boolean): readonly [Path, string] | undefined {
+function errorOf(written: Item, showsOnlyFacts: boolean): readonly [Path, string] | undefined {
   const [word, second] = words.filter((one) => written[one] !== undefined);
   if (word === undefined)
     return [[], `expected one of ${words.join(", ")}, found none; write for example { at-most-one: leader, per: term }`];

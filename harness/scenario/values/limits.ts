@@ -22,8 +22,8 @@ const many = z.number({ error: "expected a number such as 40" }).positive({ erro
 
 const shape = Object.fromEntries(
   (Object.keys(figureDocs) as FigureName[]).flatMap((figure) => {
-    const most = figure === "messages" ? many : duration;
-    const one = (key: string, share: string) => [key, doc(most, `${figureDocs[figure]}: the limit for ${share}.`).optional()];
+    const max = figure === "messages" ? many : duration;
+    const one = (key: string, share: string) => [key, doc(max, `${figureDocs[figure]}: the limit for ${share}.`).optional()];
     const quantile = Object.entries(quantiles).map(([name, share]) => one(`${figure}.${name}`, share));
     return [one(figure, quantiles.max), ...quantile];
   }),
@@ -40,12 +40,12 @@ export function compileLimits(
   check: readonly string[],
   report: Report,
 ): readonly Limit[] {
-  return Object.entries(written ?? {}).flatMap(([key, most]): Limit[] => {
-    if (most === undefined) return [];
+  return Object.entries(written ?? {}).flatMap(([key, max]): Limit[] => {
+    if (max === undefined) return [];
     const [figure, quantile] = key.split(".") as [FigureName, Limit["quantile"] | undefined];
     if (figure === "staleness" && !check.includes(boundedStaleness))
       report(["limits", key], "check-does-not-apply", `nothing measures it; add ${boundedStaleness} to "check"`, "key");
-    return [{ figure, quantile: quantile ?? "max", most: typeof most === "number" ? most : parseDuration(most)! }];
+    return [{ figure, quantile: quantile ?? "max", most: typeof max === "number" ? max : parseDuration(max)! }];
   });
 }
 

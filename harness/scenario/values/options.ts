@@ -37,7 +37,7 @@ export function compileOptions(written: ScenarioFile["options"], protocol: Proto
   }
   const values = Object.entries(specs).map(([name, spec]): [string, OptionValue] => {
     const value = written !== undefined && Object.hasOwn(written, name) ? written[name]! : spec.default;
-    const wrong = describeMistake(value, spec);
+    const wrong = describeError(value, spec);
     if (wrong !== undefined) report(["options", name], "wrong-value", wrong);
     return [
       name,
@@ -68,7 +68,7 @@ export function openOptions(
 }
 
 /** A sentence about a value of the wrong kind; undefined when it is right. */
-function describeMistake(value: OptionInput, spec: OptionSpec): string | undefined {
+function describeError(value: OptionInput, spec: OptionSpec): string | undefined {
   const min = spec.min ?? 0;
   switch (optionKind(spec)) {
     case "flag":

@@ -5,10 +5,10 @@ import type { ClientPolicy, Context, NodeId, Request } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
 import { at, boot, type Handlers, type Message, ms, records, type Setup } from "../testing/world.ts";
 
-const waitMost = 80;
+const maxWait = 80;
 
 /** A server that answers as scripted; every request that it gets is noted as "n1 c1#1". */
-type Answering = (ctx: Context, request: Request) => void;
+type Responder = (ctx: Context, request: Request) => void;
 
 interface Story {
   readonly cluster: Cluster;
@@ -17,22 +17,22 @@ interface Story {
 }
 
 function story(
-  servers: Readonly<Record<NodeId, Answering>>,
+  servers: Readonly<Record<NodeId, Responder>>,
   policy: Partial<ClientPolicy> = {},
   operations = 1,
   setup: Setup = {},
 ): Story {
   const asked: string[] = [];
   const nodes = Object.fromEntries(
-    Object.entries(servers).map(([id, answer]): [string, Handlers] => [
+    Object.entries(servers).map(([id, respond]): [string, Handlers] => [
       id,
       {
         onRequest: (ctx, request) => {
           asked.push(`${id} ${request.id}`);
-          answer(ctx, request);
+          respond(ctx, request);
         },
         // A request that another server has passed on.
-        onMessage: (ctx, _, message) => answer(ctx, message["request"] as Request),
+        onMessage: (ctx, _, message) => respond(ctx, message["request"] as Request),
       },
     ]),
   );
@@ -54,21 +54,21 @@ function outcomes(cluster: Cluster): string[] {
   );
 }
 
-const ok: Answering = (ctx, request) => ctx.reply(request, "done");
-const refuse: Answering = (ctx, request) => ctx.fail(request, "not mine");
-const silent: Answering = () => undefined;
+const ok: Responder = (ctx, request) => ctx.reply(request, "done");
+const refuse: Responder = (ctx, request) => ctx.fail(request, "not mine");
+const silent: Responder = () => undefined;
 const to =
-  (other?: NodeId): Answering =>
+  (other?: NodeId): Responder =>
   (ctx, request) =>
     ctx.redirect(request, other);
 /** Behaves differently each time it is asked. */
-const first = (...answers: Answering[]): Answering => {
+const first = (...responders: Responder[]): Responder => {
   let asked = 0;
-  return (ctx, request) => answers[Math.min(asked++, answers.length - 1)]!(ctx, request);
+  return (ctx, request) => responders[Math.min(asked++, responders.length - 1)]!(ctx, request);
 };
 /** The first server that is asked behaves like n1, so the test does not depend on the client's random choice. */
-function everywhere(answer: Answering): Record<NodeId, Answering> {
-  return { n1: answer, n2: answer, n3: answer };
+function everywhere(response: Responder): Record<NodeId, Responder> {
+  return { n1: response, n2: response, n3: response };
 }
 
 describe("an operation", () => {
@@ -103,7 +103,7 @@ describe("an operation", () => {
   });
 
   it("may be answered by another server than was asked", () => {
-    const pass: Answering = (ctx, request) => ctx.send("n2", { type: "pass", request } as Message);
+    const pass: Responder = (ctx, request) => ctx.send("n2", { type: "pass", request } as Message);
     expect(run({ n1: pass, n2: ok }, { role: "front" }, 1, { roles: { n1: "front", n2: "back" } }).outcomes).toEqual([
       "o1 ok by 0",
     ]);
@@ -113,7 +113,7 @@ describe("an operation", () => {
   });
 
   it("is only ever asked of the role that clients talk to, also after another role has answered", () => {
-    const pass: Answering = (ctx, request) => ctx.send("n2", { type: "pass", request } as Message);
+    const pass: Responder = (ctx, request) => ctx.send("n2", { type: "pass", request } as Message);
     const { asked, outcomes } = run({ n1: pass, n2: ok }, { target: "leader", role: "front" }, 3, {
       roles: { n1: "front", n2: "back" },
     });
@@ -188,7 +188,7 @@ describe("a refusal", () => {
     const { outcomes } = run(everywhere(first(silent)), { tryMs: 50, timeoutMs: 1_000, retry: true });
     expect(outcomes).toEqual(["o1 info by 0: no answer within 1000 ms"]);
     let asked = 0;
-    const second: Answering = (ctx, request) => (asked++ === 0 ? undefined : ctx.fail(request, "not mine"));
+    const second: Responder = (ctx, request) => (asked++ === 0 ? undefined : ctx.fail(request, "not mine"));
     expect(run(everywhere(second), { tryMs: 50, timeoutMs: 1_000, retry: true }).outcomes[0]).toMatch(
       /^o1 info by 0: n[123] refused \(not mine\), but an earlier try is unanswered and may still happen$/,
     );
@@ -196,14 +196,14 @@ describe("a refusal", () => {
 
   it("is a fail when every server asked before has said that it did nothing", () => {
     let asked = 0;
-    const redirectThenRefuse: Answering = (ctx, request) =>
+    const redirectThenRefuse: Responder = (ctx, request) =>
       asked++ === 0 ? ctx.redirect(request, request.client) : ctx.fail(request, "no");
     expect(run(everywhere(redirectThenRefuse), {}).outcomes).toEqual(["o1 fail by 0: no"]);
   });
 
   it("stays uncertain when one server refuses twice while another may still execute the request", () => {
     // n1 redirects to n2, twice; n2 is silent; n3, which was never asked before, would refuse.
-    const twice: Answering = (ctx, request) => void [ctx.redirect(request, "n2"), ctx.redirect(request, "n3")];
+    const twice: Responder = (ctx, request) => void [ctx.redirect(request, "n2"), ctx.redirect(request, "n3")];
     const { asked, outcomes } = run(
       { n1: twice, n2: silent, n3: refuse },
       { target: "sticky", role: "server", timeoutMs: 300 },
@@ -230,13 +230,13 @@ describe("a redirect", () => {
     const times = records(cluster, "send", "c1").map(({ atUs }) => atUs / 1000);
     times.slice(1).forEach((time, i) => {
       expect(time - times[i]!).toBeGreaterThanOrEqual(42);
-      expect(time - times[i]!).toBeLessThanOrEqual(2 + waitMost);
+      expect(time - times[i]!).toBeLessThanOrEqual(2 + maxWait);
     });
   });
 
   it("to a node that serves no clients, or to the sender, counts as one without a hint", () => {
-    for (const answer of [to("c1"), (ctx: Context, request: Request) => ctx.redirect(request, ctx.id)]) {
-      const { asked } = run(everywhere(answer), { timeoutMs: 400 });
+    for (const response of [to("c1"), (ctx: Context, request: Request) => ctx.redirect(request, ctx.id)]) {
+      const { asked } = run(everywhere(response), { timeoutMs: 400 });
       expect(asked.length).toBeGreaterThan(3);
       expect(asked.length).toBeLessThan(12);
     }

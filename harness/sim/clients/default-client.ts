@@ -1,10 +1,10 @@
 /** The default client: sends each request to one server, follows redirects, retries if its policy says so, and gives up after a timeout. */
 
 import type { ClientPolicy, Node, NodeId, Request } from "../../protocol.ts";
-import type { Answer, AskingContext } from "../contract/client-context.ts";
+import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 
 /** How many redirects one try follows before it waits, as two servers may redirect to each other. */
-const mostHops = 6;
+const maxHops = 6;
 /** How long it waits when no server knows whom to ask, in ms. */
 const waitMs = 40;
 
@@ -20,7 +20,7 @@ export interface Hosts {
 }
 
 /** Search strategies hash the state of nodes, so renaming a field here would change the schedules that they choose. */
-export class DefaultClient implements Node<Answer> {
+export class DefaultClient implements Node<NodeResponse> {
   private readonly ctx: AskingContext;
   private readonly policy: ClientPolicy;
   private readonly servers: readonly NodeId[];
@@ -60,27 +60,27 @@ export class DefaultClient implements Node<Answer> {
     return this.servers.find((server) => server === (op as { readonly replica?: unknown } | null)?.replica);
   }
 
-  onMessage(from: NodeId, answer: Answer): void {
+  onMessage(from: NodeId, response: NodeResponse): void {
     const { request } = this;
-    if (request === undefined || answer.request !== request.id) return;
-    switch (answer.kind) {
+    if (request === undefined || response.request !== request.id) return;
+    switch (response.kind) {
       case "ok":
         // A server of another role may have answered, which clients do not ask.
         if (this.isKnownServer(from)) this.favourite = from;
         this.end(from);
-        this.ctx.reply(request, answer.result);
+        this.ctx.reply(request, response.result);
         return;
       case "fail":
         // The server that was asked may have had another one answer.
-        if (!this.markAnswered(from)) this.open.pop();
+        if (!this.recordResponse(from)) this.open.pop();
         this.end(this.open[0]);
         if (this.open.length > 0)
-          this.ctx.giveUp(request, `${from} refused (${answer.reason}), but an earlier try is unanswered and may still happen`);
-        else this.ctx.fail(request, answer.reason);
+          this.ctx.giveUp(request, `${from} refused (${response.reason}), but an earlier try is unanswered and may still happen`);
+        else this.ctx.fail(request, response.reason);
         return;
       case "redirect":
         // A duplicate answer says nothing about the server that was asked since.
-        if (this.markAnswered(from)) this.followRedirect(from, answer.to);
+        if (this.recordResponse(from)) this.followRedirect(from, response.to);
     }
   }
 
@@ -110,7 +110,7 @@ export class DefaultClient implements Node<Answer> {
   }
 
   private followRedirect(from: NodeId, to: NodeId | undefined): void {
-    if (to !== undefined && to !== from && this.hops < mostHops && this.isKnownServer(to)) {
+    if (to !== undefined && to !== from && this.hops < maxHops && this.isKnownServer(to)) {
       this.hops++;
       if (this.policy.target !== "any") this.favourite = to;
       this.ask(to);
@@ -130,7 +130,7 @@ export class DefaultClient implements Node<Answer> {
   }
 
   /** Notes that the server has answered; false when it had no open request. */
-  private markAnswered(server: NodeId): boolean {
+  private recordResponse(server: NodeId): boolean {
     const at = this.open.indexOf(server);
     if (at < 0) return false;
     this.open.splice(at, 1);

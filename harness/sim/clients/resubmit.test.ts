@@ -13,7 +13,7 @@ interface Story {
 }
 
 /** One server that answers the nth request that comes to it in its own way, after a while. */
-function story(answers: readonly ((ctx: Context, request: Request) => void)[], afterMs: number, setup: Setup = {}): Story {
+function story(responders: readonly ((ctx: Context, request: Request) => void)[], afterMs: number, setup: Setup = {}): Story {
   const asked: string[] = [];
   const cluster: Cluster = boot(
     {
@@ -27,7 +27,7 @@ function story(answers: readonly ((ctx: Context, request: Request) => void)[], a
           },
           onTimer: (ctx, name) => {
             const i = Number(name.split(" ")[1]);
-            answers[Math.min(i, answers.length - 1)]!(ctx, requests[i]!);
+            responders[Math.min(i, responders.length - 1)]!(ctx, requests[i]!);
           },
         };
       },
@@ -46,8 +46,8 @@ function outcomes({ cluster }: Story): string[] {
 }
 
 /** One operation at 1 ms, and a copy at another time. */
-function runResubmit(answers: Parameters<typeof story>[0], afterMs: number, order: string, atMs: number): Story {
-  const result = story(answers, afterMs);
+function runResubmit(responders: Parameters<typeof story>[0], afterMs: number, order: string, atMs: number): Story {
+  const result = story(responders, afterMs);
   result.cluster.offer(ms(1), "c1", "o1", "x");
   result.cluster.at(ms(atMs), () => result.cluster.operate("f", "c1", order));
   result.cluster.runUntil(ms(1_000));

@@ -3,7 +3,7 @@
 import type { ClientContext, NodeId, Request } from "../../protocol.ts";
 
 /** A server's answer to a request. */
-export type Answer =
+export type NodeResponse =
   | { readonly request: string; readonly kind: "ok"; readonly result: unknown }
   | { readonly request: string; readonly kind: "fail"; readonly reason: string }
   | { readonly request: string; readonly kind: "redirect"; readonly to?: NodeId };

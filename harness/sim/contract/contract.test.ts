@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { Context, Node, Request } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
 import { at, boot, build, buildWith, type Handlers, ms, records, type Setup, traceLines } from "../testing/world.ts";
-import { ContractError } from "./breach.ts";
+import { ContractError } from "./violation.ts";
 
 /** How the run of n1 (with n2 beside it) ended. */
 function sentenceOf(n1: Handlers, setup: Setup = {}, n2: Handlers = {}): string | undefined {
@@ -294,8 +294,8 @@ describe("data that is not plain is refused with its path", () => {
   });
 
   it("an answer to something that is no request", () => {
-    const answersId = (ctx: Context, request: Request): void => ctx.reply(request.id as unknown as Request, 1);
-    const cluster = boot({ n1: { onRequest: answersId } }, { clients: 1 });
+    const respondWithId = (ctx: Context, request: Request): void => ctx.reply(request.id as unknown as Request, 1);
+    const cluster = boot({ n1: { onRequest: respondWithId } }, { clients: 1 });
     cluster.offer(0, "c1", "o1", "read");
     cluster.runUntil(ms(5));
     expect(cluster.stop?.sentence).toBe(

@@ -3,7 +3,7 @@
  * While a user's modules are imported they return the same values in every process.
  */
 
-import { type Answers, answers } from "./importing.ts";
+import { createReplacements, type GlobalReplacements } from "./importing.ts";
 
 /** Thrown when protocol code uses a source of nondeterminism. */
 export class AmbientError extends Error {
@@ -76,8 +76,8 @@ function traps(): Trap[] {
     const call = real as (...args: unknown[]) => unknown;
     const trap = function (this: unknown, ...args: unknown[]): unknown {
       if (isInside()) refuse(name);
-      const answer = fixed?.[path];
-      return answer === undefined ? call.apply(this, args) : answer(...args);
+      const replacement = fixed?.[path];
+      return replacement === undefined ? call.apply(this, args) : replacement(...args);
     };
     // A method of the function (process.hrtime.bigint) is guarded as well. Other properties stay as they are.
     const own = Object.entries(real).map(([key, value]) => [key, wrapWithTrap(value, name, `${path}.${key}`)]);
@@ -127,7 +127,7 @@ function traps(): Trap[] {
 
 let inside = false;
 /** Set while user modules are imported. */
-let fixed: Answers | undefined;
+let fixed: GlobalReplacements | undefined;
 let set: Trap[] = [];
 let depth = 0;
 
@@ -173,7 +173,7 @@ export function importing(begins: boolean): void {
   end = undefined;
   if (!begins) return;
   const release = setGuards();
-  fixed = answers();
+  fixed = createReplacements();
   end = () => {
     fixed = undefined;
     release();

@@ -6,19 +6,19 @@
 import { stream } from "../core/chance.ts";
 
 /** Replacements for the real functions, by the names that the guards use. */
-export type Answers = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+export type GlobalReplacements = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 
 /** 1 January 2000: an arbitrary fixed date. */
 const firstMs = 946_684_800_000;
 
-export function answers(): Answers {
-  const draw = stream("seedquake", "importing");
+export function createReplacements(): GlobalReplacements {
+  const nextRandom = stream("seedquake", "importing");
   // Time advances with each read, so a module that waits for a later time does not hang.
   let looks = 0;
-  const bytes = (count: number): number[] => Array.from({ length: count }, () => draw() & 0xff);
+  const bytes = (count: number): number[] => Array.from({ length: count }, () => nextRandom() & 0xff);
   return {
     now: () => firstMs + looks++,
-    "Math.random": () => draw() / 2 ** 32,
+    "Math.random": () => nextRandom() / 2 ** 32,
     "performance.now": () => looks++,
     "process.hrtime": () => [0, 1_000_000 * (looks++ % 1_000)],
     "process.hrtime.bigint": () => 1_000_000n * BigInt(looks++),

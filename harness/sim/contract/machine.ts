@@ -2,7 +2,7 @@
 
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ConnectionBreak, Statement } from "../model/trace.ts";
-import type { Breach } from "./breach.ts";
+import type { ContractViolation } from "./violation.ts";
 
 /** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
 export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | BreakOrder;
@@ -30,7 +30,9 @@ export interface MachineNode extends Node {
   /** Whether its process has done its work for good, so that there is none to stop. */
   readonly isFinished?: boolean;
   /** Decides what a power cut leaves of a file. `draw(i)` is an unsigned 32-bit number. `tearsLast`: a fault asks for that. */
-  readonly remainsOf?: ((unsynced: readonly unknown[], draw: (i: number) => number, tearsLast: boolean) => Remains) | undefined;
+  readonly remainsOf?:
+    | ((unsynced: readonly unknown[], nextRandom: (i: number) => number, tearsLast: boolean) => Remains)
+    | undefined;
 }
 
 /** A disk as a file system uses it. Writes never fail for lack of space, as only some of them need any. */
@@ -60,7 +62,7 @@ export interface MachineContext extends Context {
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
   exitedWithError(code: number): void;
   /** Ends the run with a breach of the contract, after what the handler has done so far. */
-  breach(breach: Breach): void;
+  breach(violation: ContractViolation): void;
   /** Says that the process which got SIGTERM has ended. */
   terminated(): void;
   /** States what a database did. */

@@ -22,7 +22,7 @@ let reached = 0;
  * bits of the hash, as a cached value may make an outer one too deep. The cache never changes a result, and is emptied when it is full.
  */
 const seen = new Map<object, number>();
-const seenMost = 200_000;
+const maxSeen = 200_000;
 
 /** Empties the cache, so that it keeps no value of a finished run in memory. */
 export function forgetHashes(): void {
@@ -101,7 +101,7 @@ function walkObject(value: object, depth: number): number {
     hash = mix(0x56, hash);
   }
   if (frozen) {
-    if (seen.size >= seenMost) seen.clear();
+    if (seen.size >= maxSeen) seen.clear();
     seen.set(value, (hash >>> 0) + (reached - depth) * 4294967296);
   } else Object.freeze(value);
   if (before > reached) reached = before;

@@ -67,8 +67,8 @@ export function roots(seed: number): Roots {
 }
 
 /** Uniform in 0..n-1 from one unsigned 32-bit draw, with a bias of at most n / 2^32. */
-export function below(draw: number, n: number): number {
-  return Math.floor((draw * n) / 4294967296);
+export function below(random: number, n: number): number {
+  return Math.floor((random * n) / 4294967296);
 }
 
 /** The roots that draws are made from at present. A run may replace them on its way. */
@@ -77,6 +77,6 @@ export interface CurrentRoots {
 }
 
 /** A number in 0..2^32-1 that depends only on the seed, the fault and the purpose. */
-export function drawForFault({ faults }: Roots, fault: string, purpose: string): number {
+export function randomForFault({ faults }: Roots, fault: string, purpose: string): number {
   return finish(mix(mix(faults, hashText(fault)), hashText(purpose)));
 }

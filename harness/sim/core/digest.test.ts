@@ -133,14 +133,14 @@ describe("two runs that differ", () => {
   });
 
   it("in a client's answer have different digests", () => {
-    const answering = (onRequest: NonNullable<Handlers["onRequest"]>): string =>
+    const responder = (onRequest: NonNullable<Handlers["onRequest"]>): string =>
       digestOf({ n1: { onRequest } }, { clients: 1 }, (cluster) => cluster.offer(0, "c1", "o1", { f: "read" }));
     const digests = [
-      answering((ctx, request) => ctx.reply(request, 1)),
-      answering((ctx, request) => ctx.reply(request, 2)),
-      answering((ctx, request) => ctx.fail(request, "1")),
-      answering((ctx, request) => ctx.redirect(request)),
-      answering(() => undefined),
+      responder((ctx, request) => ctx.reply(request, 1)),
+      responder((ctx, request) => ctx.reply(request, 2)),
+      responder((ctx, request) => ctx.fail(request, "1")),
+      responder((ctx, request) => ctx.redirect(request)),
+      responder(() => undefined),
     ];
     expect(new Set(digests).size).toBe(digests.length);
   });

@@ -55,23 +55,23 @@ export class Heap<T> {
     for (;;) {
       const child = at * 4 + 1;
       if (child >= last) break;
-      let least = child;
-      let leastTime = times[child]!;
-      let leastOrder = orders[child]!;
+      let smallest = child;
+      let smallestTime = times[child]!;
+      let smallestOrder = orders[child]!;
       const end = Math.min(child + 4, last);
       for (let other = child + 1; other < end; other++) {
         const otherTime = times[other]!;
-        if (otherTime < leastTime || (otherTime === leastTime && orders[other]! < leastOrder)) {
-          least = other;
-          leastTime = otherTime;
-          leastOrder = orders[other]!;
+        if (otherTime < smallestTime || (otherTime === smallestTime && orders[other]! < smallestOrder)) {
+          smallest = other;
+          smallestTime = otherTime;
+          smallestOrder = orders[other]!;
         }
       }
-      if (time < leastTime || (time === leastTime && order < leastOrder)) break;
-      times[at] = leastTime;
-      orders[at] = leastOrder;
-      items[at] = items[least];
-      at = least;
+      if (time < smallestTime || (time === smallestTime && order < smallestOrder)) break;
+      times[at] = smallestTime;
+      orders[at] = smallestOrder;
+      items[at] = items[smallest];
+      at = smallest;
     }
     times[at] = time;
     orders[at] = order;

@@ -134,7 +134,7 @@ describe("a message keeps its fate", () => {
 
 describe("ctx.random", () => {
   /** What n1 draws at each of these moments, as many as asked. */
-  function drawn(
+  function generate(
     plan: Readonly<Record<number, number>>,
     setup: Setup & { readonly others?: Readonly<Record<string, Handlers>> } = {},
   ): Record<string, number[]> {
@@ -156,15 +156,15 @@ describe("ctx.random", () => {
   }
 
   it("depends on the seed, the node, the millisecond and the draw's index in it, and on nothing else", () => {
-    const all = drawn({ 10: 3, 20: 2, 30: 4 });
-    expect(drawn({ 20: 2 })).toEqual({ 20: all[20] });
-    expect(drawn({ 10: 1, 30: 2 })).toEqual({ 10: all[10]!.slice(0, 1), 30: all[30]!.slice(0, 2) });
+    const all = generate({ 10: 3, 20: 2, 30: 4 });
+    expect(generate({ 20: 2 })).toEqual({ 20: all[20] });
+    expect(generate({ 10: 1, 30: 2 })).toEqual({ 10: all[10]!.slice(0, 1), 30: all[30]!.slice(0, 2) });
     const busy: Handlers = {
       onStart: (ctx) => ctx.setTimer("x", 10),
       onTimer: (ctx) => void [ctx.random.integer(0, 9), ctx.broadcast({ type: "x" }), ctx.random.shuffle([1, 2, 3])],
     };
-    expect(drawn({ 10: 3, 20: 2, 30: 4 }, { others: { n0: busy, n2: busy }, clients: 2 })).toEqual(all);
-    expect(drawn({ 10: 3, 20: 2, 30: 4 }, { seed: 2 })).not.toEqual(all);
+    expect(generate({ 10: 3, 20: 2, 30: 4 }, { others: { n0: busy, n2: busy }, clients: 2 })).toEqual(all);
+    expect(generate({ 10: 3, 20: 2, 30: 4 }, { seed: 2 })).not.toEqual(all);
     expect(new Set(Object.values(all).flat()).size).toBe(9);
   });
 
@@ -176,7 +176,7 @@ describe("ctx.random", () => {
   });
 
   it("is fair, within its bounds, and repeatable", () => {
-    const draws = (seed: number): number[] => {
+    const samples = (seed: number): number[] => {
       const seen: number[] = [];
       boot(
         {
@@ -195,8 +195,8 @@ describe("ctx.random", () => {
       );
       return seen;
     };
-    const seen = draws(1);
-    expect(seen).toEqual(draws(1));
+    const seen = samples(1);
+    expect(seen).toEqual(samples(1));
     for (const value of [-2, -1, 0, 1, 2, 3])
       expect(Math.abs(seen.filter((one) => one === value).length - 1_000)).toBeLessThan(120);
     expect(new Set(seen).size).toBe(6);

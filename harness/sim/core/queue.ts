@@ -3,7 +3,7 @@
 import { Heap } from "./heap.ts";
 
 /** With more events, a heap is faster than a sorted list. */
-const mostSoon = 16;
+const maxListEvents = 16;
 
 /**
  * A priority queue. `order` is the sequence number that decides between events of the same time.
@@ -13,9 +13,9 @@ const mostSoon = 16;
 export class EventQueue<T> {
   private readonly later = new Heap<T>();
   /** Events that are earlier than all of the heap. The first of them stands last. */
-  private readonly times = new Float64Array(mostSoon);
-  private readonly orders = new Float64Array(mostSoon);
-  private readonly items = new Array<T | undefined>(mostSoon).fill(undefined);
+  private readonly times = new Float64Array(maxListEvents);
+  private readonly orders = new Float64Array(maxListEvents);
+  private readonly items = new Array<T | undefined>(maxListEvents).fill(undefined);
   private soon = 0;
 
   get size(): number {
@@ -28,7 +28,7 @@ export class EventQueue<T> {
   }
 
   push(time: number, order: number, item: T): void {
-    if (this.soon === mostSoon) this.moveToHeap();
+    if (this.soon === maxListEvents) this.moveToHeap();
     const { later, times, orders, items } = this;
     if (time >= later.firstTime) {
       later.push(time, order, item);

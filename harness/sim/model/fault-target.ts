@@ -52,7 +52,7 @@ export interface LinkChange {
 }
 
 /** Keeps messages at the end of a link. */
-export type Gate =
+export type LinkGate =
   /** No message gets through. At most `keeps` are kept, the others are dropped. */
   | { readonly kind: "jam"; readonly keeps: number; readonly drops: "oldest" | "newest" | "any" }
   /** Messages wait until there are `count` of them, or the first has waited for `withinUs`. Then all arrive in a random order. */
@@ -122,7 +122,7 @@ export interface FaultTarget {
   release(id: FaultId, link: Link): void;
   worsen(id: FaultId, link: Link, change: LinkChange): void;
   mend(id: FaultId, link: Link): void;
-  gate(id: FaultId, link: Link, gate: Gate): void;
+  gate(id: FaultId, link: Link, gate: LinkGate): void;
   /** The messages that waited are delivered in order of arrival, unless another fault keeps them. */
   ungate(id: FaultId, link: Link): void;
 

@@ -17,7 +17,7 @@ export interface Way {
   readonly beforeTelling: boolean;
 }
 
-export class Survey {
+export class MutationSiteCollector {
   readonly effects: Effects = new SurveyedEffects(this);
   private ways = new Map<string, Way>();
   /** Syncs and synced writes of this handler that no message has followed yet. */
@@ -69,9 +69,9 @@ export class Survey {
 }
 
 class SurveyedEffects extends Effects {
-  private readonly survey: Survey;
+  private readonly survey: MutationSiteCollector;
 
-  constructor(survey: Survey) {
+  constructor(survey: MutationSiteCollector) {
     super();
     this.survey = survey;
   }

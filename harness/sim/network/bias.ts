@@ -6,7 +6,7 @@ import type { Toward } from "../model/fault-target.ts";
 const lateFrom = 15 * 2 ** 28;
 
 /** Moves a draw to that end. `side` is another draw, which decides for "either". */
-export function applyBias(draw: number, toward: Toward, side: number): number {
+export function applyBias(random: number, toward: Toward, side: number): number {
   const late = toward === "late" || (toward === "either" && side < 0x8000_0000);
-  return late ? lateFrom + (draw >>> 4) : draw >>> 1;
+  return late ? lateFrom + (random >>> 4) : random >>> 1;
 }

@@ -104,11 +104,12 @@ export class ByzantineFaults {
     let { message, hash } = one;
     for (const [id, lie] of this.byzantine.get(one.from) ?? []) {
       if (lie.kind === "replay") {
-        if (this.draw(id, one) < threshold(lie.ppm)) this.replay(id, one, lie.afterUs);
+        if (this.randomFor(id, one) < threshold(lie.ppm)) this.replay(id, one, lie.afterUs);
         continue;
       }
-      const draw = lie.kind === "corrupt" ? this.drawCorruption(id, lie.ppm, one) : this.drawEquivocation(id, lie.to, one, all);
-      const changed = draw === undefined ? undefined : falsifyMessage(message, draw, bits[lie.kind], lie.field);
+      const random =
+        lie.kind === "corrupt" ? this.randomForCorruption(id, lie.ppm, one) : this.randomForEquivocation(id, lie.to, one, all);
+      const changed = random === undefined ? undefined : falsifyMessage(message, random, bits[lie.kind], lie.field);
       if (changed === undefined) continue;
       ({ message, hash } = changed);
       by.push(id);
@@ -117,7 +118,7 @@ export class ByzantineFaults {
   }
 
   /** One draw for all receivers in `group`, so that the same message is changed in the same way for each of them. */
-  private drawEquivocation(
+  private randomForEquivocation(
     id: FaultId,
     group: readonly string[],
     { from, to, hash }: SentMessage,
@@ -128,8 +129,8 @@ export class ByzantineFaults {
     return others ? finish(mix(this.root(id), hash)) : undefined;
   }
 
-  private drawCorruption(id: FaultId, ppm: number, one: SentMessage): number | undefined {
-    return this.draw(id, one) < threshold(ppm) ? finish(mix(this.draw(id, one), 1)) : undefined;
+  private randomForCorruption(id: FaultId, ppm: number, one: SentMessage): number | undefined {
+    return this.randomFor(id, one) < threshold(ppm) ? finish(mix(this.randomFor(id, one), 1)) : undefined;
   }
 
   private replay(id: FaultId, one: SentMessage, afterUs: number): void {
@@ -144,7 +145,7 @@ export class ByzantineFaults {
   }
 
   /** Keyed by the message, its link and the millisecond. */
-  private draw(id: FaultId, { from, to, hash }: SentMessage): number {
+  private randomFor(id: FaultId, { from, to, hash }: SentMessage): number {
     const ms = Math.floor(this.deps.loop.nowUs / 1000);
     return finish(mix(mix(mix(this.root(id), linkHash(from, to)), ms), hash));
   }

@@ -35,16 +35,16 @@ test("a name means all fields of it, the type as well; where there is none, noth
 
 test("is frozen, hashed as if a node had sent it, and does not depend on the order of fields; the message stays as it was", () => {
   fc.assert(
-    fc.property(fc.nat(), fc.dictionary(fc.string(), fc.oneof(fc.integer(), fc.boolean(), fc.string())), (draw, fields) => {
+    fc.property(fc.nat(), fc.dictionary(fc.string(), fc.oneof(fc.integer(), fc.boolean(), fc.string())), (random, fields) => {
       const before = freezeAndHash(fields);
-      const changed = falsifyMessage(fields, draw, 16);
+      const changed = falsifyMessage(fields, random, 16);
       if (changed === undefined) return;
       expect(Object.isFrozen(changed.message)).toBe(true);
       expect(changed.hash).toBe(freezeAndHash(structuredClone(changed.message)));
       expect(changed.hash).not.toBe(before);
       const other = Object.fromEntries(Object.entries(fields).reverse());
       freezeAndHash(other);
-      expect(falsifyMessage(other, draw, 16)?.hash).toBe(changed.hash);
+      expect(falsifyMessage(other, random, 16)?.hash).toBe(changed.hash);
       expect(freezeAndHash(structuredClone(fields))).toBe(before);
     }),
     { numRuns: 200, seed: 7 },

@@ -16,12 +16,12 @@ export interface Forgery {
  * Returns a copy of a message with one field changed: the one of this name at any depth, or a random one other than `type`, by which
  * handlers distinguish messages. The same draw changes equal messages in the same way. Undefined when there is nothing to change.
  */
-export function falsifyMessage(message: unknown, draw: number, bits: number, field?: string): Forgery | undefined {
+export function falsifyMessage(message: unknown, random: number, bits: number, field?: string): Forgery | undefined {
   const all = leaves(message, []);
   const fit = all.filter(({ path }) => (field === undefined ? path.length !== 1 || path[0] !== "type" : path.includes(field)));
   if (fit.length === 0) return undefined;
-  const { path, leaf } = fit[below(draw, fit.length)]!;
-  const copy = put(message, path, changeLeaf(leaf, finish(mix(draw, 1)), bits));
+  const { path, leaf } = fit[below(random, fit.length)]!;
+  const copy = put(message, path, changeLeaf(leaf, finish(mix(random, 1)), bits));
   return { message: copy, hash: freezeAndHash(copy) };
 }
 
@@ -36,16 +36,16 @@ function leaves(value: unknown, path: Path): readonly { readonly path: Path; rea
     .flatMap((key) => leaves(fields[key], [...path, key]));
 }
 
-function changeLeaf(leaf: Leaf, draw: number, bits: number): Leaf {
+function changeLeaf(leaf: Leaf, random: number, bits: number): Leaf {
   switch (typeof leaf) {
     case "boolean":
       return !leaf;
     case "bigint":
       return leaf ^ 1n;
     case "number":
-      return (leaf | 0) === leaf ? leaf ^ (1 << below(draw, bits)) : leaf + 1;
+      return (leaf | 0) === leaf ? leaf ^ (1 << below(random, bits)) : leaf + 1;
     case "string": {
-      const at = below(draw, leaf.length);
+      const at = below(random, leaf.length);
       return leaf === "" ? "?" : leaf.slice(0, at) + String.fromCharCode(leaf.charCodeAt(at) ^ 1) + leaf.slice(at + 1);
     }
   }

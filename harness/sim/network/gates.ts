@@ -4,14 +4,14 @@
  */
 
 import { below, finish, mix } from "../core/chance.ts";
-import type { FaultId, Gate } from "../model/fault-target.ts";
+import type { FaultId, LinkGate } from "../model/fault-target.ts";
 
-export type { Gate };
+export type { LinkGate };
 
 /** The end of a link. */
 export interface Queue<M> {
   readonly heldBy: Set<FaultId>;
-  readonly gates: Map<FaultId, Gate>;
+  readonly gates: Map<FaultId, LinkGate>;
   readonly waiting: M[];
 }
 
@@ -25,12 +25,12 @@ export function isBlocked({ heldBy, gates }: Pick<Queue<unknown>, "heldBy" | "ga
 /** The fault that drops a message from the full queue, and the message's place in it; undefined while there is room. */
 export function pushedOut(
   { gates, waiting }: Queue<unknown>,
-  draw: number,
+  random: number,
 ): { readonly by: FaultId; readonly at: number } | undefined {
   for (const [by, gate] of gates) {
     if (gate.kind !== "jam" || waiting.length <= gate.keeps) continue;
     const last = waiting.length - 1;
-    return { by, at: gate.drops === "oldest" ? 0 : gate.drops === "newest" ? last : below(draw, waiting.length) };
+    return { by, at: gate.drops === "oldest" ? 0 : gate.drops === "newest" ? last : below(random, waiting.length) };
   }
   return undefined;
 }
@@ -52,8 +52,8 @@ export function shuffleBurst<M extends { readonly hash: number }>(
   waiting: readonly M[],
   key: number,
 ): { readonly message: M; readonly place: number }[] {
-  const drawn = waiting.map((message, place) => ({ message, place, draw: finish(mix(key, message.hash)) }));
-  return drawn.sort((a, b) => a.draw - b.draw || a.place - b.place);
+  const generated = waiting.map((message, place) => ({ message, place, draw: finish(mix(key, message.hash)) }));
+  return generated.sort((a, b) => a.draw - b.draw || a.place - b.place);
 }
 
 /** How many of the messages come after one that had arrived later. */

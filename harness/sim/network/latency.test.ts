@@ -16,8 +16,8 @@ function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-function share(values: readonly number[], least: number): number {
-  return values.filter((value) => value >= least).length / values.length;
+function share(values: readonly number[], min: number): number {
+  return values.filter((value) => value >= min).length / values.length;
 }
 
 describe("a constant latency", () => {
@@ -83,8 +83,8 @@ describe("all latencies", () => {
   });
 
   it("are pinned: a change here changes what every seed means", () => {
-    const draws = [0, 1, 2 ** 30, 2 ** 31, 3 * 2 ** 30, highest - 2 ** 23, highest];
-    const of = (latency: Latency): number[] => draws.map((draw) => delayUs(latency, draw));
+    const randoms = [0, 1, 2 ** 30, 2 ** 31, 3 * 2 ** 30, highest - 2 ** 23, highest];
+    const of = (latency: Latency): number[] => randoms.map((random) => delayUs(latency, random));
     expect(of({ kind: "uniform", minUs: 1_000, maxUs: 5_000 })).toMatchInlineSnapshot(`
       [
         1000,

@@ -42,16 +42,16 @@ function table(value: (i: number) => number): (i: number) => number {
 }
 
 /** One delay in whole microseconds from one unsigned 32-bit draw. */
-export function delayUs(latency: Latency, draw: number): number {
+export function delayUs(latency: Latency, random: number): number {
   switch (latency.kind) {
     case "constant":
       return latency.us;
     case "uniform":
-      return latency.minUs + Math.floor((draw * (latency.maxUs - latency.minUs + 1)) / 4294967296);
+      return latency.minUs + Math.floor((random * (latency.maxUs - latency.minUs + 1)) / 4294967296);
     case "exponential":
-      return latency.minUs + Math.floor((exponential(draw >>> 22) * latency.meanUs) / 65_536);
+      return latency.minUs + Math.floor((exponential(random >>> 22) * latency.meanUs) / 65_536);
     case "heavy-tail": {
-      const beyond = Math.floor(((pareto(draw >>> 22) - 65_536) * (latency.medianUs - latency.minUs)) / paretoMedian);
+      const beyond = Math.floor(((pareto(random >>> 22) - 65_536) * (latency.medianUs - latency.minUs)) / paretoMedian);
       return Math.min(latency.maxUs, latency.minUs + beyond);
     }
   }

@@ -40,7 +40,7 @@ function fates(cluster: Cluster): Record<string, number> {
 }
 
 describe("the network", () => {
-  const draws = 40_000;
+  const randoms = 40_000;
 
   function shares(conditions: Partial<NetworkConditions>, perMs: number): { lost: number; doubled: number; lostTwice: number } {
     const network = new Network(42, ["n1", "n2"], {
@@ -53,14 +53,14 @@ describe("the network", () => {
     let doubled = 0;
     let lostTwice = 0;
     let before = false;
-    for (let i = 0; i < draws; i++) {
+    for (let i = 0; i < randoms; i++) {
       const fate = network.draw(network.index(0, 1), Math.floor(i / perMs) * 1_000, true, true);
       if (fate.lost) lost++;
       else if (fate.secondUs >= 0) doubled++;
       if (fate.lost && before) lostTwice++;
       before = fate.lost;
     }
-    return { lost: lost / draws, doubled: doubled / draws, lostTwice: lostTwice / draws };
+    return { lost: lost / randoms, doubled: doubled / randoms, lostTwice: lostTwice / randoms };
   }
 
   it.each([

@@ -3,7 +3,7 @@
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { FaultId, Latency, LinkChange, NetworkConditions } from "../model/fault-target.ts";
 import { applyBias } from "./bias.ts";
-import { type Gate, isBlocked, type Queue } from "./gates.ts";
+import { isBlocked, type LinkGate, type Queue } from "./gates.ts";
 import { delayUs } from "./latency.ts";
 
 const cut = 1;
@@ -274,7 +274,7 @@ export class Network<M> {
   }
 
   /** Returns the messages that waited, like `setHeld`. */
-  setGate(id: FaultId, link: number, gate: Gate | undefined): readonly M[] {
+  setGate(id: FaultId, link: number, gate: LinkGate | undefined): readonly M[] {
     const faults = this.faultsOf(link);
     if (gate !== undefined) faults.gates.set(id, gate);
     else faults.gates.delete(id);

@@ -3,7 +3,7 @@
 import type { CurrentRoots } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNames, channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
-import type { FaultId, Gate, Heard, Lie, LinkChange, NetworkConditions } from "../model/fault-target.ts";
+import type { FaultId, Heard, Lie, LinkChange, LinkGate, NetworkConditions } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { digestKind, linkHash, type Recorder } from "../trace/recorder.ts";
@@ -271,7 +271,7 @@ export class Transport {
   }
 
   /** Undefined removes this fault's gate. */
-  setGate(id: FaultId, from: NodeIdentity, to: NodeIdentity, gate: Gate | undefined): void {
+  setGate(id: FaultId, from: NodeIdentity, to: NodeIdentity, gate: LinkGate | undefined): void {
     this.deliverSoon(this.network.setGate(id, this.link(from, to), gate));
   }
 

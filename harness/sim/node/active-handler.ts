@@ -1,10 +1,16 @@
 /** The handler that is running: whose it is, which effects it has recorded, and what ends the run when it breaks the contract. */
 
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
-import { type Breach, breachFromError, CannotHostError, ContractError, recordLateBreach } from "../contract/breach.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
+import {
+  CannotHostError,
+  ContractError,
+  type ContractViolation,
+  recordLateViolation,
+  violationFromError,
+} from "../contract/violation.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { lastLines } from "../model/budgets.ts";
 import type { Recorder } from "../trace/recorder.ts";
@@ -70,7 +76,7 @@ export class ActiveHandler {
       return;
     }
     if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
-    else this.reportBreach(breachFromError(node.id, this.label(), error, node.code?.onKernel !== undefined));
+    else this.reportViolation(violationFromError(node.id, this.label(), error, node.code?.onKernel !== undefined));
   }
 
   /** "message AppendEntries": how reports and crash points name the handler. */
@@ -80,15 +86,15 @@ export class ActiveHandler {
 
   /** Ends the run because protocol code broke its contract, and returns the error to throw. */
   breakContract(sentence: string, code: string, data: ViolationData): ContractError {
-    return this.reportBreach({ sentence, code, data });
+    return this.reportViolation({ sentence, code, data });
   }
 
   /** Ends the run, and returns the error to throw. */
-  reportBreach(breach: Breach): ContractError {
-    const { sentence, ...details } = breach;
-    if (this.closed) recordLateBreach(breach);
+  reportViolation(violation: ContractViolation): ContractError {
+    const { sentence, ...details } = violation;
+    if (this.closed) recordLateViolation(violation);
     const printed = this.lastLogLines();
-    const data = printed === "" ? breach.data : { ...breach.data, printed };
+    const data = printed === "" ? violation.data : { ...violation.data, printed };
     this.deps.recorder.halt("contract", "contract", sentence, { ...details, data });
     return new ContractError(sentence);
   }

@@ -13,7 +13,7 @@ export interface RandomSource {
 }
 
 /** The key of a draw: the seed, the node, the millisecond, and the number of draws before it in this millisecond. */
-export function drawKey({ random, loop }: RandomSource, node: SimNode): number {
+export function randomKey({ random, loop }: RandomSource, node: SimNode): number {
   const ms = Math.floor(loop.nowUs / 1000);
   if (node.drawMs !== ms) {
     node.drawMs = ms;
@@ -39,26 +39,26 @@ export class ContextRandom implements Random {
       const sentence = `called ctx.random.integer(${min}, ${max}); expected two integers, the smaller one first`;
       this.context.refuse(sentence, "wrong-call", { call: "ctx.random.integer", min, max });
     }
-    return min + below(this.draw(), max - min + 1);
+    return min + below(this.nextRandom(), max - min + 1);
   }
 
   real(): number {
     this.context.check("random");
-    return this.draw() / 4294967296;
+    return this.nextRandom() / 4294967296;
   }
 
   pick<T>(list: readonly T[]): T {
     this.context.check("random");
     if (list.length === 0)
       this.context.refuse("called ctx.random.pick with an empty list", "wrong-call", { call: "ctx.random.pick" });
-    return list[below(this.draw(), list.length)]!;
+    return list[below(this.nextRandom(), list.length)]!;
   }
 
   shuffle<T>(list: readonly T[]): T[] {
     this.context.check("random");
     const shuffled = [...list];
     for (let last = shuffled.length - 1; last > 0; last--) {
-      const other = below(this.draw(), last + 1);
+      const other = below(this.nextRandom(), last + 1);
       const kept = shuffled[last]!;
       shuffled[last] = shuffled[other]!;
       shuffled[other] = kept;
@@ -66,7 +66,7 @@ export class ContextRandom implements Random {
     return shuffled;
   }
 
-  private draw(): number {
-    return finish(drawKey(this.source, this.node));
+  private nextRandom(): number {
+    return finish(randomKey(this.source, this.node));
   }
 }

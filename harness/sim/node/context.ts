@@ -1,7 +1,7 @@
 /** ctx: records effects for the handler that is running, and answers questions about time, chance and the disk at once. */
 
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
-import type { Answer, AskingContext } from "../contract/client-context.ts";
+import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 import { effectKind } from "../contract/effects.ts";
 import type { Drive, MachineContext } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
@@ -12,7 +12,7 @@ import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
 import { ContextChecks } from "./context-checks.ts";
 import { ContextDisk, MachineDrive } from "./context-disk.ts";
-import { ContextRandom, drawKey, type RandomSource } from "./context-random.ts";
+import { ContextRandom, type RandomSource, randomKey } from "./context-random.ts";
 import type { DiskFaults } from "./disk-faults.ts";
 import type { Membership } from "./membership.ts";
 import type { SimNode } from "./node.ts";
@@ -76,7 +76,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.check("broadcast");
     const hash = this.plain(message, "ctx.broadcast", "message");
     const { effects } = this.handler;
-    const order = this.drawOrder(to);
+    const order = this.randomOrder(to);
     for (const receiver of order) {
       effects.add(effectKind.send, this.server(receiver, "ctx.broadcast"), message, channelNumber.message, hash);
     }
@@ -86,7 +86,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.check("reply");
     if (this.node.isClient) this.done("ok", result);
     else
-      this.answer(
+      this.respond(
         request,
         { request: this.idOf(request, "ctx.reply"), kind: "ok", result: result === undefined ? null : result },
         "ctx.reply",
@@ -96,14 +96,14 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   fail(request: Request, reason: string): void {
     this.check("fail");
     if (this.node.isClient) this.done("fail", reason);
-    else this.answer(request, { request: this.idOf(request, "ctx.fail"), kind: "fail", reason }, "ctx.fail");
+    else this.respond(request, { request: this.idOf(request, "ctx.fail"), kind: "fail", reason }, "ctx.fail");
   }
 
   redirect(request: Request, to?: NodeId): void {
     this.check("redirect");
     if (to !== undefined) this.deps.membership.find(to, "ctx.redirect");
     const id = this.idOf(request, "ctx.redirect");
-    this.answer(
+    this.respond(
       request,
       to === undefined ? { request: id, kind: "redirect" } : { request: id, kind: "redirect", to },
       "ctx.redirect",
@@ -161,9 +161,9 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     });
   }
 
-  breach(breach: Parameters<MachineContext["breach"]>[0]): void {
+  breach(violation: Parameters<MachineContext["breach"]>[0]): void {
     // An effect, so that the trace has what the process printed before.
-    this.handler.effects.add(effectKind.breach, breach, undefined, 0, 0);
+    this.handler.effects.add(effectKind.breach, violation, undefined, 0, 0);
   }
 
   get recorded(): number {
@@ -243,12 +243,12 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     return this.refuse(sentence, "wrong-call", { call: "without a request", method: call });
   }
 
-  private answer(request: Request, answer: Answer, call: string): void {
-    const hash = this.plain(answer, call, "answer");
+  private respond(request: Request, response: NodeResponse, call: string): void {
+    const hash = this.plain(response, call, "answer");
     this.handler.effects.add(
       effectKind.send,
       this.deps.membership.find(request.client, call),
-      answer,
+      response,
       channelNumber.answer,
       hash,
     );
@@ -259,11 +259,11 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.handler.effects.add(effectKind.done, outcome, detail, timedOut ? 1 : 0, hash);
   }
 
-  private drawOrder(to: readonly NodeId[]): readonly NodeId[] {
+  private randomOrder(to: readonly NodeId[]): readonly NodeId[] {
     if (to.length < 2) return to;
     // The peers are frozen, and `slice` is slow on a frozen array.
     const order = [...to];
-    let key = drawKey(this.deps, this.node);
+    let key = randomKey(this.deps, this.node);
     for (let last = order.length - 1; last > 0; last--) {
       key = mix(key, last);
       const other = below(finish(key), last + 1);

@@ -118,9 +118,9 @@ export class Crashes {
     const { loop, random, restart } = this.deps;
     const { incarnation } = node;
     this.crash(node, { by: faultOf(error), cause, site, why: error.message });
-    const draw = finish(mix(mix(random.roots.disks, hashText(`${node.id} comes back`)), Math.floor(loop.nowUs / 1000)));
+    const randomValue = finish(mix(mix(random.roots.disks, hashText(`${node.id} comes back`)), Math.floor(loop.nowUs / 1000)));
     const { min, max } = restartAfterUs;
-    loop.call(loop.nowUs + min + below(draw, max - min + 1), () => {
+    loop.call(loop.nowUs + min + below(randomValue, max - min + 1), () => {
       if (!node.up && node.incarnation === incarnation) restart(node);
     });
   }

@@ -1,7 +1,7 @@
 /** Disk faults: errors, syncs that lie or take long, what a crash or an old copy destroys, and on how many servers that may happen. */
 
 import { DiskError, type NodeId, type Tolerance } from "../../protocol.ts";
-import { type CurrentRoots, drawForFault, finish, mix } from "../core/chance.ts";
+import { type CurrentRoots, finish, mix, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
 import { completeTolerance } from "../model/tolerance.ts";
@@ -149,10 +149,10 @@ export class DiskFaults {
     const { loop, random } = this.deps;
     const { disk } = node;
     const key = mix(mix(random.roots.disks, node.key), Math.floor(loop.nowUs / 1000));
-    const draw = (i: number): number => finish(mix(key, i));
-    if (disk.sound && disk.pretended === 0) return disk.crash(draw, loop.nowUs, undefined, node.code?.remainsOf);
+    const nextRandom = (i: number): number => finish(mix(key, i));
+    if (disk.sound && disk.pretended === 0) return disk.crash(nextRandom, loop.nowUs, undefined, node.code?.remainsOf);
     this.losePretended(node);
-    return disk.crash(draw, loop.nowUs, this.tearingFault(node), node.code?.remainsOf);
+    return disk.crash(nextRandom, loop.nowUs, this.tearingFault(node), node.code?.remainsOf);
   }
 
   /** Loses what a sync had only pretended to make durable, unless the tolerance forbids it. */
@@ -192,7 +192,7 @@ export class DiskFaults {
 
   rot(id: FaultId, node: SimNode, beyond: boolean, record?: string): void {
     if (!this.mayDestroy(id, node, "damaged", beyond)) return;
-    const spot = node.disk.rot(drawForFault(this.deps.random.roots, id, `rot ${node.id}`), id, record);
+    const spot = node.disk.rot(randomForFault(this.deps.random.roots, id, `rot ${node.id}`), id, record);
     if (spot === undefined) return;
     const at = spot.index === undefined ? `the record "${spot.record}"` : `entry ${spot.index} of the log "${spot.record}"`;
     this.recordDestruction(id, node, "damaged", `has ${at} damaged`);
@@ -248,9 +248,9 @@ export class DiskFaults {
     if (beyond || node.isClient || tolerance === undefined) return true;
     const tolerated = completeTolerance(tolerance);
     const all = new Set(destructions.flatMap((one) => [...this.destroyed[one]])).add(node.id);
-    const most = Math.max(...destructions.map((one) => tolerated[one]));
+    const max = Math.max(...destructions.map((one) => tolerated[one]));
     const size = new Set(this.destroyed[how]).add(node.id).size;
-    if (size <= tolerated[how] && all.size <= most) return true;
+    if (size <= tolerated[how] && all.size <= max) return true;
     const says = `is spared: the protocol states that it tolerates ${formatServerLimit(tolerated[how])} ${hows[how]}`;
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });
     return false;

@@ -236,10 +236,10 @@ export class SimDisk {
 
   /**
    * Decides for each unsynced write whether it survives. A surviving append may be torn, if it is the last one of its log. Writes that a
-   * sync only pretended to make durable are lost. `draw(i)` is an unsigned 32-bit number for the i-th write. `tornBy`: the fault that
+   * sync only pretended to make durable are lost. `nextRandom(i)` is an unsigned 32-bit number for the i-th write. `tornBy`: the fault that
    * tears the last one. `remainsOf` decides instead for logs that are files.
    */
-  crash(draw: (i: number) => number, nowUs = 0, tornBy?: FaultId, remainsOf?: MachineNode["remainsOf"]): Loss {
+  crash(nextRandom: (i: number) => number, nowUs = 0, tornBy?: FaultId, remainsOf?: MachineNode["remainsOf"]): Loss {
     let lost = 0;
     let torn = 0;
     const { pending, feigned } = this;
@@ -257,7 +257,7 @@ export class SimDisk {
         torn++;
         continue;
       }
-      const chance = draw(i);
+      const chance = nextRandom(i);
       if (chance < 0x8000_0000 || feigned.has(write)) {
         lost++;
         continue;
@@ -273,7 +273,7 @@ export class SimDisk {
     }
     for (const [name, { first, entries }] of files) {
       const tearsLast = tornBy !== undefined && pending.at(-1)!.name === name;
-      const remains = remainsOf!(entries, (i) => finish(mix(draw(first), i)), tearsLast);
+      const remains = remainsOf!(entries, (i) => finish(mix(nextRandom(first), i)), tearsLast);
       for (const value of remains.entries)
         this.commit({ kind: "append", name, index: logOf(this.durable, name).length, value }, nowUs);
       lost += remains.lost;
@@ -379,11 +379,11 @@ export class SimDisk {
 /** The element with the smallest hash. Removing another one does not change the choice. */
 function pickByHash<T>(list: readonly T[], hash: (one: T) => number): T | undefined {
   let best: T | undefined;
-  let least = Number.POSITIVE_INFINITY;
+  let min = Number.POSITIVE_INFINITY;
   for (const one of list) {
     const own = finish(hash(one));
-    if (own >= least) continue;
-    least = own;
+    if (own >= min) continue;
+    min = own;
     best = one;
   }
   return best;

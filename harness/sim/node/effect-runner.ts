@@ -1,10 +1,10 @@
 /** Applies the effects of a handler one by one, in the order written. A crash or any other fault may fall between two of them. */
 
 import type { DiskError } from "../../protocol.ts";
-import type { Breach } from "../contract/breach.ts";
-import type { Answer } from "../contract/client-context.ts";
+import type { NodeResponse } from "../contract/client-context.ts";
 import { type Effects, effectKind, type SkippedEffect } from "../contract/effects.ts";
-import { type CurrentRoots, drawForFault, hashText, mix } from "../core/chance.ts";
+import type { ContractViolation } from "../contract/violation.ts";
+import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
 import type { Statement } from "../model/trace.ts";
@@ -53,11 +53,11 @@ export class EffectRunner {
   }
 
   /** Called after the send, so that a story shows the answer. Returns false if a monitor has ended the run. */
-  private observeAnswer(answer: Answer, from: SimNode, to: SimNode): boolean {
+  private observeResponse(response: NodeResponse, from: SimNode, to: SimNode): boolean {
     const { monitors, loop } = this.deps;
     const { stop } = loop;
-    if (answer.kind === "ok")
-      monitors.reply(answer.request, answer.result, { from: from.id, to: to.id, atMs: loop.nowUs / 1000 });
+    if (response.kind === "ok")
+      monitors.reply(response.request, response.result, { from: from.id, to: to.id, atMs: loop.nowUs / 1000 });
     return loop.stop === stop;
   }
 
@@ -86,7 +86,7 @@ export class EffectRunner {
             if (deps.loop.stop !== undefined) return;
           }
           deps.transport.transmit(node, receiver, numbers[i]!, details[i], hash, cause, site);
-          if (numbers[i] === channelNumber.answer && !this.observeAnswer(details[i] as Answer, node, receiver)) return;
+          if (numbers[i] === channelNumber.answer && !this.observeResponse(details[i] as NodeResponse, node, receiver)) return;
           break;
         }
         case effectKind.setTimer:
@@ -118,7 +118,7 @@ export class EffectRunner {
           deps.diskFaults.failSync(node, subjects[i] as string, details[i] as FailedSync);
           break;
         case effectKind.breach:
-          deps.handler.reportBreach(subjects[i] as Breach);
+          deps.handler.reportViolation(subjects[i] as ContractViolation);
           return;
         case effectKind.terminated:
           deps.crashes.terminated(node, cause);
@@ -231,8 +231,8 @@ export class EffectRunner {
       if (places.length === 0) continue;
       if (where === "persists" && !kinds.slice(0, count).includes(effectKind.disk)) continue;
       if (where === "sends" && !kinds.slice(0, count).includes(effectKind.send)) continue;
-      const place = places[drawForFault(random.roots, crash.id, `cut ${label}`) % places.length]!;
-      const keepsFacts = drawForFault(random.roots, crash.id, `facts ${label}`) < 0x8000_0000;
+      const place = places[randomForFault(random.roots, crash.id, `cut ${label}`) % places.length]!;
+      const keepsFacts = randomForFault(random.roots, crash.id, `facts ${label}`) < 0x8000_0000;
       return { crash, after: keepsFacts ? place.next : place.previous + 1 };
     }
     return undefined;

@@ -1,12 +1,12 @@
 /** Calls the node's handler for each event, then has the recorded effects applied. */
 
 import type { Request } from "../../protocol.ts";
-import { breachFromResult } from "../contract/breach.ts";
 import { effectKind } from "../contract/effects.ts";
 import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import type { MachineNode } from "../contract/machine.ts";
 import type { Observer } from "../contract/observer.ts";
+import { violationFromResult } from "../contract/violation.ts";
 import { hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNames, channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
@@ -75,7 +75,7 @@ export class HandlerCalls {
   private receive(node: SimNode, event: ScheduledEvent): void {
     const { watches, transport, recorder } = this.deps;
     if (recorder.exporter !== undefined && event.from?.isMonitor === true) {
-      this.answerScrape(node, event);
+      this.respondToScrape(node, event);
       return;
     }
     if (watches.none) {
@@ -92,7 +92,7 @@ export class HandlerCalls {
   }
 
   /** The node is awake and free, so it serves its metrics. Its own code knows nothing of that. */
-  private answerScrape(node: SimNode, { from, subject: message, hash, cause }: ScheduledEvent): void {
+  private respondToScrape(node: SimNode, { from, subject: message, hash, cause }: ScheduledEvent): void {
     const { recorder, transport, loop } = this.deps;
     loop.events++;
     recorder.addToDigest(digestKind.deliver, linkHash(from!, node), hash);
@@ -290,7 +290,7 @@ export class HandlerCalls {
     leaveHandler();
     const { loop, handler, effectRunner, faultEffects, mutation, monitors, states, observer } = this.deps;
     handler.context = undefined;
-    if (result !== undefined) handler.reportBreach(breachFromResult(node.id, handler.label(), result));
+    if (result !== undefined) handler.reportViolation(violationFromResult(node.id, handler.label(), result));
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
     if (states !== undefined) states.record(node, () => inspect(node, toDisplayValue));

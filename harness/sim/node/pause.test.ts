@@ -33,11 +33,11 @@ function story(arrivals: readonly number[], n1: Handlers = {}, setup: Setup = {}
 }
 
 /** When n1's answers ("re: ...") left. */
-function answers(cluster: Cluster): string[] {
+function responses(cluster: Cluster): string[] {
   return records(cluster, "send", "n1").map(({ message, atUs }) => `${(message as { type: string }).type} at ${atUs / 1000}`);
 }
 
-const answering: Handlers = { onMessage: (ctx, from, { type }) => ctx.send(from, { type: `re: ${type}` }) };
+const responder: Handlers = { onMessage: (ctx, from, { type }) => ctx.send(from, { type: `re: ${type}` }) };
 
 function during(cluster: Cluster, fromMs: number, toMs: number, id = "nap"): void {
   at(cluster, fromMs, () => cluster.pause(id, "n1"));
@@ -145,22 +145,22 @@ describe("a paused node", () => {
 
 describe("a slow node", () => {
   it("is busy after each event: its effects come late, what arrives meanwhile waits, the order is kept", () => {
-    const { cluster, handled } = story([5, 6, 7, 40], answering);
+    const { cluster, handled } = story([5, 6, 7, 40], responder);
     cluster.slow("mud", "n1", ms(10));
     cluster.runUntil(ms(100));
     expect(handled).toEqual(["m0 at 5", "m1 at 15", "m2 at 25", "m3 at 40"]);
-    expect(answers(cluster)).toEqual(["re: m0 at 15", "re: m1 at 25", "re: m2 at 35", "re: m3 at 50"]);
+    expect(responses(cluster)).toEqual(["re: m0 at 15", "re: m1 at 25", "re: m2 at 35", "re: m3 at 50"]);
     expect(cluster.effectCounts.get("mud")).toBe(4);
   });
 
   it("takes the sum of what all faults ask for, and is quick again once they are over", () => {
-    const { cluster } = story([5, 50, 80], answering);
+    const { cluster } = story([5, 50, 80], responder);
     cluster.slow("f", "n1", ms(10));
     cluster.slow("g", "n1", ms(5));
     at(cluster, 30, () => cluster.unslow("f", "n1"));
     at(cluster, 60, () => cluster.unslow("g", "n1"));
     cluster.runUntil(ms(100));
-    expect(answers(cluster)).toEqual(["re: m0 at 20", "re: m1 at 55", "re: m2 at 80"]);
+    expect(responses(cluster)).toEqual(["re: m0 at 20", "re: m1 at 55", "re: m2 at 80"]);
   });
 
   it("keeps a timer waiting that is due while it is busy, and gives the timer's time from where it was set", () => {
@@ -230,7 +230,7 @@ describe("a slow node", () => {
     at(cluster, 10, () => cluster.crash("f", "n1"));
     at(cluster, 11, () => cluster.restart("f", "n1"));
     cluster.runUntil(ms(100));
-    expect([answers(cluster), records(cluster, "write")]).toEqual([[], []]);
+    expect([responses(cluster), records(cluster, "write")]).toEqual([[], []]);
     expect(lines).toEqual(["start n1", "start n2", "crash n1", "restart n1"]);
     expect(records(cluster, "deliver", "n1").map(({ atUs }) => atUs)).toEqual([ms(5)]);
     expect(records(cluster, "drop", "n1").map(({ message }) => message)).toEqual([{ type: "m1" }]);
@@ -243,49 +243,49 @@ describe("a slow node", () => {
     cluster.slow("mud", "n1", ms(10));
     cluster.armCrash("f", "n1", { handler: "message m0", after: 1 }, () => undefined);
     cluster.runUntil(ms(100));
-    expect(answers(cluster)).toEqual(["m0.1 at 15"]);
+    expect(responses(cluster)).toEqual(["m0.1 at 15"]);
     expect(records(cluster, "crash")[0]!.cut).toEqual({ handler: "message m0", after: 1, of: 2 });
   });
 });
 
 describe("a node that is paused while it is busy", () => {
   it("holds the remaining effects back until it is resumed", () => {
-    const { cluster, handled } = story([5, 6], answering);
+    const { cluster, handled } = story([5, 6], responder);
     cluster.slow("mud", "n1", ms(10));
     during(cluster, 8, 30);
     cluster.runUntil(ms(100));
-    expect(answers(cluster)).toEqual(["re: m0 at 30", "re: m1 at 40"]);
+    expect(responses(cluster)).toEqual(["re: m0 at 30", "re: m1 at 40"]);
     expect(handled).toEqual(["m0 at 5", "m1 at 30"]);
   });
 
   it("is not made faster by a short pause", () => {
-    const { cluster } = story([5], answering);
+    const { cluster } = story([5], responder);
     cluster.slow("mud", "n1", ms(10));
     during(cluster, 8, 9);
     cluster.runUntil(ms(100));
-    expect(answers(cluster)).toEqual(["re: m0 at 15"]);
+    expect(responses(cluster)).toEqual(["re: m0 at 15"]);
   });
 
   it("is not made faster in what it handles next, either", () => {
-    const { cluster, handled } = story([5, 6, 7], answering);
+    const { cluster, handled } = story([5, 6, 7], responder);
     cluster.slow("mud", "n1", ms(10));
     during(cluster, 8, 12);
     during(cluster, 16, 17);
     cluster.runUntil(ms(100));
     expect(handled).toEqual(["m0 at 5", "m1 at 15", "m2 at 25"]);
-    expect(answers(cluster)).toEqual(["re: m0 at 15", "re: m1 at 25", "re: m2 at 35"]);
+    expect(responses(cluster)).toEqual(["re: m0 at 15", "re: m1 at 25", "re: m2 at 35"]);
   });
 
   it("and resumed at the very moment when it would have been done goes on exactly once", () => {
-    const { cluster } = story([5, 6], answering);
+    const { cluster } = story([5, 6], responder);
     cluster.slow("mud", "n1", ms(10));
     during(cluster, 8, 15);
     cluster.runUntil(ms(100));
-    expect(answers(cluster)).toEqual(["re: m0 at 15", "re: m1 at 25"]);
+    expect(responses(cluster)).toEqual(["re: m0 at 15", "re: m1 at 25"]);
   });
 
   it("and crashes, is neither paused nor busy after its restart", () => {
-    const { cluster, handled } = story([5, 30], answering);
+    const { cluster, handled } = story([5, 30], responder);
     cluster.slow("mud", "n1", ms(10));
     during(cluster, 8, 60);
     at(cluster, 10, () => {
@@ -294,11 +294,11 @@ describe("a node that is paused while it is busy", () => {
     });
     at(cluster, 12, () => cluster.restart("f", "n1"));
     cluster.runUntil(ms(100));
-    expect([handled, answers(cluster)]).toEqual([["m0 at 5", "m1 at 30"], ["re: m1 at 30"]]);
+    expect([handled, responses(cluster)]).toEqual([["m0 at 5", "m1 at 30"], ["re: m1 at 30"]]);
   });
 
   it("is busy again after a restart, whatever was planned for the incarnation before", () => {
-    const { cluster } = story([5, 12], answering);
+    const { cluster } = story([5, 12], responder);
     cluster.slow("mud", "n1", ms(10));
     at(cluster, 6, () => {
       cluster.crash("f", "n1");
@@ -306,6 +306,6 @@ describe("a node that is paused while it is busy", () => {
     });
     cluster.runUntil(ms(100));
     // Busy with its start until 16; then m1 until 26, although the first incarnation would have been done at 15.
-    expect(answers(cluster)).toEqual(["re: m1 at 26"]);
+    expect(responses(cluster)).toEqual(["re: m1 at 26"]);
   });
 });

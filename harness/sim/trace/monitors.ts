@@ -70,7 +70,7 @@ export class Monitors {
   private readonly receiveHooks: Hooks<Receiving> = new Map();
   private readonly goalHooks: Hooks<FactSource> = new Map();
   private readonly all: Listener[] = [];
-  private readonly answered: Listener[] = [];
+  private readonly responseListeners: Listener[] = [];
   private readonly replied: Listener[] = [];
   private readonly everyFact: Listener[] = [];
   private readonly everyFactAhead: Listener[] = [];
@@ -139,12 +139,12 @@ export class Monitors {
     this.receiveHooks.clear();
     this.goalHooks.clear();
     this.tracked.clear();
-    for (const list of [this.all, this.answered, this.replied, this.judges]) list.length = 0;
+    for (const list of [this.all, this.responseListeners, this.replied, this.judges]) list.length = 0;
   }
 
   private listen(listener: Listener): void {
     this.all.push(listener);
-    if (listener.monitor.onReturn !== undefined) this.answered.push(listener);
+    if (listener.monitor.onReturn !== undefined) this.responseListeners.push(listener);
     if (listener.monitor.onReply !== undefined) this.replied.push(listener);
     for (const [name, callback] of Object.entries(listener.monitor.facts ?? {}))
       add(this.factHooks, name, { listener, callback });
@@ -300,10 +300,10 @@ export class Monitors {
   }
 
   returned(what: () => Returned): void {
-    if (this.answered.length === 0) return;
+    if (this.responseListeners.length === 0) return;
     this.returnedOnce = true;
     const returned = what();
-    this.notify(`onReturn of ${returned.request}`, (monitor) => monitor.onReturn?.(returned), this.answered);
+    this.notify(`onReturn of ${returned.request}`, (monitor) => monitor.onReturn?.(returned), this.responseListeners);
   }
 
   heal(atMs: Ms, away: ReadonlySet<NodeId>): void {

@@ -2,7 +2,7 @@
 
 /** How many levels are copied, and how many items of one collection. */
 const deepest = 8;
-const most = 200;
+const max = 200;
 
 /** Maps become objects, sets become lists, instances become their fields. Functions and undefined fields are left out. */
 export function toDisplayValue(value: unknown): unknown {
@@ -33,12 +33,12 @@ function copy(value: unknown, above: readonly object[], depth: number): unknown 
       ? [...value].map(([key, inner]) => [typeof key === "string" ? key : JSON.stringify(copyChild(key)), inner])
       : Object.entries(value);
   const kept = entries.filter(([, inner]) => inner !== undefined && typeof inner !== "function");
-  const fields = kept.slice(0, most).map(([key, inner]): [string, unknown] => [key, copyChild(inner)]);
-  if (kept.length > most) fields.push(["...", `${kept.length - most} more`]);
+  const fields = kept.slice(0, max).map(([key, inner]): [string, unknown] => [key, copyChild(inner)]);
+  if (kept.length > max) fields.push(["...", `${kept.length - max} more`]);
   return Object.fromEntries(fields);
 }
 
 function copyList(items: readonly unknown[], inside: (item: unknown) => unknown): unknown[] {
-  const kept = items.slice(0, most).map(inside);
-  return items.length > most ? [...kept, `... ${items.length - most} more`] : kept;
+  const kept = items.slice(0, max).map(inside);
+  return items.length > max ? [...kept, `... ${items.length - max} more`] : kept;
 }

@@ -55,7 +55,7 @@ function checkDoneOnce({ history }: Recording): ConsistencyResult {
   return { consistency, verdict: "valid", reason: "Every job that was accepted was done once.", anomalies };
 }
 
-const drawn = inBursts<JobOp>({
+const arbitrary = inBursts<JobOp>({
   name: "jobs",
   doc: "Clients `submit` a `job`, which is a number. `done` returns the list of completed jobs, with one entry for each time that a job ran. Jobs have the settle time to finish.",
   operation: ({ number, choice }) => (choice < 50 ? { f: "submit", job: number } : { f: "done" }),
@@ -66,6 +66,6 @@ const drawn = inBursts<JobOp>({
 const demands = "Every job that was accepted is done by the end of the settle time, and none is done twice.";
 
 export const jobs: Workload<Timed> = {
-  ...drawn,
-  checkers: [anomalyChecker({ name: consistency, demands, lastReads: () => [{ f: "done" }] }, drawn.describe, checkDoneOnce)],
+  ...arbitrary,
+  checkers: [anomalyChecker({ name: consistency, demands, lastReads: () => [{ f: "done" }] }, arbitrary.describe, checkDoneOnce)],
 };

@@ -5,7 +5,7 @@
 
 import { type Act, actOfOperator, type Mutation, matchesAct } from "../../sim/mutation/mutation.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
-import type { Survey } from "../../sim/mutation/survey.ts";
+import type { MutationSiteCollector } from "../../sim/mutation/survey.ts";
 import type { AppProcess } from "./app-process.ts";
 import { afterRun } from "./leftovers.ts";
 import { keepLines, lineNow } from "./places.ts";
@@ -13,13 +13,15 @@ import { keepLines, lineNow } from "./places.ts";
 /** The delay between reporting a late write or sync as done and applying it. */
 const lateMs = 50;
 
-let watcher: { readonly survey: Survey | undefined; readonly mutation: Mutation | undefined; executed: number } | undefined;
+let watcher:
+  | { readonly survey: MutationSiteCollector | undefined; readonly mutation: Mutation | undefined; executed: number }
+  | undefined;
 
 /**
  * Records the acts of the coming run, or applies a mutation to them. Returns a getter for how often the mutation
  * applied.
  */
-export function watchActs(survey: Survey | undefined, mutation: Mutation | undefined): () => MutationSeen {
+export function watchActs(survey: MutationSiteCollector | undefined, mutation: Mutation | undefined): () => MutationSeen {
   const own = { survey, mutation, executed: 0 };
   if (survey !== undefined || mutation !== undefined) {
     watcher = own;

@@ -213,7 +213,7 @@ export class AppProcess {
   }
 
   /** Changes each result of `random`. */
-  bend: (draw: number) => number = (draw) => draw;
+  bend: (random: number) => number = (random) => random;
 
   fill(bytes: Uint8Array): void {
     let word = 0;

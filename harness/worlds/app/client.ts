@@ -1,8 +1,8 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
 import type { ClientContext, ClientPolicy, Request } from "../../protocol.ts";
-import { CannotHostError } from "../../sim/contract/breach.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
+import { CannotHostError } from "../../sim/contract/violation.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "./api-client/operate.ts";
 import type { ProbeHooks } from "./app-process.ts";
 import type { App, Operation } from "./define.ts";
@@ -74,7 +74,7 @@ export class ClientMachine extends Machine {
     }
     const number = ++this.open;
     this.request = request;
-    const answer = (say: () => void): void => {
+    const respond = (say: () => void): void => {
       if (this.open !== number || proc.dead) return;
       this.open++;
       this.request = undefined;
@@ -85,7 +85,7 @@ export class ClientMachine extends Machine {
     const isLong = forApi !== undefined && (forApi.began(this.id) || "command" in (request.op as Operation));
     const timeoutMs = Math.max(this.policy.timeoutMs, isLong ? longTimeoutMs : 0);
     const timer = proc.after(timeoutMs, () => {
-      answer(() => client.giveUp(request, `no answer within ${timeoutMs} ms`, { timedOut: true }));
+      respond(() => client.giveUp(request, `no answer within ${timeoutMs} ms`, { timedOut: true }));
       controller.abort(new DOMException("The client has given up", "TimeoutError"));
     });
     const nodes = (role?: string): readonly string[] => client.nodes(role);
@@ -107,7 +107,7 @@ export class ClientMachine extends Machine {
       // Pause before the next request. Otherwise the client would send thousands while a server is down, and loop
       // forever if no time passes.
       proc.after(pauseMs, () =>
-        answer(() =>
+        respond(() =>
           isSurelyNotDone(error, this.tcp.writes > writes) ? client.fail(request, why) : client.giveUp(request, why),
         ),
       );
@@ -121,7 +121,7 @@ export class ClientMachine extends Machine {
       failed(error);
       return;
     }
-    void Promise.resolve(result).then((value) => answer(() => client.reply(request, toJsonValue(value))), failed);
+    void Promise.resolve(result).then((value) => respond(() => client.reply(request, toJsonValue(value))), failed);
   }
 }
 

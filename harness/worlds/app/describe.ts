@@ -44,7 +44,7 @@ export function readDefinition(program: Program): App {
 
 /** A machine without a network, on which no time passes. */
 export function nowhere(): Host {
-  let draws = 0;
+  let randoms = 0;
   const host: Host = {
     id: "nowhere",
     isClient: true,
@@ -52,7 +52,7 @@ export function nowhere(): Host {
     address: () => "10.0.0.0",
     elapsed: () => 0,
     now: () => 0,
-    draw: () => Math.imul(++draws, 0x9e37_79b9) >>> 0,
+    draw: () => Math.imul(++randoms, 0x9e37_79b9) >>> 0,
     files: new Files(memoryDisk(), "/app", () => 0, makeImage(["/app"])),
     tcp: new TcpStack({ send: () => {}, draw: () => 1 }, new EventLoop(() => 0), () => 0),
     log: () => {},

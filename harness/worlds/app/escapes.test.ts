@@ -150,7 +150,7 @@ describe("the machine", () => {
   });
 
   it("leaks neither its randomness nor its time: a seed always gives the same values", async () => {
-    const drawn = ({ require, Date: OwnDate, Math: own, performance: clock, crypto: web }: Around) =>
+    const generate = ({ require, Date: OwnDate, Math: own, performance: clock, crypto: web }: Around) =>
       [
         OwnDate.now(),
         new globalThis.Date().getTime(),
@@ -160,7 +160,7 @@ describe("the machine", () => {
         web.randomUUID(),
         require<typeof crypto>("node:crypto").randomBytes(8).toString("hex"),
       ].join(" ");
-    expect(await says(drawn)).toEqual(await says(drawn));
+    expect(await says(generate)).toEqual(await says(generate));
   });
 });
 

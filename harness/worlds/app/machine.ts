@@ -2,9 +2,9 @@
 
 import { epochMs } from "../../alerts/monitoring/settings.ts";
 import type { Context, Node, NodeId } from "../../protocol.ts";
-import { CannotHostError } from "../../sim/contract/breach.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
 import type { BreakOrder, MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host, type ProbeHooks } from "./app-process.ts";
@@ -36,7 +36,7 @@ const restartMs = { min: 500, max: 1_000 };
 /** A process that dies within this time counts as a failed start. */
 const startingMs = 100;
 /** After this many failed starts in a row, the process counts as unable to start. */
-const mostFailedStarts = 3;
+const maxFailedStarts = 3;
 
 export interface MachineOptions {
   readonly program: Program;
@@ -219,7 +219,7 @@ export class Machine implements Node<Segment>, Host {
     }
     if (this.elapsed() - proc.startedMs < startingMs) this.failedStarts++;
     else this.failedStarts = 0;
-    if (error !== undefined && this.failedStarts >= mostFailedStarts) {
+    if (error !== undefined && this.failedStarts >= maxFailedStarts) {
       this.state(cannotStart, failedStart(this.failedStarts, describe(error), line));
     }
     const { min, max } = restartMs;

@@ -91,17 +91,17 @@ const probes: Readonly<Record<string, Probe>> = {
     const server = Object.create(Server.prototype) as http.Server;
     Reflect.apply(Server, server, [{ IncomingMessage: class extends IncomingMessage {} }]);
     server.on("request", (_, response) => response.end("hello"));
-    const answer = await (await fetch(`http://${loopback}:${await listen(server)}`)).text();
+    const reply = await (await fetch(`http://${loopback}:${await listen(server)}`)).text();
     server.close().closeAllConnections();
-    return answer;
+    return reply;
   },
   async "fetch unpacks a compressed answer"({ require, fetch }) {
     const server = require<typeof http>("node:http").createServer((_, response) =>
       response.setHeader("content-encoding", "gzip").end(packed),
     );
-    const answer = await (await fetch(`http://${loopback}:${await listen(server)}`)).text();
+    const reply = await (await fetch(`http://${loopback}:${await listen(server)}`)).text();
     server.close().closeAllConnections();
-    return answer;
+    return reply;
   },
   async "fetch tells a server that hangs up, and a signal closes that server"({ require, fetch }) {
     const server = require<typeof http>("node:http").createServer(({ socket }) => socket.destroy());

@@ -9,9 +9,9 @@ import { simulate } from "../simulated.ts";
 import { appCapabilities, type Setup, type World } from "../world.ts";
 import { watchActs } from "./acts.ts";
 import { withSenders } from "./databases/senders.ts";
+import { watchRequests, withHungRequests } from "./diagnostics/no-response.ts";
 import { withRequestLines } from "./diagnostics/request-lines.ts";
 import { withTranscript } from "./diagnostics/transcript.ts";
-import { watchRequests, withHungRequests } from "./diagnostics/unanswered.ts";
 import { afterRun } from "./leftovers.ts";
 import { followRequests } from "./probe/context.ts";
 import { Probe } from "./probe/probe.ts";
@@ -35,7 +35,7 @@ const refused: Readonly<Record<string, string>> = {
 };
 
 /** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
-const mostEffects = 500_000;
+const maxEffects = 500_000;
 
 /** What one app adds to the world. */
 export interface Hosting {
@@ -79,7 +79,7 @@ export function worldOfApp(hosting?: Hosting): World {
       // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
       const later: typeof observer =
         observer && ((...handled) => (app?.waits === true && readyAtUs === undefined ? undefined : observer(...handled)));
-      const budgets = { ...(options.budgets ?? defaultBudgets), effects: mostEffects };
+      const budgets = { ...(options.budgets ?? defaultBudgets), effects: maxEffects };
       const recording = simulate(
         { ...setup, mutation: undefined },
         plan,

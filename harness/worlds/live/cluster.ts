@@ -58,10 +58,10 @@ export class LiveCluster extends Cluster {
   ask(order: GateOrder): unknown {
     this.remote.order({ kind: "gate", order });
     while (this.stop === undefined) {
-      const answer = this.listen(longestWaitMs, () => this.realNowUs).find((news) => news.kind === "answer");
+      const response = this.listen(longestWaitMs, () => this.realNowUs).find((news) => news.kind === "answer");
       this.goOn();
       super.runUntil(this.realNowUs);
-      if (answer !== undefined) return answer.value;
+      if (response !== undefined) return response.value;
     }
     return undefined;
   }

@@ -6,7 +6,7 @@ import { longTimeoutMs } from "../app/api-client/operate.ts";
 import type { Facts } from "../app/define.ts";
 import { findFacts } from "../app/facts.ts";
 import type { LiveProbe } from "./gate/probe.ts";
-import type { Answer, Question } from "./orders.ts";
+import type { ClientResponse, Question } from "./orders.ts";
 import type { Remote } from "./remote.ts";
 
 /** A process that ends by itself is started again after this long, as in the simulation. */
@@ -16,7 +16,7 @@ const restartMs = { min: 500, max: 1_000 };
 const minApiTimeoutMs = 10_000;
 
 /** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
-const mostDeaths = 5;
+const maxDeaths = 5;
 
 export const starts: Invariant = {
   name: "starts",
@@ -32,9 +32,9 @@ export const starts: Invariant = {
         const { code } = data as { readonly code?: number };
         if (deaths === undefined || !nodes.includes(node) || !code || name !== exitFact(code)) return;
         deaths.set(node, (deaths.get(node) ?? 0) + 1);
-        if (deaths.get(node) === mostDeaths)
+        if (deaths.get(node) === maxDeaths)
           fail(
-            `${node} cannot be restarted: it exited ${mostDeaths} times after the heal, last with code ${code}`,
+            `${node} cannot be restarted: it exited ${maxDeaths} times after the heal, last with code ${code}`,
             "cannot-start",
             { node },
           );
@@ -174,11 +174,11 @@ export class ClientNode extends ProcessNode {
   }
 
   protected override heard(line: string): void {
-    const answer = JSON.parse(line) as Answer;
-    if (!("id" in answer) || answer.id !== this.request?.id) return;
-    if (answer.outcome === "ok") this.client.reply(this.end(), answer.output);
-    else if (answer.outcome === "fail") this.client.fail(this.end(), answer.reason);
-    else this.client.giveUp(this.end(), answer.reason);
+    const response = JSON.parse(line) as ClientResponse;
+    if (!("id" in response) || response.id !== this.request?.id) return;
+    if (response.outcome === "ok") this.client.reply(this.end(), response.output);
+    else if (response.outcome === "fail") this.client.fail(this.end(), response.reason);
+    else this.client.giveUp(this.end(), response.reason);
   }
 
   protected override stopped(): void {

@@ -99,7 +99,7 @@ export type Question =
   | { readonly ask: "permit"; readonly number: number; readonly permit: Permit }
   | { readonly ask: "abort" };
 
-export type Answer =
+export type ClientResponse =
   | { readonly prepared: unknown }
   | { readonly unprepared: string }
   | { readonly id: string; readonly outcome: "ok"; readonly output: unknown }

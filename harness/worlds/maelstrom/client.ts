@@ -42,13 +42,13 @@ export class MaelstromClient implements Node<Body> {
     this.goOn(undefined);
   }
 
-  onMessage(from: NodeId, answer: Body): void {
+  onMessage(from: NodeId, response: Body): void {
     const { ctx, open } = this;
     const call = open?.call;
-    if (call === undefined || answer["in_reply_to"] !== this.messages) return;
+    if (call === undefined || response["in_reply_to"] !== this.messages) return;
     open!.call = undefined;
-    if (answer.type === "error") {
-      const { code, text } = answer;
+    if (response.type === "error") {
+      const { code, text } = response;
       const reason = shortened(`error ${code} of ${from}: ${text ?? definiteErrors.get(code) ?? "no text"}`, 200);
       if (code === 20 && call.ifMissing !== undefined) this.succeed(call.ifMissing);
       // Otherwise it would send thousands of requests to a node that refuses all.
@@ -56,12 +56,12 @@ export class MaelstromClient implements Node<Body> {
       return;
     }
     const { type } = call.body;
-    const [issue] = call.shape.safeParse(answer).error?.issues ?? [];
+    const [issue] = call.shape.safeParse(response).error?.issues ?? [];
     const wrong =
-      answer.type === `${type}_ok` ? issue && `at ${issue.path.join(".")}: ${issue.message}` : `expected the type ${type}_ok`;
-    if (wrong === undefined) this.goOn(answer);
+      response.type === `${type}_ok` ? issue && `at ${issue.path.join(".")}: ${issue.message}` : `expected the type ${type}_ok`;
+    if (wrong === undefined) this.goOn(response);
     else {
-      const sentence = `${from} answered ${type} with ${shortened(JSON.stringify(answer), 200)}; ${wrong}`;
+      const sentence = `${from} answered ${type} with ${shortened(JSON.stringify(response), 200)}; ${wrong}`;
       (ctx as unknown as MachineContext).breach({ sentence, code: "not-a-message", data: { node: from } });
     }
   }
@@ -84,9 +84,9 @@ export class MaelstromClient implements Node<Body> {
     return own[this.successes % own.length]!;
   }
 
-  private goOn(answer: Body | undefined): void {
+  private goOn(response: Body | undefined): void {
     const open = this.open!;
-    const step = open.talk.next(answer);
+    const step = open.talk.next(response);
     if (step.done === true) {
       this.succeed(step.value);
       return;

@@ -5,8 +5,8 @@ import { makeServices } from "./services.ts";
 import { gridOf } from "./wire.ts";
 
 function service(name: string) {
-  const [own, draw] = [makeServices().get(name)!, stream(name)];
-  const random = { integer: (min: number, max: number) => min + (draw() % (max - min + 1)) };
+  const [own, nextRandom] = [makeServices().get(name)!, stream(name)];
+  const random = { integer: (min: number, max: number) => min + (nextRandom() % (max - min + 1)) };
   return (from: string, type: string, fields: object = {}) => own({ type, key: "k", ...fields }, from, random);
 }
 
@@ -41,7 +41,7 @@ it("neighbours form a grid", () => {
 describe("the services", () => {
   it("lin-kv answers with Maelstrom's codes, and compares values whatever the order of their fields", () => {
     const ask = service("lin-kv");
-    const answers = [
+    const responses = [
       ask("n1", "read"),
       ask("n1", "cas", { from: 1, to: 2 }),
       ask("n1", "cas", { from: 1, to: { a: 1, b: 2 }, create_if_not_exists: true }),
@@ -49,7 +49,7 @@ describe("the services", () => {
       ask("n2", "cas", { from: { b: 2, a: 1 }, to: 3 }),
       ask("n2", "delete"),
     ];
-    expect(answers.map(({ type, code }) => code ?? type)).toEqual([20, 20, "cas_ok", 22, "cas_ok", 10]);
+    expect(responses.map(({ type, code }) => code ?? type)).toEqual([20, 20, "cas_ok", 22, "cas_ok", 10]);
     expect(ask("n3", "read")["value"]).toBe(3);
   });
 

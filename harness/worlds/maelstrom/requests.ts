@@ -52,12 +52,12 @@ function* transaction({ value }: Op): Talk {
   const same = txn.map(([f, key, written]) =>
     z.tuple([z.literal(f), z.literal(key), f === "r" ? z.unknown() : z.literal(written as number)]),
   );
-  const answer = yield* call({ type: "txn", txn }, { txn: z.tuple(same as [(typeof same)[number]]) });
-  return steps.map(([f, key], i) => [f, key, (answer.txn as unknown[][])[i]![2]]);
+  const response = yield* call({ type: "txn", txn }, { txn: z.tuple(same as [(typeof same)[number]]) });
+  return steps.map(([f, key], i) => [f, key, (response.txn as unknown[][])[i]![2]]);
 }
 
 /** A poll goes on while it finds messages, at most this often. */
-const mostPolls = 20;
+const maxPolls = 20;
 
 /**
  * A poll acts as a consumer: it commits what the one before it has found, asks for the committed offsets, and reads on from there. A last
@@ -80,7 +80,7 @@ function* kafka({ f, key, value, offsets, replica }: Op, memory: Memory): Talk {
   }
   const found: Record<string, [number, unknown][]> = {};
   const pairs = z.array(z.tuple([z.int(), z.unknown()])).nullable();
-  for (let polls = 0, isMore = true; isMore && polls < (replica === undefined ? 2 : mostPolls); polls++) {
+  for (let polls = 0, isMore = true; isMore && polls < (replica === undefined ? 2 : maxPolls); polls++) {
     const { msgs } = yield* call({ type: "poll", offsets: { ...next } }, { msgs: z.record(z.string(), pairs).nullable() });
     isMore = false;
     for (const [log, messages] of Object.entries(msgs ?? {})) {

@@ -76,7 +76,7 @@ export class Wire {
   }
 
   exited(code: number): void {
-    this.breach("error-exit", `exited with code ${code}, although a node must keep reading its input`);
+    this.reportViolation("error-exit", `exited with code ${code}, although a node must keep reading its input`);
   }
 
   receive(from: NodeId, message: unknown): void {
@@ -95,7 +95,7 @@ export class Wire {
     const { ctx, shared } = this;
     const message = readMessage(line);
     if (typeof message === "string") {
-      this.breach("not-a-message", `printed \`${shortened(line, 200)}\`, which ${message}`);
+      this.reportViolation("not-a-message", `printed \`${shortened(line, 200)}\`, which ${message}`);
       return;
     }
     const { src, dest, body } = message;
@@ -109,7 +109,7 @@ export class Wire {
       ctx.send(dest, src === ctx.id ? body : { ...body, [origin]: src });
     } else {
       const known = [...ctx.nodes(), ...shared.clients, ...shared.services.keys()].join(", ");
-      this.breach("not-a-message", `sent ${body.type} to "${shortened(dest, 40)}", which is none of ${known}`);
+      this.reportViolation("not-a-message", `sent ${body.type} to "${shortened(dest, 40)}", which is none of ${known}`);
     }
   }
 
@@ -119,7 +119,7 @@ export class Wire {
       // The process gets another moment, as the timer may have waited for the end of a pause.
       if (data === undefined) this.ctx.setTimer("greeting", initMs / 2, "again");
       else
-        this.breach(
+        this.reportViolation(
           "silent-node",
           `hangs: it did not respond to ${this.greetings![0]!.type} within ${initMs / 1000} s; flush stdout after each message`,
         );
@@ -140,13 +140,13 @@ export class Wire {
   /** No fault strikes a service, so it is no node of the cluster, and the trace has its work at the node that asked. */
   private serve(service: string, request: Body): void {
     const { ctx } = this;
-    const answer = this.shared.services.get(service)!(request, ctx.id, ctx.random);
+    const response = this.shared.services.get(service)!(request, ctx.id, ctx.random);
     const { type, msg_id, ...fields } = request;
     const text = shortened(`${service} ${type} ${JSON.stringify(fields)}`, 200);
-    const result = shortened(JSON.stringify(answer["value"] ?? answer["ts"]) ?? "ok", 200);
-    const outcome = answer.type === "error" ? { error: shortened(`${answer["code"]} ${answer["text"]}`, 200) } : { result };
+    const result = shortened(JSON.stringify(response["value"] ?? response["ts"]) ?? "ok", 200);
+    const outcome = response.type === "error" ? { error: shortened(`${response["code"]} ${response["text"]}`, 200) } : { result };
     ctx.statement({ language: "command", verb: type.toUpperCase(), text, from: ctx.id, connection: 0, ...outcome });
-    this.later("answer", service, { ...answer, in_reply_to: msg_id });
+    this.later("answer", service, { ...response, in_reply_to: msg_id });
   }
 
   private deliver(src: string, body: Body): void {
@@ -171,15 +171,15 @@ export class Wire {
     this.put(operator, { ...next, msg_id: next.type === "init" ? 1 : 2 });
   }
 
-  private greeted(answer: Body): void {
+  private greeted(response: Body): void {
     const asked = this.greetings![0]?.type;
-    if (asked === undefined || answer["in_reply_to"] !== (asked === "init" ? 1 : 2)) {
-      if (asked !== undefined && answer.type === `${asked}_ok`)
-        this.breach("not-a-message", `answered ${asked} without its msg_id as "in_reply_to"`);
-    } else if (answer.type !== `${asked}_ok`) {
-      this.breach(
+    if (asked === undefined || response["in_reply_to"] !== (asked === "init" ? 1 : 2)) {
+      if (asked !== undefined && response.type === `${asked}_ok`)
+        this.reportViolation("not-a-message", `answered ${asked} without its msg_id as "in_reply_to"`);
+    } else if (response.type !== `${asked}_ok`) {
+      this.reportViolation(
         "not-a-message",
-        `answered ${asked} with ${shortened(JSON.stringify(answer), 200)}; expected the type ${asked}_ok`,
+        `answered ${asked} with ${shortened(JSON.stringify(response), 200)}; expected the type ${asked}_ok`,
       );
     } else {
       this.greetings!.shift();
@@ -187,7 +187,7 @@ export class Wire {
     }
   }
 
-  private breach(code: "error-exit" | "not-a-message" | "silent-node", what: string): void {
+  private reportViolation(code: "error-exit" | "not-a-message" | "silent-node", what: string): void {
     this.ctx.breach({ sentence: `${this.ctx.id} ${what}`, code, data: { node: this.ctx.id } });
   }
 }

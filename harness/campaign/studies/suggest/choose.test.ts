@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { type PromiseShape, promiseName } from "../../../check/invariants/promise.ts";
 import { best } from "./choose.ts";
 
-const chosen = (most: number, ...shapes: PromiseShape[]) =>
+const chosen = (max: number, ...shapes: PromiseShape[]) =>
   best(
     shapes.map((shape) => ({ shape, runs: 100, times: 100 })),
     100,
-    most,
+    max,
   ).map(({ shape }) => promiseName(shape));
 
 it("leaves out what a promise with more keys, or about a majority, implies", () => {

@@ -63,14 +63,14 @@ function looseness(shape: PromiseShape): number {
   return "after" in shape ? 3 : 2 * Math.max(0, perOf(shape).length - 1);
 }
 
-/** At most `most`, the best first. A promise ranks lower for each chosen one of its shape, its topic or its subject. */
-export function best(alive: readonly Suggestion[], runs: number, most: number): readonly Suggestion[] {
+/** At most `max`, the best first. A promise ranks lower for each chosen one of its shape, its topic or its subject. */
+export function best(alive: readonly Suggestion[], runs: number, max: number): readonly Suggestion[] {
   const left = strongest(alive, runs)
     .toSorted((a, b) => b.runs - a.runs || b.times - a.times)
     .map((one) => ({ one, cost: looseness(one.shape) }));
   const chosen: Suggestion[] = [];
-  while (chosen.length < most && left.length > 0) {
-    const next = left.reduce((least, other) => (other.cost < least.cost ? other : least));
+  while (chosen.length < max && left.length > 0) {
+    const next = left.reduce((smallest, other) => (other.cost < smallest.cost ? other : smallest));
     left.splice(left.indexOf(next), 1);
     chosen.push(next.one);
     for (const other of left) {

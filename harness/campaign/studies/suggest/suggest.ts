@@ -20,10 +20,10 @@ export interface Suggested {
   readonly failed?: Run;
 }
 
-const mostSuggestions = 20;
+const maxSuggestions = 20;
 const listeningRuns = 10;
 /** More candidates than are printed go on to the fresh seeds, as some fail there. */
-const mostConfirmed = 40;
+const maxConfirmed = 40;
 
 /** One seed in so many is run a second time, with crashes that lose unsynced writes. That tests what `Durability` cannot decide. */
 const lostWritesEvery = 4;
@@ -57,7 +57,7 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
     .map((shape) => ({ shape, times: 0, runs: 0 }));
   let [i, end] = [0, tried + fresh];
   for (; i < end && alive.length > 0; i++) {
-    if (i === tried) alive = best(durable(alive), i, mostConfirmed);
+    if (i === tried) alive = best(durable(alive), i, maxConfirmed);
     const broken = new Set<Suggestion>();
     const run = runWith(
       baseSeed + i,
@@ -74,7 +74,7 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
     alive = alive.filter((candidate) => !broken.has(candidate));
     yield;
   }
-  return { suggestions: best(durable(alive), i, mostSuggestions), tried, fresh: Math.max(0, i - tried) };
+  return { suggestions: best(durable(alive), i, maxSuggestions), tried, fresh: Math.max(0, i - tried) };
 }
 
 const withInvariants = (prepared: Prepared, more: readonly Invariant[]): Prepared => ({

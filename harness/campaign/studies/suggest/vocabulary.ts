@@ -16,8 +16,8 @@ interface Field {
 type Fields = Map<string, Field>;
 
 /** The candidates grow with the cube of a fact's fields and the square of the facts. */
-const mostFields = 10;
-const mostFacts = 40;
+const maxFields = 10;
+const maxFacts = 40;
 
 export class Vocabulary {
   private readonly facts = new Map<string, Fields>();
@@ -41,7 +41,7 @@ export class Vocabulary {
   }
 
   candidates(): readonly PromiseShape[] {
-    const facts = [...this.facts].slice(0, mostFacts);
+    const facts = [...this.facts].slice(0, maxFacts);
     const ofFacts = facts.flatMap(([fact, fields]) => [
       ...aboutFact(fact, fields, this.shared.has(fact)),
       ...facts.flatMap(([next, others]) => (next === fact ? [] : aboutPair(fact, fields, next, others, this.shared.has(next)))),
@@ -74,7 +74,7 @@ function note(fields: Fields, data: unknown): void {
 }
 
 const namesOf = (fields: Fields, test: (field: Field) => boolean): string[] =>
-  [...fields].flatMap(([name, field]) => (field.varies && test(field) ? [name] : [])).slice(0, mostFields);
+  [...fields].flatMap(([name, field]) => (field.varies && test(field) ? [name] : [])).slice(0, maxFields);
 
 const per = (keys: readonly string[]) => (keys.length === 0 ? {} : { per: keys.length === 1 ? keys[0]! : keys });
 

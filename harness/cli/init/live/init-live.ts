@@ -206,7 +206,7 @@ async function findServedDocument(
   const tried = await withTrialFiles(join(project, folder), extendedAppText(text, fields), scenario, (file) =>
     tryScenario(file, undefined, true),
   );
-  const answered = "run" in tried ? tried.run.history.find(({ outcome }) => outcome === "ok") : undefined;
-  if (answered !== undefined) return { path: Object(answered.output).path };
+  const succeeded = "run" in tried ? tried.run.history.find(({ outcome }) => outcome === "ok") : undefined;
+  if (succeeded !== undefined) return { path: Object(succeeded.output).path };
   return { problem: ("run" in tried ? problemOf(tried.run) : tried.problem).replace(/\.trial-[\d-]+/g, name) };
 }

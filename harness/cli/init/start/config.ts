@@ -6,7 +6,7 @@ import { findMigrations, type Migrations } from "../survey/migrations.ts";
 import { definitionsIn, firstStart } from "../survey/models.ts";
 import type { Program } from "../survey/programs.ts";
 import { possibleStores, type Stores } from "../survey/stores.ts";
-import type { Survey } from "../survey/survey.ts";
+import type { ProjectSurvey } from "../survey/survey.ts";
 
 /** The name of the role of each service. */
 export const roleNames = { postgres: "db", redis: "cache", smtp: "mail", httpStub: "outside" } as const;
@@ -49,7 +49,7 @@ function assetFolders(base: Codebase): string[] {
   return all.filter((folder) => !all.some((other) => folder.startsWith(`${other}/`)));
 }
 
-export function firstConfig(base: Codebase, { entries, worker, launcher }: Survey): Config {
+export function firstConfig(base: Codebase, { entries, worker, launcher }: ProjectSurvey): Config {
   const possible = possibleStores(base);
   // With drivers for both, the first trial shows which one the app's own configuration chooses.
   const stores = possible.postgres && possible.sqlite ? { ...possible, postgres: false, sqlite: false } : possible;

@@ -2,7 +2,7 @@
 
 import { type Codebase, isDatabaseFile } from "../survey/codebase.ts";
 import { ormOf } from "../survey/models.ts";
-import type { Survey } from "../survey/survey.ts";
+import type { ProjectSurvey } from "../survey/survey.ts";
 import { availableMigrations, type Config, isSame, migrationsOf } from "./config.ts";
 import type { Evidence } from "./probe.ts";
 import { alternatives, isAboutTables, missingTable, repair } from "./repairs.ts";
@@ -23,7 +23,7 @@ const hopeless =
 /** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
 export async function findStart(
   base: Codebase,
-  { entries, launcher }: Survey,
+  { entries, launcher }: ProjectSurvey,
   first: Config,
   probe: (config: Config, trial: number) => Promise<Evidence>,
 ): Promise<Start> {

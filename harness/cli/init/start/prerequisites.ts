@@ -9,7 +9,7 @@ import { enginePackage as sqliteWasm } from "../../../worlds/app/databases/sqlit
 import { ourPackage } from "../../package.ts";
 import { type Codebase, parseObject } from "../survey/codebase.ts";
 import { findPrisma } from "../survey/stores.ts";
-import type { Survey } from "../survey/survey.ts";
+import type { ProjectSurvey } from "../survey/survey.ts";
 import { type Config, migrationsOf } from "./config.ts";
 
 /** The installed version of a package, as Node finds it from this folder. */
@@ -42,7 +42,12 @@ export function missingPackages(project: string, base: Codebase, config: Config)
 }
 
 /** What the user must do before a trial makes sense, if anything. */
-export function missingPrerequisite(project: string, base: Codebase, { launcher }: Survey, config: Config): string | undefined {
+export function missingPrerequisite(
+  project: string,
+  base: Codebase,
+  { launcher }: ProjectSurvey,
+  config: Config,
+): string | undefined {
   const isMissing = (name: string): boolean => versionOf(name, resolve(project)) === undefined;
   if (launcher === "next" && base.kindOf(".next/BUILD_ID") === undefined)
     return "Next.js is tested from its production build, and .next has none; run `npx next build`";

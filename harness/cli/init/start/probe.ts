@@ -77,17 +77,17 @@ export async function probeStart(folder: string, name: string, text: string, sch
   const server = trace[0]?.node;
   const own = logs.filter(({ node }) => node === server);
   const listens = own.find(({ message }) => /^listens on port \d+$/.test(message));
-  const answered = history.find(({ outcome }) => outcome === "ok");
-  if (answered === undefined || listens === undefined) {
+  const succeeded = history.find(({ outcome }) => outcome === "ok");
+  if (succeeded === undefined || listens === undefined) {
     const isSilent =
-      violation === undefined && listens === undefined && (answered !== undefined || /not ready/.test(problemOf(tried.run)));
+      violation === undefined && listens === undefined && (succeeded !== undefined || /not ready/.test(problemOf(tried.run)));
     const last = own.slice(-5).map(({ message }) => `  ${stripVTControlCharacters(message).slice(0, 300)}`);
     const silent = [`${server} never listens on a port`, ...(last.length === 0 ? [] : [`${server} printed last:`, ...last])];
     return { outcome: isSilent ? silent.join("\n") : named(problemOf(tried.run)), printed, observations };
   }
   const started = {
     port: Number(/\d+/.exec(listens.message)![0]),
-    schema: (answered.output as Pick<Started, "schema">).schema,
+    schema: (succeeded.output as Pick<Started, "schema">).schema,
     createsTables: trace.some((record) => record.kind === "statement" && /\bcreate\s+table\b/i.test(record.text)),
     sqlIdleMs: idleTimeNeeded(trace, listens.atUs),
   };

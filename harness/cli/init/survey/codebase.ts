@@ -42,7 +42,7 @@ const skipped = [
   "{dist,build,out,tmp,vendor,reports,scenarios}/**",
   "**/*.{test,spec,e2e-spec,d,min}.{js,ts,mjs,cjs,mts,cts}",
 ];
-const [mostFiles, deepest, largestBytes] = [5_000, 8, 4_000_000];
+const [maxFiles, deepest, largestBytes] = [5_000, 8, 4_000_000];
 const maxCopied = { files: 300, bytes: 20_000_000 };
 const endings = ["ts", "js", "mts", "mjs", "cts", "cjs", "tsx"];
 export const isCode = (path: string): boolean => /\.(?:[cm]?[jt]s|tsx)$|^(?:\.\/)?bin\/www$/.test(path);
@@ -84,7 +84,7 @@ export function readCodebase(root: string): Codebase {
   const files = all
     .filter((path) => !packages.some((folder) => path.startsWith(`${folder}/`)))
     .sort((a, b) => depth(a) - depth(b) || (a < b ? -1 : 1))
-    .slice(0, mostFiles);
+    .slice(0, maxFiles);
   const manifest: Manifest = parseObject(text("package.json"));
   const dependencies = { ...manifest.dependencies, ...manifest.devDependencies };
   return {

@@ -5,7 +5,7 @@ import { findEntries, findFastifyPlugin, findWorker, type Program } from "./prog
 import { findSchemaFile, schemaPaths } from "./schema.ts";
 
 /** Paths count from the project's folder. */
-export interface Survey {
+export interface ProjectSurvey {
   /** The likeliest first. */
   readonly entries: readonly Program[];
   /** The tool that starts the entry, for which `init` writes a small program: a plugin of `fastify start`, or the build of Next.js. */
@@ -16,7 +16,7 @@ export interface Survey {
 }
 
 /** `entry`: the server's first file, if the user has named it. Undefined if no server is found. */
-export function surveyProject(base: Codebase, entry?: string): Survey | undefined {
+export function surveyProject(base: Codebase, entry?: string): ProjectSurvey | undefined {
   const plugin = entry === undefined ? findFastifyPlugin(base) : undefined;
   const { start = "", dev = "" } = base.manifest.scripts ?? {};
   const isNext = entry === undefined && base.uses("next").length > 0 && /\bnext\b|\.next\/standalone/.test(start || dev);

@@ -12,7 +12,7 @@ const command = fileURLToPath(new URL("../../../cli.js", import.meta.url));
 /** Preloaded into the command. */
 const tellsCpu = `data:text/javascript,process.on("exit",()=>{const{user,system}=process.cpuUsage();console.error("cpu",(user+system)/1000)})`;
 /** Ten times the operations may take this many times as long. */
-const mostGrowth = 20;
+const maxGrowth = 20;
 const widths = [-16, 10, 9, 9, 7, -40] as const;
 
 /** How many rows are not as they should be. */
@@ -32,7 +32,7 @@ export function timeCommand(names: readonly string[], sizes: readonly number[]):
       const wallMs = performance.now() - start;
       const cpuMs = Number(/^cpu (.*)$/m.exec(stderr)?.[1]);
       const growth = before && cpuMs / before.cpuMs;
-      const isSlow = before !== undefined && growth! > (mostGrowth * size) / before.size / 10;
+      const isSlow = before !== undefined && growth! > (maxGrowth * size) / before.size / 10;
       const isExplained = status === 1 && /cannot (?:all )?be right/.test(stdout);
       if (isSlow || !isExplained) wrong++;
       const result = isExplained

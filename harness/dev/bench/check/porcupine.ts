@@ -35,9 +35,9 @@ function jsonl(history: readonly Operation[]): string {
     const event = (type: string, of: unknown) =>
       JSON.stringify({ process, type, f, ...(key !== undefined && { key }), value: of });
     const asked = f === "cas" ? [from, to] : (value ?? null);
-    const answers = f === "read" || f === "get" || f === "dequeue";
+    const hasOutput = f === "read" || f === "get" || f === "dequeue";
     events.push({ at: invoked, line: event("invoke", asked) });
-    if (outcome === "ok") events.push({ at: returned, line: event("ok", answers ? output : asked) });
+    if (outcome === "ok") events.push({ at: returned, line: event("ok", hasOutput ? output : asked) });
   }
   events.sort((one, other) => one.at - other.at);
   return `${events.map(({ line }) => line).join("\n")}\n`;

@@ -6,7 +6,7 @@ import type { Contents } from "../../../worlds/app/probe/store.ts";
 import type { Inspector } from "../../../worlds/live/databases/database.ts";
 import { liveDatabases } from "../../../worlds/live/databases/index.ts";
 import type { ServerStore } from "../../../worlds/live/databases/server-store.ts";
-import type { Gate } from "../../../worlds/live/gate/gate.ts";
+import type { DatabaseGate } from "../../../worlds/live/gate/gate.ts";
 import { offerDatabase } from "../../../worlds/live/isolation/databases.ts";
 import type { Endpoint } from "../../../worlds/live/isolation/endpoints.ts";
 import type { Supervisor } from "../../../worlds/live/supervisor/supervisor.ts";
@@ -33,7 +33,7 @@ export class Databases {
   /** The kinds to which something has connected. */
   readonly used = new Set<DatabaseKind>();
   private readonly supervisor: Supervisor;
-  private readonly gate: Gate;
+  private readonly gate: DatabaseGate;
   private readonly all = new Map<string, Database>();
   private readonly realPorts = new Map<DatabaseKind, number>();
   private readonly scratch: ScratchServer;
@@ -42,7 +42,7 @@ export class Databases {
   /** The scratch copies to which new connections go instead. */
   private readonly copies = new Map<Database, Database>();
 
-  constructor(supervisor: Supervisor, gate: Gate) {
+  constructor(supervisor: Supervisor, gate: DatabaseGate) {
     this.supervisor = supervisor;
     this.gate = gate;
     this.scratch = new ScratchServer(supervisor);

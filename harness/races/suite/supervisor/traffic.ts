@@ -1,6 +1,6 @@
 /** Sends and follows requests at the gate: the test's own, and those of attempts. */
 
-import { Gate } from "../../../worlds/live/gate/gate.ts";
+import { DatabaseGate } from "../../../worlds/live/gate/gate.ts";
 import type { GateNews, Quiet, StatementNews } from "../../../worlds/live/gate/messages.ts";
 import { RequestTracker } from "../../../worlds/live/gate/tracker.ts";
 import { cpuMsOf, familyOf, isRunnable } from "../../../worlds/live/supervisor/family.ts";
@@ -12,7 +12,7 @@ const maxSettleMs = 2_000;
 export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
 export class Traffic {
-  readonly gate: Gate;
+  readonly gate: DatabaseGate;
   readonly tracker = new RequestTracker();
   /** The process whose request is watched. Undefined between requests, when nothing is recorded. */
   pid: number | undefined;
@@ -23,7 +23,7 @@ export class Traffic {
   private wake: () => void = () => {};
 
   constructor() {
-    this.gate = new Gate({
+    this.gate = new DatabaseGate({
       timings: { pausesMs: {}, lagsMs: {} },
       tell: (event) => this.handle(event),
       processes: {

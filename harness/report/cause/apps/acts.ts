@@ -5,7 +5,7 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type RecordOf, sentText } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { cut, formatData, visible } from "../../words/text.ts";
-import { findLostAnswers } from "./lost-answers.ts";
+import { findLostResponses } from "./lost-responses.ts";
 import { connectionOf, ownersOf } from "./owners.ts";
 
 export interface Act {
@@ -27,9 +27,9 @@ export interface Act {
   readonly isRoutine: boolean;
 }
 
-const longestAnswer = 60;
+const longestResponse = 60;
 /** An act of a process's own accord that happens this often with the same outcome is a poll. */
-const leastPolls = 4;
+const minPolls = 4;
 const emptyBodies = new Set(["", "null", "[]", "{}"]);
 const greetings = new Set(["INFO", "CLIENT", "HELLO", "AUTH", "PING", "PRAGMA", "SHOW"]);
 const random = /\b[\da-f]{8}-[\da-f-]{8,}|\b[\da-f]{16,}|\d{4}-\d\d-\d\d[T ][\d:.+]*Z?|\b1\d{12}\b/gi;
@@ -37,7 +37,7 @@ const noOperations = { asked: (op: string) => op, outcome: () => "" };
 
 export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   const owners = ownersOf(trace);
-  const isLost = findLostAnswers(trace);
+  const isLost = findLostResponses(trace);
   const clients = new Set(history.map(({ client }) => client));
   const acts = trace.flatMap((record): Omit<Act, "key">[] => {
     const common = { owner: owners.get(record.n), site: record.site, who: record.node };
@@ -68,7 +68,7 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
       const kind = goals.includes(record.name) ? "stated" : "other";
       return [{ ...common, record, kind, text, writes: kind === "other", isOdd: false, isRoutine: false }];
     }
-    const { to, said } = answerOf(trace, record);
+    const { to, said } = responseOf(trace, record);
     const status = Number(record.name.slice(-3));
     const isCall = to !== undefined && !clients.has(to);
     const isIdle =
@@ -88,7 +88,7 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   const keyed = acts.map((act) => ({ ...act, key: keyOf(act, trace) }));
   const times = countKeys(keyed);
   const isPoll = ({ owner, key, kind, isOdd }: Act): boolean =>
-    owner === undefined && kind !== "stated" && !isOdd && times.get(key)! >= leastPolls;
+    owner === undefined && kind !== "stated" && !isOdd && times.get(key)! >= minPolls;
   // Migrations and the clients' setup come before the first operation and the first fault.
   const beginsAt = trace.find(({ kind }) => kind === "invoke" || kind === "fault")?.n ?? 0;
   const isStart = ({ record, kind, isOdd }: Act): boolean =>
@@ -114,17 +114,17 @@ function keyOf({ record, kind }: Omit<Act, "key">, trace: readonly TraceRecord[]
           kind === "stated" ? record.node : "",
           record.name,
           formatData(record.data),
-          kind === "call" ? answerOf(trace, record).said : "",
+          kind === "call" ? responseOf(trace, record).said : "",
         ];
   return withoutRandom(parts.join(" "));
 }
 
 /** Who asked, and the body of the answer. The fact is stated just before the answer's last bytes are sent. */
-function answerOf(trace: readonly TraceRecord[], fact: RecordOf<"fact">): { readonly to?: string; readonly said: string } {
+function responseOf(trace: readonly TraceRecord[], fact: RecordOf<"fact">): { readonly to?: string; readonly said: string } {
   for (let i = fact.n; trace[i]?.atUs === fact.atUs; i++) {
     const record = trace[i]!;
-    const isAnswer = record.kind === "send" && record.node === fact.node && record.tcp === "data" && connectionOf(record) < 0;
-    if (isAnswer && messageName(record) === fact.name.slice(-3))
+    const isResponse = record.kind === "send" && record.node === fact.node && record.tcp === "data" && connectionOf(record) < 0;
+    if (isResponse && messageName(record) === fact.name.slice(-3))
       return { to: record.to, said: String(Object(record.message).says ?? "") };
   }
   const asked = trace[(fact.follows ?? fact.cause) - 1];
@@ -133,8 +133,8 @@ function answerOf(trace: readonly TraceRecord[], fact: RecordOf<"fact">): { read
 
 function shown(said: string): string {
   try {
-    return cut(formatData(JSON.parse(said)), longestAnswer);
+    return cut(formatData(JSON.parse(said)), longestResponse);
   } catch {
-    return cut(visible(said), longestAnswer);
+    return cut(visible(said), longestResponse);
   }
 }

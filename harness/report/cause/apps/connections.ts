@@ -27,13 +27,13 @@ export function crossedClose(trace: readonly TraceRecord[], handler: TraceRecord
     .filter((record) => record.kind === "send")
     .filter((record) => Math.abs(connectionOf(record)) === Math.abs(connection));
   const close = sends.find((record) => record.tcp === "end" && connectionOf(record) === connection);
-  const [answer, asked] = [connection, -connection].map((side) =>
+  const [response, asked] = [connection, -connection].map((side) =>
     sends.findLast((record) => record.tcp === "data" && connectionOf(record) === side),
   );
-  if (close === undefined || asked === undefined || asked.n < (answer?.n ?? 0)) return [];
+  if (close === undefined || asked === undefined || asked.n < (response?.n ?? 0)) return [];
   const isUnread = !trace.slice(asked.n, close.n).some(({ kind, cause }) => kind === "deliver" && cause === asked.n);
   const idle =
-    isUnread && answer !== undefined ? `, which has been idle for ${formatRoughDuration(close.atUs - answer.atUs)}` : "";
+    isUnread && response !== undefined ? `, which has been idle for ${formatRoughDuration(close.atUs - response.atUs)}` : "";
   const how = isUnread ? "on that connection; the request and the close cross" : "and gets no response";
   return [
     stepAt(close, `closes its connection to ${close.to}${idle}`),

@@ -17,7 +17,7 @@ export interface Difference {
 }
 
 const longestOutcome = 80;
-const mostMissing = 2;
+const maxMissing = 2;
 
 /** `acts`: those of the failing run. `culprit`: the operation whose answer is wrong. */
 export function differenceOf(
@@ -48,7 +48,7 @@ export function differenceOf(
   const facts = run.violation?.family === "invariant" ? telling.filter(({ kind }) => kind === "stated") : [];
   const first = [
     ...new Map((isDoubled ? facts : telling.length > 0 ? telling : missing).map((act) => [act.key, act])).values(),
-  ].slice(0, mostMissing);
+  ].slice(0, maxMissing);
   const there = [
     ...first.map(
       ({ who, text, site, kind }) =>

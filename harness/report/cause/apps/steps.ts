@@ -109,12 +109,12 @@ function operationSteps(
       ? [step(begin, side >= 0 ? "sends its request" : eventWords(begin, operations).text)]
       : [];
   if (end?.kind !== "return") return opening;
-  const answer = run.trace[end.cause - 1];
-  const site = answer?.kind === "deliver" ? run.trace[answer.cause - 1]?.site : undefined;
+  const response = run.trace[end.cause - 1];
+  const site = response?.kind === "deliver" ? run.trace[response.cause - 1]?.site : undefined;
   const marks =
-    site === undefined || answer?.kind !== "deliver"
+    site === undefined || response?.kind !== "deliver"
       ? {}
-      : { site, marks: [{ site, says: `${answer.from} responds to ${end.node}` }] };
+      : { site, marks: [{ site, says: `${response.from} responds to ${end.node}` }] };
   const text = side >= 0 ? `gets ${operations.result(end)}` : eventWords(end, operations).text;
   return [...opening, { ...step(end, text), ...marks }];
 }

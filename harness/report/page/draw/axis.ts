@@ -123,8 +123,8 @@ export function convertWindow({ from, to }: Window, before: Axis, after: Axis): 
 
 /** Zooms around a place, within the axis. */
 export function zoomWindow(window: Window, total: number, around: number, factor: number): Window {
-  const least = Math.min(total, 4);
-  const width = Math.max(least, Math.min(total, (window.to - window.from) * factor));
+  const min = Math.min(total, 4);
+  const width = Math.max(min, Math.min(total, (window.to - window.from) * factor));
   const share = (around - window.from) / (window.to - window.from);
   return clampWindow({ from: around - share * width, to: around + (1 - share) * width }, total);
 }
@@ -147,14 +147,14 @@ export function scrollIntoWindow(window: Window, total: number, place: number): 
   return clampWindow({ from: place - width / 2, to: place + width / 2 }, total);
 }
 
-/** Times to write at an axis: not nearer to each other than `least` pixels. */
+/** Times to write at an axis: not nearer to each other than `min` pixels. */
 export function ticks(
   axis: Axis,
   window: Window,
   pixels: number,
-  least: number,
+  min: number,
 ): { readonly us: number; readonly share: number }[] {
-  const count = Math.max(1, Math.floor(pixels / least));
+  const count = Math.max(1, Math.floor(pixels / min));
   const width = window.to - window.from;
   const found: { us: number; share: number }[] = [];
   for (let i = 0; i <= count; i++) {
@@ -162,7 +162,7 @@ export function ticks(
     const share = (axis.at(us) - window.from) / width;
     const last = found.at(-1);
     if (share < 0 || share > 1) continue;
-    if (last === undefined || (us > last.us && (share - last.share) * pixels >= least * 0.8)) found.push({ us, share });
+    if (last === undefined || (us > last.us && (share - last.share) * pixels >= min * 0.8)) found.push({ us, share });
   }
   return found;
 }

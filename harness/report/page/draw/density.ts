@@ -19,14 +19,14 @@ export function drawDensity(
   const lanes = new Map(view.lanes.flatMap(({ id }, lane) => (counts.has(lane) ? [[id, counts.get(lane)!] as const] : [])));
   // Records are sorted, so only the end of each slot is looked up, not the position of each record.
   const endOf = (slot: number): number => axis.us(window.from + ((slot + 1) / slots) * (window.to - window.from));
-  let most = 1;
+  let max = 1;
   let slot = 0;
   let endUs = endOf(0);
   for (const record of shown) {
     while (record.atUs > endUs && slot < slots - 1) endUs = endOf(++slot);
     const lane = lanes.get(record.node);
     if (lane === undefined) continue;
-    most = Math.max(most, ++lane.all[slot]!);
+    max = Math.max(max, ++lane.all[slot]!);
     if (record.kind === "drop" || (record.kind === "send" && (record.fate === "lost" || record.fate === "cut")))
       lane.lost[slot]!++;
   }
@@ -36,7 +36,7 @@ export function drawDensity(
       if (all[slot] === 0) continue;
       const at = gutter + slot * wide;
       // Scaled so that small counts stay visible.
-      const half = Math.max(1.5, high * Math.sqrt(all[slot]! / most));
+      const half = Math.max(1.5, high * Math.sqrt(all[slot]! / max));
       pen.fillStyle = colours.message;
       pen.fillRect(at, y(lane) - half, wide - 0.5, half * 2);
       if (lost[slot] === 0) continue;
@@ -56,11 +56,11 @@ export function nearestIn(
   py: number,
 ): number | undefined {
   let best: number | undefined;
-  let least = wide * 2;
+  let min = wide * 2;
   for (const { n, node, atUs } of shown) {
     if (Math.abs(y(view.laneOf.get(node)!) - py) > laneHeight / 2) continue;
     const far = Math.abs(x(atUs) - px);
-    if (far < least) [least, best] = [far, n];
+    if (far < min) [min, best] = [far, n];
   }
   return best;
 }

@@ -61,7 +61,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawLanes(scene, surface, lanes, sheet);
   drawOperations(scene, surface, sheet, false);
   // Too many events to draw individually, so draw their density.
-  const isDense = lit === undefined && shown.length > (width - gutter) * mostAPixel;
+  const isDense = lit === undefined && shown.length > (width - gutter) * maxRecordsPerPixel;
   const segments = isDense ? [] : drawMessages(scene, surface, sheet);
   if (isDense) drawDensity(scene, surface, sheet, shown);
   const spots = drawEvents(scene, surface, sheet, isDense ? shown.filter(({ kind }) => lasting.has(kind)) : shown);
@@ -90,7 +90,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
 }
 
 /** More records than this for each pixel are drawn as bands. */
-const mostAPixel = 2;
+const maxRecordsPerPixel = 2;
 
 const drawn = new WeakMap<Filter, { readonly view: View; readonly records: readonly TraceRecord[] }>();
 
@@ -280,18 +280,18 @@ function nearest(
   py: number,
 ): number | undefined {
   let best: number | undefined;
-  let least = 11;
+  let min = 11;
   for (const { x, y, n } of spots) {
     const far = Math.hypot(x - px, y - py);
-    if (far < least) [least, best] = [far, n];
+    if (far < min) [min, best] = [far, n];
   }
   if (best !== undefined) return best;
-  least = 6;
+  min = 6;
   for (const { x1, y1, x2, y2, n } of segments) {
     const [dx, dy] = [x2 - x1, y2 - y1];
     const share = Math.max(0, Math.min(1, ((px - x1) * dx + (py - y1) * dy) / Math.max(1, dx * dx + dy * dy)));
     const far = Math.hypot(x1 + share * dx - px, y1 + share * dy - py);
-    if (far < least) [least, best] = [far, n];
+    if (far < min) [min, best] = [far, n];
   }
   return best;
 }

@@ -26,7 +26,7 @@ interface Props {
 }
 
 /** The size of a canvas is limited. */
-const mostRows = 600;
+const maxRows = 600;
 
 export function HistorySection({ history, faults, endUs, said, isBrief, theme, onFollow }: Props): JSX.Element {
   const { operations, judged, timed } = history;
@@ -38,7 +38,7 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
   const [shown, setShown] = useState<Window>(() => disputedWindow(history, axis));
   const [cursor, setCursor] = useState<number | undefined>(judged?.culprit);
   const all = useMemo(() => historyRows(history, part), [history, part]);
-  const rows = all.slice(0, mostRows);
+  const rows = all.slice(0, maxRows);
   const points = useMemo(() => orderPoints(history, part), [history, part]);
   const change = (name: keyof Axes): void => {
     setShown(convertWindow(shown, axis, axes[name]));
@@ -154,9 +154,9 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
           version={`${axisName} ${part} ${cursor}`}
         />
       </div>
-      {all.length > mostRows && (
+      {all.length > maxRows && (
         <p>
-          The first {mostRows} of {all.length} processes are drawn.
+          The first {maxRows} of {all.length} processes are drawn.
         </p>
       )}
       <div aria-live="polite" class="panel selected">

@@ -77,11 +77,11 @@ export function outageThresholdUs(operations: readonly PageOperation[], endUs: n
   return Math.max(minOutage.us, minOutage.factor * medianUs, endUs / 50);
 }
 
-/** Stretches in which operations were open and none was answered, longer than `leastUs`. */
+/** Stretches in which operations were open and none was answered, longer than `minUs`. */
 export function findOutages(
   operations: readonly PageOperation[],
   endUs: number,
-  leastUs: number,
+  minUs: number,
 ): { readonly fromUs: number; readonly toUs: number }[] {
   const changes = operations.flatMap(({ fromUs, toUs, outcome }) => [
     { atUs: fromUs, open: 1, answer: false },
@@ -92,7 +92,7 @@ export function findOutages(
   let open = 0;
   let since: number | undefined;
   const close = (toUs: number): void => {
-    if (since !== undefined && toUs - since >= leastUs) found.push({ fromUs: since, toUs });
+    if (since !== undefined && toUs - since >= minUs) found.push({ fromUs: since, toUs });
     since = undefined;
   };
   for (const { atUs, open: change, answer } of changes) {

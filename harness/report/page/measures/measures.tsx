@@ -26,7 +26,7 @@ export function MeasuresSection({
       const found = value(slot);
       return found === undefined ? [] : [{ atUs: slot.fromUs, value: found }];
     });
-  const answers = operations.flatMap(({ outcome, fromUs, toUs }) =>
+  const responses = operations.flatMap(({ outcome, fromUs, toUs }) =>
     outcome === "ok" && toUs !== null ? [{ atUs: toUs, value: (toUs - fromUs) / 1000 }] : [],
   );
   const silent = useMemo(() => findOutages(operations, endUs, outageThresholdUs(operations, endUs)), [page]);
@@ -40,7 +40,7 @@ export function MeasuresSection({
   );
   const rates = useMemo(() => Object.entries(metrics?.facts ?? {}), [page]);
   const countOf = (wanted: PageOperation["outcome"]): number => operations.filter(({ outcome }) => outcome === wanted).length;
-  const perAnswer = metrics === undefined || answers.length === 0 ? undefined : metrics.messages.sent / answers.length;
+  const perResponse = metrics === undefined || responses.length === 0 ? undefined : metrics.messages.sent / responses.length;
   return (
     <section aria-label="measures">
       <p class="faint">{page.diagram === undefined ? "In recorded time" : "In virtual time"}; bands are faults.</p>
@@ -59,7 +59,7 @@ export function MeasuresSection({
           <Figure name="longest time without a response" value={`${figure(metrics.unavailable / 1000)} ms`} />
         )}
         {metrics !== undefined && <Figure name="messages" value={String(metrics.messages.sent)} />}
-        {perAnswer !== undefined && <Figure name="messages per response" value={figure(perAnswer)} />}
+        {perResponse !== undefined && <Figure name="messages per response" value={figure(perResponse)} />}
         {metrics !== undefined && <Figure name="lost or cut off" value={String(metrics.messages.lost + metrics.messages.cut)} />}
         {metrics !== undefined && <Figure name="retries" value={String(metrics.requests.again)} />}
         {metrics !== undefined && <Figure name="redirected" value={String(metrics.requests.redirected)} />}
@@ -70,7 +70,7 @@ export function MeasuresSection({
           title="response latency"
           unit="ms"
           series={[
-            { name: "each response", cls: "dot", look: "dots", points: answers },
+            { name: "each response", cls: "dot", look: "dots", points: responses },
             {
               name: "p50",
               cls: "one",

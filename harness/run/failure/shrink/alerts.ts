@@ -16,9 +16,9 @@ export function minimiseAlert(search: Search): void {
     return search.with({ operations: operations.filter(isEarlier), faults: faults.filter(isEarlier), healAtUs });
   };
   const cutEnd = (): void => {
-    const leastUs = (Math.floor(search.run.violation!.atUs / stepUs) + 2) * stepUs;
-    if (leastUs >= search.best.plan.healAtUs || search.accepts(untilUs(leastUs))) return;
-    shrinkNumber(search, search.best.plan.healAtUs, leastUs, untilUs, 4 * stepUs);
+    const minUs = (Math.floor(search.run.violation!.atUs / stepUs) + 2) * stepUs;
+    if (minUs >= search.best.plan.healAtUs || search.accepts(untilUs(minUs))) return;
+    shrinkNumber(search, search.best.plan.healAtUs, minUs, untilUs, 4 * stepUs);
   };
   // First, as it makes every later run shorter.
   cutEnd();

@@ -9,8 +9,8 @@ import { prepare } from "../../prepare.ts";
 import { shrink, sizes } from "./shrink.ts";
 import { firstFailure } from "./testing/shrunk.ts";
 
-/** Shrinks the first failure of three servers that crash once. `answers`: whether a server answers a request. */
-function shrunk(answers: (ctx: Context, hasRestarted: boolean) => boolean): ReturnType<typeof shrink> {
+/** Shrinks the first failure of three servers that crash once. `responds`: whether a server answers a request. */
+function shrunk(responds: (ctx: Context, hasRestarted: boolean) => boolean): ReturnType<typeof shrink> {
   const create = (ctx: Context): Node => ({
     onStart() {
       ctx.disk.write("starts", Number(ctx.disk.read("starts") ?? 0) + 1);
@@ -18,7 +18,7 @@ function shrunk(answers: (ctx: Context, hasRestarted: boolean) => boolean): Retu
     },
     onMessage() {},
     onRequest(request) {
-      if (answers(ctx, ctx.disk.read("starts") !== 1)) ctx.reply(request, null);
+      if (responds(ctx, ctx.disk.read("starts") !== 1)) ctx.reply(request, null);
     },
   });
   const toy: Protocol = {

@@ -83,11 +83,11 @@ function withoutNodes(prepared: Prepared, candidate: Candidate, gone: ReadonlySe
     const params = prepared.faults.get(planned.fault)!.without(planned.params, gone);
     return params === undefined ? [] : [{ ...planned, params }];
   });
-  const weather = conditionsWithout(candidate.scenario.weather, gone);
-  return { ...candidate, scenario: { ...candidate.scenario, weather }, plan: { ...candidate.plan, faults } };
+  const conditions = conditionsWithout(candidate.scenario.weather, gone);
+  return { ...candidate, scenario: { ...candidate.scenario, weather: conditions }, plan: { ...candidate.plan, faults } };
 }
 
-function conditionsWithout({ links, ...weather }: NetworkConditions, gone: ReadonlySet<string>): NetworkConditions {
+function conditionsWithout({ links, ...conditions }: NetworkConditions, gone: ReadonlySet<string>): NetworkConditions {
   const left = links?.filter(({ from, to }) => !gone.has(from) && !gone.has(to)) ?? [];
-  return left.length === 0 ? weather : { ...weather, links: left };
+  return left.length === 0 ? conditions : { ...conditions, links: left };
 }

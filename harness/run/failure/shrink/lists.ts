@@ -9,7 +9,7 @@ type Part = PlannedFault | PlannedOperation;
 type Tries = (candidate: Candidate, act: string) => boolean;
 
 /** The maximum number of parts for pairwise removal. Beyond it there are too many pairs. */
-const mostPaired = 6;
+const maxPaired = 6;
 
 /**
  * Removes faults without an effect, and parts that begin after the violation. A liveness violation is at the very end of the run.
@@ -76,7 +76,7 @@ export function removePairs(search: Search): void {
   for (let again = true; again; ) {
     const { faults, operations } = search.best.plan;
     const ids = [...faults, ...operations].map(({ id }) => id);
-    if (ids.length > mostPaired) return;
+    if (ids.length > maxPaired) return;
     const two = ids.flatMap((a, i) => ids.slice(i + 1).map((b) => new Set([a, b])));
     again = two.some((gone) => {
       const stays = ({ id }: { readonly id: string }): boolean => !gone.has(id);

@@ -11,7 +11,7 @@ import { reduceList } from "./lists.ts";
 import type { Candidate, Search } from "./search.ts";
 
 /** The maximum number of single-message faults that replace network noise. */
-const mostSingled = 40;
+const maxMessageFaults = 40;
 
 /**
  * Tries to remove each kind of noise. Latency becomes constant: the typical value, the minimum, or half or twice the typical
@@ -24,13 +24,13 @@ export function removeNoise(
   const { links, ...everywhere } = search.best.scenario.weather;
   if (links !== undefined) tries(search.with({}, { weather: everywhere }), "without links");
   for (const kind of ["duplicatePpm", "lossPpm"] as const) {
-    const { weather } = search.best.scenario;
-    if (weather[kind] > 0) tries(search.with({}, { weather: { ...weather, [kind]: 0 } }), `without ${kind}`);
+    const { weather: conditions } = search.best.scenario;
+    if (conditions[kind] > 0) tries(search.with({}, { weather: { ...conditions, [kind]: 0 } }), `without ${kind}`);
   }
-  const { weather } = search.best.scenario;
-  if (weather.latency.kind === "constant") return;
-  constants(weather.latency).some((us) =>
-    tries(search.with({}, { weather: { ...weather, latency: { kind: "constant", us } } }), `latency ${us}`),
+  const { weather: conditions } = search.best.scenario;
+  if (conditions.latency.kind === "constant") return;
+  constants(conditions.latency).some((us) =>
+    tries(search.with({}, { weather: { ...conditions, latency: { kind: "constant", us } } }), `latency ${us}`),
   );
 }
 
@@ -55,16 +55,16 @@ function usual(latency: Exclude<Latency, { kind: "constant" }>): number {
  * each late or lost message gets its own fault. These faults are then shrunk, and the result is kept only if it is smaller.
  */
 export function replaceNoiseWithFaults(search: Search, tries: (candidate: Candidate) => boolean): void {
-  const { weather } = search.best.scenario;
-  if (weather.latency.kind === "constant" && weather.lossPpm === 0) return;
+  const { weather: conditions } = search.best.scenario;
+  if (conditions.latency.kind === "constant" && conditions.lossPpm === 0) return;
   const trace = search.trace();
-  const { latency } = weather;
+  const { latency } = conditions;
   for (const us of latency.kind === "constant" ? [latency.us] : constants(latency)) {
     const single = buildMessageFaults(trace, us, search.run.violation!.atUs);
     if (single.length === 0) continue;
     search.detour(() => {
       const faults = [...search.best.plan.faults, ...single].sort((a, b) => a.atUs - b.atUs);
-      const calm = { ...weather, links: undefined, lossPpm: 0, latency: { kind: "constant", us } } as const;
+      const calm = { ...conditions, links: undefined, lossPpm: 0, latency: { kind: "constant", us } } as const;
       const { links: _links, ...own } = calm;
       if (tries(search.with({ faults }, { weather: own }))) reduceList(search, "faults", tries);
     });
@@ -87,7 +87,7 @@ function buildMessageFaults(trace: readonly TraceRecord[], us: number, untilUs: 
       const tookUs = (arrivals.get(sent.n) ?? untilUs) - sent.atUs;
       return tookUs > 2 * us ? [{ sent, lateUs: tookUs }] : [];
     });
-  const worst = [...odd].sort((a, b) => b.lateUs - a.lateUs).slice(0, mostSingled);
+  const worst = [...odd].sort((a, b) => b.lateUs - a.lateUs).slice(0, maxMessageFaults);
   return worst.map(({ sent: { n, node, to, atUs }, lateUs }) => {
     const links: Params = { links: [formatLink({ from: node, to })] };
     if (lateUs === Number.POSITIVE_INFINITY)

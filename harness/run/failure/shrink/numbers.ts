@@ -13,7 +13,7 @@ export function shrinkNumber(
   min: number,
   make: (value: number) => Candidate,
   step = 1_000,
-  most = Number.POSITIVE_INFINITY,
+  max = Number.POSITIVE_INFINITY,
 ): void {
   const floor = Math.floor(min / step);
   const arbitrary = fc.integer({ min: floor, max: Math.max(floor, Math.floor(value / step)) });
@@ -23,7 +23,7 @@ export function shrinkNumber(
     for (const { value: next, context } of arbitrary.shrink(now, refused)) {
       if (next * step >= value || next * step < min) continue;
       if (now - next < (now - floor) * finest) break;
-      if (!search.accepts(make(next * step), most)) continue;
+      if (!search.accepts(make(next * step), max)) continue;
       [now, refused] = [next, context];
       moved = true;
       break;

@@ -28,11 +28,11 @@ const fewNetworkSeeds = 3;
 const partNetworkSeeds = 100;
 /** The event budget for finding a seed with a shorter run. The number of seeds stays within the bounds below. */
 const lastEvents = 2_500;
-const [fewestLast, mostLast] = [8, 64] as const;
+const [fewestLast, maxLast] = [8, 64] as const;
 
 /** The event budget and the maximum number of seeds for the last attempt at a calm network. */
 const calmEvents = 10_000;
-const mostCalm = 200;
+const maxCalm = 200;
 
 /** Shares of the budget: for simplifying the remaining parts, and for the final check that none can be removed. */
 const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
@@ -161,7 +161,7 @@ function simplifyRun(search: Search): void {
 function removeRemainingNoise(search: Search): void {
   const { latency, lossPpm, duplicatePpm } = search.best.scenario.weather;
   if (latency.kind === "constant" && lossPpm + duplicatePpm === 0) return;
-  const count = Math.min(mostCalm, Math.max(otherNetworkSeeds, Math.floor(calmEvents / search.run.events)));
+  const count = Math.min(maxCalm, Math.max(otherNetworkSeeds, Math.floor(calmEvents / search.run.events)));
   const tries = (candidate: Candidate): boolean => tryWithSeeds(search, candidate, count);
   removeNoise(search, tries);
   replaceNoiseWithFaults(search, tries);
@@ -225,8 +225,8 @@ function tryWithSeeds(search: Search, candidate: Candidate, count: number): bool
 function shortenRun(search: Search): void {
   removeIdleTime(search);
   // An event of an app costs many times as much, and most of them are segments of TCP, which no story tells.
-  const most = search.prepared.world.hasCostlyRuns ? fewestLast : mostLast;
-  const count = Math.max(fewestLast, Math.min(most, Math.floor(lastEvents / search.run.events)));
+  const max = search.prepared.world.hasCostlyRuns ? fewestLast : maxLast;
+  const count = Math.max(fewestLast, Math.min(max, Math.floor(lastEvents / search.run.events)));
   for (const networkSeed of deriveSeeds(search.best.networkSeed, count)) {
     const { events } = search.run;
     const less = events - 1;

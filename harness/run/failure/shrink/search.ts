@@ -64,7 +64,7 @@ export class Search {
   /** The run that failed. */
   private readonly first: Run;
   private budget: number;
-  private mostEvents: number;
+  private maxEvents: number;
   private readonly watch: Watch;
   private readonly tried = new Set<string>();
   /** Changes rejected since the last `forgetRejected`, keyed by the change and not by the resulting candidate. */
@@ -83,7 +83,7 @@ export class Search {
     this.candidate = first;
     this.first = failed;
     this.budget = budget;
-    this.mostEvents = budget * eventsPerRun;
+    this.maxEvents = budget * eventsPerRun;
     this.watch = watch;
     const planted = prepared.mutant !== undefined || prepared.mutation !== undefined;
     this.right = planted ? withoutPlantedBug(prepared) : undefined;
@@ -104,11 +104,11 @@ export class Search {
    */
   get over(): boolean {
     if (this.found === undefined) return false;
-    return this.runs >= this.budget || this.events >= this.mostEvents || this.watch.interrupted?.() === true;
+    return this.runs >= this.budget || this.events >= this.maxEvents || this.watch.interrupted?.() === true;
   }
 
-  /** Whether the candidate still fails in the same way, with no more events than `most`; then it becomes the best. */
-  accepts(candidate: Candidate, most = Number.POSITIVE_INFINITY): boolean {
+  /** Whether the candidate still fails in the same way, with no more events than `max`; then it becomes the best. */
+  accepts(candidate: Candidate, max = Number.POSITIVE_INFINITY): boolean {
     // The first run is needed in any case: without it there is nothing to keep.
     if (this.found !== undefined && this.over) return false;
     const { plan } = candidate;
@@ -120,10 +120,10 @@ export class Search {
     // Skip every candidate that was tried before, accepted or not, so that the search cannot cycle.
     if (this.tried.has(name)) return false;
     this.tried.add(name);
-    const run = this.attempt(candidate, most);
+    const run = this.attempt(candidate, max);
     const { operations, faults } = this.candidate.plan;
     this.watch.progress?.(this.runs, operations.length, faults.length);
-    if (!sameKind(run.violation, this.first.violation) || run.events > most) return false;
+    if (!sameKind(run.violation, this.first.violation) || run.events > max) return false;
     // A failure within the protocol's fault tolerance must stay within it.
     if (run.exceeded !== undefined && this.first.exceeded === undefined) return false;
     if (this.found !== undefined && this.hasAnotherCause(candidate, run.violation!)) return false;
@@ -143,12 +143,12 @@ export class Search {
    * peers is not suspected, as timing alone may take the place of a fault there.
    */
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
-    const isBreach = violation.family === "contract";
-    if (isBreach && breachOf(violation) !== breachOf(this.first.violation!)) return true;
+    const isContractViolation = violation.family === "contract";
+    if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
     if (after.length >= before.length) return false;
     const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
-    if (!isBreach && violation.family !== "liveness" && !isAlone) return false;
+    if (!isContractViolation && violation.family !== "liveness" && !isAlone) return false;
     return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
   }
 
@@ -161,10 +161,10 @@ export class Search {
   }
 
   /** Runs a candidate. Where runs do not repeat, one that passes proves little, so it gets several tries. */
-  private attempt(candidate: Candidate, most: number): Run {
+  private attempt(candidate: Candidate, max: number): Run {
     const { repeats } = this.prepared.world;
     if (!repeats && this.found === undefined) return this.first;
-    const options = { plan: candidate.plan, budgets: this.budgets(most) };
+    const options = { plan: candidate.plan, budgets: this.budgets(max) };
     for (let left = repeats ? 1 : tries; ; ) {
       const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
       this.runs++;
@@ -187,7 +187,7 @@ export class Search {
 
   /** Multiplies the event budget. The run budget does not change. */
   allowEvents(times: number): void {
-    this.mostEvents *= times;
+    this.maxEvents *= times;
   }
 
   /** Stops aborting long runs early, and allows earlier candidates to be tried again. */
@@ -252,12 +252,12 @@ export class Search {
   }
 
   private withLimit<T>(limit: (whole: number, used: number) => number, way: () => T): T {
-    const { budget, mostEvents } = this;
+    const { budget, maxEvents } = this;
     this.budget = limit(budget, this.runs);
-    this.mostEvents = limit(mostEvents, this.events);
+    this.maxEvents = limit(maxEvents, this.events);
     const result = way();
     this.budget = budget;
-    this.mostEvents = mostEvents;
+    this.maxEvents = maxEvents;
     return result;
   }
 
@@ -292,10 +292,10 @@ export class Search {
     return this.with({ operations: operations.sort((a, b) => a.atUs - b.atUs) });
   }
 
-  private budgets(most: number): typeof defaultBudgets {
+  private budgets(max: number): typeof defaultBudgets {
     if (this.found === undefined) return defaultBudgets;
     const patience = this.patient ? defaultBudgets.events : this.found.events * longer.times + longer.events;
-    return { ...defaultBudgets, events: Math.min(defaultBudgets.events, patience, most) };
+    return { ...defaultBudgets, events: Math.min(defaultBudgets.events, patience, max) };
   }
 }
 
@@ -304,7 +304,7 @@ function countIn(servers: Scenario["servers"], role: string): number {
 }
 
 /** How the contract was broken. The values in an error's message change with the plan, so only its class and its line count. */
-function breachOf({ code, data, site }: Violation): string {
+function contractViolationKey({ code, data, site }: Violation): string {
   const name = /^\w*Error\b/.exec(String(data?.["error"]));
   return `${code} ${name} ${data?.["code"]} ${site}`;
 }
@@ -323,10 +323,10 @@ function removesTooMany({ faults, protocol, world, scenario: original }: Prepare
   const named = new Set(targets.flat());
   // A selector may choose a server of any role.
   const selected = targets.filter((nodes) => nodes === undefined).length;
-  const most = survivesWithout(protocol, scenario);
+  const max = survivesWithout(protocol, scenario);
   return scenario.servers.some(({ role }) => {
     const away = scenario.servers.filter((server) => server.role === role && named.has(server.id));
-    return away.length + selected > (most[role] ?? 0);
+    return away.length + selected > (max[role] ?? 0);
   });
 }
 
@@ -341,8 +341,10 @@ const weight = { planned: 2, node: 1, noise: 3 } as const;
 /** The size of the best candidate: its weighted parts, with the number of events as a tie-breaker. */
 export function size({ best, run }: Search): number {
   const { scenario, plan } = best;
-  const { weather } = scenario;
-  const noise = [weather.latency.kind !== "constant", weather.lossPpm > 0, weather.duplicatePpm > 0].filter(Boolean).length;
+  const { weather: conditions } = scenario;
+  const noise = [conditions.latency.kind !== "constant", conditions.lossPpm > 0, conditions.duplicatePpm > 0].filter(
+    Boolean,
+  ).length;
   const nodes = scenario.servers.length + scenario.clients.length;
   const parts = weight.planned * (plan.faults.length + plan.operations.length) + weight.node * nodes + weight.noise * noise;
   return parts * 1_000_000 + Math.min(run.events, 999_999);

@@ -77,8 +77,8 @@ export function shrink(
 ): Shrunk {
   const networkSeed = rootSeed(prepared.scenario, seed);
   const original = { scenario: scenarioOfSeed(prepared.scenario, seed), plan: prepared.plan(seed), networkSeed };
-  const most = prepared.workload.script === undefined ? budget : Math.ceil(budget / runsPerJudgement);
-  const search = new Search(prepared, catalogue, original, first, most, watch);
+  const max = prepared.workload.script === undefined ? budget : Math.ceil(budget / runsPerJudgement);
+  const search = new Search(prepared, catalogue, original, first, max, watch);
   const watched = <T>(work: () => T): T => watchingRuns({ beat: watch.beat }, work);
   if (!watched(() => search.accepts(original)))
     throw new Error(`seed ${seed} did not fail in the same way when it was run again`);

@@ -11,9 +11,9 @@ export function resetOptions(search: Search): void {
   const { options, ...usual } = search.best.plan;
   if (options === undefined || search.accepts({ ...search.best, plan: usual })) return;
   for (const [name, value] of Object.entries(search.best.scenario.options)) {
-    const { options: drawn = {} } = search.best.plan;
-    if (JSON.stringify(drawn[name]) !== JSON.stringify(value))
-      search.accepts(search.with({ options: { ...drawn, [name]: value } }));
+    const { options: generated = {} } = search.best.plan;
+    if (JSON.stringify(generated[name]) !== JSON.stringify(value))
+      search.accepts(search.with({ options: { ...generated, [name]: value } }));
   }
 }
 

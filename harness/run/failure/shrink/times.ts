@@ -67,13 +67,13 @@ export function removeIdleTime(search: Search): void {
 }
 
 /** How many consecutive milliseconds to try for a crash. The writes that it loses are drawn per millisecond. */
-const draws = 4;
+const randoms = 4;
 
 /** Moves each fault to the time of an earlier event, by binary search, if that reduces the number of events. */
 export function moveFaultsEarlier(search: Search): void {
   for (const { id, fault, moment } of search.best.plan.faults) {
     if (moment !== undefined) continue;
-    const count = search.prepared.faults.get(fault)!.pin === undefined ? 1 : draws;
+    const count = search.prepared.faults.get(fault)!.pin === undefined ? 1 : randoms;
     const untilUs = search.fault(id)!.atUs;
     const moments = [...new Set(search.trace().map(({ atUs }) => atUs))].filter((us) => us > 0 && us < untilUs);
     let [low, high] = [0, moments.length];

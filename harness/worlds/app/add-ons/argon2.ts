@@ -2,7 +2,7 @@
 
 import { argon2d, argon2i, argon2id } from "@noble/hashes/argon2.js";
 import type { AppProcess } from "../app-process.ts";
-import { drawSalt, hashWith, inPool } from "./salts.ts";
+import { generateSalt, hashWith, inPool } from "./salts.ts";
 
 type Text = string | Uint8Array;
 
@@ -77,7 +77,7 @@ export function makeArgon2(proc: AppProcess): object {
   return {
     ...Object.fromEntries(types.map((name, i) => [name, i])),
     hash: inPool(proc, (password: Text, options?: Options) =>
-      (options?.raw === true ? derive : write)(password, { ...defaults, salt: drawSalt(proc), ...given(options) }),
+      (options?.raw === true ? derive : write)(password, { ...defaults, salt: generateSalt(proc), ...given(options) }),
     ),
     verify: inPool(proc, (hash: unknown, password: Text, options?: Options) => {
       const found = parse(hash);
@@ -95,7 +95,7 @@ export function makeRustArgon2(proc: AppProcess): object {
   const versions = [0x10, 0x13];
   const settingsOf = (options?: Options): Settings => {
     const { algorithm = 2, outputLen = 32, version = 1, ...rest } = given(options);
-    const defaults = { memoryCost: 19_456, timeCost: 2, parallelism: 1, salt: drawSalt(proc) };
+    const defaults = { memoryCost: 19_456, timeCost: 2, parallelism: 1, salt: generateSalt(proc) };
     return { ...defaults, ...rest, type: algorithm, hashLength: outputLen, version: versions[version]! };
   };
   const parse = (hash: Text): NonNullable<ReturnType<typeof read>> => {

@@ -3,13 +3,13 @@
 import { isUtf8 } from "node:buffer";
 import { decodeBase64, encodeBase64, hashSync as realHash } from "bcryptjs";
 import type { AppProcess } from "../app-process.ts";
-import { drawSalt, hashWith, inPool, markedSalt } from "./salts.ts";
+import { generateSalt, hashWith, inPool, markedSalt } from "./salts.ts";
 
 type Text = string | Uint8Array;
 
 const format = /^\$2[abxy]\$(\d\d)\$([./A-Za-z\d]{22})/;
 /** bcrypt ignores the rest of a password. */
-const mostBytes = 72;
+const maxBytes = 72;
 const checksumBytes = 23;
 
 function settingOf(salt: Uint8Array, cost: number, version: string): string {
@@ -23,7 +23,7 @@ function encrypt(password: Text, setting: string): string | undefined {
   const bytes = Buffer.from(password);
   const real = (): Uint8Array =>
     Uint8Array.from(decodeBase64(realHash(bytes.toString(), `$2b$${cost}$${salt}`).slice(start.length), checksumBytes));
-  const inputs = ["bcrypt", cost, bytes.toString("hex", 0, mostBytes)];
+  const inputs = ["bcrypt", cost, bytes.toString("hex", 0, maxBytes)];
   return start + encodeBase64(hashWith(Uint8Array.from(decodeBase64(salt!, 16)), checksumBytes, inputs, real), checksumBytes);
 }
 
@@ -32,7 +32,7 @@ export function makeBcrypt(proc: AppProcess): object {
   const genSaltSync = (rounds?: unknown, minor?: unknown): string => {
     if (rounds && typeof rounds !== "number") throw new Error("rounds must be a number");
     if (minor && minor !== "a" && minor !== "b") throw new Error('minor must be either "a" or "b"');
-    return settingOf(drawSalt(proc), Number(rounds || 10), `2${minor || "b"}`);
+    return settingOf(generateSalt(proc), Number(rounds || 10), `2${minor || "b"}`);
   };
   const hashSync = (data?: unknown, salt?: unknown): string => {
     if (data == null || salt == null) throw new Error("data and salt arguments required");
@@ -96,9 +96,9 @@ export function makeBcryptjsHelper(): object {
 
 export function makeRustBcrypt(proc: AppProcess): object {
   const DEFAULT_COST = 12;
-  const genSaltSync = (cost: number, version = "2b"): string => settingOf(drawSalt(proc), cost, version);
+  const genSaltSync = (cost: number, version = "2b"): string => settingOf(generateSalt(proc), cost, version);
   const hashSync = (password: Text, cost?: number | null, salt?: Text | null): string => {
-    const bytes = salt == null ? drawSalt(proc) : Buffer.concat([Buffer.from(salt)], 16);
+    const bytes = salt == null ? generateSalt(proc) : Buffer.concat([Buffer.from(salt)], 16);
     return encrypt(password, settingOf(bytes, cost ?? DEFAULT_COST, "2b"))!;
   };
   const verifySync = (password: Text, given: Text): boolean => {

@@ -1,6 +1,6 @@
 /** Native add-ons for which we bring no stand-in. A package may do without its add-on, so the run ends only if the process dies of it. */
 
-import { CannotHostError } from "../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
 import { RefusedError } from "../builtins/refused.ts";
 import { notice } from "../diagnostics/notices.ts";

@@ -6,34 +6,34 @@
 import { createHash } from "node:crypto";
 import type { AppProcess } from "../app-process.ts";
 
-const [drawnBytes, markBytes] = [10, 6];
+const [randomByteCount, markBytes] = [10, 6];
 
 function digest(outputLength: number, text: string | Uint8Array): Buffer {
   return createHash("shake256", { outputLength }).update(text).digest();
 }
 
 /** 16 bytes. */
-export function drawSalt(proc: AppProcess): Buffer {
-  const drawn = Buffer.alloc(drawnBytes);
-  proc.fill(drawn);
-  return markedSalt(drawn);
+export function generateSalt(proc: AppProcess): Buffer {
+  const generated = Buffer.alloc(randomByteCount);
+  proc.fill(generated);
+  return markedSalt(generated);
 }
 
 /** 16 bytes that begin as these do. */
 export function markedSalt(random: ArrayLike<number>): Buffer {
-  const drawn = Uint8Array.from(random).subarray(0, drawnBytes);
-  return Buffer.concat([drawn, digest(markBytes, drawn)]);
+  const generated = Uint8Array.from(random).subarray(0, randomByteCount);
+  return Buffer.concat([generated, digest(markBytes, generated)]);
 }
 
 /** Real hashes take up to seconds, and every run asks for the same ones. A result depends on nothing but its key. */
 const known = new Map<string, Uint8Array>();
-const mostKnown = 10_000;
+const maxKnown = 10_000;
 
 /** `inputs`: all but the salt that the hash depends on, as JSON. */
 export function hashWith(salt: Uint8Array, length: number, inputs: readonly unknown[], real: () => Uint8Array): Buffer {
   const key = JSON.stringify([Buffer.from(salt).toString("hex"), length, inputs]);
-  if (digest(markBytes, salt.subarray(0, drawnBytes)).equals(salt.subarray(drawnBytes))) return digest(length, key);
-  if (known.size >= mostKnown) known.clear();
+  if (digest(markBytes, salt.subarray(0, randomByteCount)).equals(salt.subarray(randomByteCount))) return digest(length, key);
+  if (known.size >= maxKnown) known.clear();
   if (!known.has(key)) known.set(key, real());
   return Buffer.from(Uint8Array.from(known.get(key)!).buffer);
 }

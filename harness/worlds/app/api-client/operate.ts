@@ -45,14 +45,14 @@ async function ask(
 ): Promise<Exchange> {
   const [before, inventedBefore] = [lastNotice(), lastInvented()];
   const received = await around(request, () => exchange(proc, request, address));
-  const answer: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
+  const response: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
     ? { ...received, hasErrors: true }
     : received;
   const hasThrown =
-    answer.status >= 500 ||
-    (answer.hasErrors === true && /Cannot read prop| is not (?:a function|iterable)/.test(JSON.stringify(answer.body)));
-  if (hasThrown && lastInvented() !== inventedBefore) return { ...answer, lacked: lastInvented()!.sentence };
-  return answer.status < 400 || lastNotice() === before ? answer : { ...answer, lacked: lastNotice()!.sentence };
+    response.status >= 500 ||
+    (response.hasErrors === true && /Cannot read prop| is not (?:a function|iterable)/.test(JSON.stringify(response.body)));
+  if (hasThrown && lastInvented() !== inventedBefore) return { ...response, lacked: lastInvented()!.sentence };
+  return response.status < 400 || lastNotice() === before ? response : { ...response, lacked: lastNotice()!.sentence };
 }
 
 interface Visitor {
@@ -77,11 +77,15 @@ async function record(
     if (init?.body instanceof FormData) throw new Error("a flow cannot send FormData; send JSON, text or URLSearchParams");
     const request = await sentOf(new Request(new URL(path, "http://app"), init));
     const headers = withCookies({ ...visitor.headers, ...request.headers }, visitor.cookies);
-    const answer = await ask(proc, { ...request, headers }, address);
-    for (const [pair] of (answer.cookies ?? []).map((line) => line.split(";"))) visitor.cookies.set(pair!.split("=")[0]!, pair!);
-    exchanges.push({ request, answer: withoutRaw(answer) });
-    const pairs = answer.rawHeaders.flatMap((name, i, raw): [string, string][] => (i % 2 === 0 ? [[name, raw[i + 1]!]] : []));
-    return new Response(answer.raw.length === 0 ? null : new Uint8Array(answer.raw), { status: answer.status, headers: pairs });
+    const response = await ask(proc, { ...request, headers }, address);
+    for (const [pair] of (response.cookies ?? []).map((line) => line.split(";")))
+      visitor.cookies.set(pair!.split("=")[0]!, pair!);
+    exchanges.push({ request, answer: withoutRaw(response) });
+    const pairs = response.rawHeaders.flatMap((name, i, raw): [string, string][] => (i % 2 === 0 ? [[name, raw[i + 1]!]] : []));
+    return new Response(response.raw.length === 0 ? null : new Uint8Array(response.raw), {
+      status: response.status,
+      headers: pairs,
+    });
   };
   try {
     if (flow !== undefined) await app.flows![flow]!({ user, fetch });

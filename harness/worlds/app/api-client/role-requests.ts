@@ -11,7 +11,11 @@ import type { ClientProcess } from "./client-process.ts";
 type Get = (host: string, port: number, url: string) => Promise<unknown>;
 
 /** Undefined for a request that goes to the app's server, as SQL for its own SQLite database does. */
-export function answerForRole(proc: ClientProcess, { url, body, text }: HttpRequest, get: Get): Promise<ApiResponse> | undefined {
+export function handleRoleRequest(
+  proc: ClientProcess,
+  { url, body, text }: HttpRequest,
+  get: Get,
+): Promise<ApiResponse> | undefined {
   const [, role, action, search] = /^\/\.seedquake\/([\w-]+)\/(sql|mail)(?:\?(.*))?$/.exec(url) ?? [];
   if (role === undefined) return undefined;
   if (action === "mail") return latestMail(proc, role, new URLSearchParams(search).get("to") ?? "", get);

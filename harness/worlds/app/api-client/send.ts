@@ -3,7 +3,7 @@
 import type * as Http from "node:http";
 import { type ApiResponse, type HttpRequest, hiddenFieldsOf } from "../../../races/http.ts";
 import type { ClientProcess } from "./client-process.ts";
-import { answerForRole } from "./role-requests.ts";
+import { handleRoleRequest } from "./role-requests.ts";
 
 export interface Address {
   readonly host: string;
@@ -26,9 +26,9 @@ export function exchange(proc: ClientProcess, request: HttpRequest, address: Add
     (await overHttp(proc, { f: `GET ${url}`, url }, { ...address, host, port })).body;
   const rawHeaders = ["content-type", "application/json"];
   return (
-    answerForRole(proc, request, get)?.then((answer) => ({
-      ...answer,
-      raw: Buffer.from(JSON.stringify(answer.body)),
+    handleRoleRequest(proc, request, get)?.then((response) => ({
+      ...response,
+      raw: Buffer.from(JSON.stringify(response.body)),
       rawHeaders,
     })) ?? overHttp(proc, request, address)
   );
@@ -46,11 +46,11 @@ function overHttp(proc: ClientProcess, request: HttpRequest, { host, port, signa
   const path = request.url.replace(/[^!-~]+/g, encodeURIComponent);
   return new Promise((resolve, reject) => {
     const options = { host, port, path, method: request.f.split(" ")[0], headers, agent: false, signal };
-    const sent = getBuiltinModule("http").request(options, (answer) => {
+    const sent = getBuiltinModule("http").request(options, (response) => {
       const parts: Buffer[] = [];
-      answer.on("data", (part: Buffer) => parts.push(part));
-      answer.on("error", reject);
-      answer.on("end", () => resolve(exchangeOf(answer, Buffer.concat(parts))));
+      response.on("data", (part: Buffer) => parts.push(part));
+      response.on("error", reject);
+      response.on("end", () => resolve(exchangeOf(response, Buffer.concat(parts))));
     });
     sent.on("error", reject);
     sent.end(payload);

@@ -34,8 +34,8 @@ it("a slow request is answered with 408, and a quick one with Node's headers in 
   expectAsInNode(async ({ require }) => {
     const [http, net] = [require<typeof web>("node:http"), require<typeof sockets>("node:net")];
     const options = { requestTimeout: 1_000, headersTimeout: 1_000, connectionsCheckingInterval: 20 };
-    const server = http.createServer(options, (request, answer) => {
-      request.resume().on("end", () => answer.writeHead(200, ["A", "1", "A", "2"]).end(request.socket.remoteAddress));
+    const server = http.createServer(options, (request, response) => {
+      request.resume().on("end", () => response.writeHead(200, ["A", "1", "A", "2"]).end(request.socket.remoteAddress));
     });
     await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
     const ask = async (body: string): Promise<string> => {
@@ -43,9 +43,9 @@ it("a slow request is answered with 408, and a quick one with Node's headers in 
       socket.write(`POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 2\r\n\r\n${body}`);
       return (await socket.toArray()).join("").replace(/Date: .*/, "Date");
     };
-    const answers = [await ask("xy"), await ask("x")];
+    const responses = [await ask("xy"), await ask("x")];
     server.close();
-    return [answers, server instanceof net.Server, await codeOf(() => net.createServer().listen(70_000))];
+    return [responses, server instanceof net.Server, await codeOf(() => net.createServer().listen(70_000))];
   }));
 
 it("a timer is the `this` of its callback, a Console has its own stream, and the environment holds text", () =>

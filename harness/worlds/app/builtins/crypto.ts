@@ -20,12 +20,12 @@ export function makeCrypto(proc: AppProcess): { module(): object; readonly web: 
     proc.fill(bytes.subarray(offset, size === undefined ? undefined : offset + size));
     return view;
   };
-  const answer = (done: Done | undefined, value: unknown): unknown => {
+  const respond = (done: Done | undefined, value: unknown): unknown => {
     if (typeof done !== "function") return value;
     proc.soon(() => done(null, value));
     return undefined;
   };
-  const randomBytes = (size: number, done?: Done): unknown => answer(done, fill(Buffer.alloc(size)));
+  const randomBytes = (size: number, done?: Done): unknown => respond(done, fill(Buffer.alloc(size)));
   const randomUUID = (): string => {
     const bytes = fill(Buffer.alloc(16));
     bytes[6] = (bytes[6]! & 15) | 64;
@@ -35,7 +35,7 @@ export function makeCrypto(proc: AppProcess): { module(): object; readonly web: 
   };
   const randomInt = (min: number, max?: number | Done, done?: Done): unknown => {
     if (typeof max !== "number") return randomInt(0, min, max);
-    return answer(done, min + Math.floor(proc.random() * (max - min)));
+    return respond(done, min + Math.floor(proc.random() * (max - min)));
   };
   const randomFill = (view: ArrayBufferView, ...rest: unknown[]): void => {
     const done = rest.pop() as Done;

@@ -19,9 +19,9 @@ export function callLater(
   name: keyof FileCalls,
   args: readonly unknown[],
   done: (error: unknown, value?: unknown) => void,
-  mostBytes = Number.POSITIVE_INFINITY,
+  maxBytes = Number.POSITIVE_INFINITY,
 ): void {
-  const steps = stepsOf(calls, name, args, mostBytes);
+  const steps = stepsOf(calls, name, args, maxBytes);
   const step = (): IteratorResult<void> | { readonly error: unknown } => {
     try {
       return steps.next();
@@ -37,7 +37,7 @@ export function callLater(
   proc.inPool(step, next);
 }
 
-function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknown[], mostBytes: number): Steps {
+function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknown[], maxBytes: number): Steps {
   if (name !== "readFile" && name !== "writeFile" && name !== "appendFile") return Reflect.apply(calls[name], undefined, args);
   const file = args[0] as PathLike | number;
   const options = optionsOf(args[name === "readFile" ? 1 : 2]);
@@ -49,9 +49,9 @@ function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknow
   try {
     if (fd !== file) yield;
     if (bytes === undefined) return calls.readFile(fd, options);
-    for (let at = calls.write(fd, bytes.subarray(0, mostBytes)); at < bytes.length; ) {
+    for (let at = calls.write(fd, bytes.subarray(0, maxBytes)); at < bytes.length; ) {
       yield;
-      at += calls.write(fd, bytes.subarray(at, at + mostBytes));
+      at += calls.write(fd, bytes.subarray(at, at + maxBytes));
     }
     if (options.flush !== true) return undefined;
     yield;

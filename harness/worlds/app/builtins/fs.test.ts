@@ -73,7 +73,7 @@ const probes: Readonly<Record<string, (fs: Fs, at: string) => unknown>> = {
   "mistakes have the codes of Linux"(fs, at) {
     fs.mkdirSync(`${at}/d`);
     const fd = fs.openSync(`${at}/f`, "w");
-    const mistakes = [
+    const errors = [
       () => fs.readSync(fd, Buffer.alloc(1)),
       () => fs.renameSync(`${at}/d`, `${at}/f`),
       () => fs.renameSync(`${at}/d`, `${at}/d/e`),
@@ -84,7 +84,7 @@ const probes: Readonly<Record<string, (fs: Fs, at: string) => unknown>> = {
       () => fs.promises.writeFile(`${at}/f`, "", { signal: AbortSignal.abort() }),
       () => fs.closeSync(fd),
     ];
-    return Promise.all(mistakes.map(codeOf));
+    return Promise.all(errors.map(codeOf));
   },
 };
 

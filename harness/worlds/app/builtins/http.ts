@@ -6,10 +6,10 @@ import { clearInterval } from "node:timers";
 import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
-import { answerSql, sqlPath } from "../databases/sqlite/sql-request.ts";
+import { handleSqlRequest, sqlPath } from "../databases/sqlite/sql-request.ts";
 import { noteResponse } from "../diagnostics/missing-package.ts";
+import { noteClosed, noteListener, noteReceived, recordResponse } from "../diagnostics/no-response.ts";
 import { noteRequest } from "../diagnostics/request-lines.ts";
-import { noteAnswered, noteClosed, noteListener, noteReceived } from "../diagnostics/unanswered.ts";
 import { permit } from "../escapes.ts";
 import { callable, like, type OwnOnDemand, ownOnDemand, standingFor, withLazy } from "./like.ts";
 import { type NetModule, owner } from "./net.ts";
@@ -98,18 +98,18 @@ function timeRequests(proc: AppProcess, server: http.Server): (parser: Parser) =
 /** Where Node puts the Date header: before those that it adds after it. */
 const afterDate = /\r\n(?=(?:Connection: .*\r\n)?(?:Keep-Alive: .*\r\n)?(?:(?:Content-Length|Transfer-Encoding): .*\r\n)?\r\n$)/;
 
-const mostSaid = 200;
+const maxTextLength = 200;
 /** How many bytes of a body are searched for facts. */
-const mostMatched = 4_096;
+const maxMatched = 4_096;
 
 function beginningOf(body: unknown): string {
-  if (typeof body === "string") return body.slice(0, mostMatched);
-  return body instanceof Uint8Array ? Buffer.from(body.subarray(0, mostMatched)).toString() : "";
+  if (typeof body === "string") return body.slice(0, maxMatched);
+  return body instanceof Uint8Array ? Buffer.from(body.subarray(0, maxMatched)).toString() : "";
 }
 
 /** Parses a small JSON object for the story. Returns undefined for anything else. */
 function objectIn(body: string): object | undefined {
-  if (!body.startsWith("{") || body.length > mostSaid) return undefined;
+  if (!body.startsWith("{") || body.length > maxTextLength) return undefined;
   try {
     return JSON.parse(body) as object;
   } catch {
@@ -155,7 +155,7 @@ class IncomingMessage extends http.IncomingMessage {
     // An own property, because frameworks replace the prototype.
     const { push } = this;
     const listening = function (this: IncomingMessage, chunk: unknown, encoding?: BufferEncoding): boolean {
-      if (this.said.length < mostMatched) this.said += beginningOf(chunk);
+      if (this.said.length < maxMatched) this.said += beginningOf(chunk);
       return push.call(this, chunk, encoding);
     };
     Object.defineProperty(this, "push", { value: listening, writable: true, configurable: true });
@@ -197,7 +197,7 @@ class ServerResponse extends http.ServerResponse {
   }
   override end(...args: Parameters_): this {
     const proc = processOf(this);
-    noteAnswered(this);
+    recordResponse(this);
     if (isMutated(proc, "reply")) return this;
     const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
     if (!this.writableEnded && !proc.dead) {
@@ -256,7 +256,7 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     }
     override emit(event: string, ...args: unknown[]): boolean {
       if (event !== "request" || (args[0] as http.IncomingMessage).url !== sqlPath) return super.emit(event, ...args);
-      answerSql(proc, args[0] as http.IncomingMessage, args[1] as http.ServerResponse);
+      handleSqlRequest(proc, args[0] as http.IncomingMessage, args[1] as http.ServerResponse);
       return true;
     }
     override listen(...args: unknown[]): this {

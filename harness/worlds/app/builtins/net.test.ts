@@ -23,12 +23,12 @@ const talker =
   ({ require, console, setInterval }) => {
     const { connect } = require<typeof net>("node:net");
     const socket = connect(at, to);
-    let answers = 0;
+    let responseCount = 0;
     socket.on("connect", () => console.log("connect"));
     socket.on("end", () => console.log("end"));
     socket.on("error", (error: NodeJS.ErrnoException) => console.log(`${error.syscall} ${error.code}`));
-    socket.on("close", () => console.log(`close after ${answers} answers`));
-    socket.on("data", (data) => (answers += data.length));
+    socket.on("close", () => console.log(`close after ${responseCount} answers`));
+    socket.on("data", (data) => (responseCount += data.length));
     setInterval(() => socket.writable && socket.write("x"), 100);
   };
 

@@ -322,11 +322,11 @@ class Socket extends Duplex {
     this.touch();
     this.written += bytes.length;
     // An HTTP response is mutated separately, as a "reply".
-    const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
+    const isResponse = this.server !== null && Reflect.get(this, "_httpMessage") != null;
     const { connection, tap } = this;
     let hasRoom = true;
     const write = (): void => {
-      hasRoom = (!isAnswer && isMutated(this[owner], "send")) || connection.write(bytes);
+      hasRoom = (!isResponse && isMutated(this[owner], "send")) || connection.write(bytes);
     };
     if (tap === undefined) write();
     else tap.send(bytes, write);

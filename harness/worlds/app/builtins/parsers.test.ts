@@ -19,7 +19,10 @@ it("forgets a server whose run has ended, although a client is still connected t
   const client: Main = ({ require, setTimeout, console }) => {
     const { get, Agent } = require<typeof http>("node:http");
     const agent = new Agent({ keepAlive: true });
-    setTimeout(() => get("http://server/", { agent }, (answer) => answer.on("data", (data) => console.log(String(data)))), 10);
+    setTimeout(
+      () => get("http://server/", { agent }, (response) => response.on("data", (data) => console.log(String(data)))),
+      10,
+    );
   };
   const lines = await host({ server, client }, 100).then((run) => run.lines("client"));
   expect(lines).toEqual(["yes"]);

@@ -4,7 +4,7 @@
  */
 
 import { createRequire } from "node:module";
-import { CannotHostError } from "../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { AppProcess } from "../app-process.ts";
 import { notice } from "../diagnostics/notices.ts";
 

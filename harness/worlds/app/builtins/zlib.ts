@@ -98,15 +98,15 @@ export function makeZlib(proc: AppProcess): Record<string, unknown> {
     if (work === undefined) continue;
     replaced[`${name}Sync`] = (...args: unknown[]) => permit(() => work(...args));
     replaced[name] = (data: unknown, options: unknown, done: unknown = options) => {
-      const answer = done as (error: unknown, value?: unknown) => void;
+      const respond = done as (error: unknown, value?: unknown) => void;
       let value: unknown;
       try {
         value = permit(() => work(data, typeof options === "function" ? undefined : options));
       } catch (error) {
-        proc.soon(() => answer(error));
+        proc.soon(() => respond(error));
         return;
       }
-      proc.soon(() => answer(null, value));
+      proc.soon(() => respond(null, value));
     };
   }
   return like(zlib, replaced);

@@ -3,8 +3,8 @@
  * the disk is the image from which every run starts.
  */
 
-import { CannotHostError } from "../../../sim/contract/breach.ts";
 import { leaveHandler } from "../../../sim/contract/guards.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { blameAddOn } from "../add-ons/refusal.ts";
 import { AppProcess, type Host } from "../app-process.ts";
 import { memoryDisk, nowhere } from "../describe.ts";

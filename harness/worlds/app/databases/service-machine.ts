@@ -28,15 +28,15 @@ export class ServiceMachine extends Machine {
       const proc = currentProcess()!;
       const { isPromoted, wasShutDown } = state;
       [state.isPromoted, state.wasShutDown] = [false, false];
-      const drawMs = (): number => transitionMs.min + (proc.host.draw() % (transitionMs.max - transitionMs.min));
+      const randomMs = (): number => transitionMs.min + (proc.host.draw() % (transitionMs.max - transitionMs.min));
       const running = server.start(proc, isPromoted);
       state.running = running;
       if (running === undefined || (ctx as MachineContext).format < firstOrderlyFormat) return;
-      if (wasShutDown) running.startUp(drawMs());
+      if (wasShutDown) running.startUp(randomMs());
       proc.emit = (event) => {
         if (event !== "SIGTERM") return false;
         state.wasShutDown = true;
-        running.shutDown(drawMs());
+        running.shutDown(randomMs());
         return true;
       };
     };

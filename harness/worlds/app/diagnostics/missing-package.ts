@@ -3,7 +3,7 @@
  * for optional packages, so a failed import counts only if the process names that package as it ends, or as it responds with a server error.
  */
 
-import { CannotHostError } from "../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { AppProcess } from "../app-process.ts";
 import { isPath, splitName } from "../modules/resolve.ts";
 

@@ -11,8 +11,8 @@ import { lineNow } from "../places.ts";
 import { isObserving, observe } from "./observations.ts";
 
 /** A program that makes up names must not fill the memory or the terminal. */
-const mostRemembered = 1_000;
-const mostPrinted = 10;
+const maxRemembered = 1_000;
+const maxPrinted = 10;
 
 const seen = new Set<string>();
 let waiting: { readonly line: string | undefined; readonly sentence: () => string | undefined }[] = [];
@@ -26,7 +26,7 @@ export const lastNotice = (): typeof last => last;
 export function notice(sentence: string, line?: string): void {
   last = { sentence };
   // A higher limit than in `noticeLater`, so that many missing files cannot crowd out these warnings.
-  if (seen.size < 2 * mostRemembered) keep(sentence, () => sentence, line);
+  if (seen.size < 2 * maxRemembered) keep(sentence, () => sentence, line);
 }
 
 /**
@@ -34,7 +34,7 @@ export function notice(sentence: string, line?: string): void {
  * no warning.
  */
 export function noticeLater(key: string, sentence: () => string | undefined): void {
-  if (seen.size < mostRemembered) keep(key, sentence);
+  if (seen.size < maxRemembered) keep(key, sentence);
 }
 
 function keep(key: string, sentence: () => string | undefined, line?: string): void {
@@ -57,7 +57,7 @@ export function printNotices(folder: string, mask = (text: string) => text): voi
     const text = sentence();
     if (text === undefined) continue;
     observe(() => ({ kind: "warning", text: mask(text) }));
-    if (isObserving() || printed++ >= mostPrinted) continue;
+    if (isObserving() || printed++ >= maxPrinted) continue;
     try {
       writeFileSync(join(folder, `${createHash("sha256").update(text).digest("hex")}.said`), "", { flag: "wx" });
       writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${mask(text)}\n`);

@@ -8,7 +8,7 @@ import { lineToKeep } from "../places.ts";
 const lines = new Map<number, string>();
 
 /** From the handler to the bytes: connect, accept and request are each sent and delivered. */
-const mostHops = 5;
+const maxHops = 5;
 
 export function noteRequest(): void {
   const line = running.record > 0 && !lines.has(running.record) ? lineToKeep() : undefined;
@@ -21,7 +21,7 @@ export function withRequestLines(trace: readonly TraceRecord[]): TraceRecord[] {
     if (record.kind !== "send" || record.tcp !== "data") return record;
     const message = record.message as { readonly bytes: string };
     if (!/^[A-Z]+ \S+ HTTP\//.test(message.bytes)) return record;
-    for (let hops = 0, n = record.cause; hops < mostHops && n > 0; hops++, n = trace[n - 1]!.cause) {
+    for (let hops = 0, n = record.cause; hops < maxHops && n > 0; hops++, n = trace[n - 1]!.cause) {
       const line = trace[n - 1]!.node === record.node ? lines.get(n) : undefined;
       if (line !== undefined) return { ...record, message: { ...message, line } };
     }

@@ -25,7 +25,7 @@ interface Reading {
 }
 
 const httpHead = /^(?:HTTP\/1\.1 \d{3}|[A-Z]+ \S+ HTTP\/1\.[01]\r\n)/;
-const mostSaid = 400;
+const maxTextLength = 400;
 const windowBytes = 32_768;
 const none = Buffer.alloc(0);
 
@@ -41,7 +41,7 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
     if (isHttp) bytes = bytes.subarray(bytes.indexOf("\r\n\r\n") + 4);
     if (isHttp && segment.bytes.startsWith("HTTP/1.1 101")) upgraded.add(Math.abs(c));
     const messages = upgraded.has(Math.abs(c)) ? readFrames(stream, bytes) : [withoutChunking(bytes)];
-    const says = messages.map(inWords).join(" ").slice(0, mostSaid);
+    const says = messages.map(inWords).join(" ").slice(0, maxTextLength);
     if (isHttp || says === "") return { says };
     const key = `${node} ${Buffer.concat(messages).toString("latin1")}`;
     const first = firstSent.get(key) ?? { c, atUs };

@@ -49,8 +49,8 @@ export function sendDirectly(agent: Agent, { url, method, headers, body }: Plain
       pool.removeSocket(made, address);
     });
   const reader = readers.get(socket!) ?? new Reader(socket!);
-  const answer = new Answer(socket!, receiver, pool, name);
-  reader.expect(answer);
+  const response = new ResponseFlow(socket!, receiver, pool, name);
+  reader.expect(response);
   let head = `${method} ${url.pathname}${url.search} HTTP/1.1\r\n`;
   for (const field in headers) head += `${field}: ${headers[field]}\r\n`;
   head += `Host: ${url.host}\r\nConnection: keep-alive\r\n\r\n`;
@@ -58,7 +58,7 @@ export function sendDirectly(agent: Agent, { url, method, headers, body }: Plain
   process.nextTick(() => {
     if (!reader.socket.destroyed) reader.socket.write(body === undefined ? head : head + body);
   });
-  return answer;
+  return response;
 }
 
 /** Parses what arrives on a connection while an answer is expected. Node's own requests may use the connection in between. */
@@ -66,7 +66,7 @@ class Reader {
   readonly socket: Socket;
   /** Null when the run has ended: see `closeParsers`. */
   parser: Parser | null;
-  private answer: Answer | undefined;
+  private response: ResponseFlow | undefined;
   /** The parser passes long lists of headers in parts. */
   private fields: string[] = [];
   private isInterim = false;
@@ -83,19 +83,19 @@ class Reader {
       const head = { statusCode: status, statusMessage: text, rawHeaders: fields ?? this.fields };
       this.fields = [];
       this.isInterim = status < 200 && status !== 101;
-      if (isUpgrade || this.answer === undefined) this.fail(otherSideClosed());
-      else if (!this.isInterim) this.answer.head(head, persists);
+      if (isUpgrade || this.response === undefined) this.fail(otherSideClosed());
+      else if (!this.isInterim) this.response.head(head, persists);
       // 1 tells the parser that no body follows.
       return this.isInterim || status === 304 ? 1 : 0;
     };
-    parser[HTTPParser.kOnBody] = (chunk: Buffer) => this.answer?.add(chunk);
+    parser[HTTPParser.kOnBody] = (chunk: Buffer) => this.response?.add(chunk);
     parser[HTTPParser.kOnMessageComplete] = () => this.isInterim || this.take()?.add(null);
     socket.on("data", (bytes: Buffer) => {
-      const result = this.answer && parser.execute(bytes);
+      const result = this.response && parser.execute(bytes);
       if (result instanceof Error) this.fail(Object.assign(result, { message: `Parse Error: ${Reflect.get(result, "reason")}` }));
     });
     socket.on("end", () => {
-      if (this.answer === undefined) return;
+      if (this.response === undefined) return;
       // An answer without a length ends here.
       parser.finish();
       this.fail(otherSideClosed());
@@ -108,15 +108,15 @@ class Reader {
     });
   }
 
-  expect(answer: Answer): void {
-    this.answer = answer;
+  expect(response: ResponseFlow): void {
+    this.response = response;
     this.fields = [];
     this.parser!.initialize(HTTPParser!.RESPONSE, this);
   }
 
-  private take(): Answer | undefined {
-    const { answer } = this;
-    this.answer = undefined;
+  private take(): ResponseFlow | undefined {
+    const { response: answer } = this;
+    this.response = undefined;
     return answer;
   }
 
@@ -129,7 +129,7 @@ class Reader {
 type HeadArguments = [unknown, unknown, string[] | undefined, unknown, unknown, number, string, boolean, boolean];
 
 /** Passes an answer to its receiver, and then gives the connection back. */
-class Answer implements Flow {
+class ResponseFlow implements Flow {
   private readonly socket: Socket;
   private receiver: Receiver | undefined;
   private readonly pool: Pool;

@@ -69,12 +69,12 @@ export function exchange(http: HttpModule, { url, method, headers, body }: Outgo
     socket.destroy();
     fail(otherSideClosed());
   });
-  request.on("response", (answer) => {
-    response = answer;
-    receiver?.head(answer);
-    answer.on("data", (chunk: Buffer) => receiver?.data(chunk));
-    answer.on("end", () => over()?.end());
-    answer.on("error", fail);
+  request.on("response", (reply) => {
+    response = reply;
+    receiver?.head(reply);
+    reply.on("data", (chunk: Buffer) => receiver?.data(chunk));
+    reply.on("end", () => over()?.end());
+    reply.on("error", fail);
   });
   if (body == null) request.end();
   else if (typeof body === "string" || body instanceof Uint8Array) request.end(body);

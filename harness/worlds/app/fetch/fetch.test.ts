@@ -15,17 +15,17 @@ beforeAll(() => inMacrotask(learnUsualHeaders));
 const url = "http://server:3000/a?b=ü";
 
 /** What the server writes for one request, a piece every 5 ms. */
-type Answer = readonly (string | typeof close | typeof reset)[];
+type ScriptedResponse = readonly (string | typeof close | typeof reset)[];
 const close = (socket: Net.Socket): unknown => socket.end();
 const reset = (socket: Net.Socket): unknown => socket.resetAndDestroy();
 
-const answer = (status: string, body: string, ...headers: string[]): string =>
+const rawResponse = (status: string, body: string, ...headers: string[]): string =>
   [`HTTP/1.1 ${status}`, ...headers, `Content-Length: ${body.length}`, "", body].join("\r\n");
-const ok = answer("200 OK", '{"n":1}', "Content-Type: application/json", "Set-Cookie: a=1", "Set-Cookie: b=2");
+const ok = rawResponse("200 OK", '{"n":1}', "Content-Type: application/json", "Set-Cookie: a=1", "Set-Cookie: b=2");
 
 type Use = (fetch: typeof globalThis.fetch, around: Around) => Promise<unknown>;
 
-async function play(isClient: boolean, answers: readonly Answer[], use: Use, forMs = 300) {
+async function play(isClient: boolean, responses: readonly ScriptedResponse[], use: Use, forMs = 300) {
   const server = ({ require, setTimeout, console }: Around): void => {
     let count = 0;
     const serve = (socket: Net.Socket): void => {
@@ -33,7 +33,7 @@ async function play(isClient: boolean, answers: readonly Answer[], use: Use, for
       socket.on("data", (bytes) => {
         console.log(JSON.stringify(bytes.toString("latin1")));
         if (!bytes.includes(" HTTP/1.1\r\n")) return;
-        for (const [i, piece] of answers[count++ % answers.length]!.entries())
+        for (const [i, piece] of responses[count++ % responses.length]!.entries())
           setTimeout(() => (typeof piece === "string" ? socket.write(piece, "latin1") : piece(socket)), 5 * i);
       });
     };
@@ -55,10 +55,10 @@ function describe(error: Error & { readonly code?: unknown }): unknown {
   return [error.name, error.message, error.code, error.cause && describe(error.cause as Error)];
 }
 
-async function expectAsInFull(answers: readonly Answer[], use: Use, forMs?: number): Promise<void> {
-  const full = await play(false, answers, use, forMs);
+async function expectAsInFull(responses: readonly ScriptedResponse[], use: Use, forMs?: number): Promise<void> {
+  const full = await play(false, responses, use, forMs);
   expect(full.results).toHaveLength(2);
-  expect(await play(true, answers, use, forMs)).toEqual(full);
+  expect(await play(true, responses, use, forMs)).toEqual(full);
 }
 
 async function allOf(response: Response): Promise<unknown> {
@@ -112,34 +112,34 @@ test("every other call is left to Node", () => {
 });
 
 const chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n";
-const answers: Readonly<Record<string, readonly Answer[]>> = {
-  "an error of the server": [[answer("503 Service Unavailable", "later")]],
+const responses: Readonly<Record<string, readonly ScriptedResponse[]>> = {
+  "an error of the server": [[rawResponse("503 Service Unavailable", "later")]],
   "no content": [["HTTP/1.1 204 No Content\r\n\r\n"]],
-  "reset content": [[answer("205 Reset Content", "x")]],
+  "reset content": [[rawResponse("205 Reset Content", "x")]],
   "not modified": [["HTTP/1.1 304 Not Modified\r\n\r\n"]],
-  "a status that no Response can be made with": [[answer("799 Odd", "x")]],
-  "a challenge": [[answer("401 Unauthorized", "", "WWW-Authenticate: Basic")]],
-  "the challenge of a proxy": [[answer("407 Proxy", "")]],
-  "a misdirected request": [[answer("421 Misdirected", "")], [ok]],
+  "a status that no Response can be made with": [[rawResponse("799 Odd", "x")]],
+  "a challenge": [[rawResponse("401 Unauthorized", "", "WWW-Authenticate: Basic")]],
+  "the challenge of a proxy": [[rawResponse("407 Proxy", "")]],
+  "a misdirected request": [[rawResponse("421 Misdirected", "")], [ok]],
   "early hints": [["HTTP/1.1 103 Early Hints\r\n\r\n", ok]],
-  "a byte order mark and bytes that are no UTF-8": [[answer("200 Très bien", "\xef\xbb\xbfa\xff", "X: \xe9")]],
-  "a redirect to GET": [[answer("303 See Other", "gone", "Location: /b")], [ok]],
-  "a redirect with the body": [[answer("307 Temporary", "", "Location: /b")], [ok]],
-  "a compressed body": [[answer("200 OK", gzipSync("packed").toString("latin1"), "Content-Encoding: gzip")]],
+  "a byte order mark and bytes that are no UTF-8": [[rawResponse("200 Très bien", "\xef\xbb\xbfa\xff", "X: \xe9")]],
+  "a redirect to GET": [[rawResponse("303 See Other", "gone", "Location: /b")], [ok]],
+  "a redirect with the body": [[rawResponse("307 Temporary", "", "Location: /b")], [ok]],
+  "a compressed body": [[rawResponse("200 OK", gzipSync("packed").toString("latin1"), "Content-Encoding: gzip")]],
   "chunks at once": [[`${chunked}0\r\n\r\n`]],
   "chunks one by one": [[chunked, "1\r\nc\r\n", "0\r\n\r\n"]],
-  "a body that fills the buffers": [[answer("200 OK", "x".repeat(200_000))]],
+  "a body that fills the buffers": [[rawResponse("200 OK", "x".repeat(200_000))]],
   "a body that ends with the connection": [["HTTP/1.1 200 OK\r\n\r\nall", close]],
-  "the last answer of a connection": [[answer("200 OK", "bye", "Connection: close"), close]],
+  "the last answer of a connection": [[rawResponse("200 OK", "bye", "Connection: close"), close]],
   "HTTP/1.0": [[ok.replace("1.1", "1.0")]],
   "a close after the answer": [[ok, close]],
   "bytes after the answer": [[ok, "more"]],
   "many headers and a trailer": [[`${chunked.replace("\r\n", "\r\nX: 1".repeat(70) + "\r\n")}0\r\nT: 1\r\n\r\n`]],
   "headers in pieces": [[ok.slice(0, 25), ok.slice(25)]],
-  "too long a header": [[answer("200 OK", "", `X: ${"x".repeat(20_000)}`)]],
+  "too long a header": [[rawResponse("200 OK", "", `X: ${"x".repeat(20_000)}`)]],
   "an upgrade": [["HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: ws\r\n\r\n"]],
-  "a body that fills the first buffer": [[answer("200 OK", "x".repeat(17_000))]],
-  "more than the kernel holds": [[answer("200 OK", "x".repeat(1_100_000))]],
+  "a body that fills the first buffer": [[rawResponse("200 OK", "x".repeat(17_000))]],
+  "more than the kernel holds": [[rawResponse("200 OK", "x".repeat(1_100_000))]],
   "a reset within the body": [[chunked, reset]],
   "a body that breaks off": [[chunked, close]],
   "a malformed body": [[chunked, "zz\r\n"]],
@@ -148,9 +148,9 @@ const answers: Readonly<Record<string, readonly Answer[]>> = {
   "a reset": [[reset]],
 };
 
-test.each(Object.keys(answers))("the caller gets the same of %s", async (name) => {
-  await expectAsInFull(answers[name]!, async (fetch) => allOf(await fetch(url, { method: "POST", body: "a" })));
-  await expectAsInFull(answers[name]!, async (fetch) => (await fetch(url)).status);
+test.each(Object.keys(responses))("the caller gets the same of %s", async (name) => {
+  await expectAsInFull(responses[name]!, async (fetch) => allOf(await fetch(url, { method: "POST", body: "a" })));
+  await expectAsInFull(responses[name]!, async (fetch) => (await fetch(url)).status);
 });
 
 test("a refused connection and an unknown host fail alike", async () => {
@@ -171,7 +171,7 @@ test.each([1, 2, 60])("an idle connection is given up at the same time, if the s
     const text = await (await fetch(url)).text();
     return new Promise((resolve) => setTimeout(resolve, 1_500, text));
   };
-  return expectAsInFull([[answer("200 OK", "a", `Keep-Alive: timeout=${seconds}`)]], use, 7_000);
+  return expectAsInFull([[rawResponse("200 OK", "a", `Keep-Alive: timeout=${seconds}`)]], use, 7_000);
 });
 
 const textOf = async (stream: ReadableStream | null): Promise<string> => new Response(stream).text();

@@ -140,21 +140,21 @@ describe("the kernel", () => {
     }
   });
 
-  const answersInTwo = hosted(
+  const respondsInTwoParts = hosted(
     serving('socket.once("data", () => { socket.write("a"); console.log("between"); socket.end("b"); })', 7),
   );
   const afterFirst = (cluster: Cluster, then: () => void): void =>
     cluster.watch("fault", { place: "after", what: "send", name: "data", nth: 1 }, (node) => node === "server", then);
 
   it("never sends what a killed process had not come to", async () => {
-    const { lines } = await host({ server: answersInTwo, client: caller }, 2_000, (cluster) =>
+    const { lines } = await host({ server: respondsInTwoParts, client: caller }, 2_000, (cluster) =>
       afterFirst(cluster, () => cluster.crash("kill", "server", "process")),
     );
     expect(lines("client")).toEqual(["a end"]);
   });
 
   it("holds back what a paused process has not come to, and does not time out meanwhile", async () => {
-    const { printed } = await host({ server: answersInTwo, client: caller }, 10_000, (cluster) => {
+    const { printed } = await host({ server: respondsInTwoParts, client: caller }, 10_000, (cluster) => {
       afterFirst(cluster, () => cluster.pause("pause", "server"));
       cluster.at(9_000 * ms, () => cluster.resume("pause", "server"));
     });

@@ -43,9 +43,9 @@ const ackDelayMs = 40;
 const sendBufferBytes = 2 * 2 ** 20;
 const receiveBufferBytes = 2 ** 20;
 /** While this many segments are unacknowledged, further writes wait and are joined. */
-const mostInFlight = 512;
+const maxInFlight = 512;
 /** The most bytes of a segment, and of a read. */
-const mostBytes = 64 * 1024;
+const maxBytes = 64 * 1024;
 /** What fits into one Ethernet packet. More may reach the program in pieces. */
 const packetBytes = 1_448;
 
@@ -228,7 +228,7 @@ export class Connection {
     }
     this.sendMore();
     // Waking the writer for every few bytes would cut its data into crumbs.
-    const hasRoom = this.state === "open" && sendBufferBytes - this.bufferedBytes >= mostBytes;
+    const hasRoom = this.state === "open" && sendBufferBytes - this.bufferedBytes >= maxBytes;
     if (this.rest !== undefined && hasRoom && this.takeRest()) this.end?.drained();
     while (this.end !== undefined && this.isReading && this.unread.length > 0) this.read();
     if (this.isReading && this.unread.length === 0 && !this.hasReadEnd) {
@@ -254,7 +254,7 @@ export class Connection {
   private read(): void {
     const { unread } = this;
     let count = 1;
-    for (let size = unread[0]!.length; count < unread.length && size + unread[count]!.length <= mostBytes; count++)
+    for (let size = unread[0]!.length; count < unread.length && size + unread[count]!.length <= maxBytes; count++)
       size += unread[count]!.length;
     const bytes = Buffer.from(unread.splice(0, count).join(""), "latin1");
     this.readBytes += bytes.length;
@@ -271,7 +271,7 @@ export class Connection {
   private takeRest(): boolean {
     let rest = this.rest!;
     while (rest.length > 0 && this.bufferedBytes < sendBufferBytes) {
-      const bytes = rest.toString("latin1", 0, Math.min(mostBytes, sendBufferBytes - this.bufferedBytes));
+      const bytes = rest.toString("latin1", 0, Math.min(maxBytes, sendBufferBytes - this.bufferedBytes));
       rest = rest.subarray(bytes.length);
       this.bufferedBytes += bytes.length;
       this.unsent.push({ bytes, mark: this.stack.progress.mark() });
@@ -284,7 +284,7 @@ export class Connection {
   /** Sends what the peer has room for. */
   private sendMore(): void {
     const { unsent, number: c, stack } = this;
-    while (unsent.length > 0 && this.unacknowledged.length < mostInFlight && !stack.progress.isAhead(unsent[0]!.mark)) {
+    while (unsent.length > 0 && this.unacknowledged.length < maxInFlight && !stack.progress.isAhead(unsent[0]!.mark)) {
       let { bytes, mark } = unsent[0]!;
       if (bytes === undefined) {
         unsent.shift();
@@ -297,7 +297,7 @@ export class Connection {
       }
       let count = 1;
       for (let next = unsent[1]; next?.bytes !== undefined; next = unsent[++count]) {
-        if (bytes.length + next.bytes.length > mostBytes || stack.progress.isAhead(next.mark)) break;
+        if (bytes.length + next.bytes.length > maxBytes || stack.progress.isAhead(next.mark)) break;
         bytes += next.bytes;
         mark = next.mark;
       }
@@ -453,7 +453,7 @@ export class Connection {
       } else this.peerEnded = true;
     }
     if (this.resetAt !== undefined) this.onReset(false, this.resetAt);
-    else if (this.nextIn - this.told.ack >= mostInFlight / 2) this.acknowledge();
+    else if (this.nextIn - this.told.ack >= maxInFlight / 2) this.acknowledge();
   }
 
   private acknowledge(): void {

@@ -61,7 +61,7 @@ export class Files {
   /** The ids that had a name since the machine started. */
   private named: Set<string> | undefined;
   private readonly copiesOnWrite: boolean;
-  private readonly draw: (() => number) | undefined;
+  private readonly nextRandom: (() => number) | undefined;
   /** How often each file and directory was changed, and how many of these changes a sync has dealt with. By their names on the disk. */
   private readonly changes = new Map<string, { made: number; synced: number }>();
   /** Files that have used the rest of their last block on a full disk. */
@@ -77,10 +77,17 @@ export class Files {
 
   /**
    * `now`: the wall clock, in ms. `image`: the initial contents of the disk. `copiesOnWrite`: every change needs space, so a full disk refuses
-   * them all. `draw`: an unsigned 32-bit number; without it, a full disk never has a last free block.
+   * them all. `nextRandom`: an unsigned 32-bit number; without it, a full disk never has a last free block.
    */
-  constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, copiesOnWrite = false, draw?: () => number) {
-    this.draw = draw;
+  constructor(
+    disk: Disk | Drive,
+    home: string,
+    now: () => number,
+    image: Image,
+    copiesOnWrite = false,
+    nextRandom?: () => number,
+  ) {
+    this.nextRandom = nextRandom;
     this.copiesOnWrite = copiesOnWrite;
     this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
     this.image = image;
@@ -342,8 +349,8 @@ export class Files {
 
   /** In half of the cases none, and otherwise whole blocks: fewer than `growth` needs, but at least one. */
   private lastFreeBytes(growth: number): number {
-    if (this.draw === undefined || this.draw() % 2 === 0) return 0;
-    return blockBytes * (1 + (this.draw() % Math.max(1, Math.ceil(growth / blockBytes) - 1)));
+    if (this.nextRandom === undefined || this.nextRandom() % 2 === 0) return 0;
+    return blockBytes * (1 + (this.nextRandom() % Math.max(1, Math.ceil(growth / blockBytes) - 1)));
   }
 
   private needSpace(name: string): void {

@@ -19,18 +19,18 @@ export type Change = Write | { readonly size: number; readonly ms: number };
 const sectorBytes = 512;
 const pageBytes = 4_096;
 
-type Draw = (i: number) => number;
+type RandomByIndex = (i: number) => number;
 
 /** See `remainsOf` of MachineNode. */
-export function remainsOf(unsynced: readonly unknown[], draw: Draw, tearsLast: boolean): Remains {
+export function remainsOf(unsynced: readonly unknown[], nextRandom: RandomByIndex, tearsLast: boolean): Remains {
   const changes = unsynced as readonly Change[];
   const { length } = changes;
-  if (tearsLast) return inOrder(changes, length - 1, draw(2));
-  const way = draw(0) % 10;
+  if (tearsLast) return inOrder(changes, length - 1, nextRandom(2));
+  const way = nextRandom(0) % 10;
   if (way < 3) return { entries: [], lost: length, torn: 0 };
   if (way < 5) return { entries: changes, lost: 0, torn: 0 };
-  if (way < 8) return inOrder(changes, draw(1) % length, draw(2));
-  return bySector(changes, draw);
+  if (way < 8) return inOrder(changes, nextRandom(1) % length, nextRandom(2));
+  return bySector(changes, nextRandom);
 }
 
 /** The first `whole` changes, and the beginning of the next. What it appends may end at any byte, what it overwrites only with a sector. */
@@ -38,19 +38,19 @@ function inOrder(changes: readonly Change[], whole: number, chance: number): Rem
   const entries = changes.slice(0, whole);
   const next = changes[whole]!;
   if ("bytes" in next) {
-    const drawn = next.at + (chance % next.bytes.length);
-    const end = drawn >= next.oldSize ? drawn : drawn - (drawn % sectorBytes);
+    const generated = next.at + (chance % next.bytes.length);
+    const end = generated >= next.oldSize ? generated : generated - (generated % sectorBytes);
     if (end > next.at) entries.push({ ...next, bytes: next.bytes.slice(0, end - next.at) });
   }
   return { entries, lost: changes.length - entries.length, torn: entries.length - whole };
 }
 
 /** The size of the file has reached the disk, but not every sector. Those that were new read as zeroes. */
-function bySector(changes: readonly Change[], draw: Draw): Remains {
-  const unit = draw(1) % 2 === 0 ? sectorBytes : pageBytes;
+function bySector(changes: readonly Change[], nextRandom: RandomByIndex): Remains {
+  const unit = nextRandom(1) % 2 === 0 ? sectorBytes : pageBytes;
   /** How many of the changes a sector has seen. */
   const seenBy = (sector: number): number => {
-    const chance = draw(3 + sector);
+    const chance = nextRandom(3 + sector);
     return chance % 3 === 0 ? changes.length : (chance >>> 8) % changes.length;
   };
   const entries: Change[] = [];

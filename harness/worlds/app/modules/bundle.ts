@@ -90,7 +90,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const { dependencies = {}, devDependencies = {} } = sources.resolver.manifestAbove(root) ?? {};
   const isTool = (name: string): boolean => Object.hasOwn(devDependencies, name) && !Object.hasOwn(dependencies, name);
   const mayLoad = ofProject.filter((one) => /\.[cm]?[jt]s$/.test(one)).map((one) => sources.pathOf(one));
-  if (mayLoad.length <= mostAhead) follow(sources, mayLoad, seen, add, isTool);
+  if (mayLoad.length <= maxAhead) follow(sources, mayLoad, seen, add, isTool);
   cache.save();
 
   // Frameworks only read the tables of the stateless packages, but an app may add to them.
@@ -109,7 +109,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 }
 
 /** In a project with more files, those that no text names are translated when they are asked for. Most of them never are. */
-const mostAhead = 200;
+const maxAhead = 200;
 
 type Add = (path: string) => Outline;
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 
 /** Every edit of a file leaves an entry behind. A folder with more than this many is emptied. */
-const mostEntries = 30_000;
+const maxEntries = 30_000;
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 const hashLength = 64;
@@ -70,5 +70,5 @@ function makeRoom(folder: string): void {
   if (counted.has(folder)) return;
   counted.add(folder);
   const entries = readdirSync(folder).filter((name) => /^[0-9a-f]{64}/.test(name));
-  if (entries.length > mostEntries) for (const name of entries) rmSync(join(folder, name), { force: true });
+  if (entries.length > maxEntries) for (const name of entries) rmSync(join(folder, name), { force: true });
 }

@@ -6,7 +6,7 @@
 import { builtinModules, isBuiltin, SourceMap } from "node:module";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { CannotHostError } from "../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
 import { noteUnresolved } from "../diagnostics/missing-package.ts";

@@ -5,8 +5,8 @@ import { dirname, join, sep } from "node:path";
 import type { Outline } from "./outline.ts";
 
 /** A larger file is left out, and so is the rest of a project with more files. The role can list them. */
-const mostBytes = 200_000;
-const mostFiles = 3_000;
+const maxBytes = 200_000;
+const maxFiles = 3_000;
 
 const isCode = /(?<!\.d|\.test|\.spec|-spec|\.app|\.workload)\.[cm]?[jt]sx?$/;
 /** SQL with drizzle's list of it, templates, schemas and scripts for Redis: texts that belong to the code. */
@@ -15,7 +15,7 @@ const isWithCode =
 const isAside = /^(?:\..*|node_modules|tests?|__tests__|e2e|docs?|examples?|coverage)$/i;
 
 const isSmall = (file: string): boolean =>
-  file.endsWith(".wasm") || (statSync(file, { throwIfNoEntry: false })?.size ?? 0) <= mostBytes;
+  file.endsWith(".wasm") || (statSync(file, { throwIfNoEntry: false })?.size ?? 0) <= maxBytes;
 
 /** The files below a folder, the upper ones first. */
 function* filesBelow(top: string, enters: (folder: string, name: string) => boolean): Generator<string> {
@@ -42,7 +42,7 @@ export function codeOfProject(root: string, [entry, from]: readonly [entry: stri
   let visited = 0;
   for (const file of existsSync(join(root, "package.json")) ? filesBelow(root, enters) : []) {
     if ((isCode.test(file) || isWithCode.test(file)) && isSmall(file)) found.push(file);
-    if (found.length === mostFiles || ++visited === 10 * mostFiles) break;
+    if (found.length === maxFiles || ++visited === 10 * maxFiles) break;
   }
   return found;
 }

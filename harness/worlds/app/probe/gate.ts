@@ -23,7 +23,7 @@ export interface GateSite {
   interrupt(): void;
 }
 
-export class Gate {
+export class RequestGate {
   /** Undefined while requests run freely. */
   schedule: Schedule | undefined;
   /** The lanes with items, in the order in which they got their first. */

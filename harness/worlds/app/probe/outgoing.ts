@@ -26,7 +26,7 @@ export class CallReader {
   private protocol: "http" | "smtp" | "other" | undefined;
   private readonly listener: CallListener;
   private readonly http = new HttpReader((message) => this.add(httpCall(message)));
-  private readonly unanswered: OutgoingCall[] = [];
+  private readonly pending: OutgoingCall[] = [];
   /** The SMTP commands and the message of the current mail. */
   private mail = "";
 
@@ -49,14 +49,14 @@ export class CallReader {
     const start = bytes.toString("latin1", 0, 12);
     this.protocol ??= start.startsWith("220") ? "smtp" : "other";
     const status = Number((this.protocol === "http" ? /^HTTP\/1\.\d (\d{3})/ : /^(\d{3})/).exec(start)?.[1]);
-    const call = status >= 200 ? this.unanswered.shift() : undefined;
+    const call = status >= 200 ? this.pending.shift() : undefined;
     if (call === undefined) return;
     call.succeeded = status < 400;
     this.listener.answered(call);
   }
 
   private add(call: OutgoingCall): void {
-    this.unanswered.push(call);
+    this.pending.push(call);
     this.listener.sent(call);
   }
 }

@@ -19,7 +19,7 @@ import type { Connection } from "../kernel/tcp.ts";
 import type { Task } from "../loop.ts";
 import { Activities } from "./activities.ts";
 import { asRequest, currentRequest } from "./context.ts";
-import { Gate, type Lane } from "./gate.ts";
+import { type Lane, RequestGate } from "./gate.ts";
 import { CallReader, isSafeMethod, type OutgoingCall } from "./outgoing.ts";
 import type { Contents, Store } from "./store.ts";
 
@@ -47,7 +47,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
   randomCalls = 0;
   firstInterruptionUs: number | undefined;
   private readonly cluster: Cluster;
-  private readonly gate: Gate;
+  private readonly gate: RequestGate;
   private readonly processes = new Map<NodeId, AppProcess>();
   private readonly stores = new Map<string, { readonly proc: AppProcess; readonly store: Store }>();
   private readonly saved = new WeakMap<Snapshot, Saved>();
@@ -61,7 +61,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    this.gate = new Gate({ nowUs: () => cluster.nowUs, interrupt: () => cluster.finish() });
+    this.gate = new RequestGate({ nowUs: () => cluster.nowUs, interrupt: () => cluster.finish() });
   }
 
   // What processes report
@@ -71,10 +71,12 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     this.activities.forgetTransactionsOf(proc.host.id);
     proc.hasContexts = true;
     // One draw in 16 stays as it is, so that a loop which waits for another value ends.
-    proc.bend = (draw) => {
+    proc.bend = (randomValue) => {
       this.randomCalls++;
       const { random } = this.variation;
-      return random === undefined || (draw * 2 ** 32) % 16 === 0 ? draw : ((random === "low" ? 0 : 1023) + draw) / 1024;
+      return random === undefined || (randomValue * 2 ** 32) % 16 === 0
+        ? randomValue
+        : ((random === "low" ? 0 : 1023) + randomValue) / 1024;
     };
   }
 

@@ -15,7 +15,7 @@ export const collectorPort = 4318;
 
 const accepted = "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.4,*/*;q=0.1";
 const knownTypes = /^(?:text\/plain|application\/openmetrics-text)\s*(?:;|$)/i;
-const mostRedirects = 3;
+const maxRedirects = 3;
 
 export class AppMonitor extends Monitor {
   private readonly kernel: EventLoop;
@@ -82,15 +82,15 @@ export class AppMonitor extends Monitor {
         else done(scraped);
       };
       const fail = (why: string): void => end({ error: `GET ${node}:${port}${path} ${why}` });
-      const reader = new HttpReader((answer) => {
-        const status = Number(answer.first.split(" ")[1]);
-        const { location = "", "content-type": type = "" } = answer.headers;
-        if (status >= 300 && status < 400 && location.startsWith("/") && redirects < mostRedirects) {
+      const reader = new HttpReader((response) => {
+        const status = Number(response.first.split(" ")[1]);
+        const { location = "", "content-type": type = "" } = response.headers;
+        if (status >= 300 && status < 400 && location.startsWith("/") && redirects < maxRedirects) {
           connection!.close();
           ask(port, location, redirects + 1);
         } else if (status !== 200) fail(`answered ${status}`);
         else if (!knownTypes.test(type)) fail(`answered with the Content-Type "${type}", and Prometheus 3 needs text/plain`);
-        else end({ page: bodyOf(answer).toString() });
+        else end({ page: bodyOf(response).toString() });
       });
       const request = `GET ${path} HTTP/1.1\r\nHost: ${node}:${port}\r\nUser-Agent: Prometheus/3\r\nAccept: ${accepted}\r\nConnection: close\r\n\r\n`;
       connection = this.tcp.connect(node, port, {
@@ -114,9 +114,11 @@ export class AppMonitor extends Monitor {
         const body = bodyOf(request).toString("latin1");
         this.run.log.push({ kind: "spans", atMs: this.run.nowMs(), node: connection.peer, isJson, body });
       }
-      const [type, answer] = isJson ? ["json", "{}"] : ["x-protobuf", ""];
+      const [type, response] = isJson ? ["json", "{}"] : ["x-protobuf", ""];
       connection.write(
-        Buffer.from(`HTTP/1.1 200 OK\r\nContent-Type: application/${type}\r\nContent-Length: ${answer.length}\r\n\r\n${answer}`),
+        Buffer.from(
+          `HTTP/1.1 200 OK\r\nContent-Type: application/${type}\r\nContent-Length: ${response.length}\r\n\r\n${response}`,
+        ),
       );
     });
     connection.end = { ...deaf, data: (bytes) => reader.read(bytes), ended: () => connection.close() };

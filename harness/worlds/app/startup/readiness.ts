@@ -74,7 +74,7 @@ export async function getReady(
     if (readiness.deaf.length > 0) activeAtMs = proc.host.elapsed();
     const sqlIdleMs = proc.host.elapsed() - activeAtMs;
     return inTime(timeoutMs, (signal) => app.ready!({ ...asked, signal, sqlIdleMs })).then(
-      (answer) => (answer === false ? "`ready` last returned false" : undefined),
+      (response) => (response === false ? "`ready` last returned false" : undefined),
       (error: unknown) => `\`ready\` last threw: ${explain(error)}`,
     );
   };

@@ -14,9 +14,9 @@ const folder = mkdtempSync(join(tmpdir(), "starting-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 let made = 0;
-const drawn = "clients: 2\nworkload: { counter: { operations: 4, within: 100ms } }\ncheck: invariants\nstrategy: random\n";
+const generated = "clients: 2\nworkload: { counter: { operations: 4, within: 100ms } }\ncheck: invariants\nstrategy: random\n";
 
-async function run(fields: string, files: Readonly<Record<string, string>>, scenario = drawn) {
+async function run(fields: string, files: Readonly<Record<string, string>>, scenario = generated) {
   const own = join(folder, String(++made));
   const app = `import { defineApp, redis } from "seedquake/app";\nexport default defineApp({ ${fields} });`;
   writeFiles(own, { ...files, "package.json": "{}", "a.app.js": app, "a.yaml": `app: ./a.app.js\n${scenario}` });
@@ -50,14 +50,14 @@ describe("an app that listens only after two seconds", () => {
     const { timesOf, answers } = await run(
       `${api}, ${operate}`,
       server(2_000),
-      `${drawn}faults: [{ pause: api, at: 10ms, for: 5ms }]`,
+      `${generated}faults: [{ pause: api, at: 10ms, for: 5ms }]`,
     );
     expect(answers).not.toContain("fail");
     expect(timesOf("pause")).toEqual([2_510]);
   });
 
   it("is told the format of a counterexample of an app", async () => {
-    await expect(run(`${api}, ${operate}`, server(0), `${drawn}heal: 1s`)).rejects.toThrow('add "format: 3"');
+    await expect(run(`${api}, ${operate}`, server(0), `${generated}heal: 1s`)).rejects.toThrow('add "format: 3"');
   });
 
   it("keeps the times of a counterexample", async () => {
@@ -105,7 +105,7 @@ describe("an app with its Redis at localhost", () => {
         count(() => require("http").createServer((_, r) => count(() => r.end("1"))).listen(3000));`,
     };
     const roles = 'roles: { api: { entry: "./server.js" }, cache: redis({ hosts: ["localhost:6379"] }) }';
-    const { timesOf } = await run(`${roles}, ${operate}`, files, `${drawn}faults: [{ kill: api, after: { command: INCR } }]`);
+    const { timesOf } = await run(`${roles}, ${operate}`, files, `${generated}faults: [{ kill: api, after: { command: INCR } }]`);
     expect(timesOf("statement")[0]).toBeLessThan(timesOf("invoke")[0]!);
     expect(timesOf("crash")[0]).toBeGreaterThan(timesOf("invoke")[0]!);
   });

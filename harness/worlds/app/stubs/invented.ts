@@ -1,6 +1,6 @@
 /** Remembers the last response that an HTTP stub invented, so that a failure which follows it is reported as a set-up problem. */
 
-import { CannotHostError } from "../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { AppProcess } from "../app-process.ts";
 import { afterRun } from "../leftovers.ts";
 

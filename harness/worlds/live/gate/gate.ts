@@ -64,7 +64,7 @@ const maxLagMs = 3_000;
 /** How long the next request waits for the previous one to come to rest. */
 const maxSwitchMs = 500;
 
-export class Gate {
+export class DatabaseGate {
   /** The databases to which a request has sent a statement. */
   readonly reached = new Set<NodeId>();
   /** How many requests other than GET have succeeded. */

@@ -9,7 +9,7 @@ import { operateApi } from "../../app/api-client/operate.ts";
 import { Permits } from "../../app/api-client/permits.ts";
 import type { App, Operation } from "../../app/define.ts";
 import { causes, explain } from "../../app/diagnostics/errors.ts";
-import type { Answer, Cast, Question } from "../orders.ts";
+import type { Cast, ClientResponse, Question } from "../orders.ts";
 import { blamingStubs } from "../stubs.ts";
 import { writesKey } from "./guard.ts";
 import type { Routes } from "./routes.ts";
@@ -40,12 +40,12 @@ const loaded = import(pathToFileURL(bundle).href).then((module: { readonly defau
 let prepared: Promise<unknown> = loaded;
 let controller = new AbortController();
 
-function say(answer: Answer): void {
+function say(response: ClientResponse): void {
   const plain = (_key: string, value: unknown): unknown => {
     if (value instanceof Set) return [...value];
     return value instanceof Map ? Object.fromEntries(value) : value;
   };
-  channel.write(`${JSON.stringify(answer, plain)}\n`);
+  channel.write(`${JSON.stringify(response, plain)}\n`);
 }
 
 async function awaitReady(app: App): Promise<void> {

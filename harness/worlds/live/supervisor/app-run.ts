@@ -11,11 +11,11 @@ import type { WriteNews } from "../../app/api-client/permits.ts";
 import type { App, AppNode, AppRole, CommandNode, CommandRole, PostgresOptions, SetupCommand } from "../../app/define.ts";
 import { readEnvFile } from "../../app/startup/env-files.ts";
 import { liveDatabases } from "../databases/index.ts";
-import { Gate } from "../gate/gate.ts";
+import { DatabaseGate } from "../gate/gate.ts";
 import { dial, serve } from "../inside/guard.ts";
 import type { Whereabouts } from "../inside/routes.ts";
 import { IsolatedNetwork, serviceNodesOf } from "../isolation/network.ts";
-import type { Answer, AppFiles, Cast, NodeNews, Question } from "../orders.ts";
+import type { AppFiles, Cast, ClientResponse, NodeNews, Question } from "../orders.ts";
 import { withStubPrograms } from "../stubs.ts";
 import type { Child, Launch } from "./child.ts";
 import { DatabaseUse } from "./database-use.ts";
@@ -54,14 +54,14 @@ interface Member {
 }
 
 export class AppRun {
-  readonly gate: Gate | undefined;
+  readonly gate: DatabaseGate | undefined;
   private readonly supervisor: Supervisor;
   private readonly app: App;
   private readonly files: AppFiles;
   private readonly cast: Cast;
   private readonly members = new Map<string, Member>();
   private readonly guarded = new Map<string, string>();
-  private readonly sessions = new Map<string, Answer>();
+  private readonly sessions = new Map<string, ClientResponse>();
   private readonly databaseUse: DatabaseUse;
   private proxies!: Proxies;
   /** Only in an isolated run. */
@@ -87,7 +87,7 @@ export class AppRun {
       () => [...this.members.values()].filter(({ service }) => service === undefined).map(({ child }) => child),
       () => cast.clients.map((id) => supervisor.child(id)),
     );
-    this.gate = cast.timings && new Gate({ timings: cast.timings, tell: (news) => supervisor.tell(news), processes });
+    this.gate = cast.timings && new DatabaseGate({ timings: cast.timings, tell: (news) => supervisor.tell(news), processes });
   }
 
   /** Settles when clients can begin. @throws a sentence for the user */
@@ -149,10 +149,10 @@ export class AppRun {
     const sentence = news.kind === "line" && news.text.startsWith('{"id"') ? this.refused.get(news.node)?.() : undefined;
     if (news.kind !== "line" || sentence === undefined) return news;
     this.supervisor.tell({ kind: "log", node: news.node, text: `seedquake: ${sentence}` });
-    const answer = JSON.parse(news.text) as { readonly output?: { readonly status?: number; readonly hasErrors?: boolean } };
-    const { output } = answer;
+    const response = JSON.parse(news.text) as { readonly output?: { readonly status?: number; readonly hasErrors?: boolean } };
+    const { output } = response;
     if (this.gate === undefined || !(Number(output?.status) >= 500 || output?.hasErrors === true)) return news;
-    return { ...news, text: JSON.stringify({ ...answer, output: { ...output, lacked: sentence } }) };
+    return { ...news, text: JSON.stringify({ ...response, output: { ...output, lacked: sentence } }) };
   }
 
   /** Looks at news of a node before the run gets it. */
@@ -160,7 +160,7 @@ export class AppRun {
     const news = this.withRefusal(given);
     const member = this.members.get(news.node);
     if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
-      this.sessions.set(news.node, JSON.parse(news.text) as Answer);
+      this.sessions.set(news.node, JSON.parse(news.text) as ClientResponse);
     if (news.kind === "log" && member?.service?.isReady.test(news.text)) this.open(member, ...member.ports![0]!);
     if (news.kind === "exit") {
       this.stopped(news.node);
@@ -462,8 +462,8 @@ export class AppRun {
   }
 
   private ask(client: Child, isFirst: boolean): void {
-    const answer = this.sessions.get(this.cast.clients[0]!);
-    const first = answer !== undefined && "prepared" in answer ? (answer.prepared ?? undefined) : undefined;
+    const response = this.sessions.get(this.cast.clients[0]!);
+    const first = response !== undefined && "prepared" in response ? (response.prepared ?? undefined) : undefined;
     client.write(JSON.stringify({ ask: "prepare", isFirst, first } satisfies Question));
   }
 
@@ -471,9 +471,9 @@ export class AppRun {
     this.ask(client, client.id === this.cast.clients[0]);
     const until = performance.now() + 2 * patienceMs.ready;
     while (!this.sessions.has(client.id) && client.code === undefined && performance.now() < until) await sleep(lookEveryMs);
-    const answer = this.sessions.get(client.id);
-    if (answer === undefined)
+    const response = this.sessions.get(client.id);
+    if (response === undefined)
       throw this.supervisor.failureOf(client, "did not finish the import of the app's file, or its `setup`");
-    if ("unprepared" in answer) throw new Error(`${client.id} could not begin: ${answer.unprepared}`);
+    if ("unprepared" in response) throw new Error(`${client.id} could not begin: ${response.unprepared}`);
   }
 }

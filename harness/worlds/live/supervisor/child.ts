@@ -23,7 +23,7 @@ export interface Launch {
 }
 
 /** A process that prints more is not recorded further, and a longer line is cut, so that one in a loop cannot fill the memory. */
-const most = { lines: 100_000, length: 16 << 20 };
+const max = { lines: 100_000, length: 16 << 20 };
 const lastLines = 5;
 /** What follows the message of an uncaught error, and would push it out of the last lines. */
 const stackLine = /^\s|^[}\]^]?$|^Node\.js v/;
@@ -133,8 +133,8 @@ export class Child {
 
   private log(text: string): void {
     if (!stackLine.test(text) && this.printed.push(text) > lastLines) this.printed.shift();
-    if (++this.lines <= most.lines) this.tell({ kind: "log", node: this.id, text });
-    if (this.lines === most.lines) this.tell({ kind: "log", node: this.id, text: "seedquake: further lines are not kept" });
+    if (++this.lines <= max.lines) this.tell({ kind: "log", node: this.id, text });
+    if (this.lines === max.lines) this.tell({ kind: "log", node: this.id, text: "seedquake: further lines are not kept" });
   }
 }
 
@@ -145,7 +145,7 @@ function readLines(stream: Readable, each: (line: string, isWhole: boolean) => v
     const lines = chunk.split("\n");
     lines[0] = rest + lines[0];
     rest = lines.pop()!;
-    if (rest.length > most.length) [lines[lines.length], rest] = [rest.slice(0, 1_000), ""];
+    if (rest.length > max.length) [lines[lines.length], rest] = [rest.slice(0, 1_000), ""];
     for (const line of lines) each(line.replace(/\r$/, ""), true);
   });
   stream.on("end", () => rest === "" || each(rest, false));

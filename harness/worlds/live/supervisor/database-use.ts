@@ -11,7 +11,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Permit, WriteNews } from "../../app/api-client/permits.ts";
 import type { App } from "../../app/define.ts";
-import type { Gate } from "../gate/gate.ts";
+import type { DatabaseGate } from "../gate/gate.ts";
 import { dial, serve } from "../inside/guard.ts";
 import type { AppFiles, Cast } from "../orders.ts";
 import { Connections } from "./connections.ts";
@@ -159,7 +159,7 @@ export class DatabaseUse {
   }
 
   /** Called after each response of the workload `api`. An app may be connected to our server, and still keep its data elsewhere. */
-  check({ reached, writeCount }: Gate): void {
+  check({ reached, writeCount }: DatabaseGate): void {
     if (!this.hasCommandRole || writeCount < maxWritesWithoutStatement || this.main.some((id) => reached.has(id))) return;
     const risk = this.isIsolated ? "keeps its data where it cannot be rewound" : "may be changing a database of your own";
     this.stop(

@@ -12,7 +12,7 @@ import type { LinkState } from "../orders.ts";
 /** Linux sends a lost segment again after this long, and then after twice as long each time. */
 const retransmitMs = 200;
 /** The sender has to wait when so many chunks are under way. */
-const mostWaiting = 64;
+const maxWaiting = 64;
 
 const open: LinkState = { blockedBy: [], delays: [] };
 type Piece = Buffer | "end" | "reset";
@@ -113,7 +113,7 @@ export class Links {
           entry.piece = bytes;
           if (this.connections.has(connection)) this.advance(connection);
         });
-      if (flow.waiting.push(entry) > mostWaiting) source.pause();
+      if (flow.waiting.push(entry) > maxWaiting) source.pause();
       this.advance(connection);
     };
     source.on("data", (chunk: Buffer) => add(rewrite(chunk)));
@@ -167,7 +167,7 @@ export class Links {
         else if (piece === "end") sink!.end();
         else if (sink!.writable) sink!.write(piece);
       }
-      if (waiting.length <= mostWaiting) source!.resume();
+      if (waiting.length <= maxWaiting) source!.resume();
     }
   }
 

@@ -45,7 +45,7 @@ function supervise(): void {
   let cast: Cast | undefined;
   let begun: Promise<unknown> = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
-  const answer = (): void => {
+  const respond = (): void => {
     if (timer === undefined) return;
     clearTimeout(timer);
     timer = undefined;
@@ -56,15 +56,15 @@ function supervise(): void {
     }
   };
   let isSoon = false;
-  const answerSoon = (): void => {
+  const respondSoon = (): void => {
     if (isSoon) return;
     isSoon = true;
     setImmediate(() => {
       isSoon = false;
-      answer();
+      respond();
     });
   };
-  supervisor.onNews = answerSoon;
+  supervisor.onNews = respondSoon;
   process.on("exit", () => supervisor.cleanUp());
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => process.exit(1));
   // The app's file runs here too, and may have opened connections that the guard refuses.
@@ -82,8 +82,8 @@ function supervise(): void {
     // The end of the process is the answer.
     if (ends === true) return void supervisor.end().finally(() => process.exit(0));
     for (const order of orders) void supervisor.inTurn(() => begun.then(() => supervisor.obey(order)));
-    timer = setTimeout(answer, waitMs);
-    if (waitMs < 0.5 || supervisor.news.length > 0) answerSoon();
+    timer = setTimeout(respond, waitMs);
+    if (waitMs < 0.5 || supervisor.news.length > 0) respondSoon();
   });
   lines.on("close", async () => {
     await supervisor.end();

@@ -3,7 +3,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import type { Gate } from "../gate/gate.ts";
+import type { DatabaseGate } from "../gate/gate.ts";
 import type { News, NodeNews, Order } from "../orders.ts";
 import { Child, type Launch } from "./child.ts";
 import { heirsOf, signal } from "./family.ts";
@@ -12,7 +12,7 @@ import { Links } from "./links.ts";
 /** What an app does beyond starting and stopping processes. */
 export interface Hooks {
   /** Only for the workload `api`. */
-  readonly gate: Gate | undefined;
+  readonly gate: DatabaseGate | undefined;
   start(id: string): Promise<void>;
   stopped(id: string): void;
   /** Called before a line is written to the node's process. */

@@ -11,7 +11,7 @@ import { pglite } from "./engine/pglite.ts";
 /** Raised when the same inputs give another value than before. */
 const format = 3;
 /** Each change of a migration adds two files, so those that were used longest ago are deleted. */
-const mostBytes = 400 << 20;
+const maxBytes = 400 << 20;
 const blockBytes = 2_048;
 const checksumOf = (bytes: Buffer): Buffer => createHash("sha1").update(bytes).digest();
 const checksumBytes = 20;
@@ -59,7 +59,7 @@ function store(file: string, bytes: Buffer): void {
   let total = 0;
   for (const { path, size } of files.sort((a, b) => b.mtimeMs - a.mtimeMs)) {
     total += size;
-    if (total > mostBytes && path !== file) rmSync(path, { force: true });
+    if (total > maxBytes && path !== file) rmSync(path, { force: true });
   }
 }
 

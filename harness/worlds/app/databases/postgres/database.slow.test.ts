@@ -132,11 +132,11 @@ describe("a connection", () => {
   });
 
   it("gets its chance from the seed", () => {
-    const drawn = (seed: number): string[] => {
+    const generate = (seed: number): string[] => {
       const db = fresh(seed);
       return ["a", "b"].map((node) => db.send(node, "select gen_random_uuid(), random()").slice(3));
     };
-    const [first, other, again] = [drawn(1), drawn(2), drawn(1)];
+    const [first, other, again] = [generate(1), generate(2), generate(1)];
     expect(again).toEqual(first);
     expect(new Set([...first, ...other]).size).toBe(4);
   });

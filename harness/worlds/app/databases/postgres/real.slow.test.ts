@@ -88,26 +88,26 @@ describe.skipIf(!existsSync(join(bin, "postgres")))("against a real PostgreSQL, 
     const seen = { waits: 0, deadlocks: 0, conflicts: 0 };
     for (let seed = 1; seed <= Number(process.env["SEEDQUAKE_SEEDS"] ?? 8); seed++) {
       let state = seed;
-      const draw = (n: number): number => {
+      const nextRandom = (n: number): number => {
         state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
         return (state >>> 12) % n;
       };
       const statement = (i: number): string =>
         [
-          `update account set balance = balance * 2 % 1009 + ${i} where id = ${1 + draw(3)} returning balance`,
-          `select * from account where id = ${1 + draw(3)} for update`,
-          `insert into once values (${draw(2)}, ${i}) on conflict (k) do update set who = once.who + 1 returning who`,
+          `update account set balance = balance * 2 % 1009 + ${i} where id = ${1 + nextRandom(3)} returning balance`,
+          `select * from account where id = ${1 + nextRandom(3)} for update`,
+          `insert into once values (${nextRandom(2)}, ${i}) on conflict (k) do update set who = once.who + 1 returning who`,
           "select * from account order by id limit 1 for update skip locked",
           "select sum(balance) from account",
-        ][draw(5)]!;
+        ][nextRandom(5)]!;
       const ours = fresh(seed);
       await judge.ask(`drop table if exists account, once; ${schema}`);
       const plans = names.map((): string[] => []);
       const open = new Set<number>();
       for (let step = 0; step < 50 || plans.some(({ length }) => length > 0); step++) {
         const free = [...names.keys()].filter((i) => !open.has(i) && (step < 50 || plans[i]!.length > 0));
-        const i = free[draw(free.length)]!;
-        const level = ["read committed", "read committed", "repeatable read", "serializable"][draw(4)];
+        const i = free[nextRandom(free.length)]!;
+        const level = ["read committed", "read committed", "repeatable read", "serializable"][nextRandom(4)];
         if (plans[i]!.length === 0) plans[i] = [`begin isolation level ${level}`, statement(i), statement(i), "commit"];
         // A real server wakes several waiters in an order of its own, so at most two wait: enough for a deadlock.
         const isSafe = open.size === 0 || plans[i]!.length === 1 || !/^(?:update|insert|select \*)/.test(plans[i]![0]!);
@@ -129,8 +129,8 @@ describe.skipIf(!existsSync(join(bin, "postgres")))("against a real PostgreSQL, 
         const ended = [...open].filter((one) => !real[one]!.isBusy);
         const theirs = ended.map((one) => `${names[one]}: ${inWords(real[one]!.said)}`).sort();
         for (const one of ended) open.delete(one);
-        const answers = ours.send(names[i]!, sql, 5).split(" | ").filter(Boolean).sort();
-        expect(answers, `seed ${seed}, step ${step}, ${names[i]}: ${sql}`).toEqual(theirs);
+        const responses = ours.send(names[i]!, sql, 5).split(" | ").filter(Boolean).sort();
+        expect(responses, `seed ${seed}, step ${step}, ${names[i]}: ${sql}`).toEqual(theirs);
         seen.waits += Number(open.has(i));
         seen.deadlocks += Number(theirs.join().includes("40P01"));
         seen.conflicts += Number(theirs.join().includes("40001"));

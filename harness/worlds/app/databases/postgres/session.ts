@@ -40,7 +40,7 @@ export class Session implements Listener {
   private readonly reader = new StatementReader();
   private rest: Buffer = Buffer.alloc(0);
   private readonly queue: Buffer[] = [];
-  private answers: Buffer[] = [];
+  private responses: Buffer[] = [];
   private isGreeting = true;
   private hasHungUp = false;
   private blockers = "";
@@ -125,7 +125,7 @@ export class Session implements Listener {
   }
 
   said(bytes: Buffer): void {
-    for (const one of this.reader.answered(bytes)) this.answers.push(one);
+    for (const one of this.reader.answered(bytes)) this.responses.push(one);
   }
 
   waits({ blockers, lockOn }: Wait): void {
@@ -166,11 +166,11 @@ export class Session implements Listener {
   }
 
   private send(): void {
-    if (this.answers.length === 0) return;
-    const answers = this.isGreeting ? greetingOf(this.answers, this.backend!.pid) : this.answers;
+    if (this.responses.length === 0) return;
+    const responses = this.isGreeting ? greetingOf(this.responses, this.backend!.pid) : this.responses;
     this.isGreeting = false;
-    this.answers = [];
-    this.client.send(Buffer.concat(answers));
+    this.responses = [];
+    this.client.send(Buffer.concat(responses));
   }
 }
 

@@ -20,7 +20,7 @@ export type Reads = readonly (readonly [question: string, digest: string])[];
 function inputsOf({ program, disk }: BundledRole) {
   const packed = JSON.parse(program.text) as PackedProgram;
   const [code, image] = [new Code(packed, ownGlobals), makeImage(usualFolders, decodeFiles(disk.text))];
-  const answerTo = (question: Question): string | Buffer | undefined => {
+  const responseTo = (question: Question): string | Buffer | undefined => {
     switch (question[0]) {
       case "resolve":
         return code.find(question[1], question[2], question[3]);
@@ -38,7 +38,7 @@ function inputsOf({ program, disk }: BundledRole) {
   };
   const digestOf = (question: string): string =>
     createHash("sha1")
-      .update(answerTo(JSON.parse(question) as Question) ?? "\0")
+      .update(responseTo(JSON.parse(question) as Question) ?? "\0")
       .digest("base64");
   return { packed, image, digestOf };
 }

@@ -21,7 +21,7 @@ const spareBackends = 12;
 /** Constants end a little before the first byte that a start changes. */
 const marginBytes = 128 << 10;
 
-export interface Answer {
+export interface WorkshopResponse {
   readonly rows: readonly (readonly (string | undefined)[])[];
   /** The first error, and how many queries had ended before it. */
   readonly problem: Problem | undefined;
@@ -69,7 +69,7 @@ export class Workshop {
   }
 
   /** Sends SQL or messages over a new connection, and lets time pass until it has answered. */
-  ask(messages: readonly Buffer[] | string): Answer {
+  ask(messages: readonly Buffer[] | string): WorkshopResponse {
     const said: Buffer[] = [];
     const session = this.database.connect({ node: "", send: (bytes) => said.push(bytes), close() {}, statement() {} });
     session.receive(
@@ -78,10 +78,12 @@ export class Workshop {
     session.hangUp();
     for (let next = this.database.settle(); !session.isOver && Number.isFinite(next); next = this.database.settle())
       this.elapsedMs = next;
-    const [answers] = split(Buffer.concat(said));
-    const error = answers.find((one) => letterOf(one) === "E");
-    const rows = answers.filter((one) => letterOf(one) === "D").map((one) => valuesAt(one, 5).map((value) => value?.toString()));
-    const ready = answers.slice(0, error && answers.indexOf(error)).filter((one) => letterOf(one) === "Z");
+    const [responses] = split(Buffer.concat(said));
+    const error = responses.find((one) => letterOf(one) === "E");
+    const rows = responses
+      .filter((one) => letterOf(one) === "D")
+      .map((one) => valuesAt(one, 5).map((value) => value?.toString()));
+    const ready = responses.slice(0, error && responses.indexOf(error)).filter((one) => letterOf(one) === "Z");
     return { rows, problem: error && problemOf(error), failed: Math.max(0, ready.length - 1) };
   }
 

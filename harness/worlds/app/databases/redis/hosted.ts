@@ -1,7 +1,7 @@
 /** Redis as a process of a simulated machine: on its TCP, its disk and its clocks. */
 
 import { DiskError } from "../../../../protocol.ts";
-import { CannotHostError } from "../../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../../sim/contract/violation.ts";
 import type { AppProcess } from "../../app-process.ts";
 import type { RedisOptions } from "../../define.ts";
 import { FileError } from "../../kernel/files.ts";

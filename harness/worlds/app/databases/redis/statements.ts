@@ -8,7 +8,7 @@ import { formatScore } from "./numbers.ts";
 import { errorOf, type Reply } from "./resp.ts";
 import type { Statement } from "./server.ts";
 
-const [longestText, longestWord, longestResult, mostWords] = [300, 60, 90, 30];
+const [longestText, longestWord, longestResult, maxWords] = [300, 60, 90, 30];
 
 function wordText(word: string): string {
   const bytes = Buffer.from(word, "latin1");
@@ -20,7 +20,7 @@ function wordText(word: string): string {
 function replyText(reply: Reply): string {
   if (reply === null) return "nil";
   if (typeof reply !== "object") return typeof reply === "string" ? wordText(reply) : String(reply);
-  if (Array.isArray(reply)) return `[${reply.slice(0, mostWords).map(replyText).join(", ")}]`;
+  if (Array.isArray(reply)) return `[${reply.slice(0, maxWords).map(replyText).join(", ")}]`;
   if (reply.kind === "null-array") return "nil";
   if (reply.kind === "double") return formatScore(reply.value);
   return "text" in reply ? reply.text : replyText(reply.items as Reply[]);
@@ -35,7 +35,7 @@ function countValues(reply: Reply): number {
 }
 
 export function describe({ request, keys, reply, hasWritten }: Statement): Omit<Stated, "from" | "connection"> {
-  const [verb, ...args] = request.slice(0, mostWords).map((word, i) => (i === 0 ? wordText(word).toUpperCase() : wordText(word)));
+  const [verb, ...args] = request.slice(0, maxWords).map((word, i) => (i === 0 ? wordText(word).toUpperCase() : wordText(word)));
   // A script's digest or its first comment would fill the line.
   if (verb!.startsWith("EVAL") && (request[1]?.length ?? 0) >= 40)
     args[0] = (verb!.startsWith("EVALSHA") ? args[0]! : sha1(request[1]!)).slice(0, 7);
@@ -49,6 +49,6 @@ export function describe({ request, keys, reply, hasWritten }: Statement): Omit<
     verb: verb!,
     text: cut([verb, ...args].join(" "), longestText),
     ...(error === undefined ? outcome : { error: cut(error, longestText) }),
-    ...(keys.length === 0 ? {} : { [hasWritten ? "writes" : "reads"]: keys.slice(0, mostWords).map(wordText) }),
+    ...(keys.length === 0 ? {} : { [hasWritten ? "writes" : "reads"]: keys.slice(0, maxWords).map(wordText) }),
   };
 }

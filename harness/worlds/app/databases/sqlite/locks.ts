@@ -16,7 +16,7 @@ export function newHolder(): Holder {
 /** Raises a connection's lock on the file. False if `others` are in the way. */
 export function lockFile(holder: Holder, others: readonly Holder[], wanted: number): boolean {
   if (holder.level >= wanted) return true;
-  const highest = others.reduce((most, other) => Math.max(most, other.level), 0);
+  const highest = others.reduce((max, other) => Math.max(max, other.level), 0);
   if (highest >= (wanted === level.shared ? level.pending : level.reserved)) return false;
   if (wanted === level.exclusive && highest === level.shared) {
     // A writer that waits for readers keeps new ones out.

@@ -31,7 +31,7 @@ function run(proc: AppProcess, sql: string): readonly [status: number, body: obj
   return result;
 }
 
-export function answerSql(proc: AppProcess, request: IncomingMessage, response: ServerResponse): void {
+export function handleSqlRequest(proc: AppProcess, request: IncomingMessage, response: ServerResponse): void {
   let sql = "";
   request.setEncoding("utf8").on("data", (part: string) => {
     sql += part;

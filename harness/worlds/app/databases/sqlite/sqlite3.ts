@@ -42,7 +42,7 @@ export function makeSqlite3(proc: AppProcess): object {
     if (callback === undefined) emit(self, "error", error);
     else callback.call(self, error);
   };
-  const answer = (self: object, callback: Callback | undefined, outcome: unknown): void => {
+  const respond = (self: object, callback: Callback | undefined, outcome: unknown): void => {
     if (outcome instanceof Failure) fail(self, callback, outcome);
     else callback?.call(self, null);
   };
@@ -60,7 +60,7 @@ export function makeSqlite3(proc: AppProcess): object {
         () => new Connection(proc, filename, mode, defaults),
         (outcome) => {
           if (outcome instanceof Connection) scheduler.connection = outcome;
-          answer(this, callbackOf(rest[0]), outcome);
+          respond(this, callbackOf(rest[0]), outcome);
           if (this.open) emit(this, "open");
         },
       );
@@ -86,7 +86,7 @@ export function makeSqlite3(proc: AppProcess): object {
           },
           (outcome) => {
             if (connection.at === 0) scheduler.connection = undefined;
-            answer(this, callback, outcome);
+            respond(this, callback, outcome);
             if (!this.open) emit(this, "close");
           },
         ),
@@ -98,7 +98,7 @@ export function makeSqlite3(proc: AppProcess): object {
       return this.#schedule(true, callback, (connection) =>
         this.#scheduler.inPool(
           (earlier) => connection.exec(earlier?.rest ?? sql, (statement) => this.#scheduler.trace?.(statement.expandedSql)),
-          (outcome) => answer(this, callback, outcome),
+          (outcome) => respond(this, callback, outcome),
         ),
       );
     }
@@ -169,7 +169,7 @@ export function makeSqlite3(proc: AppProcess): object {
           () => connection.prepare(sql),
           (outcome) => {
             if (!(outcome instanceof Failure)) this.#prepared = outcome.statement;
-            answer(this, callback, outcome);
+            respond(this, callback, outcome);
           },
           (outcome) => this.#goOn(outcome instanceof Failure ? "failed" : "free"),
         );

@@ -11,7 +11,7 @@ type TableName = (database: string, collection: string) => string;
 export class MongoConversation implements Conversation {
   private readonly tableName: TableName;
   private readonly asked = new Messages(messageLength);
-  private readonly answered = new Messages(messageLength);
+  private readonly responses = new Messages(messageLength);
   /** A driver sends nothing more on a connection until it has its reply. */
   private running: MongoCommand | undefined;
 
@@ -38,9 +38,9 @@ export class MongoConversation implements Conversation {
   }
 
   fromServer(chunk: Buffer): readonly ServerPiece[] {
-    this.answered.add(chunk);
+    this.responses.add(chunk);
     const pieces: ServerPiece[] = [];
-    for (let bytes = this.answered.next(); bytes !== undefined; bytes = this.answered.next()) {
+    for (let bytes = this.responses.next(); bytes !== undefined; bytes = this.responses.next()) {
       const { running } = this;
       this.running = undefined;
       if (running === undefined) pieces.push({ bytes });

@@ -14,7 +14,7 @@ export class MysqlConversation implements Conversation {
   private readonly tablesOf: TablesOf;
   private readonly reader = new MysqlReader();
   private readonly asked = new Messages(messageLength);
-  private readonly answered = new Messages(messageLength);
+  private readonly responses = new Messages(messageLength);
   private running: (ReturnType<TablesOf> & { readonly verb: string }) | undefined;
   /** What the open transaction has written. With autocommit off, no BEGIN tells anybody else that there is one. */
   private readonly written = new Set<string>();
@@ -43,10 +43,10 @@ export class MysqlConversation implements Conversation {
   }
 
   fromServer(chunk: Buffer): readonly ServerPiece[] {
-    this.answered.add(chunk);
+    this.responses.add(chunk);
     const pieces: ServerPiece[] = [];
     let messages: Buffer[] = [];
-    for (let bytes = this.answered.next(); bytes !== undefined; bytes = this.answered.next()) {
+    for (let bytes = this.responses.next(); bytes !== undefined; bytes = this.responses.next()) {
       messages.push(bytes);
       const result = this.reader.answered(bytes);
       if (result === undefined) continue;

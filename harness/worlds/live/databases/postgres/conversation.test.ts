@@ -100,8 +100,8 @@ it("finds one statement and one outcome wherever the bytes are split", () => {
     expect(pieces.map(lettersOf).join("")).toBe("PBEH");
     expect(pieces.flatMap(({ statement }) => statement?.description.text ?? [])).toEqual(["DELETE FROM wallets"]);
     const cut = at % response.length;
-    const answered = [response.subarray(0, cut), response.subarray(cut)].flatMap((part) => conversation.fromServer(part));
-    expect(answered.flatMap(({ outcome }) => outcome ?? [])).toMatchObject([{ rowCount: 2, writes: ["wallets"] }]);
+    const responses = [response.subarray(0, cut), response.subarray(cut)].flatMap((part) => conversation.fromServer(part));
+    expect(responses.flatMap(({ outcome }) => outcome ?? [])).toMatchObject([{ rowCount: 2, writes: ["wallets"] }]);
   }
 });
 

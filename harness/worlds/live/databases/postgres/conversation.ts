@@ -30,7 +30,7 @@ export class PostgresConversation implements Conversation {
   private readonly reader = new StatementReader(integerOf);
   private phase: "startup" | "negotiation" | "messages" = "startup";
   private readonly asked = new Messages((bytes) => (this.phase === "messages" ? messageLength : startupLength)(bytes));
-  private readonly answered = new Messages(messageLength);
+  private readonly responses = new Messages(messageLength);
   private readonly queue: Buffer[] = [];
   /** The SQL of prepared statements and of portals, by their names. */
   private readonly prepared = new Map<string, string>();
@@ -95,8 +95,8 @@ export class PostgresConversation implements Conversation {
     }
     const pieces: ServerPiece[] = [];
     const messages: Buffer[] = [];
-    this.answered.add(bytes);
-    for (const one of this.answered.all()) {
+    this.responses.add(bytes);
+    for (const one of this.responses.all()) {
       this.reader.answered(one);
       const letter = letterOf(one);
       const { running, awaitsReady } = this;

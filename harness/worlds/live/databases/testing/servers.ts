@@ -103,14 +103,14 @@ export async function startProxy(port: number, converse: () => Conversation) {
         near.destroy();
       }
     };
-    const answer = (part: Buffer): void => {
+    const respond = (part: Buffer): void => {
       for (const { bytes, outcome } of conversation.fromServer(part)) {
         if (outcome !== undefined) Object.assign(running!, outcome);
         near.write(bytes);
       }
     };
     near.on("data", inParts(conversation.fromClient.bind(conversation)));
-    far.on("data", inParts(answer));
+    far.on("data", inParts(respond));
     for (const socket of [near, far]) socket.on("error", () => {}).on("close", () => [near, far].map((one) => one.destroy()));
   });
   return { port: await serve(server.unref(), 0), seen, errors };

@@ -1,7 +1,7 @@
 /** One instance of PGlite's binary, with the system around it: files, clocks, chance, sockets and waiting. Any number of servers run in it. */
 
 import { createHash } from "node:crypto";
-import { CannotHostError } from "../../../../../sim/contract/breach.ts";
+import { CannotHostError } from "../../../../../sim/contract/violation.ts";
 import { type Image, imageOf } from "../../../image.ts";
 import { message, startup } from "../wire.ts";
 import { type DataFiles, dataFolder } from "./data-files.ts";
@@ -408,7 +408,7 @@ export class Engine {
         this.exports.procsignal_sigusr1_handler(0);
         return -errorNumbers.EINTR;
       },
-      __syscall_recvfrom: (_socket: number, at: number, most: number) => {
+      __syscall_recvfrom: (_socket: number, at: number, max: number) => {
         if (this.turns.recorded("input", () => this.backend.input.length === 0)) {
           // main() gives control back only at a Terminate. An end of input would do too, but would hold off cancelling for good.
           if (this.isInMain) {
@@ -421,7 +421,7 @@ export class Engine {
           }
         }
         return this.turns.recorded("receive", () => {
-          const part = this.backend.input.subarray(0, most);
+          const part = this.backend.input.subarray(0, max);
           this.backend.input = this.backend.input.subarray(part.length);
           this.turns.give(at, part);
           return part.length;

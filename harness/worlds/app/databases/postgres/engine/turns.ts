@@ -16,7 +16,7 @@ export interface Saved extends Snapshot {
 }
 
 /** What the system answered to one call, or for a wait the shared memory at its end. */
-interface Answer {
+interface CallResult {
   readonly name: string;
   readonly result?: unknown;
   readonly gave?: readonly (readonly [at: number, bytes: Uint8Array])[];
@@ -28,7 +28,7 @@ interface Turn {
   readonly work: () => void;
   /** Absent if it goes on from the turn before. */
   readonly from: Saved | undefined;
-  readonly answers: Answer[];
+  readonly answers: CallResult[];
 }
 
 /** Turns that followed each other, and the shared memory before them. That is absent if the first turn makes it. */
@@ -52,7 +52,7 @@ export interface Group {
 }
 
 /** The beginning of main(), up to the point at which a new process can branch off. */
-export type Prefix = readonly Answer[];
+export type Prefix = readonly CallResult[];
 
 const unwinds = Symbol("the process waits");
 const stackBytes = 8 << 20;

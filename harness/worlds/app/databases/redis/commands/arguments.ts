@@ -13,9 +13,9 @@ export function long(text: string, complaint = "value is not an integer or out o
 /** An index or a count, where the last digits of a huge one do not matter. */
 export const integer = (text: string, complaint?: string): number => Number(long(text, complaint));
 
-export function atLeast(least: number, text: string, complaint: string): number {
+export function atLeast(min: number, text: string, complaint: string): number {
   const value = integer(text, complaint);
-  return value < least ? refuse(complaint) : value;
+  return value < min ? refuse(complaint) : value;
 }
 
 export const positive = (text: string): number => atLeast(0, text, "value is out of range, must be positive");

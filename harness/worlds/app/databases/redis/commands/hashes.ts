@@ -58,9 +58,9 @@ export const hashCommands: Commands = {
     const count = integer(text ?? "1");
     if (args.length > 3) syntaxError();
     if (option !== undefined) oneOf(option, "withvalues");
-    const drawn = sample(call, [...call.db.open("hash", key)], count);
-    if (text === undefined) return drawn[0]?.[0] ?? null;
-    return option === undefined ? drawn.map(([field]) => field) : pairs(drawn);
+    const sampled = sample(call, [...call.db.open("hash", key)], count);
+    if (text === undefined) return sampled[0]?.[0] ?? null;
+    return option === undefined ? sampled.map(([field]) => field) : pairs(sampled);
   }),
   hscan: reads(-3, ({ db }, [key, cursor, ...words]) => {
     cursorOf(cursor);

@@ -63,17 +63,17 @@ export const setCommands: Commands = {
     if (args.length > 2) syntaxError();
     const [key, text] = args;
     const count = positive(text ?? "1");
-    const drawn = sample(call, listed(call.db.open("set", key)), count);
+    const sampled = sample(call, listed(call.db.open("set", key)), count);
     // A server that applies the log would draw other members.
-    if (remove(call, key, drawn) > 0) call.logAs = ["srem", key, ...drawn];
-    return text === undefined ? (drawn[0] ?? null) : set(drawn);
+    if (remove(call, key, sampled) > 0) call.logAs = ["srem", key, ...sampled];
+    return text === undefined ? (sampled[0] ?? null) : set(sampled);
   }),
   srandmember: reads(-2, (call, args) => {
     if (args.length > 2) syntaxError();
     const [key, text] = args;
     const count = integer(text ?? "1");
-    const drawn = sample(call, listed(call.db.open("set", key)), count);
-    return text === undefined ? (drawn[0] ?? null) : drawn;
+    const sampled = sample(call, listed(call.db.open("set", key)), count);
+    return text === undefined ? (sampled[0] ?? null) : sampled;
   }),
   ...combining("inter"),
   ...combining("union"),

@@ -245,8 +245,8 @@ export const sortedSetCommands: Commands = {
     const count = integer(text ?? "1");
     if (args.length > 3) syntaxError();
     if (option !== undefined) oneOf(option, "withscores");
-    const drawn = sample(call, call.db.open("zset", key).sorted, count);
-    return text === undefined ? (drawn[0]?.[0] ?? null) : listed(drawn, option !== undefined);
+    const sampled = sample(call, call.db.open("zset", key).sorted, count);
+    return text === undefined ? (sampled[0]?.[0] ?? null) : listed(sampled, option !== undefined);
   }),
   zscan: reads(-3, ({ db }, [key, cursor, ...words]) => {
     cursorOf(cursor);

@@ -11,7 +11,7 @@ function toJson(value: Value, depth: number): string {
   if (depth > 1000) fail(`Cannot serialise, excessive nesting (${depth})`);
   const entries = value.entries();
   if (entries.length > 0 && entries.every(([key]) => Number.isInteger(key) && (key as number) > 0)) {
-    const length = entries.reduce((most, [key]) => Math.max(most, key as number), 0);
+    const length = entries.reduce((max, [key]) => Math.max(max, key as number), 0);
     if (length > 10 && length > 2 * entries.length) fail("Cannot serialise table: excessively sparse array");
     return `[${Array.from({ length }, (_, i) => toJson(value.get(i + 1), depth + 1))}]`;
   }

@@ -14,9 +14,9 @@ type Get<T = Value> = (frame: Frame) => T;
 /** A statement gives the values of a `return`, "break", or nothing. */
 type Step = Get<Value[] | "break" | undefined>;
 
-const mostSteps = 20_000_000;
+const maxSteps = 20_000_000;
 /** Lua allows about 20,000 nested calls. Ours lie on the stack of JavaScript, whose end differs from run to run and must not be reached. */
-const mostDepth = 200;
+const maxDepth = 200;
 const lineOf = (node: Node): number => node.loc!.start.line;
 const endOf = (node: Node): number => (node as Node & { readonly range: [number, number] }).range[1];
 const handler = (value: Value, event: string): Value => (value instanceof Table ? value.meta?.get(event) : undefined);
@@ -86,7 +86,7 @@ class Compiler {
     const isDone = until && this.one(until);
     this.names.length = length;
     return (frame) => {
-      if (++running.steps > mostSteps) notModelled(`a script that runs for more than ${mostSteps} steps`);
+      if (++running.steps > maxSteps) notModelled(`a script that runs for more than ${maxSteps} steps`);
       for (const step of steps) {
         const result = step(frame);
         if (result !== undefined) return result;
@@ -191,7 +191,7 @@ class Compiler {
       return (args) => {
         const frame = { cells: captured.slice(), rest: args.slice(names.length), globals };
         try {
-          if (++running.depth > mostDepth) fail("stack overflow");
+          if (++running.depth > maxDepth) fail("stack overflow");
           return (bind(frame, args) ?? run(frame) ?? []) as Value[];
         } finally {
           running.depth--;

@@ -59,9 +59,9 @@ function format(given: Given): string {
 }
 
 function substitute(given: Given): Value[] {
-  const [text, pattern, by, most] = [given.string(0), given.string(1), given.all[2], given.number(3, Infinity)];
+  const [text, pattern, by, max] = [given.string(0), given.string(1), given.all[2], given.number(3, Infinity)];
   let [result, copied, count] = ["", 0, 0];
-  for (let from = 0; count < most && !(count > 0 && pattern.startsWith("^")); count++) {
+  for (let from = 0; count < max && !(count > 0 && pattern.startsWith("^")); count++) {
     const found = match(text, pattern, from);
     if (found === undefined) break;
     const { start, end, values } = found;

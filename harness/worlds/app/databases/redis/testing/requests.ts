@@ -38,16 +38,17 @@ const forms =
   xpending X G; xclaim X G V 0 I force? justid?; xautoclaim X G V 0 J count,N?; xinfo groups X; multi; exec; exec; exec; discard; watch K;
   unwatch; ping V?; echo V; dbsize; publish V V; nonsense V`.split(/;\s+/);
 
-export function randomRequests(draw: (limit: number) => number, count: number): string[][] {
-  const pick = (items: readonly string[]): string => items[draw(items.length)]!;
+export function randomRequests(nextRandom: (limit: number) => number, count: number): string[][] {
+  const pick = (items: readonly string[]): string => items[nextRandom(items.length)]!;
   return Array.from({ length: count }, () => {
     const request = pick(forms)
       .split(" ")
-      .filter((part) => !part.endsWith("?") || draw(3) === 0)
+      .filter((part) => !part.endsWith("?") || nextRandom(3) === 0)
       .flatMap((part) => pick(part.replace("?", "").split("|")).split(","))
       .map((word) => pick((words[word] ?? word).split(" ")));
     const first = /^x(?:group|info)$/.test(request[0]!) ? 2 : 1;
-    if (draw(8) === 0) request.splice(first + draw(request.length), draw(2), ...(draw(2) === 0 ? ["oops"] : []));
+    if (nextRandom(8) === 0)
+      request.splice(first + nextRandom(request.length), nextRandom(2), ...(nextRandom(2) === 0 ? ["oops"] : []));
     return request;
   });
 }

@@ -25,7 +25,7 @@ interface Draft {
 }
 
 /** A history of a correct object, then falsified. */
-export function drawHistory({ model, input, answer }: Subject, random: Chance, shape: Shape): readonly Operation<Input>[] {
+export function generateHistory({ model, input, answer }: Subject, random: Chance, shape: Shape): readonly Operation<Input>[] {
   const states = new Map<string, unknown>();
   const all: Draft[] = [];
   const open: (Draft | undefined)[] = new Array(shape.processes).fill(undefined);
@@ -94,9 +94,9 @@ function falsifyReads(steps: unknown, others: unknown, random: Chance): unknown 
 
 /** Gives an operation the answer of another of its kind, or moves it, with the processes renamed where they collide. */
 function falsifyOperation(all: readonly Draft[], random: Chance): void {
-  const answered = all.filter(({ outcome }) => outcome === "ok");
-  if (answered.length < 2) return;
-  const liar = pickOne(random, answered);
+  const succeeded = all.filter(({ outcome }) => outcome === "ok");
+  if (succeeded.length < 2) return;
+  const liar = pickOne(random, succeeded);
   if (liar.input.f === "acquire" || liar.input.f === "release") {
     liar.input = { ...liar.input, f: liar.input.f === "acquire" ? "release" : "acquire" };
     return;
@@ -104,7 +104,7 @@ function falsifyOperation(all: readonly Draft[], random: Chance): void {
   if (random(3) > 0) {
     const other = pickOne(
       random,
-      answered.filter(({ input }) => input.f === liar.input.f),
+      succeeded.filter(({ input }) => input.f === liar.input.f),
     );
     const { output } = other;
     if (liar.input.f === "txn") {

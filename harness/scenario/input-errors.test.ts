@@ -27,14 +27,14 @@ const texts = [
 /** The same scenario, or a message: at which line, and what it must contain. */
 type Expected = "the same" | { readonly line: number; readonly names: string };
 
-interface Mistake {
+interface InputError {
   readonly text: string;
   readonly expected: Expected;
 }
 
 type Next = (below: number) => number;
 /** Makes one mistake; undefined when the file has no place for it. */
-type Maker = (text: string, next: Next) => Mistake | undefined;
+type Maker = (text: string, next: Next) => InputError | undefined;
 
 function lineAt(text: string, index: number): number {
   return text.slice(0, index).split("\n").length;
@@ -47,7 +47,7 @@ function replaced(
   next: Next,
   /** `below`: how many lines further down the mistake shows. */
   change: (found: string) => { readonly by: string; readonly names?: string; readonly below?: number } | undefined,
-): Mistake | undefined {
+): InputError | undefined {
   const places = [...text.matchAll(place)];
   if (places.length === 0) return undefined;
   const found = places[next(places.length)]!;
@@ -167,7 +167,7 @@ function comparable(scenarios: readonly Scenario[]): string {
 }
 
 /** What is wrong with the answer to a mistake; undefined when it is as expected. */
-function complaint({ text, expected }: Mistake, original: string): string | undefined {
+function complaint({ text, expected }: InputError, original: string): string | undefined {
   try {
     const scenarios = comparable(loadScenarios(text, "x.yaml", catalogue));
     if (expected !== "the same") return `loads, though ${expected.names} was expected`;
@@ -188,11 +188,11 @@ test("has the stated result, whatever file and place it is made in", () => {
     for (let made = 0, tries = 0; made < 6; tries++) {
       expect(tries, `${name}: no place for it`).toBeLessThan(200);
       const original = texts[next(texts.length)]!;
-      const mistake = make(original, next);
-      if (mistake === undefined) continue;
+      const error = make(original, next);
+      if (error === undefined) continue;
       made++;
-      const found = complaint(mistake, original);
-      if (found !== undefined) wrong.push(`${name}: ${found}\n${mistake.text}`);
+      const found = complaint(error, original);
+      if (found !== undefined) wrong.push(`${name}: ${found}\n${error.text}`);
     }
   }
   expect(wrong).toEqual([]);

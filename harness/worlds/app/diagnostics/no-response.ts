@@ -47,7 +47,7 @@ export function noteReceived(proc: AppProcess, response: ServerResponse): void {
   watch.open.set(response, { proc, request, client, url, line, receivedAtUs: watch.cluster.nowUs });
 }
 
-export function noteAnswered(response: ServerResponse): void {
+export function recordResponse(response: ServerResponse): void {
   watch?.open.delete(response);
 }
 

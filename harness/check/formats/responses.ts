@@ -12,19 +12,21 @@ const words: ReadonlyMap<string, boolean> = new Map([
 ]);
 
 /** The answer that means no in a history, next to true and false: 0 (and 1 means yes), or null (and "OK" means yes), as in Redis. */
-export type NegativeAnswer = 0 | null;
+export type NegativeResponse = 0 | null;
 
 /** The answer to an operation that may be refused. A word that only repeats what was asked stays a word. */
-export function normalizeYesOrNo(answer: unknown, asked: unknown, no: NegativeAnswer | undefined): unknown {
-  if (answer === no) return false;
-  if (answer === asked) return answer;
-  if (typeof answer === "string") return words.get(answer.trim().toLowerCase()) ?? answer;
-  return no === 0 && answer === 1 ? true : answer;
+export function normalizeYesOrNo(response: unknown, asked: unknown, no: NegativeResponse | undefined): unknown {
+  if (response === no) return false;
+  if (response === asked) return response;
+  if (typeof response === "string") return words.get(response.trim().toLowerCase()) ?? response;
+  return no === 0 && response === 1 ? true : response;
 }
 
 /** True when all are null or "OK", and both occur. */
-export function isNullOrOk(answers: readonly unknown[]): boolean {
-  return answers.includes(null) && answers.includes("OK") && answers.every((answer) => answer === null || answer === "OK");
+export function isNullOrOk(responses: readonly unknown[]): boolean {
+  return (
+    responses.includes(null) && responses.includes("OK") && responses.every((response) => response === null || response === "OK")
+  );
 }
 
 /** Makes equal objects one object, for the models compare values with `===`. */

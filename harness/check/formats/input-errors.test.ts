@@ -57,13 +57,13 @@ function history(model: string, seed: number, isWrong: boolean): { readonly even
   };
 }
 
-interface Mistake {
+interface InputError {
   readonly text: string | Uint8Array;
   /** The verdict of the history without the mistake, or a part of the sentence that refuses it. */
   readonly expected: "the same" | RegExp;
 }
 
-const lined = (events: readonly object[]): Mistake["text"] => asJsonLines(events);
+const lined = (events: readonly object[]): InputError["text"] => asJsonLines(events);
 
 function misspelt(word: string, random: Chance): string {
   const at = 1 + random(word.length - 1);
@@ -81,7 +81,7 @@ function renamed(event: Record<string, unknown>, from: string, to: string): obje
 const place = (at: number): string => `^${at + 1}: `;
 
 /** By what was done to the file. */
-const mistakes: Readonly<Record<string, (events: readonly Timed[], random: Chance) => Mistake | undefined>> = {
+const errors: Readonly<Record<string, (events: readonly Timed[], random: Chance) => InputError | undefined>> = {
   "a line stands twice": (events, random) => {
     const at = random(events.length);
     const what = events[at]!.type === "invoke" ? "to return first" : "expected an open invoke of";
@@ -218,7 +218,7 @@ function withCell(
 const [KEY, CALL, RETURN] = [2, 5, 6];
 
 /** The same for tables, where a row is a whole operation. */
-const tableMistakes: Readonly<Record<string, (rows: readonly (readonly string[])[], random: Chance) => Mistake | undefined>> = {
+const tableErrors: Readonly<Record<string, (rows: readonly (readonly string[])[], random: Chance) => InputError | undefined>> = {
   "its rows are sorted by another column": ([header, ...rows], random) => {
     const by = random(header!.length);
     return { text: joined([header!, ...rows.toSorted((a, b) => (a[by]! < b[by]! ? -1 : 1))]), expected: "the same" };
@@ -282,8 +282,8 @@ function outcome(text: string | Uint8Array, model: string): string {
 
 describe("a mistake in a history", () => {
   it.each([
-    ...Object.entries(mistakes),
-    ...Object.entries(tableMistakes).map(
+    ...Object.entries(errors),
+    ...Object.entries(tableErrors).map(
       ([what, make]) =>
         [`in a table: ${what}`, (events: readonly Timed[], random: Chance) => make(table(events), random)] as const,
     ),
@@ -291,9 +291,9 @@ describe("a mistake in a history", () => {
     for (const [nth, model] of names.entries()) {
       for (let seed = 1; seed <= each; seed++) {
         const { events, verdict } = history(model, 100 * nth + seed, seed % 2 === nth % 2);
-        const mistake = make(events, chance(1000 * nth + seed));
-        if (mistake === undefined) continue;
-        const { text, expected } = mistake;
+        const error = make(events, chance(1000 * nth + seed));
+        if (error === undefined) continue;
+        const { text, expected } = error;
         const found = outcome(text, model);
         const context = `${model}, seed ${seed}:\n${text.toString().slice(0, 3000)}`;
         if (expected === "the same") expect(found, context).toBe(verdict);

@@ -4,7 +4,7 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
 
 /** Finds statements after which their sender stopped, or their connection did, before any data came back on it. Inside a transaction only COMMIT counts. */
-export function findLostAnswers(trace: readonly TraceRecord[]): (statement: RecordOf<"statement">) => boolean {
+export function findLostResponses(trace: readonly TraceRecord[]): (statement: RecordOf<"statement">) => boolean {
   // The trace of real processes has no deliveries, so it does not show which responses arrived.
   if (!trace.some(({ kind }) => kind === "deliver")) return () => false;
   const lost = new Set<number>();

@@ -10,7 +10,7 @@ export class ContractError extends Error {}
 /** A hosted app needs what no simulated process can have. The run ends without a verdict, and the message is its sentence. */
 export class CannotHostError extends Error {}
 
-export interface Breach {
+export interface ContractViolation {
   readonly sentence: string;
   /** Names what is wrong, and stays when the sentence is reworded. */
   readonly code: string;
@@ -22,7 +22,7 @@ export interface Breach {
 const frozen = /read only property|not extensible|Cannot delete property|Cannot add property|Cannot redefine property/;
 
 /** `handler`: the label of the one that threw. `isProcess`: the node is a hosted program, whose author knows nothing of handlers. */
-export function breachFromError(node: string, handler: string, error: unknown, isProcess = false): Breach {
+export function violationFromError(node: string, handler: string, error: unknown, isProcess = false): ContractViolation {
   const site = siteOf(error);
   const where = site === undefined ? {} : { where: site };
   const text = error instanceof Error ? error.message : String(error);
@@ -52,7 +52,7 @@ export function breachFromError(node: string, handler: string, error: unknown, i
 }
 
 /** A handler returned `result`, which is not undefined. */
-export function breachFromResult(node: string, handler: string, result: unknown): Breach {
+export function violationFromResult(node: string, handler: string, result: unknown): ContractViolation {
   const promise = typeof result === "object" && result !== null && typeof (result as { then?: unknown }).then === "function";
   // Otherwise the rejection of a Promise that nobody awaits would end the process.
   if (promise) (result as PromiseLike<unknown>).then(undefined, () => undefined);
@@ -64,14 +64,14 @@ export function breachFromResult(node: string, handler: string, result: unknown)
   };
 }
 
-const late: Breach[] = [];
+const late: ContractViolation[] = [];
 
 /** Keeps a breach that happened after its run was judged. */
-export function recordLateBreach(breach: Breach): void {
-  late.push(breach);
+export function recordLateViolation(violation: ContractViolation): void {
+  late.push(violation);
 }
 
 /** Returns the breaches since the last call that came after their run was judged, from code that was not awaited. */
-export function lateBreaches(): readonly Breach[] {
+export function lateViolations(): readonly ContractViolation[] {
   return late.splice(0);
 }
