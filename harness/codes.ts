@@ -1,6 +1,6 @@
 /**
- * The codes of everything that seedquake reports as wrong. `seedquake explain <code>` explains each. A sentence may be reworded at any
- * time; its code stays.
+ * The codes of everything that seedquake reports as wrong. `seedquake explain <code>` explains each. A message may be reworded
+ * at any time; its code stays.
  */
 
 /** To add one: write it here, and its section at the same place in docs/reference/errors.md. */

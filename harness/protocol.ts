@@ -86,14 +86,14 @@
  * ## Orders
  * An operator can tell a running node to do something, such as "add-server". The protocol lists its `orders`, and a scenario gives one
  * with `operate: leader, order: add-server`. The node receives it as an event of its own: later if it is paused, never if it is down. An
- * order has no answer. Use a fact to state its result.
+ * order has no response. Use a fact to state its result.
  *
  * ## Clients
  * Clients are nodes named c1, c2 ..., but not part of `peers`. The default client sends each operation to one server and waits. It
  * follows redirects, sends the same request again if the policy says `retry`, and after a timeout records the outcome "info": the
  * operation may or may not have happened. Requests and answers may be lost or delayed, but the network never duplicates them. A retry has
  * the same `request.id` and `request.serial`; the serials of a client only grow. The fault `resubmit` sends a request a second time, also
- * after its answer. It needs `retry: true`, which says that the protocol applies a repeated request once.
+ * after its response. It needs `retry: true`, which says that the protocol applies a repeated request once.
  *
  * A protocol whose clients do more than send requests (such as holding a lock) brings its own: `createClient`. Such a client is a node
  * with handlers, timers and clocks. Its onRequest receives the operations of the workload. It exchanges messages with servers through
@@ -164,7 +164,7 @@ export interface Context<Msg = unknown, Result = unknown> {
   broadcast(message: Msg, to?: readonly NodeId[]): void;
   /** Answers that the operation happened, with its result. */
   reply(request: Request, result: Result): void;
-  /** Answers that the operation did not happen and never will. If that is not certain, send no answer: the client will record "info". */
+  /** Answers that the operation did not happen and never will. If that is not certain, send no response: the client will record "info". */
   fail(request: Request, reason: string): void;
   /** Tells the client to ask `to`, or any other server. The operation did not happen through this request. */
   redirect(request: Request, to?: NodeId): void;
@@ -193,7 +193,7 @@ export type Labels = Readonly<Record<string, string | number>>;
 
 /** The context of a protocol's own client. */
 export interface ClientContext<Msg = unknown, Result = unknown> extends Context<Msg, Result> {
-  /** Records the outcome "info": the operation may or may not have happened, or may still happen. `timedOut` tells reports that no answer came, as opposed to an error. */
+  /** Records the outcome "info": the operation may or may not have happened, or may still happen. `timedOut` tells reports that no response came, as opposed to an error. */
   giveUp(request: Request, reason: string, how?: { readonly timedOut?: boolean }): void;
 }
 
@@ -354,7 +354,7 @@ export interface Monitor {
   onClientCrash?(client: NodeId): void;
   onClientRestart?(client: NodeId): void;
   /**
-   * A client has received its answer, which must stay true from now on. A fact that the server stated beside its reply may be missing: a
+   * A client has received its response, which must stay true from now on. A fact that the server stated beside its reply may be missing: a
    * crash can lose the fact after the reply was sent.
    */
   onReturn?(returned: Returned): void;
@@ -374,12 +374,12 @@ export interface Monitor {
   onHeal?(atMs: Ms, away: ReadonlySet<NodeId>): void;
   /**
    * Checks what must have happened by the end of the run. A run with such a monitor ends when the scenario's `settle` time after the heal
-   * has passed; others end with the last answer. In most runs of your own protocols, no client sends anything in that time, and the probes
+   * has passed; others end with the last response. In most runs of your own protocols, no client sends anything in that time, and the probes
    * follow this call. Not called when the run ends with a violation or exceeds its budget.
    */
   end?(atMs: Ms): void;
   /**
-   * With `end`: whether something that must happen by the end is still missing. The run then goes on after its last answer until nothing is
+   * With `end`: whether something that must happen by the end is still missing. The run then goes on after its last response until nothing is
    * missing, and `end` is called only if something still is when the scenario's `settle` has passed. The digest covers the run up to its last
    * answer. In most runs of your own protocols, the probes also wait until nothing is missing, so that they cannot cause what is awaited.
    */
@@ -503,7 +503,7 @@ export interface ClientPolicy {
    * that a redirect named.
    */
   readonly target: "any" | "sticky" | "leader";
-  /** How long to wait for an answer before the next try, in ms on the client's stopwatch. */
+  /** How long to wait for a response before the next try, in ms on the client's stopwatch. */
   readonly tryMs: Ms;
   /** After this long the outcome is "info". */
   readonly timeoutMs: Ms;

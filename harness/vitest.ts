@@ -1,4 +1,4 @@
-/** seedquake in vitest: every scenario a test, and a matcher for the histories that somebody's own tests recorded. */
+/** seedquake in vitest: every scenario a test, and a matcher for the histories that users' own tests record. */
 
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";

@@ -1,4 +1,4 @@
-/** A campaign gives up early only if nothing has ever succeeded in it. */
+/** A campaign stops early only if no operation has ever succeeded in it. */
 
 import { expect, it } from "vitest";
 import type { Run } from "../run/run.ts";

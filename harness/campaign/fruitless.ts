@@ -1,4 +1,6 @@
-/** Campaigns in which nothing works from the start, such as an app whose clients ask for a path that it does not have. */
+/**
+ * Detects campaigns in which no operation ever succeeds, for example because clients request a path that the app does not have.
+ */
 
 import type { Run } from "../run/run.ts";
 

@@ -1,4 +1,7 @@
-/** The campaign loop: runs a scenario's seeds in batches, shrinks the failures, and judges. The number of workers changes no result. */
+/**
+ * The campaign loop: runs a scenario's seeds in batches, shrinks the failures, and computes the verdict. The number of workers
+ * changes no result.
+ */
 
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";

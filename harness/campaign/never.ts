@@ -1,4 +1,6 @@
-/** Tells a check of the form "this never happens", which holds when it observes nothing, from one that had nothing to judge. */
+/**
+ * Distinguishes a check of the form "this never happens", which passes when it observes nothing, from a check that had no input.
+ */
 
 import type { ClusterView, Invariant } from "../protocol.ts";
 import type { Prepared } from "../run/prepared.ts";

@@ -1,4 +1,4 @@
-/** The promise about rare bugs holds for every number of runs, and is made only where each run is a draw of its own. */
+/** The claim about rare bugs holds for every number of runs, and is made only if the runs are independent samples. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";

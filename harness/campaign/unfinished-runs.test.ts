@@ -1,4 +1,4 @@
-/** Runs that do not end, runs that only take long, and campaigns that are told to stop. On the built dist/. */
+/** Runs that do not end, runs that only take long, and campaigns that are interrupted. On the built dist/. */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** What the checks of promises other than linearizability return: a verdict, and the anomalies that it rests on. */
+/** The result of a consistency check other than linearizability: a verdict, and the anomalies that support it. */
 
 import { json } from "../text/data.ts";
 

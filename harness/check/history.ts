@@ -1,4 +1,4 @@
-/** A history: the clients' operations and their answers, in real-time order. The checkers judge it, the reports draw it. */
+/** A history: the clients' operations and their responses, in real-time order. Checkers verify it, and reports display it. */
 
 /**
  * One operation of one process, as Jepsen records it.
@@ -15,7 +15,7 @@ export interface Operation<In = unknown, Out = unknown> {
   /** What the history calls the operation, when the model has another name for it. */
   readonly name?: string;
   readonly input: In;
-  /** The answer; `undefined` unless `outcome` is "ok". */
+  /** The response; `undefined` unless `outcome` is "ok". */
   readonly output: Out | undefined;
   /** "ok": it happened, with this output. "fail": it did not happen. "info": unknown; it may take effect at any later time. */
   readonly outcome: "ok" | "fail" | "info";

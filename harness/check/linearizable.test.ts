@@ -1,4 +1,4 @@
-/** Stories: what the checker accepts, what it refuses, and what it says then. */
+/** Examples of histories that the checker accepts and rejects, with its messages. */
 
 import { describe, expect, it } from "vitest";
 import type { Operation } from "./history.ts";

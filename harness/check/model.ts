@@ -11,7 +11,7 @@ export interface Model<State = unknown, In = unknown, Out = unknown> {
   readonly init: State;
   /**
    * The state after `input` took effect, or `undefined` when `output` is impossible in `state`.
-   * An `output` of `undefined` is an unknown answer: every answer is possible.
+   * An `output` of `undefined` is an unknown answer: every response is possible.
    */
   step(state: State, input: In, output: Out | undefined): State | undefined;
   /**
@@ -24,7 +24,7 @@ export interface Model<State = unknown, In = unknown, Out = unknown> {
   /**
    * True when `input`, answered with `output`, can never have changed any state: a read, and also a compare-and-set that
    * found another value. Such an operation needs no branching. `output` is undefined for a crashed operation: then only
-   * true when no answer whatever goes with a change; a crashed read is dropped.
+   * true when no response whatever goes with a change; a crashed read is dropped.
    */
   readOnly?(input: In, output?: Out): boolean;
   /**

@@ -1,4 +1,4 @@
-/** The sequential models of registers: what a single correct copy would answer. */
+/** The sequential models of registers: what a single correct copy would return. */
 
 import { json } from "../text/data.ts";
 import type { Model } from "./model.ts";
@@ -10,7 +10,7 @@ export type RegisterInput = { readonly f: "read" } | { readonly f: "write"; read
 export type CasRegisterInput = RegisterInput | { readonly f: "cas"; readonly from: Scalar; readonly to: Scalar };
 export type KeyValueInput = CasRegisterInput & { readonly key: string };
 
-/** A register: `read` answers the value last written, null before the first write. The answer to a `write` says nothing. */
+/** A register: `read` answers the value last written, null before the first write. The response to a `write` says nothing. */
 export const register: Model<Scalar, RegisterInput, unknown> = {
   name: "register",
   init: null,

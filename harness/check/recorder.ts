@@ -1,4 +1,4 @@
-/** Records a history as it happens, in a test against a real system: what was asked and what was answered, in that order. */
+/** Records a history as it happens, in a test against a real system: requests and responses, in the order in which they occur. */
 
 import { plainData } from "./plain-data.ts";
 
@@ -26,7 +26,7 @@ export class DidNotHappen extends Error {}
 
 /** An operation that has not returned yet. Call exactly one of these, once. */
 export interface OpenOperation {
-  /** It happened. `value` is the answer; without it, the value that was asked for. */
+  /** It happened. `value` is the response; without it, the value that was asked for. */
   ok(value?: unknown): void;
   /** It did not happen. */
   fail(): void;
@@ -85,7 +85,7 @@ export class HistoryRecorder {
   }
 
   /**
-   * Runs an action and records its outcome: the value of its promise is the answer (undefined: the value that was asked for), a rejection with
+   * Runs an action and records its outcome: the value of its promise is the response (undefined: the value that was asked for), a rejection with
    * DidNotHappen is a `fail`, any other an `info`. Its own promise is never rejected.
    */
   record(client: string, asked: Asked, action: () => PromiseLike<unknown>): Promise<void> {

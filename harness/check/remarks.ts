@@ -1,9 +1,9 @@
-/** What a verdict on a recorded history does not cover, and what its order was taken from: whole sentences. */
+/** Notes for the verdict on a recorded history: what it does not cover, and where the order of events came from. */
 
 import { countOf } from "../text/count.ts";
 import type { RecordedHistory } from "./formats/index.ts";
 
-/** Whether anything in a history was answered. A failure is no answer, and neither is a read of nil that may mean anything. */
+/** Whether anything in a history was answered. A failure is no response, and neither is a read of nil that may mean anything. */
 export function hasResponse({ operations }: RecordedHistory): boolean {
   return operations.some(({ outcome }) => outcome === "ok");
 }

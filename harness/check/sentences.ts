@@ -1,4 +1,4 @@
-/** What the verdicts say: whole sentences about real operations. */
+/** Formats the messages of verdicts, naming the operations involved. */
 
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";

@@ -1,6 +1,6 @@
 /**
- * Mistakes that people make in command lines, made by a seeded generator. Each states its result before it is typed: the output of the
- * right command line, or a message that contains what should have been typed.
+ * Typical errors in command lines, from a seeded generator. Each has an expected result: the output of the correct command line,
+ * or a message that contains the correction.
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** A mistake in how the command was typed. */
+/** An error in the command line's arguments. */
 
 import { CodedError } from "../codes.ts";
 

@@ -1,4 +1,4 @@
-/** Errors that are the user's mistakes. Their message is printed as it is; any other error is a bug in seedquake. */
+/** Errors caused by the user's input. Their message is printed as it is; any other error is a bug in seedquake. */
 
 import { UnfinishedRunError } from "../campaign/executors/executor.ts";
 import { HistoryFileError } from "../campaign/project/histories.ts";

@@ -1,4 +1,4 @@
-/** Turns the errors of commander about a command line into sentences that say what to do. */
+/** Turns commander's errors about a command line into messages that explain the fix. */
 
 import type { CommanderError } from "commander";
 import type { Code } from "../codes.ts";

@@ -1,6 +1,6 @@
 /**
- * Journals of an earlier version. Its seeds gave other runs, and fewer checks judged them, so their totals cannot be added to new ones.
- * The same seeds run again instead, and the violations on record are compared with the new ones.
+ * Journals of an earlier version. Its seeds gave other runs, and fewer checks were applied, so their totals cannot be added to
+ * new ones. The same seeds run again instead, and the violations on record are compared with the new ones.
  */
 
 interface Versioned {

@@ -1,4 +1,4 @@
-/** Checks, draws and shrinks the amounts in fault items. An amount is a text with one value or a range. */
+/** Validates, generates and shrinks the amounts in fault items. An amount is a text with one value or a range. */
 
 import * as fc from "fast-check";
 import { formatRange, formatShare, parseRange, parseShares } from "../text/units.ts";
@@ -17,13 +17,13 @@ function parseBoundsPpm(text: string): Bounds {
   return [minPpm, maxPpm];
 }
 
-/** Draws uniformly from a range of durations, in microseconds. The schema has already validated the text. */
+/** Generates uniformly from a range of durations, in microseconds. The schema has already validated the text. */
 export function generateUs(text: string): fc.Arbitrary<number> {
   const [min, max] = parseBoundsUs(text);
   return fc.integer({ min, max });
 }
 
-/** Draws between two neighbours of a roughly geometric series, so that small amounts are as common as large ones. */
+/** Generates between two neighbours of a roughly geometric series, so that small amounts are as common as large ones. */
 export function generateBySize(steps: readonly number[]): fc.Arbitrary<number> {
   return fc.tuple(fc.nat({ max: steps.length - 2 }), fc.nat({ max: 999 })).map(([i, part]) => {
     const [from, to] = [steps[i]!, steps[i + 1]!];

@@ -1,4 +1,4 @@
-/** bias: the latency of some links is drawn from one end of its range. */
+/** bias: the latency of some links is sampled from one end of its range. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

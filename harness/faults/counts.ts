@@ -1,4 +1,4 @@
-/** Counts in fault items: a number, or a range that one is drawn from ("2..5"). */
+/** Counts in fault items: a number, or a range to sample from ("2..5"). */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -19,7 +19,7 @@ function parseBounds(count: Count): readonly [min: number, max: number] {
   return [Number(min), Number(max)];
 }
 
-/** Draws uniformly from the range, which the schema has already validated. */
+/** Generates uniformly from the range, which the schema has already validated. */
 export function generateCount(count: Count): fc.Arbitrary<number> {
   const [min, max] = parseBounds(count);
   return fc.integer({ min, max });

@@ -166,7 +166,7 @@ export const crash = crashFault({
   whose: "who dies",
 });
 
-/** Draws the crash point. Undefined means immediately. */
+/** Generates the crash point. Undefined means immediately. */
 function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
   if (cut !== undefined) return fc.constant(cut);
   if (between === undefined) return fc.boolean().map((inside) => (inside ? "any" : undefined));

@@ -1,4 +1,4 @@
-/** Faults that destroy durable state keep to what the protocol states that it tolerates, unless the item says `beyond: true`. */
+/** Limits faults that destroy durable state to what the protocol tolerates, unless the item has `beyond: true`. */
 
 import { z } from "zod";
 import type { Tolerance } from "../protocol.ts";

@@ -1,4 +1,4 @@
-/** What a fault is: what it takes (schema), how it is drawn, how it begins and ends. One file = one fault. */
+/** The `Fault` interface: its schema, how it is generated, and how it begins and ends. Each fault has its own file. */
 
 import type * as fc from "fast-check";
 import type { z } from "zod";
@@ -128,7 +128,7 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   readonly traits?: Traits;
   /** True if the normal network may do the same. Such a fault breaks nothing and needs no recovery. */
   readonly ordinary?: true;
-  /** Draws the duration for an item without `for`. If absent, the fault lasts until the heal. */
+  /** Generates the duration for an item without `for`. If absent, the fault lasts until the heal. */
   usualForUs?(item: Item): fc.Arbitrary<number>;
   /** The name of the fault's own option that is an alias for `for`. */
   readonly lengthOption?: string;

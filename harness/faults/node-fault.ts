@@ -43,7 +43,7 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   checkTarget?(value: Target, cluster: Cluster): readonly Problem[];
   /** Checks the options. */
   check?(item: Item, cluster: Cluster, value: Target): readonly Problem[];
-  /** Draws the target, where more is drawn than which nodes; default: `generateTarget`. */
+  /** Generates the target, where more is drawn than which nodes; default: `generateTarget`. */
   generateTarget?(value: Target, cluster: Cluster): fc.Arbitrary<Chosen>;
   draw?(item: Item, cluster: Cluster): fc.Arbitrary<Own>;
   /** Instead of `draw`, where the options depend on the nodes. */
@@ -154,7 +154,7 @@ export function applyToEach(nodes: readonly NodeId[], act: (node: NodeId) => voi
   return () => {};
 }
 
-/** Draws the target's nodes in random order. An explicit list keeps its order. */
+/** Generates the target's nodes in random order. An explicit list keeps its order. */
 export function generateInOrder(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
   return generateTarget(value, cluster).chain((chosen): fc.Arbitrary<Chosen> => {
     if ("select" in chosen) return fc.constant(chosen);

@@ -1,4 +1,4 @@
-/** operate: orders that the protocol has, and sentences about those that it has not. */
+/** operate: the orders that a protocol defines, and the error messages for unknown ones. */
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** How many messages a link takes: "50/s", or a range that one is drawn from. */
+/** The rate limit of a link in messages: "50/s", or a range to sample from. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

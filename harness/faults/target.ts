@@ -1,4 +1,4 @@
-/** Targets: who a fault is aimed at, from what a scenario says ("any", "leader", "minority", 2) to the names in a plan. */
+/** Resolves the target of a fault, as written in a scenario ("any", "leader", "minority", 2), to the node names in a plan. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

@@ -1,4 +1,7 @@
-/** Disk faults in whole runs: damage beyond a protocol's tolerance is reported, damage within it is judged, and items are independent. */
+/**
+ * Disk faults in whole runs: damage beyond a protocol's tolerance is reported, damage within it is checked, and items are
+ * independent.
+ */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";

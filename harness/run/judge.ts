@@ -1,4 +1,7 @@
-/** Judges a recording with a scenario's checkers: its violation, or why there can be no verdict, and the figures that reports need. */
+/**
+ * Runs a scenario's checkers on a recording. Returns its violation or the reason for having no verdict, and the figures for
+ * reports.
+ */
 
 import { observedOf } from "../alerts/monitoring/observed.ts";
 import type { Checker, Evidence, Finding, Judgement } from "../check/checkers/checker.ts";

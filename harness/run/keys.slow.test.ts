@@ -1,4 +1,4 @@
-/** Chance is keyed by names and moments: taking one operation away leaves nearly every message its fate. */
+/** Randomness is keyed by names and times: removing one operation leaves the delivery of nearly all other messages unchanged. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";

@@ -1,4 +1,4 @@
-/** Postpones drawn plans by the time that a system needs to start, so that clients and faults meet one that is ready. */
+/** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
 import type { Plan } from "../scenario/scenario.ts";
 import { keptOnDisk } from "./on-disk.ts";

@@ -1,4 +1,4 @@
-/** Orders and spares from the file to the counterexample: a register moves to a spare when it is told to. */
+/** Orders and spares from the file to the counterexample: a register moves to a spare on an operator's order. */
 
 import { expect, it } from "vitest";
 import { faults } from "../faults/index.ts";

@@ -1,4 +1,4 @@
-/** Clients that are still waiting for something old when all heals: what is said of them at the end is no more than is known. */
+/** Clients that are still waiting for an earlier request when the faults heal: the final verdict claims no more than is known. */
 
 import { describe, expect, it } from "vitest";
 import { faults } from "../faults/index.ts";

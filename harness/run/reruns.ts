@@ -1,4 +1,4 @@
-/** Makes the further runs that a checker or a workload asks for, and keeps what was computed from them. */
+/** Makes the further runs that a checker or a workload requests, and caches what was computed from them. */
 
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";

@@ -1,6 +1,6 @@
 /**
- * Keeps a scenario's secrets out of its results: the values of its .env files and the credentials in its HAR file. Checkers judge the real
- * values. What they return is masked before it reaches a report, the console, a journal or a queue.
+ * Keeps a scenario's secrets out of its results: the values of its .env files and the credentials in its HAR file. Checkers see
+ * the real values. What they return is masked before it reaches a report, the console, a journal or a queue.
  */
 
 import { CodedError } from "../codes.ts";

@@ -1,4 +1,4 @@
-/** Runs in which no check observed anything prove nothing, and say so. */
+/** A run in which no check observed anything proves nothing, and is reported as such. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";

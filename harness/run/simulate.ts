@@ -1,4 +1,4 @@
-/** Makes one run of a scenario: its world runs the seed's plan, and its checkers judge the recording. */
+/** Makes one run of a scenario: its world runs the seed's plan, and its checkers verify the recording. */
 
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Plan } from "../scenario/scenario.ts";

@@ -1,4 +1,4 @@
-/** A protocol on streams, from the file to the verdict: its faults, its time-out, and what may not be asked of it. */
+/** A protocol on streams, from the file to the verdict: its faults, its timeout, and the settings that are rejected. */
 
 import { describe, expect, it } from "vitest";
 import { faults } from "../faults/index.ts";

@@ -1,6 +1,6 @@
 /**
- * Mistakes that people make in scenario files, made by a seeded generator in the files of this repository. Each states its result before
- * it is made: the same scenario, or a message at this line that names this way out.
+ * Typical errors in scenario files, which a seeded generator introduces into the files of this repository. Each has an expected
+ * result: the same scenario, or a message at the right line that names the fix.
  */
 
 import { readFileSync } from "node:fs";

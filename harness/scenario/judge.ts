@@ -1,4 +1,4 @@
-/** The keys that judge a scenario's runs: check, expect, reach, out-of-reach, runs. */
+/** The keys that decide a scenario's verdict: check, expect, reach, out-of-reach, runs. */
 
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";

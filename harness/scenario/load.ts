@@ -59,7 +59,7 @@ const maxProblems = 50;
 /** The value of `mutant:` that means the correct protocol, for cases and matrices that return to it. */
 export const noMutant = "none";
 
-/** The only scenario of a file. @throws ScenarioError when the file has several, or a mistake */
+/** The only scenario of a file. @throws ScenarioError when the file has several, or an error */
 export function loadScenario(text: string, file: string, catalogue: Catalogue): Scenario {
   const [first, ...others] = loadScenarios(text, file, catalogue);
   if (others.length === 0) return first!;
@@ -68,7 +68,7 @@ export function loadScenario(text: string, file: string, catalogue: Catalogue): 
   throw new ScenarioError([{ file: first!.file, line: first!.line, column: 1, code: "which-case", message }]);
 }
 
-/** All scenarios of a file, one for each case. @throws ScenarioError, and nothing else, when the file has a mistake */
+/** All scenarios of a file, one for each case. @throws ScenarioError, and nothing else, when the file has an error */
 export function loadScenarios(text: string, file: string, catalogue: Catalogue): readonly Scenario[] {
   const path = file.replaceAll("\\", "/");
   const read = readYaml(text);
@@ -88,7 +88,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const report: Report = (at, code, message, part = "value") => {
     if (problems.length >= maxProblems) return;
     const problem = { file: path, ...yaml.position(at, part), code, message: formatProblem(asWritten(at), message) };
-    // A mistake outside of the cases is found again in each of them.
+    // An error outside of the cases is found again in each of them.
     const key = JSON.stringify(problem);
     if (!reported.has(key)) problems.push(problem);
     reported.add(key);

@@ -1,4 +1,7 @@
-/** Every scenario file of this repository survives being written and read: its drawn plans, its cases, and its formatted text. */
+/**
+ * Every scenario file of this repository survives being written and read: its generated plans, its cases, and its formatted
+ * text.
+ */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** The words of the scenario language that say when a fault happens. */
+/** The scenario keywords that define when a fault happens. */
 
 /** An item has at most one of them. */
 export const whenWords = ["at", "every", "when", "before", "after"] as const;

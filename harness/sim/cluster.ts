@@ -332,7 +332,7 @@ export class Cluster implements FaultTarget {
     this.loop.finished = false;
   }
 
-  /** Ends the run from outside, with a breach of the contract. */
+  /** Ends the run from outside, with a violation of the contract. */
   halt({ check, sentence, ...details }: Pick<Stop, "check" | "sentence" | "code" | "data">): void {
     this.recorder.halt("contract", check, sentence, details);
   }

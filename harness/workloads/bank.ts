@@ -129,7 +129,7 @@ export const bank: Workload<Settings> = {
     );
   },
 
-  /** A refused transfer counts as an answer. A read succeeds only if no account is locked, which shows that no lock was left behind. */
+  /** A refused transfer counts as a response. A read succeeds only if no account is locked, which shows that no lock was left behind. */
   probes({ accounts: count }, client, round) {
     const accounts = accountNames(count);
     const first = Number(/\d+$/.exec(client)?.[0] ?? 0) + round;

@@ -1,4 +1,4 @@
-/** The workloads of Jepsen and Maelstrom for systems that promise only that nothing is lost in the end. */
+/** The workloads of Jepsen and Maelstrom for systems that guarantee only that nothing is lost in the end. */
 
 import * as fc from "fast-check";
 import type { Checker } from "../check/checkers/checker.ts";

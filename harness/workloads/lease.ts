@@ -1,4 +1,4 @@
-/** lease: clients acquire, extend and release one lock that expires, and query its holder; every command is judged. */
+/** lease: clients acquire, extend and release one lock that expires, and query its holder; every command is checked. */
 
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
@@ -29,8 +29,8 @@ interface Lease {
 }
 
 /**
- * A lock whose grants are numbered from 1 and may expire at any moment. The model learns of an expiry only from an answer,
- * so the answer to an extension or a query may end a grant, as a release does.
+ * A lock whose grants are numbered from 1 and may expire at any moment. The model learns of an expiry only from a response,
+ * so the response to an extension or a query may end a grant, as a release does.
  */
 const model: Model<Lease, LeaseOp, LeaseResult> = {
   name: "lease",

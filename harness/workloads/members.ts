@@ -1,4 +1,4 @@
-/** members: clients ask servers which of them are alive. */
+/** members: clients query servers for the list of live members. */
 
 import { type SimpleWorkload, simpleWorkload } from "./simple.ts";
 import type { Op } from "./workload.ts";

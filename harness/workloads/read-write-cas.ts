@@ -1,4 +1,6 @@
-/** What the register workloads share: plans of reads, writes and compare-and-sets, drawn so that each can happen on its own. */
+/**
+ * What the register workloads share: plans of reads, writes and compare-and-sets, generated so that each can happen on its own.
+ */
 
 import * as fc from "fast-check";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-/** requests: clients ask for work that costs some time, and want an answer; which one does not matter. */
+/** requests: clients request work that takes some time. Any response is accepted. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-/** A workload of one's own in a few lines: operations that are asked at random moments, each as often as the others. */
+/** Defines a custom workload in a few lines: operations that start at random times, all equally often. */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -12,7 +12,7 @@ export interface SimpleWorkload<State, Input extends Op, Output> {
   readonly doc: string;
   /** The operations by name. `n` is unique and grows within a run, so it can serve as a value that is written once. */
   readonly operations: Readonly<Record<string, (n: number) => Input>>;
-  /** Judges the answers; without a model only the protocol's invariants judge. */
+  /** Judges the responses; without a model only the protocol's invariants judge. */
   readonly model?: Model<State, Input, Output>;
 }
 

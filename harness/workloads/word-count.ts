@@ -1,4 +1,4 @@
-/** word-count: clients ask for the words of some documents to be counted, the example of the MapReduce paper. */
+/** word-count: clients request the word counts of some documents, the example of the MapReduce paper. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

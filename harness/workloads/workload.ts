@@ -1,4 +1,4 @@
-/** What clients do, and the model that judges it. One file = one workload. */
+/** The `Workload` interface: what clients do, and the model that checks it. Each workload has its own file. */
 
 import type * as fc from "fast-check";
 import type { z } from "zod";

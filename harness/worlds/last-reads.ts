@@ -1,4 +1,4 @@
-/** The last reads of a run: every client reads every server, for the checkers that judge the final state. */
+/** The last reads of a run: every client reads every server, for the checkers that verify the final state. */
 
 import type { Settled } from "../check/checkers/recording.ts";
 import type { NodeId } from "../protocol.ts";

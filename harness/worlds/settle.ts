@@ -1,4 +1,4 @@
-/** The end of a run: after the heal every client must get answers again, within the time that the scenario gives. */
+/** The end of a run: after the heal every client must get responses again, within the time that the scenario gives. */
 
 import type { Settled } from "../check/checkers/recording.ts";
 import type { NodeId } from "../protocol.ts";

@@ -139,7 +139,7 @@ export interface WorldOptions {
   /** Whether a trace keeps what nodes show of their state; default true. */
   readonly states?: boolean;
   readonly beat?: Heartbeat;
-  /** Ends the run before the handler of this event, with a breach of the contract: that handler is known not to return. */
+  /** Ends the run before the handler of this event, with a violation of the contract: that handler is known not to return. */
   readonly halt?: Pick<Stop, "check" | "sentence" | "code" | "data"> & { readonly event: number };
   /** Called before each handler, with the cluster; it may change the cluster's chance from there on. */
   readonly step?: (event: number, cluster: Cluster) => void;

@@ -1,4 +1,4 @@
-/** Assesses every alert of one run against what really happened: its breaches, its score, and the blind spots. */
+/** Assesses every alert of one run against what really happened: its violations, its score, and the blind spots. */
 
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Held } from "../promql/alertmanager.ts";

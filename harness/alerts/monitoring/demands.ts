@@ -1,5 +1,5 @@
 /**
- * Compares the times at which one alert fired with what the scenario demands of it. Times are milliseconds from the start of the run.
+ * Compares the times at which one alert fired with the scenario's requirements. Times are milliseconds from the start of the run.
  *
  * A rule samples and averages, so near its threshold it may either fire or not. The verdict leaves a factor of two on each side:
  *

@@ -22,7 +22,7 @@ export interface Episode {
 
 const isStatus = (value: unknown): value is number => typeof value === "number" && value >= 200 && value < 600;
 
-/** In the order in which they began. An answer with an HTTP status of 500 or more is an error too. */
+/** In the order in which they began. A response with an HTTP status of 500 or more is an error too. */
 export function attemptsOf(history: readonly RecordedOperation[]): readonly Attempt[] {
   // A bare number is a status only if all are, as a count may pass 500 too.
   const responses = history.flatMap(({ outcome, output }) => (outcome === "ok" && typeof output === "number" ? [output] : []));

@@ -102,7 +102,7 @@ export abstract class Monitor implements MachineNode {
   }
 }
 
-/** What a scrape of a protocol's node and its answer look like on the network. */
+/** What a scrape of a protocol's node and its response look like on the network. */
 interface ScrapeMessage {
   readonly type: "scrape" | "metrics";
   readonly n: number;
@@ -140,7 +140,7 @@ export class ProtocolMonitor extends Monitor {
   }
 }
 
-/** The answer of a protocol's node to a scrape. */
+/** The response of a protocol's node to a scrape. */
 export function responseTo(scrape: unknown, page: string): ScrapeMessage {
   return { type: "metrics", n: (scrape as ScrapeMessage).n, page };
 }

@@ -27,7 +27,7 @@ export interface Observed {
   readonly rules: readonly { readonly name: string; readonly expr: string }[];
   /** What apps sent to the collector. */
   readonly exports: readonly Extract<MonitorEntry, { kind: "spans" }>[];
-  /** Of its first breach. */
+  /** Of its first violation. */
   readonly story?: readonly AlertStep[];
 }
 

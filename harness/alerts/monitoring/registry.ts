@@ -1,4 +1,4 @@
-/** What one process has said through ctx.count, ctx.gauge and ctx.observe, as the page that a client library would serve. */
+/** The metrics that one process has recorded with ctx.count, ctx.gauge and ctx.observe, as a client library would serve them. */
 
 import type { Sample } from "../../sim/model/trace.ts";
 import { formatSeries, plainName } from "../promql/exposition.ts";

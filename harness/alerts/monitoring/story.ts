@@ -1,4 +1,4 @@
-/** Tells a breach of an alert in a sentence and a few lines: the faults, what clients saw, what the rule made of it, and why. */
+/** Explains a violation of an alert's requirements: the faults, what clients saw, how the rule behaved, and why. */
 
 import { countOf } from "../../text/count.ts";
 import { type Expression, selectorsOf } from "../promql/expression.ts";

@@ -1,4 +1,7 @@
-/** Reads the YAML files of Prometheus and Alertmanager, in which every plain value is text, and notes mistakes with their places. */
+/**
+ * Reads the YAML files of Prometheus and Alertmanager, in which every plain value is text, and reports errors with their
+ * positions.
+ */
 
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
 import { didYouMean } from "../../text/suggest.ts";

@@ -58,7 +58,7 @@ function nowMs(): number {
   return performance.timeOrigin + performance.now();
 }
 
-/** The first breach of the contract by code that a run left behind, once everything that waits only for its turn has had it. */
+/** The first violation of the contract by code that a run left behind, once everything that waits only for its turn has had it. */
 async function findLateViolation(): Promise<ContractViolation | undefined> {
   await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
   return lateViolations()[0];

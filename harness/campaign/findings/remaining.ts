@@ -1,4 +1,7 @@
-/** The findings of a search, which successive seeds run in turn. A campaign reports each of them, however many runs it was asked for. */
+/**
+ * The findings of a search, which successive seeds run in turn. A campaign reports each of them, regardless of the requested
+ * number of runs.
+ */
 
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";

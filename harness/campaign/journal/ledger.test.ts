@@ -1,4 +1,4 @@
-/** The ledger: fresh seeds are those that nobody has had, of these scenarios, as they are now. */
+/** The ledger hands out seeds that have not yet been run on the current version of the scenarios. */
 
 import { describe, expect, it } from "vitest";
 import { nextSeed, readLedger } from "./ledger.ts";

@@ -1,4 +1,4 @@
-/** Calls and imports the user's code so that it can neither end the process nor keep it for ever, and tells its errors from ours. */
+/** Imports and calls the user's code so that it can neither exit nor hang the process, and distinguishes its errors from ours. */
 
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-/** Recorded histories with known verdicts, judged as `seedquake check` judges them; and models that users write. */
+/** Runs `seedquake check` on recorded histories with known verdicts, and on models that users write. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

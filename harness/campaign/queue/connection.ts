@@ -28,7 +28,7 @@ export function loadLibraries(): Libraries {
   }
 }
 
-/** A connection that brings no answer for this long has been cut on the way, and is made again. */
+/** A connection that brings no response for this long has been cut on the way, and is made again. */
 const silenceMs = 30_000;
 
 /** Errors that waiting does not mend, with what to do. */

@@ -1,5 +1,5 @@
 /**
- * All that a coordinator and its workers tell each other, and the keys of Redis that hold it. It is JSON: names, hashes, seeds and totals.
+ * The messages between a coordinator and its workers, and their Redis keys. Messages are JSON: names, hashes, seeds and totals.
  * A worker reads scenarios and code from its own checkout.
  */
 

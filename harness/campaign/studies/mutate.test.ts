@@ -1,4 +1,4 @@
-/** Scores: a protocol whose source says beside every line what comes of its mutations, and what is found there. */
+/** Tests mutation scores on a protocol whose source is annotated with the expected result of mutating each line. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-/** What a checker is: it judges a recording, and returns a finding with its evidence. One file = one checker. */
+/** The `Checker` interface: checks a recording, and returns a finding with its evidence. Each checker has its own file. */
 
 import type { Code } from "../../codes.ts";
 import type { Anomaly } from "../anomaly.ts";
@@ -14,9 +14,9 @@ export interface Evidence {
   /** The model that judged the history, and the part (key) that is invalid or unknown. */
   readonly model?: string;
   readonly part?: string;
-  /** The operation whose answer nothing explains. */
+  /** The operation whose response nothing explains. */
   readonly culprit?: number;
-  /** The answers that the culprit could have given instead, if they are known. */
+  /** The responses that the culprit could have given instead, if they are known. */
   readonly expected?: readonly unknown[];
   /** The fewest operations that show the violation. */
   readonly core: readonly number[];

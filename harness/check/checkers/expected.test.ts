@@ -1,4 +1,4 @@
-/** The answers that a story says were expected. */
+/** Tests the expected responses that a failure report lists. */
 
 import { describe, expect, it } from "vitest";
 import { checkLinearizable, type Model, type Operation } from "../index.ts";

@@ -55,7 +55,7 @@ function evidenceOf<O extends Operation>(
 ): Evidence {
   const places = new Map(history.map((operation, place) => [operation, place]));
   const { verdict, part, culprit, core = [] } = result;
-  // The culprit, and what was open when it returned, had no answer yet: their answers need not fit the order.
+  // The culprit, and what was open when it returned, had no response yet: their responses need not fit the order.
   const until = culprit?.returned ?? Number.POSITIVE_INFINITY;
   const states = new Map<string, unknown>();
   let atUs = Number.NEGATIVE_INFINITY;

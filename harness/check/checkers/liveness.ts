@@ -1,4 +1,4 @@
-/** Liveness: after the heal every client must be answered again. */
+/** Liveness: after all faults have healed, every client must get a response again. */
 
 import { formatUs } from "../../text/units.ts";
 import { type Checker, valid } from "./checker.ts";

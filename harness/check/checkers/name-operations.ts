@@ -1,4 +1,4 @@
-/** Rewrites the sentence of an anomaly for a run: its placeholders T1, T2 and so on become clients and their operations. */
+/** Replaces the placeholders T1, T2 and so on in an anomaly's message with the clients and operations of a run. */
 
 import type { Op, RecordedOperation } from "./recording.ts";
 

@@ -27,7 +27,7 @@ export interface RecordedOperation extends Operation<Op, unknown> {
   readonly infoAt?: number;
   /** Why a `fail` or an `info`. */
   readonly reason?: string;
-  /** The client gave up because no answer came in time. */
+  /** The client gave up because no response came in time. */
   readonly timedOut?: true;
 }
 
@@ -56,7 +56,7 @@ export interface Settled {
   readonly tookUs?: number;
   /** When the unanswered clients were told to send. Default: at the heal. */
   readonly fromUs?: number;
-  /** Clients without an answer, each with the operation that it waits for. */
+  /** Clients without a response, each with the operation that it waits for. */
   readonly unanswered: readonly {
     readonly client: NodeId;
     readonly asking: string;
@@ -147,7 +147,7 @@ export interface Recording {
   readonly settled?: Settled | undefined;
   /** When a program was started again, after a fault or by its machine. */
   readonly restarts?: readonly { readonly node: NodeId; readonly atUs: number }[];
-  /** What ended the run early: an invariant, a breach of the contract, or a budget. */
+  /** What ended the run early: an invariant, a violation of the contract, or a budget. */
   readonly stop?: Stop | undefined;
   /** That more durable state was destroyed than the system tolerates, in a sentence without a stop. */
   readonly exceeded?: string | undefined;

@@ -1,4 +1,4 @@
-/** Further runs of the system under test, which a checker or a workload may ask for, and the scripts that direct them. */
+/** Further runs of the system under test, which a checker or a workload can request, and the scripts that direct them. */
 
 import type { NodeId } from "../../protocol.ts";
 import type { Capabilities, Instruments, Preemption } from "./instruments.ts";
@@ -56,7 +56,7 @@ export interface RunDriver {
   jumpClocks(byUs: number): void;
 }
 
-/** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no answer after the heal. */
+/** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no response after the heal. */
 export type Script = (driver: RunDriver) => Settled["unanswered"];
 
 /** What comes of a rerun depends on its arguments and the scenario alone, so a checker that makes them is still pure. */

@@ -1,4 +1,4 @@
-/** responses: a server that keeps running answers every request in the end. */
+/** responses: a server that keeps running eventually responds to every request. */
 
 import { formatUs } from "../../text/units.ts";
 import { type Checker, valid } from "./checker.ts";

@@ -1,4 +1,4 @@
-/** Checkers of promises weaker than linearizability, for workloads to offer. */
+/** Checkers for consistency models weaker than linearizability, which workloads can offer. */
 
 import type { Model } from "../model.ts";
 import { checkSequential, checkStaleness } from "../weak/orders.ts";

@@ -1,4 +1,4 @@
-/** The closed forms of counters: blind additions with reads, additions that answer the sum before, and identifiers. */
+/** The closed forms of counters: blind additions with reads, additions that return the previous sum, and identifiers. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
@@ -108,7 +108,7 @@ function reportSumTooLow(one: number, { size, kind, x, inv, ret, events }: Colum
   );
 }
 
-/** The order that `decideCounter` finds: an addition goes where it is applied, a read where the sum first equals its answer. */
+/** The order that `decideCounter` finds: an addition goes where it is applied, a read where the sum first equals its response. */
 function orderCounter(columns: Columns): Int32Array {
   const { size, kind, x, ret, end, events } = columns;
   const open = new Heap(ret);
@@ -191,7 +191,7 @@ function readFetchAdd(operations: readonly Operation[], model: Model): Columns |
   return { size, kind, a, b: a, ids: 0, ...rankEvents(operations), x };
 }
 
-/** Each answer is a place in the one order; places without an answer are for crashed ones, the earliest first. */
+/** Each answer is a place in the one order; places without a response are for crashed ones, the earliest first. */
 function decideFetchAdd(columns: Columns): Finding {
   const { size, kind, x, inv, ret, end, events } = columns;
   const at = new Int32Array(size).fill(-1);
@@ -267,7 +267,7 @@ function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number)
   );
 }
 
-/** By answer. Positions that no answer claims go to the crashed operations, earliest first. */
+/** By answer. Positions that no response claims go to the crashed operations, earliest first. */
 function orderFetchAdd(columns: Columns): Int32Array {
   const { size, kind, x, inv, ret, end } = columns;
   const at = new Int32Array(size).fill(-1);

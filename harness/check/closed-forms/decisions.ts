@@ -31,7 +31,7 @@ function decideConsensus({ size, kind, a, b, inv, ret, end }: Columns): Finding 
     if (first < 0 || ret[i]! < ret[first]!) first = i;
   }
   if (first < 0) return VALID;
-  // The answer that is the first to differ.
+  // The response that is the first to differ.
   let other = -1;
   let proposal = -1;
   for (let i = 0; i < size; i++) {

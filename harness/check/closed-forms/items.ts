@@ -156,7 +156,7 @@ export function restOf({ size, kind, a, inv }: Columns, among: (item: number) =>
   return rest;
 }
 
-/** Columns in which each crashed take has an answer: pairs of a take and its item. The others took nothing. */
+/** Columns in which each crashed take has a response: pairs of a take and its item. The others took nothing. */
 export function settleTakes(columns: Columns, pairs: Iterable<readonly [take: number, item: number]>): Columns {
   const kind = columns.kind.slice();
   for (let i = kind.indexOf(LOST); i >= 0; i = kind.indexOf(LOST, i + 1)) kind[i] = 0;

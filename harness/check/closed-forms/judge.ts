@@ -1,4 +1,4 @@
-/** Judges one part of a history by its closed form, and finds where an invalid one goes wrong first. */
+/** Checks one part of a history with its closed form, and finds the first invalid operation. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,4 @@
-/** Finds by backtracking which items the crashed takes may have removed, where an item blocks an answer. */
+/** Finds by backtracking which items the crashed take operations may have removed, when an item contradicts a response. */
 
 import { selectOperations } from "./columns.ts";
 import { type Columns, type Finding, invalid, uncovered, VALID } from "./form.ts";
@@ -10,7 +10,7 @@ export interface Obstacle {
   readonly before: number;
 }
 
-/** Examines columns without lost takes; undefined if nothing blocks an answer. */
+/** Examines columns without lost takes; undefined if nothing blocks a response. */
 export type ObstacleFinder = (columns: Columns) => Obstacle | undefined;
 
 /** A take, and the item that it took. */
@@ -19,7 +19,7 @@ type Pair = readonly [take: number, item: number];
 /** How many operations are looked at in all, in trying. */
 const EFFORT = 40_000;
 
-/** Assigns items to the lost takes so that nothing blocks an answer; "nothing does" if that is impossible, "undecided" if it takes too long. */
+/** Assigns items to the lost takes so that nothing blocks a response; "nothing does" if that is impossible, "undecided" if it takes too long. */
 export function assignLostTakes(columns: Columns, obstructed: ObstacleFinder): readonly Pair[] | "nothing does" | "undecided" {
   const { size, kind, inv } = columns;
   const lost: number[] = [];

@@ -11,7 +11,7 @@ import { Heap } from "./sweep.ts";
  * at each moment; the take of x needs a moment, after its invocation and x's insertion began, at which that is more than x.
  * Those moments are kept as a falling staircase: only one that is higher than all after it can serve a later question.
  *
- * @param wrong is called with every answer that no moment allows; true ends the sweep
+ * @param wrong is called with every response that no moment allows; true ends the sweep
  */
 function sweep(columns: Columns, items: Items, wrong: (operation: number, from: number, at: number) => boolean): void {
   const { kind, a, inv, ret, events } = columns;
@@ -102,7 +102,7 @@ function reportSmallerValue(columns: Columns, items: Items, taker: number, item:
 const HELPED = "a delete-min crashed, and may have removed the blocking value";
 
 /**
- * When crashed takes may have helped, only the answers that are wrong without them matter, and what may be in the way of those,
+ * When crashed takes may have helped, only the responses that are wrong without them matter, and what may be in the way of those,
  * or of the crashed takes: smaller items that were inside since the first crashed take began.
  */
 function operationsToSearch(columns: Columns, items: Items): readonly number[] {
@@ -130,7 +130,7 @@ function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   return [...restOf(columns, among, until), ...empties].sort((one, other) => one - other);
 }
 
-/** What never came out, and is smaller than the first answer that is wrong. */
+/** What never came out, and is smaller than the first response that is wrong. */
 function findObstacle(columns: Columns): Obstacle | undefined {
   const items = itemsOf(columns);
   if ("verdict" in items) return { items: [], before: 0 };

@@ -53,7 +53,7 @@ function reportOvertaking({ put, take }: Items, first: number, second: number): 
   );
 }
 
-/** An answer "empty" although something was inside all the time. */
+/** A response "empty" although something was inside all the time. */
 export function reportNotEmpty(empty: number, from: number, to: number, { put, take, er, di }: Items, count: number): Finding {
   const chain = coverOf(from, to, er, di, count);
   const first = chain[0]!;
@@ -68,7 +68,7 @@ export function reportNotEmpty(empty: number, from: number, to: number, { put, t
 interface StuckItem {
   readonly item: number;
   readonly deadline: number;
-  /** The later item that was out by the deadline; -1 when an answer "empty" asks for it. */
+  /** The later item that was out by the deadline; -1 when a response "empty" asks for it. */
   readonly overtaker: number;
 }
 
@@ -136,7 +136,7 @@ function stuckItems(columns: Columns, items: Items): readonly StuckItem[] | Find
   return stuck.sort((one, other) => one.deadline - other.deadline);
 }
 
-/** An answer "empty" although more items were inside than dequeues that crashed could have taken. */
+/** A response "empty" although more items were inside than dequeues that crashed could have taken. */
 export function reportNeverEmpty(
   { size, kind, inv, ret }: Columns,
   items: Items,

@@ -94,7 +94,7 @@ function readWhole(columns: Columns): Columns | undefined {
 
 /** By element, the operations that say most about it (-1 for none), and 1 when it is for the search to judge. */
 interface Elements {
-  /** The add that can have been the first, and whether its answer says so. */
+  /** The add that can have been the first, and whether its response says so. */
   readonly add: Int32Array;
   readonly remove: Int32Array;
   /** The first crashed removal: it is always a help once the element is there. */
@@ -233,7 +233,7 @@ function order(columns: Columns): Int32Array | undefined {
     const seen = what === 0 ? -1 : first[element]!;
     const present = what === ADD || what === ADDED || what === HELD || what === THERE;
     if (seen === -1) {
-      // No answer shows that the element was ever there.
+      // No response shows that the element was ever there.
       if (ret[i] !== end) put(i, inv[i]!, BEFORE);
       continue;
     }

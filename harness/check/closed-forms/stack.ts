@@ -7,7 +7,7 @@ import { reportNotEmpty } from "./queue.ts";
 import { orderStack } from "./stack-order.ts";
 import { lastSegment, peel, type Segments, segmentsOf } from "./stack-peeling.ts";
 
-/** True when each moment of an answer "empty" has something inside. */
+/** True when each moment of a response "empty" has something inside. */
 function isHollow(columns: Columns, segments: Segments, i: number): boolean {
   return columns.kind[i] === EMPTY && segments.vacant[lastSegment(columns, segments, i)]! < segments.of[columns.inv[i]!]!;
 }
@@ -34,7 +34,7 @@ function judge(columns: Columns, items: Items): Finding {
 
 /**
  * When crashed pops may have helped, only what cannot be peeled off matters: all else lies below that, or apart, and stays so
- * when something is taken out sooner. And what is inside around an answer "empty", or around a crashed pop that may help it.
+ * when something is taken out sooner. And what is inside around a response "empty", or around a crashed pop that may help it.
  */
 function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   const { size, kind, inv, ret, end } = columns;
@@ -60,7 +60,7 @@ function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   return [...restOf(columns, among, until), ...hollow].sort((one, other) => one - other);
 }
 
-/** The items that were never popped and that block an answer "empty", or an item that cannot be peeled off. */
+/** The items that were never popped and that block a response "empty", or an item that cannot be peeled off. */
 function findObstacle(columns: Columns): Obstacle | undefined {
   const { size, ret, end } = columns;
   const items = itemsOf(columns);

@@ -1,6 +1,6 @@
 /**
- * The closed form of transactions on lists (Elle's list-append), whose values are all different: what the reads show is the order of the
- * appends, and with real time that says which transaction comes before which. There is an order exactly when these do not go round in a circle.
+ * The closed form of transactions on lists with unique values (Elle's list-append). Reads reveal the order of the appends, which
+ * together with real time orders the transactions. A valid ordering exists exactly when these dependencies have no cycle.
  */
 
 import type { Operation } from "../history.ts";

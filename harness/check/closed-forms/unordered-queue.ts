@@ -1,6 +1,6 @@
 /**
- * The closed form of an unordered queue whose values are all different: each comes out at most once, after it went in, and an answer
- * "empty" needs a moment at which nothing was inside.
+ * The closed form of an unordered queue whose values are all different: each comes out at most once, after it went in, and the
+ * response "empty" needs a moment at which nothing was inside.
  */
 
 import type { Columns, Finding, Form } from "./form.ts";

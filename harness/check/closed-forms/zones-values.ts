@@ -1,4 +1,4 @@
-/** What a history of a register says about each of its values, when they are all different: who wrote it, who saw it, what came next. */
+/** Indexes a register's history of unique values: for each value, its writer, its readers, and the value that followed. */
 
 import { type Columns, type Finding, invalid, uncovered } from "./form.ts";
 
@@ -49,7 +49,7 @@ export function valuesOf(columns: Columns): Values | Finding {
   }
 
   happened[0] = 1;
-  // The answer that nothing can have brought about, and that returned first.
+  // The response that nothing can have brought about, and that returned first.
   let phantom = -1;
   let source = -1;
   for (let i = 0; i < size; i++) {

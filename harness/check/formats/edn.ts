@@ -26,7 +26,7 @@ export function ednReader(sink: Sink, { onlyOperation, mayLackProcess }: RecordO
   let startLine = 0;
   let inside: "code" | "string" | "comment" = "code";
 
-  /** Decided by the first event, so that a process that is missing later is still a mistake. */
+  /** Decided by the first event, so that a process that is missing later is still an error. */
   let lacksProcess: boolean | undefined;
 
   const complete = (): void => {

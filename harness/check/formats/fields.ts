@@ -1,4 +1,4 @@
-/** Which field of a record, or column of a table, holds what: by its name, or as the user says. */
+/** Maps the fields of a record, or the columns of a table, to their meaning: by name, or as the user specifies. */
 
 import { closest } from "../../text/suggest.ts";
 import { FormatError } from "./event.ts";

@@ -1,4 +1,4 @@
-/** Recorded histories: a text in any known format in, the operations that a model judges out. */
+/** Parses a recorded history in any supported format into the operations that a model checks. */
 
 import { csvReader } from "./csv.ts";
 import { detectFormat, type FormatName, formatNames } from "./detect.ts";

@@ -1,6 +1,6 @@
 /**
- * Random mistakes that people, spreadsheets and log pipelines make with histories. Each states its expected result: the same verdict, or a
- * sentence that names the place. SEEDQUAKE_MISTAKES sets how many are drawn of each kind and model.
+ * Random errors that people, spreadsheets and log pipelines introduce into histories. Each has an expected result: the same
+ * verdict, or a message with the position. SEEDQUAKE_MISTAKES sets how many are generated for each kind and model.
  */
 
 import { describe, expect, it } from "vitest";

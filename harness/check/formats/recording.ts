@@ -1,4 +1,4 @@
-/** Makes the operations that a model judges of recorded calls: what was asked, what was answered, and what that says. */
+/** Converts recorded calls into the operations that a model checks: request, response and outcome. */
 
 import type { Operation } from "../history.ts";
 import { FormatError, formatValue, type HistoryEvent } from "./event.ts";
@@ -41,11 +41,11 @@ export interface Recording {
   readonly nilReads: number;
   /** Those of them that are not among `operations`, because nil was their whole response. */
   readonly unjudgedReads: readonly FileOperation[];
-  /** By operation, where the answers 0 or null were taken for no. */
+  /** By operation, where the responses 0 or null were taken for no. */
   readonly negativeResponses: ReadonlyMap<string, NegativeResponse>;
   /** Operations whose outcome is unknown although their process went on. */
   readonly abandoned: number;
-  /** Operations whose answer says something about the object, so that it could be wrong. */
+  /** Operations whose response says something about the object, so that it could be wrong. */
   readonly observations: number;
 }
 
@@ -77,7 +77,7 @@ class Interpreter {
   readonly #meaning: ValueSemantics;
   readonly #timeIsNs: boolean;
   readonly #hasKeys: boolean;
-  /** True when false is a value that some operation puts in, and not the answer "empty". Worked out when it first matters. */
+  /** True when false is a value that some operation puts in, and not the response "empty". Worked out when it first matters. */
   #falseIsHeld: boolean | undefined;
   readonly #negativeResponses: ReadonlyMap<string, NegativeResponse>;
   readonly #objects = new EqualObjects();

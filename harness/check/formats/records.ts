@@ -159,7 +159,7 @@ export class Records {
     const value = readArgument(record, chosen);
     const output = get(chosen.output) ?? undefined;
     const status = get(chosen.type) ?? undefined;
-    // A column "result" may hold the outcome, and not the answer.
+    // A column "result" may hold the outcome, and not the response.
     const saysOutcome = status === undefined && (output === "ok" || output === "fail" || output === "info");
     // What ended in an error, and says no more, may have happened.
     const ended = status === undefined && isError(get(chosen.error)) ? "info" : readOutcome(status, line);

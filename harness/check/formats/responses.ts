@@ -1,4 +1,4 @@
-/** Answers as databases and other languages write them: yes and no as words or digits, and equal objects. */
+/** Normalizes responses as databases and other languages write them: booleans as words or digits, and equal objects. */
 
 import { fingerprint } from "../search/fingerprint.ts";
 
@@ -11,10 +11,10 @@ const words: ReadonlyMap<string, boolean> = new Map([
   ["no", false],
 ]);
 
-/** The answer that means no in a history, next to true and false: 0 (and 1 means yes), or null (and "OK" means yes), as in Redis. */
+/** The response that means no in a history, next to true and false: 0 (and 1 means yes), or null (and "OK" means yes), as in Redis. */
 export type NegativeResponse = 0 | null;
 
-/** The answer to an operation that may be refused. A word that only repeats what was asked stays a word. */
+/** The response to an operation that may be refused. A word that only repeats what was asked stays a word. */
 export function normalizeYesOrNo(response: unknown, asked: unknown, no: NegativeResponse | undefined): unknown {
   if (response === no) return false;
   if (response === asked) return response;

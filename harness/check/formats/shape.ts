@@ -13,7 +13,7 @@ export interface OperationShape {
   readonly answers: string;
   /** Converts the value of an ok to the model's output, or to DID_NOT_HAPPEN; undefined if it is invalid. */
   output(value: unknown, input: unknown): unknown;
-  /** The input once it is answered, when the answer says more about it than the invocation did. */
+  /** The input once it is answered, when the response says more about it than the invocation did. */
   amended?(input: unknown, value: unknown): unknown;
   /** True when its value is the pair [from, to]. */
   readonly takesPair?: boolean;
@@ -23,9 +23,9 @@ export interface OperationShape {
   readonly isEchoed?: boolean;
   /** The output without the reads in it that answered nil, where nil says nothing. */
   withoutNil?(output: unknown): { readonly output: unknown; readonly count: number };
-  /** True when an answer of false says that nothing was there, unless false was put in. */
+  /** True when a response of false says that nothing was there, unless false was put in. */
   readonly falseIsEmpty?: boolean;
-  /** True when the answer may be yes or no, so that words for these are read as true and false. */
+  /** True when the response may be yes or no, so that words for these are read as true and false. */
   readonly mayBeNo?: boolean;
   /** Whether a history's answers, which are all 0 or 1, mean no and yes. */
   digitsMeanNo?(responses: readonly number[]): boolean;
@@ -57,21 +57,21 @@ function isNatural(value: unknown): value is number {
   return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }
 
-/** The answer true or false, or null when it says nothing. */
+/** The response true or false, or null when it says nothing. */
 function yesOrNo(value: unknown, input: unknown): boolean | null {
   if (typeof value !== "boolean") return null;
   const asked = (input as { readonly value?: unknown }).value;
-  // An answer about a boolean may only repeat it.
+  // A response about a boolean may only repeat it.
   return typeof asked === "boolean" && (value || !asked) ? null : value;
 }
 
 /** For operations that are never refused: one that answers no did not happen. */
 const readUnrefusable = (value: unknown, input: unknown): unknown => (yesOrNo(value, input) === false ? DID_NOT_HAPPEN : null);
 
-/** An answer of false says that the operation was refused; what is right depends on the state. */
+/** A response of false says that the operation was refused; what is right depends on the state. */
 const readRefusal = (value: unknown): unknown => (value === false ? false : null);
 
-/** The answer as `output` reads it, except that false says that it did not happen. */
+/** The response as `output` reads it, except that false says that it did not happen. */
 const unlessRefused =
   (output: OperationShape["output"]): OperationShape["output"] =>
   (value, input) =>
@@ -154,7 +154,7 @@ const contains: OperationShape = {
     Array.isArray(value) && isSingleValue(value[0]) ? { ...(input as object), value: value[0] } : input,
 };
 
-/** The offset may be known from the answer only. */
+/** The offset may be known from the response only. */
 const logRead: OperationShape = {
   takes: "an offset (a whole number)",
   input(value, key) {
@@ -191,7 +191,7 @@ function takesOwner(f: "acquire" | "release"): OperationShape {
     },
     answers: "anything",
     mayBeNo: true,
-    // The answers to an acquire may be fencing tokens: these grow, and the first may be 0 or 1.
+    // The responses to an acquire may be fencing tokens: these grow, and the first may be 0 or 1.
     digitsMeanNo: (responses) =>
       f === "release" || (responses.includes(0) && responses.join() !== "0" && responses.join() !== "0,1"),
     output: (value, input) =>

@@ -1,4 +1,4 @@
-/** The monitor of each shape of promise. */
+/** The monitor for each form of invariant. */
 
 import type { ClusterView, Monitor, NodeId } from "../../protocol.ts";
 import { catchUp } from "./catch-up.ts";

@@ -1,4 +1,4 @@
-/** Promises as a scenario writes them: seven shapes over facts and the state of nodes. Plain JSON. */
+/** Invariants as written in a scenario: seven forms over facts and the state of nodes. Plain JSON. */
 
 /** Names of fields. `node` is the node itself, unless there is a field of that name. */
 export type Per = string | readonly string[];

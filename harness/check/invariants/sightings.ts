@@ -1,4 +1,4 @@
-/** Reads what a promise is about from facts and from the state of nodes, and words it. */
+/** Extracts the values that an invariant refers to from facts and from the state of nodes, and formats them. */
 
 import type { FactSource, Monitor, NodeId } from "../../protocol.ts";
 

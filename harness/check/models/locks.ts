@@ -37,7 +37,7 @@ export interface LockState {
 
 /**
  * A lock that only its owner can release. An `acquire` that answers a number got it as its fencing token: each must be
- * greater than all before. An answer of false means that the lock is held, or that a process other than the owner released it.
+ * greater than all before. A response of false means that the lock is held, or that a process other than the owner released it.
  */
 export const lock: Model<LockState, LockInput, unknown> = {
   name: "lock",

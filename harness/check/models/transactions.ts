@@ -18,7 +18,7 @@ type Registers = Readonly<Record<string, Value>>;
 type Lists = Readonly<Record<string, readonly Value[]>>;
 
 /**
- * Registers, null at first, of which a `txn` reads and writes some at once, step by step. Its answer is the list of steps with
+ * Registers, null at first, of which a `txn` reads and writes some at once, step by step. Its response is the list of steps with
  * the values read; a step whose value is undefined says nothing.
  */
 export const multiRegister: Model<Registers, MultiRegisterInput, unknown> = {
@@ -50,7 +50,7 @@ export const listAppend: Model<Lists, ListAppendInput, unknown> = {
   describe: formatSteps,
 };
 
-/** What holds after all steps; undefined when one of their answers is impossible. */
+/** What holds after all steps; undefined when one of their responses is impossible. */
 function applySteps<V>(
   before: Readonly<Record<string, V>>,
   steps: readonly Step[],

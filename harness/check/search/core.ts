@@ -8,7 +8,7 @@ import { Names } from "./fingerprint.ts";
 import { asPending } from "./first-invalid-return.ts";
 import { Frontier } from "./frontier.ts";
 
-/** How many of the nearest operations are looked through for those that together explain an answer. */
+/** How many of the nearest operations are looked through for those that together explain a response. */
 const NEAREST = 24;
 /** In so short a history nothing need be cut off. */
 const SHORT = 24;
@@ -17,7 +17,7 @@ const SHORT = 24;
  * A 1-minimal core of an invalid part of a history, in order of invocation.
  *
  * Just leaving operations out would make new bugs: without the only `write 4`, a correct `read -> 4` looks like a phantom.
- * So an operation is never left out but *freed*: it may have taken effect within its time, or not at all, and its answer is
+ * So an operation is never left out but *freed*: it may have taken effect within its time, or not at all, and its response is
  * unknown (a freed one that can never have changed anything is gone). Every order that explains a history explains it
  * with some operations freed too, for any model. Hence, when a history is still invalid with operations freed, what
  * was answered by those that are kept is contradictory, whatever became of the freed ones.
@@ -26,7 +26,7 @@ const SHORT = 24;
  * nearest operations that do are added, and what they make superfluous is removed. A phantom, which nothing brings about,
  * stands alone.
  *
- * 1-minimal: freeing any one more gives a history that can be explained, or an answer that comes from nowhere. When the
+ * 1-minimal: freeing any one more gives a history that can be explained, or a response that comes from nowhere. When the
  * budget ends first, the core found so far is returned, which is a contradiction all the same. As a history of its own, too,
  * a core is invalid.
  *
@@ -115,7 +115,7 @@ class CoreReducer<O extends Operation> {
 
   /** Frees all that can be freed. One pass of single operations is enough: what cannot be freed stays so when more is free. */
   free(): void {
-    // Often the culprit and the last few before it suffice. Else all do, unless it takes the answer of one that was pending.
+    // Often the culprit and the last few before it suffice. Else all do, unless it takes the response of one that was pending.
     const { length } = this.kept;
     let last = length <= SHORT ? length : 1;
     for (; last < length; last *= 4) {
@@ -137,7 +137,7 @@ class CoreReducer<O extends Operation> {
     }
   }
 
-  /** Adds what the answers of the core come from; then some of it may go. */
+  /** Adds what the responses of the core come from; then some of it may go. */
   close(): void {
     const closure = [...this.kept];
     for (const completed of closure) {
@@ -209,12 +209,12 @@ class CoreReducer<O extends Operation> {
     });
   }
 
-  /** Those of a set of operations whose answers the others of it cannot bring about. */
+  /** Those of a set of operations whose responses the others of it cannot bring about. */
   #orphans(among: readonly O[]): readonly O[] {
     return among.filter((operation) => !this.#explained(operation, among));
   }
 
-  /** True when some of these, in whatever order, can bring about the answer of this operation. */
+  /** True when some of these, in whatever order, can bring about the response of this operation. */
   #explained(completed: O, among: readonly O[]): boolean {
     if (completed.outcome !== "ok") return true;
     return this.#budget.judge([...without(among, completed).map(relaxTiming), completed]) === "valid";

@@ -1,4 +1,7 @@
-/** Looks ahead in a search: it must not leave a state that a later answer needs, if nothing can lead back to it in time. */
+/**
+ * Lookahead for the search: it must not leave a state that a later response requires, unless it can return to that state in
+ * time.
+ */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
@@ -8,9 +11,9 @@ import type { Windows } from "./windows.ts";
 const NONE = -1;
 
 /**
- * For models that say which state an answer *needs* and which state an operation *sets*.
+ * For models that say which state a response *needs* and which state an operation *sets*.
  *
- * Why it is exact: an answer that needs state v must be linearized in v, before it returns. Once v is left, it can only be
+ * Why it is exact: a response that needs state v must be linearized in v, before it returns. Once v is left, it can only be
  * entered again by an operation that sets v, is not linearized yet and was invoked before that return.
  */
 export class Demand {
@@ -27,7 +30,7 @@ export class Demand {
   readonly #setting = new Map<number, number[]>();
   readonly #invoked: readonly number[];
 
-  /** Looks ahead to the answers that return in the first `foresight` windows. Undefined when the model does not say enough. */
+  /** Looks ahead to the responses that return in the first `foresight` windows. Undefined when the model does not say enough. */
   static of(
     operations: readonly Operation[],
     windows: Windows,

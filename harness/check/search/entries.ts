@@ -1,4 +1,4 @@
-/** The states that an object may have at some moment, if nothing is known of the time before it except what was asked. */
+/** The states that an object may have at some moment, when only the earlier requests are known, and not their responses. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

@@ -17,14 +17,14 @@ export interface FirstInvalidReturn<O extends Operation> {
   readonly states: readonly unknown[];
 }
 
-/** The operation as it was before it returned: its answer and its effect are unknown. */
+/** The operation as it was before it returned: its response and its effect are unknown. */
 export function asPending(operation: Operation): Operation {
   return { ...operation, outcome: "info", output: undefined, returned: Infinity };
 }
 
 /**
  * A search knows what open operations are going to answer, and gives up as soon as that cannot be. So where it got stuck all before
- * can be explained, and mostly the answer there is the one that cannot be; but when other answers of the open ones would explain
+ * can be explained, and mostly the response there is the one that cannot be; but when other answers of the open ones would explain
  * it, it is a later one.
  *
  * @param frontier has just judged `operations` invalid
@@ -130,7 +130,7 @@ function contradicts(
   return complete ? [...states.values()] : [];
 }
 
-/** True for an operation that changed nothing, by an answer that it gave only when the culprit had returned. */
+/** True for an operation that changed nothing, by a response that it gave only when the culprit had returned. */
 function mightSet({ invoked, returned, outcome, input, output }: Operation, culprit: Operation, model: Model): boolean {
   if (outcome !== "ok" || returned <= culprit.returned || invoked > culprit.returned) return false;
   return model.readOnly?.(input, output) === true && !model.readOnly(input);

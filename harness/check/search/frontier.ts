@@ -1,4 +1,4 @@
-/** Judges one part of a history: runs searches, from the hasty to the patient, and finds the first invalid return. */
+/** Checks one part of a history: tries searches from the cheapest to the exhaustive one, and finds the first invalid return. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
@@ -68,7 +68,7 @@ export class Frontier {
    * Judges `operations`, in order of invocation, failed ones and crashed reads left out. Those in `optional` may have taken
    * effect within their time or not at all (see core.ts); they return all the same.
    *
-   * @param foreseeing false when the last answer is not to be looked ahead to, so that all that could be there is seen
+   * @param foreseeing false when the last response is not to be looked ahead to, so that all that could be there is seen
    */
   judge(
     operations: readonly Operation[],
@@ -134,7 +134,7 @@ export class Frontier {
   /**
    * After "invalid", without optional operations: how far the search got.
    *
-   * One that looked ahead, and saw an answer that can come from nowhere, may have given up long before. So all before that
+   * One that looked ahead, and saw a response that can come from nowhere, may have given up long before. So all before that
    * answer is judged again.
    */
   reach(): Reach {
@@ -156,7 +156,7 @@ export class Frontier {
   }
 
   /**
-   * After "invalid", without optional operations and without having looked ahead to the last answer: the states that there could
+   * After "invalid", without optional operations and without having looked ahead to the last response: the states that there could
    * be at the last return (at most sixteen); undefined when the search did not get there.
    */
   statesAtLast(): readonly unknown[] | undefined {

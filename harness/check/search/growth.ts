@@ -5,24 +5,24 @@ import type { Model } from "../model.ts";
 import type { Windows } from "./windows.ts";
 
 /**
- * For models that say which state an answer needs, and which states can still become another one by operations that set none.
+ * For models that say which state a response needs, and which states can still become another one by operations that set none.
  *
- * Why it is exact: an answer that needs state v must be linearized in v before it returns. As long as no operation that sets a
+ * Why it is exact: a response that needs state v must be linearized in v before it returns. As long as no operation that sets a
  * state can take effect before, only the others can lead there.
  */
 export class Growth {
   readonly #windows: Windows;
   readonly #reaches: NonNullable<Model["reaches"]>;
-  /** By operation: the state that its answer needs; undefined for none. */
+  /** By operation: the state that its response needs; undefined for none. */
   readonly #needs: readonly unknown[];
   /** By operation: 1 when it sets a state, 2 when it does and crashed. */
   readonly #sets: Uint8Array;
-  /** By window: the first one from there on at whose end an answer returns that needs a state; and by number of operation, the next that sets one. */
+  /** By window: the first one from there on at whose end a response returns that needs a state; and by number of operation, the next that sets one. */
   readonly #asking: Int32Array;
   readonly #setting: Int32Array;
   readonly #invoked: readonly number[];
 
-  /** Looks ahead to the answers that return in the first `foresight` windows. Undefined when the model does not say enough. */
+  /** Looks ahead to the responses that return in the first `foresight` windows. Undefined when the model does not say enough. */
   static of(operations: readonly Operation[], windows: Windows, foresight: number, model: Model): Growth | undefined {
     const { needs, sets, reaches } = model;
     if (needs === undefined || sets === undefined || reaches === undefined) return undefined;

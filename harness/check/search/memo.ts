@@ -1,4 +1,4 @@
-/** The configurations that the search has visited, and the question whether a new one can still lead anywhere new. */
+/** Remembers the configurations that the search has visited, and decides whether a new one is worth exploring. */
 
 import { growArray } from "./windows.ts";
 

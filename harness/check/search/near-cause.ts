@@ -1,4 +1,4 @@
-/** Recognises an invalid verdict that probably comes from a mistake in the recording, not in the system. */
+/** Recognises an invalid verdict that probably comes from an error in the recording, not in the system. */
 
 import { json } from "../../text/data.ts";
 import { type FileOperation, initialState, type RecordedHistory } from "../formats/index.ts";
@@ -28,7 +28,7 @@ interface Invalid {
 
 /**
  * A sentence about the likeliest cause, or undefined: all would be explained if an operation had happened that is recorded as
- * not having happened; the answer is a value that was written in another type or spelling; or the object held something from the start.
+ * not having happened; the response is a value that was written in another type or spelling; or the object held something from the start.
  */
 export function findLikelyCause(
   result: LinearizabilityResult<FileOperation>,
@@ -101,7 +101,7 @@ function lostSentence(lost: FileOperation, { history, model }: Invalid): string 
     : `${what} it returned false: it did not happen.`;
 }
 
-/** The answer shows a value that only an operation wrote that did not happen. */
+/** The response shows a value that only an operation wrote that did not happen. */
 function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
   const values = unwritten(suspect, invalid);
   if (values.length === 0) return undefined;
@@ -146,12 +146,12 @@ function firstWrites(
   return first;
 }
 
-/** The values in an answer that nothing wrote before it returned. */
+/** The values in a response that nothing wrote before it returned. */
 function unwritten(suspect: FileOperation, { written }: Invalid): readonly unknown[] {
   return seenBy(suspect).filter((value) => (written.get(value)?.invoked ?? Infinity) >= suspect.returned);
 }
 
-/** The answer shows a value that was written in another type or spelling. */
+/** The response shows a value that was written in another type or spelling. */
 function explainBySpelling(suspect: FileOperation, invalid: Invalid): string | undefined {
   for (const value of unwritten(suspect, invalid).slice(0, VALUES)) {
     for (const [other, { invoked }] of invalid.written) {
@@ -231,7 +231,7 @@ function writtenBy({ input }: FileOperation): readonly unknown[] {
   return f === "contains" || f === "remove" || value === undefined || value === null ? [] : [value];
 }
 
-/** The values that an answer shows to have been there. */
+/** The values that a response shows to have been there. */
 function seenBy({ input, output, outcome }: FileOperation): readonly unknown[] {
   if (outcome !== "ok") return [];
   const { f, value } = (typeof input === "object" && input !== null ? input : {}) as Fields & { readonly from?: unknown };

@@ -1,4 +1,4 @@
-/** Malformed histories are refused, with a sentence that says what is wrong with which operation. */
+/** Malformed histories are rejected, with a message that names the operation and the problem. */
 
 import { expect, it } from "vitest";
 import type { Operation } from "../history.ts";

@@ -16,7 +16,7 @@ export interface SearchOptions {
   readonly patient: boolean;
   /** How many windows have to be passed. */
   readonly horizon: number;
-  /** Look ahead to the answers that return in this many windows. */
+  /** Look ahead to the responses that return in this many windows. */
   readonly foresight: number;
   /** Look for equal operations, and ahead, after this many steps. */
   readonly pruneAfterSteps: number;
@@ -77,7 +77,7 @@ export class Search {
   #nextRound: number[] = [];
   #candidates = new Int32Array(16);
 
-  // What is only worked out when a search takes longer: which operations are equal, and what later answers need.
+  // What is only worked out when a search takes longer: which operations are equal, and what later responses need.
   #classes: Classes | undefined;
   #seen = new Int32Array(0);
   #leads = new Int32Array(0);
@@ -113,7 +113,7 @@ export class Search {
     return true;
   }
 
-  /** The first window that no answer yet to come lets anything get past; Infinity when none is known. */
+  /** The first window that no response yet to come lets anything get past; Infinity when none is known. */
   get doomed(): number {
     return this.#demand?.doomed ?? Infinity;
   }
@@ -467,7 +467,7 @@ export class Search {
       const alike = classes !== undefined && this.#seen[ofClass] === opened;
       if (classes !== undefined && !alike && this.#seenBefore(ofClass)) continue;
       const state = this.#try(operation);
-      // Only one that leads to the same state can stand in for it; an answer (a fencing token) may be part of a state.
+      // Only one that leads to the same state can stand in for it; a response (a fencing token) may be part of a state.
       if (alike) {
         this.#seen[ofClass] = this.#stamp;
         if (state === this.#leads[ofClass]) continue;

@@ -1,4 +1,4 @@
-/** Random histories for fast-check: of a correct object with crashes, and with answers that were tampered with. */
+/** Random histories for fast-check: of a correct object with crashes, and with responses that were tampered with. */
 
 import * as fc from "fast-check";
 import type { Operation } from "../history.ts";

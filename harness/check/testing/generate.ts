@@ -1,4 +1,4 @@
-/** Draws random histories of a correct object whose clients overlap and crash, then falsifies them. */
+/** Generates random histories of a correct object whose clients overlap and crash, then falsifies them. */
 
 import type { Operation } from "../history.ts";
 import type { Chance } from "./simulated.ts";

@@ -1,4 +1,4 @@
-/** Long history files with one wrong answer, for every model: what the whole command `check` is timed on. */
+/** Long history files with one wrong response, for every model. Used to time the `check` command. */
 
 import type { Operation } from "../history.ts";
 import { atoms } from "./atoms.ts";

@@ -1,4 +1,7 @@
-/** Histories of any length, valid by construction, or with one wrong answer: what busy clients would record of one atomic object. For tests and benchmarks. */
+/**
+ * Histories of any length, valid by construction, or with one wrong response: what busy clients would record of one atomic
+ * object. For tests and benchmarks.
+ */
 
 import type { Operation } from "../history.ts";
 

@@ -1,4 +1,4 @@
-/** Draws small register histories as they are drawn on a blackboard. For tests. */
+/** Builds small register histories from text diagrams. For tests. */
 
 import type { Operation } from "../history.ts";
 import type { CasRegisterInput, Scalar } from "../models.ts";

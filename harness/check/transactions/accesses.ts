@@ -6,7 +6,7 @@ import { Edges } from "./graph.ts";
 import { type Groups, groupBy } from "./ints.ts";
 import { ASKED, type Steps, WRITE } from "./steps.ts";
 
-/** A transaction whose steps are a row of `Steps`: those of its answer if it has one, else those that it asked for. */
+/** A transaction whose steps are a row of `Steps`: those of its response if it has one, else those that it asked for. */
 export interface Transaction extends Pick<Operation, "process" | "outcome" | "invoked" | "returned"> {
   readonly row: number;
 }

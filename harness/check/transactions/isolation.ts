@@ -1,4 +1,6 @@
-/** Judges transactions by an isolation level: finds their anomalies, and from those the levels that hold and that are broken. */
+/**
+ * Checks transactions against an isolation level: finds their anomalies, and derives which levels hold and which are violated.
+ */
 
 import { countOf } from "../../text/count.ts";
 import { type Anomaly, type ConsistencyResult, type Dependency, listWords, show, showKey } from "../anomaly.ts";

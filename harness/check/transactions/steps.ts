@@ -14,7 +14,7 @@ export type TransactionStep = readonly [f: string, key: unknown, value?: unknown
 
 export const READ = 0;
 export const WRITE = 1;
-/** A read whose answer nobody knows. */
+/** A read whose response nobody knows. */
 export const ASKED = 2;
 
 const none: readonly unknown[] = [];

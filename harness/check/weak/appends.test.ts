@@ -1,4 +1,4 @@
-/** Records of a file and rows of a stream: small histories that are right, and each way to be wrong. */
+/** Records of a file and rows of a stream: small valid histories, and one for each kind of anomaly. */
 
 import { describe, expect, it } from "vitest";
 import type { History } from "../history.ts";

@@ -54,7 +54,7 @@ interface Message {
   readonly by: Placed;
 }
 
-/** The messages in an answer of the form [["send", key, [offset, value]], ["poll", { key: [[offset, value], ...] }]]. */
+/** The messages in a response of the form [["send", key, [offset, value]], ["poll", { key: [[offset, value], ...] }]]. */
 function messagesOf(by: Placed): readonly Message[] {
   const wrong = (): never =>
     refuse(by, 'steps ["send", key, [offset, value]] or ["poll", { key: [[offset, value], ...] }]', by.output);

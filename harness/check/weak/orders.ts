@@ -12,7 +12,7 @@ const STEPS = 2_000_000;
 /** The search gives up when the states that it remembers have this many characters. */
 const MAX_TEXT = 20_000_000;
 
-/** Registers: one order of all operations, which keeps that of each process, explains every answer. */
+/** Registers: one order of all operations, which keeps that of each process, explains every response. */
 export function checkSequential(history: History, model: Model): ConsistencyResult {
   const found = new Anomalies();
   const happened = placed(history).filter(({ outcome, input }) => outcome === "ok" || (outcome === "info" && input.f !== "read"));

@@ -1,6 +1,6 @@
 /**
- * Terry's session guarantees and causal consistency, on registers whose values are written once. Each says which writes a process must
- * know of. A read is wrong if it finds a value that is certainly older than one of those. Real time plays no part.
+ * Terry's session guarantees and causal consistency, on registers whose values are written once. Each defines which writes a
+ * process must know of. A read is wrong if it finds a value that is certainly older than one of those. Real time plays no part.
  */
 
 import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";

@@ -1,4 +1,4 @@
-/** What the checks of weaker promises share: the operations that they read, and how anomalies become a verdict. */
+/** Shared by the checks of weaker consistency models: reads their operations, and turns anomalies into a verdict. */
 
 import { type Anomalies, type ConsistencyResult, listWords, show } from "../anomaly.ts";
 import type { History, Operation } from "../history.ts";

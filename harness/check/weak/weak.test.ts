@@ -1,4 +1,4 @@
-/** For each weaker promise, a history that keeps it and one that breaks it. */
+/** For each weaker consistency model, one valid history and one that violates it. */
 
 import { expect, it } from "vitest";
 import type { ConsistencyResult } from "../anomaly.ts";

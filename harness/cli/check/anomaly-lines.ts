@@ -1,4 +1,4 @@
-/** What `seedquake check` says about anomalies, for people and for programs. */
+/** Formats the anomalies that `seedquake check` finds, for people and for programs. */
 
 import { type Anomaly, listWords } from "../../check/anomaly.ts";
 import type { RecordedHistory } from "../../check/formats/index.ts";

@@ -1,4 +1,4 @@
-/** What `seedquake check` says: a verdict on a recorded history in lines, for people and for programs. */
+/** Formats the verdict of `seedquake check` on a recorded history, for people and for programs. */
 
 import type { FileOperation, RecordedHistory } from "../../check/formats/index.ts";
 import type { LinearizabilityResult, Model } from "../../check/index.ts";

@@ -1,4 +1,4 @@
-/** seedquake check: judges recorded histories. */
+/** seedquake check: checks recorded histories. */
 
 import { InvalidArgumentError, Option } from "commander";
 import { withinTime } from "../../campaign/project/foreign-code.ts";

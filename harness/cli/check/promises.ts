@@ -1,4 +1,4 @@
-/** What `seedquake check` judges instead of linearizability, by --model and --consistency. */
+/** Selects the consistency check that `seedquake check` runs instead of linearizability, by --model and --consistency. */
 
 import { isModelFile } from "../../campaign/project/histories.ts";
 import { type ConsistencyResult, show } from "../../check/anomaly.ts";

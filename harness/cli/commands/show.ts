@@ -1,4 +1,4 @@
-/** seedquake show: prints a case, or a single run with everything drawn, as a separate scenario file. */
+/** seedquake show: prints a case, or a single run with all its generated values, as a separate scenario file. */
 
 import { Option } from "commander";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";

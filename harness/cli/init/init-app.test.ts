@@ -1,4 +1,4 @@
-/** `init` on a small server: what it writes, and what its trial run says. */
+/** `init` on a small server: what it writes, and what its trial run reports. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Writes an app file and a scenario that fit a project's server, tries them, and says what works and what is still needed. */
+/** Writes an app file and a scenario that fit a project's server, tries them, and reports what works and what is still needed. */
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

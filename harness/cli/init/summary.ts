@@ -1,4 +1,4 @@
-/** The lines in which `init` says what it found, what works, and what is still needed. */
+/** Formats the summary of `init`: what it found, what works, and what is still needed. */
 
 import { stripVTControlCharacters } from "node:util";
 import { argument } from "../../report/words/names.ts";

@@ -1,4 +1,4 @@
-/** seedquake replay --live: tries one plan on real processes several times, and says how often its violation shows. */
+/** seedquake replay --live: tries one plan on real processes several times, and reports how often its violation occurs. */
 
 import { join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";

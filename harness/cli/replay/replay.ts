@@ -1,4 +1,4 @@
-/** seedquake replay: repeats one run with its trace and judges it like `run`. */
+/** seedquake replay: repeats one run with its trace and checks it like `run`. */
 
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";

@@ -1,4 +1,4 @@
-/** Says at once that a violation was found, as the search, the remaining runs and shrinking may take minutes. */
+/** Prints a violation as soon as it is found, because the search, the remaining runs and shrinking may take minutes. */
 
 import type { ExecutorOptions } from "../../campaign/executors/open.ts";
 import { isExpected } from "../../campaign/verdict.ts";

@@ -1,4 +1,4 @@
-/** Asks git which files have changed and which commit is checked out. */
+/** Reads from git which files have changed and which commit is checked out. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** One suite on several machines, or killed on the way: what comes out is what one machine would have written. On the built dist/. */
+/**
+ * A suite that is split over machines, or killed and resumed, gives the same reports as one uninterrupted run. On the built
+ * dist/.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -69,7 +69,7 @@ const ETCD_MS = 60;
 
 let wrong = 0;
 
-/** Measures a valid history, and the same one with a wrong answer. */
+/** Measures a valid history, and the same one with a wrong response. */
 function measure(name: string, busy: number, size: number): readonly Row[] {
   const atom = atoms[name]!(1, size);
   const valid = simulated(atom, { operations: size, clients: busy, seed: 2 });

@@ -1,6 +1,6 @@
 /**
- * npm run soak: 10,000 seeds of every correct scenario whose runs are drawn, and 500 of every correct app. There must be no violation and no
- * unknown run, and as many operations must be answered as the scenario requires. `--slice` runs 100 seeds.
+ * npm run soak: 10,000 seeds of every correct scenario whose runs are generated, and 500 of every correct app. There must be no
+ * violation and no unknown run, and as many operations must get a response as the scenario requires. `--slice` runs 100 seeds.
  */
 
 import { availableParallelism } from "node:os";

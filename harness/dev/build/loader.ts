@@ -20,7 +20,7 @@ const cacheFile = `${bundle}.${cachedDataVersionTag().toString(16)}-${isMainThre
 /** The code has the bundle's path in it, which stack traces would show after the package was moved or copied. */
 const place = Buffer.from(bundle).toString("base64");
 
-/** The exit status for a mistake in a file or on the command line. */
+/** The exit status for an error in a file or on the command line. */
 const errorStatus = 2;
 /** V8 drops the compiled code of functions that have not run for a while. Code that is saved later than this lacks most of the start-up. */
 const freshSeconds = 5;
@@ -83,7 +83,7 @@ function addToCache(script: Script, use: string, uses: string[]): void {
     uses.push(isFresh ? name : "late");
     writeCache({ uses, code: script.createCachedData() });
   };
-  // Of a command that stops at a mistake, or runs for long, only the start is saved. That serves until a short one gets to its end.
+  // Of a command that stops at an error, or runs for long, only the start is saved. That serves until a short one gets to its end.
   const start = `${use}:start`;
   setTimeout(() => save(start), (freshSeconds / 2) * 1_000).unref();
   if (isMainThread) process.once("exit", (status) => save(status === errorStatus ? start : use));

@@ -1,4 +1,4 @@
-/** The licences of the packages whose code is in our bundles. They ask that their notice goes with every copy. */
+/** The licences of the packages whose code is in our bundles. They require their notice in every copy. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The files that the documentation asks its reader to save. */
+/** Extracts the example files from the documentation. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * The digest of a run of every scenario file. A change here breaks somebody's saved seed, so it is made knowingly: SEEDQUAKE_UPDATE=1
- * rewrites the digests.
+ * The digest of a run of every scenario file. A change here breaks users' saved seeds, so it must be deliberate:
+ * SEEDQUAKE_UPDATE=1 rewrites the digests.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** The counterexamples that the suite of 0.1.0 wrote, and the baseline that knows them. A change here breaks somebody's saved file or gate. */
+/**
+ * The counterexamples that the suite of 0.1.0 wrote, and the baseline that knows them. A change here breaks users' saved files
+ * or CI gates.
+ */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Draws items for any fault from its own JSON Schema, so that the contract suite needs to know no fault by name. */
+/** Generates items for any fault from its own JSON Schema, so that the contract suite needs to know no fault by name. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

@@ -18,7 +18,7 @@ import { handlerOf, slice } from "./slice.ts";
 import { lastChangesOf, stateChanges } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
 
-/** Violations of these families do not show in the answers of clients. */
+/** Violations of these families do not show in the responses of clients. */
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
 const maxResponses = 4;
 
@@ -97,7 +97,7 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     for (const n of findRetriedDeliveries(trace, op, response)) add(n, 0.9);
   }
   if (violation !== undefined && operations.length === 0 && !otherCauses.has(violation.family)) {
-    // No operations are named, so use the answer at the time of the violation and those before it.
+    // No operations are named, so use the response at the time of the violation and those before it.
     const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-maxResponses);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }

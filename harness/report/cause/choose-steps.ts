@@ -49,7 +49,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
   const about = mentionedValues(run.violation);
   const endUs = run.violation?.atUs ?? Number.POSITIVE_INFINITY;
   const candidates = trace.flatMap((record): { readonly step: CauseStep; readonly weight: number }[] => {
-    // A history is checked after the run, so the trace may contain faults after the wrong answer. They are not causes.
+    // A history is checked after the run, so the trace may contain faults after the wrong response. They are not causes.
     if (record.atUs > endUs && alone.has(record.kind)) return [];
     // A client's state is its request, which the operation already shows.
     const own = clients.has(record.node) ? [] : (changes.get(record.n) ?? []);
@@ -126,10 +126,10 @@ function weightOf(
     case "fault":
       return record.phase !== "begin" || stopsNode(record) || isSearchFault(record) ? 0 : 0.75;
     case "invoke":
-      // An answered operation is shown at its answer.
+      // An answered operation is shown at its response.
       return completed.has(record.op) ? 0 : own;
     case "return":
-      // A return with a cause is shown with the delivery of its answer.
+      // A return with a cause is shown with the delivery of its response.
       return record.cause === 0 ? own : 0;
     case "deliver":
     case "timer":

@@ -16,7 +16,7 @@ const max = 2;
 const around = 3;
 
 /**
- * Where the mutant differs from the correct code, where a crash hit, what was written and lost, where the last answer was given.
+ * Where the mutant differs from the correct code, where a crash hit, what was written and lost, where the last response was given.
  * Places whose source cannot be read are left out.
  */
 export function excerptsOf({ steps, departure }: Cause, source: (site: string) => SourceLines | undefined): Excerpt[] {

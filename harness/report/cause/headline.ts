@@ -10,7 +10,7 @@ export interface Headline {
   readonly sentence: string;
   /** Operations that the sentence is about. */
   readonly operations: readonly RecordedOperation[];
-  /** The one whose answer is wrong. */
+  /** The one whose response is wrong. */
   readonly culprit?: RecordedOperation;
   /** The sentence with a reason that was found elsewhere, in place of the operations before the culprit. */
   because?(reason: string | undefined): string;
@@ -42,7 +42,7 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   return { sentence, operations, culprit, because: (reason) => (reason === undefined ? sentence : `${said}: ${reason}.`) };
 }
 
-/** "4", "3 or 4". Undefined if the answers are not known, or too many to be listed. */
+/** "4", "3 or 4". Undefined if the responses are not known, or too many to be listed. */
 function expectedText(
   operations: ResultWords,
   culprit: RecordedOperation,
@@ -79,7 +79,7 @@ function contradictionHeadline(
   ];
   if (clauses.length > 0)
     return { sentence: `${said}${hasExpected ? ":" : ", although"} ${clauses.join("; ")}.`, operations: [culprit, ...others] };
-  // The answer is wrong on its own. The writes completed before it show what it should have been.
+  // The response is wrong on its own. The writes completed before it show what it should have been.
   const done = run.history.filter(
     (operation) =>
       operation.outcome === "ok" &&

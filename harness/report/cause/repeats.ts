@@ -1,4 +1,4 @@
-/** What nodes keep sending each other while nothing gets done: who asks whom for what, how often, and who refuses. */
+/** Finds messages that nodes keep repeating without progress: sender, receiver, how often, and who rejects them. */
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";

@@ -28,7 +28,7 @@ export interface CauseStep {
   readonly changes: readonly string[];
   /** "protocols/raft/replication.ts:133" */
   readonly site?: string;
-  /** For a crash: the effect that it prevented, and the writes that it lost. For an answer: where it was sent. */
+  /** For a crash: the effect that it prevented, and the writes that it lost. For a response: where it was sent. */
   readonly marks?: readonly Mark[];
   /** In a race: 0 or 1, the operation that it belongs to. */
   readonly side?: number;
@@ -155,7 +155,7 @@ function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
   ];
 }
 
-/** The source line that sent the answer which a client receives. */
+/** The source line that sent the response which a client receives. */
 function responseMark(record: TraceRecord, trace: readonly TraceRecord[]): Mark[] {
   if (record.kind !== "deliver" || record.channel !== "answer") return [];
   const site = trace[record.cause - 1]?.site;

@@ -3,7 +3,7 @@
 import { hasReleasedMessage } from "../../compat/released-messages.ts";
 import type { Explanation } from "./explanations.ts";
 
-/** The general form of a mistake in a scenario: "mine.yaml:3:8: nodes: expected ..., found ...". */
+/** The general form of an error in a scenario: "mine.yaml:3:8: nodes: expected ..., found ...". */
 const wrongValue = /\.ya?ml:\d+:\d+: \S+: expected /;
 
 /** The share of an example's word pairs that a message must have. The others may hold names and values. */

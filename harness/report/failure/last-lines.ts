@@ -1,4 +1,4 @@
-/** What a node printed last before it failed or got stuck. A server that gives up usually says why only there. */
+/** What a node printed last before it failed or got stuck. A server that exits often logs the reason only there. */
 
 import type { TracedRun } from "../../run/run.ts";
 import { cut, visible } from "../words/text.ts";
@@ -10,7 +10,7 @@ const maxNodes = 3;
 const maxStuckNodes = 5;
 
 /**
- * Of the node that a breach of the contract or a failed start names, or of the processes that are down while clients wait in vain. If
+ * Of the node that a violation of the contract or a failed start names, or of the processes that are down while clients wait in vain. If
  * something got stuck in an app, of its other processes too, with the state of their connections.
  */
 export function lastLinesOf(run: TracedRun): string[] {

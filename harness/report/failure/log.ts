@@ -1,4 +1,4 @@
-/** run.log: what the nodes said, as lines of pino with virtual time as their timestamp; pino-pretty and jq read them. */
+/** run.log: the nodes' log messages, in pino's format with virtual time as their timestamp; pino-pretty and jq read them. */
 
 import { type Logger, pino } from "pino";
 import type { TracedRun } from "../../run/run.ts";

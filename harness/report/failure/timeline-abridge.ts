@@ -1,4 +1,4 @@
-/** Shortens a long timeline in the middle of its quiet periods, and says there what was left out. */
+/** Shortens a long timeline in the middle of its quiet periods, and marks what was omitted. */
 
 import { count, ms } from "../words/text.ts";
 

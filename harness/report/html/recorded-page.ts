@@ -1,4 +1,4 @@
-/** The page of a recorded history, whoever recorded it: its operations, its verdict, and its nemesis's lines as bands. */
+/** The page of a recorded history from any source: its operations, its verdict, and the nemesis's faults as bands. */
 
 import type { Judgement } from "../../check/checkers/checker.ts";
 import type { FileOperation, RecordedFault } from "../../check/formats/index.ts";

@@ -144,7 +144,7 @@ function lanesOf(scenario: Scenario, trace: readonly TraceRecord[]): Lane[] {
   return lanes;
 }
 
-/** Gives the violation the page's sentence. If it was found after the run, it gets a number between its neighbours', and the wrong answer as its cause. */
+/** Gives the violation the page's sentence. If it was found after the run, it gets a number between its neighbours', and the wrong response as its cause. */
 function numberViolation(trace: readonly TraceRecord[], headline: string | undefined): readonly TraceRecord[] {
   return trace.map((found, i) => {
     if (found.kind !== "violation") return found;

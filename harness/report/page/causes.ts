@@ -45,7 +45,7 @@ export interface OperationTrail {
 }
 
 /**
- * What an operation caused: all that its invocation led to, what led to its answer (another's message may have carried it
+ * What an operation caused: all that its invocation led to, what led to its response (another's message may have carried it
  * over a quorum), and whatever names its request.
  */
 export function followOperation(view: View, op: string): OperationTrail {

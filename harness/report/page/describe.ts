@@ -1,4 +1,4 @@
-/** A record of the trace on the page: a label for the diagram, a sentence for the panel, its contents as rows. */
+/** Formats a trace record for the page: a label for the diagram, a description for the panel, and its contents as rows. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { type EventWords, eventWords } from "../words/events.ts";

@@ -1,4 +1,4 @@
-/** What the page makes of a trace before anything is drawn: fates of messages, causes and effects, states, filters. */
+/** Tests the view model of a trace: delivery outcomes of messages, causes and effects, states, and filters. */
 
 import { describe, expect, it } from "vitest";
 import type { Lane } from "../html/model.ts";

@@ -1,4 +1,4 @@
-/** The view model of a trace: the fate of each message, causes and effects, and the prominence of each moment. */
+/** The view model of a trace: the delivery outcome of each message, causes and effects, and the prominence of each moment. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram, Lane } from "../html/model.ts";

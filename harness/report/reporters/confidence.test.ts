@@ -1,4 +1,4 @@
-/** What a green suite says of itself, and what it does not say. */
+/** Tests what the report of a passing suite claims, and what it does not claim. */
 
 import { describe, expect, it } from "vitest";
 import type { Campaign, Suite } from "../../campaign/campaign.ts";

@@ -1,4 +1,4 @@
-/** One line on what runs cost in virtual time: how long answers took, how long there were none, how many messages. */
+/** Prints one line on the cost of runs in virtual time: response times, time without responses, and the number of messages. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Quantiles } from "../../run/metrics/histogram.ts";

@@ -1,4 +1,4 @@
-/** The table of mutants: what one campaign tells, and what several do. */
+/** Tests the table of mutants, for one campaign and for several. */
 
 import { expect, it } from "vitest";
 import type { Campaign } from "../../campaign/campaign.ts";

@@ -1,4 +1,4 @@
-/** What a search for a threshold found: a sentence, the table of everything that was tried, and how to see it again. */
+/** Formats the result of a threshold search: a summary, a table of all trials, and how to reproduce it. */
 
 import type { Threshold } from "../../campaign/studies/threshold.ts";
 import { type Amount, formatAmount } from "../../scenario/index.ts";

@@ -1,4 +1,4 @@
-/** The metrics of a reported run: what the monitor stored or the nodes said, and what only the harness knows. */
+/** The metrics of a reported run: what the monitor stored or the nodes recorded, and what only the harness knows. */
 
 import { Registry } from "../../alerts/monitoring/registry.ts";
 import { exportedStartMs, scrapeMs } from "../../alerts/monitoring/settings.ts";

@@ -1,5 +1,5 @@
 /**
- * A small run made by hand, for the tests of this folder: three nodes, two clients, a leader that is cut off and answers a stale
+ * A small run made by hand, for the tests of this folder: three nodes, two clients, a leader that is cut off and serves a stale
  * read, a follower that crashes meanwhile. Long enough that every kind of record occurs.
  */
 

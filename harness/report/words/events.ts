@@ -9,7 +9,7 @@ export type RecordOf<K extends TraceRecord["kind"]> = Extract<TraceRecord, { kin
 export interface OperationWords {
   /** "write x = 7" */
   asked(op: string): string;
-  /** "-> ok", "-> failed: not the leader", "-> unknown: no answer within 500 ms": what comes after `asked`. */
+  /** "-> ok", "-> failed: not the leader", "-> unknown: no response within 500 ms": what comes after `asked`. */
   outcome(returned: RecordOf<"return">): string;
 }
 
@@ -195,7 +195,7 @@ function waitText({ from, waitsFor, lockOn }: RecordOf<"statement">): string {
   return `waits for ${lock}${lockOn === undefined ? "" : ` on ${lockOn}`}`;
 }
 
-/** A statement as its sender's act: "runs ...", "waits for api1's lock on accounts: ...". `isLost`: its answer never reached the sender. */
+/** A statement as its sender's act: "runs ...", "waits for api1's lock on accounts: ...". `isLost`: its response never reached the sender. */
 export function sentText(record: RecordOf<"statement">, isLost: boolean): string {
   const text = shortStatement(record);
   if (record.waitsFor !== undefined) return `${visible(waitText(record))}: ${text}`;

@@ -1,4 +1,4 @@
-/** What reports say about a search: what it tested, and what it knows of a finding beside its sentence. */
+/** Formats the coverage of a search, and the details of a finding beyond its message. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import { describeCoverage } from "../../check/coverage.ts";

@@ -7,7 +7,7 @@ function field(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
 }
 
-/** A protocol's message by its `type`, a request by what is asked, an answer by what it says. */
+/** A protocol's message by its `type`, a request by what is asked, a response by what it says. */
 export function messageName({ channel, message }: Carried): string {
   switch (channel) {
     case "message": {

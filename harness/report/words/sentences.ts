@@ -1,4 +1,4 @@
-/** Sentences about a failure that several reports share. */
+/** Messages about a failure that several reports share. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";

@@ -1,4 +1,4 @@
-/** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report draws. */
+/** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report shows. */
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";

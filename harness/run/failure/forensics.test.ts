@@ -1,4 +1,4 @@
-/** Unrepeatable runs: the report says where they diverge, and what they read outside the run. */
+/** Unrepeatable runs: the report shows where they diverge, and what they read outside the run. */
 
 import { randomBytes } from "node:crypto";
 import { describe, expect, it } from "vitest";

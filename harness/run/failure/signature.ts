@@ -9,7 +9,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { TracedRun, Violation } from "../run.ts";
 import { violationShape } from "./violation-shape.ts";
 
-/** How many events that led to the violation count. A wrong answer of a judged history counts in addition, as it says little by itself. */
+/** How many events that led to the violation count. A wrong response of a judged history counts in addition, as it says little by itself. */
 const maxCauses = 2;
 /**
  * Made of what was violated and how, whether a node crashed, and which kinds of events led to the violation, nearest first. Names of nodes,
@@ -25,7 +25,7 @@ export function signature({ servers, clients }: Pick<Scenario, "servers" | "clie
   return [violationShape(violation), crash, ...(causes.length === 0 ? [] : [`led to by ${causes.join(" < ")}`])].join("; ");
 }
 
-/** What led to the violation, nearest first. A history is judged after its run: there it is what led to the wrong answer. */
+/** What led to the violation, nearest first. A history is judged after its run: there it is what led to the wrong response. */
 function causesOf(trace: readonly TraceRecord[], { atUs }: Violation): TraceRecord[] {
   const violation = trace.find(({ kind }) => kind === "violation");
   const from = violation ?? trace.findLast((record) => record.kind === "return" && record.atUs === atUs);

@@ -1,4 +1,4 @@
-/** Which violations went wrong in the same way: by their codes, and by their sentences where a user's invariant gives none. */
+/** Groups violations of the same kind: by code, or by message where a user's invariant has no code. */
 
 import { describe, expect, it } from "vitest";
 import type { Violation } from "../run.ts";

@@ -8,7 +8,7 @@ import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
 /** Of one run. Lengths are in microseconds. */
 export interface RunMetrics {
   readonly messages: MessageFates & { readonly doubled: number; readonly held: number };
-  /** Of clients: how often one was sent, how often it was not the first time, and how often the answer named another server. */
+  /** Of clients: how often one was sent, how often it was not the first time, and how often the response named another server. */
   readonly requests: { readonly sent: number; readonly again: number; readonly redirected: number };
   /** From invocation to ok, probes among them. */
   readonly latency: Quantiles;

@@ -1,4 +1,4 @@
-/** What the search does to clocks beyond the drawn plan: wall clocks that jump, and drift at its bounds. */
+/** Adds clock faults to a generated plan: jumps of wall clocks, and drift at its bounds. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { isCrash } from "../../faults/fault.ts";

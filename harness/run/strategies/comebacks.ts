@@ -1,6 +1,7 @@
 /**
- * Crashes a node shortly before it refuses a message, so that it answers from what is on its disk. A node that had refused only from memory
- * then accepts. The clients' operations of that time move behind the message, because the mistake may matter only briefly.
+ * Crashes a node shortly before it refuses a message, so that it responds from what is on its disk. A node that had refused only
+ * from memory then accepts. The clients' operations of that time move behind the message, because the error may matter only
+ * briefly.
  */
 
 import type { Plan } from "../../scenario/scenario.ts";

@@ -133,7 +133,7 @@ function mutatePlan(site: Site, slice: Slice, other: Plan, chance: Chance): Plan
   return { ...withFaults(parent.plan, [...rest, ...faults]), operations };
 }
 
-/** Draws another target, but keeps the position of a crash inside its handler. */
+/** Generates another target, but keeps the position of a crash inside its handler. */
 function source(site: Site, fault: PlannedFault, item: string, chance: Chance): PlannedFault["params"] {
   const params = site.source.params(chance.next, item);
   const { where } = fault.params;

@@ -1,7 +1,7 @@
 /**
  * Crashes a node before each effect of a run, one effect in each run. One of each kind comes first.
  *
- * Half of these runs crash a node after it has sent state that may not be durable. This finds nodes that answer too early. When a
+ * Half of these runs crash a node after it has sent state that may not be durable. This finds nodes that respond too early. When a
  * kind is tried again, the receivers are also cut off. Other runs repeat a request after the crash (rivals.ts, comebacks.ts), to
  * find state that was never written. Every third run also keeps the crashes of the scenario.
  */

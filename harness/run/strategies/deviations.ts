@@ -139,7 +139,7 @@ export class Recorder {
   };
 }
 
-/** Draws a crash of this node from one of the items, if possible. It never wipes the disk or specifies its own crash point. */
+/** Generates a crash of this node from one of the items, if possible. It never wipes the disk or specifies its own crash point. */
 function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, chance: Chance): GeneratedFault | undefined {
   for (const item of items) {
     for (let i = 0; i < 40; i++) {
@@ -187,7 +187,7 @@ export function briefCrashAt(site: Site, point: CrashPoint, id: string, chance: 
   return generated === undefined ? undefined : { id, ...triggerBefore(point), ...generated };
 }
 
-/** Draws several crashes of the node and returns the shortest. */
+/** Generates several crashes of the node and returns the shortest. */
 export function briefest(site: Site, node: NodeId, chance: Chance): GeneratedFault | undefined {
   let best: GeneratedFault | undefined;
   for (let i = 0; i < briefSamples; i++) {
@@ -204,7 +204,7 @@ const isLate = ({ delaysMessages }: Traits): boolean => delaysMessages === true;
 const isAway = (traits: Traits): boolean => isLate(traits) || isCrash(traits) || traits.isolatesNode === true;
 
 /**
- * Draws a second fault from the scenario that begins at this point. Prefers one that separates the crashing node from a receiver
+ * Generates a second fault from the scenario that begins at this point. Prefers one that separates the crashing node from a receiver
  * of its messages.
  */
 export function generateCompanionFault(site: Site, point: CrashPoint, chance: Chance): PlannedFault | undefined {

@@ -1,4 +1,7 @@
-/** Four kinds of bug that only extremes show. Each has a small protocol that is found when the scenario asks, and not otherwise. */
+/**
+ * Four kinds of bug that only extreme values reveal. Each has a small protocol whose bug is found only if the scenario enables
+ * them.
+ */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

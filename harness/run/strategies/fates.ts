@@ -1,4 +1,6 @@
-/** Delays, duplicates or drops single messages. They are drawn by type, so that a rare message is hit as often as a heartbeat. */
+/**
+ * Delays, duplicates or drops single messages. They are chosen by type, so that a rare message is hit as often as a heartbeat.
+ */
 
 import type { Params, PlannedFault } from "../../faults/fault.ts";
 import { formatLink, type Links, splitParams } from "../../faults/links.ts";
@@ -98,7 +100,7 @@ function delayMessage(site: Site, by: NodeId, item: FaultItem, chance: Chance): 
   return undefined;
 }
 
-/** Draws a delay as a share of a hold's duration, because a message may arrive at any time during the hold. */
+/** Generates a delay as a share of a hold's duration, because a message may arrive at any time during the hold. */
 function latenessUs({ source }: Site, { id }: FaultItem, chance: Chance): number | undefined {
   const maxUs = source.lasting(chance.next, id);
   if (maxUs === undefined) return undefined;

@@ -1,4 +1,6 @@
-/** Groups the faults of a plan by the item of the scenario that they come from, and says which of them a strategy may change. */
+/**
+ * Groups the faults of a plan by the item of the scenario that they come from, and decides which of them a strategy may change.
+ */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { FaultItem, Plan } from "../../scenario/scenario.ts";

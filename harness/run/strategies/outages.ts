@@ -1,6 +1,6 @@
 /**
- * Makes some outages longer, and lets some servers stay away for good. Scenarios draw outages of a second or two, which the heal ends. They do not
- * show what a server forgets or gives up after a longer time, nor whether a majority can go on alone.
+ * Makes some outages longer, and lets some servers stay away for good. Scenarios generate outages of a second or two, which the
+ * heal ends. They do not show what a server forgets or gives up after a longer time, nor whether a majority can go on alone.
  */
 
 import type { PlannedFault } from "../../faults/fault.ts";

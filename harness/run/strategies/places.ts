@@ -1,6 +1,6 @@
 /**
- * Begins faults at moments that are drawn by their kind, so that a handler that runs once is hit as often as one that runs a thousand
- * times.
+ * Begins faults at moments that are chosen by their kind, so that a handler that runs once is hit as often as one that runs a
+ * thousand times.
  */
 
 import type { Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
@@ -105,7 +105,7 @@ function findTrigger({ handler }: Cut, { kinds }: Profile): Kind | undefined {
   return kinds.find((kind) => kind.what === "receive" && kind.name === handler);
 }
 
-/** Draws a kind of moment and a node where it occurs: the fault's target, or another one that its item allows. */
+/** Generates a kind of moment and a node where it occurs: the fault's target, or another one that its item allows. */
 function chooseTarget<K extends { readonly at: ReadonlyMap<NodeId, number> }>(
   { source }: Site,
   { item }: Group,

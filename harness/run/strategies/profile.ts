@@ -104,7 +104,7 @@ function sortValues<T>(map: ReadonlyMap<string, T>): T[] {
   return [...map].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
 }
 
-/** Draws one occurrence of this kind of event, up to its average count in a dry run. */
+/** Generates one occurrence of this kind of event, up to its average count in a dry run. */
 export function generateMoment(
   place: PlannedMoment["place"],
   { what, name, at: counts }: Kind,

@@ -1,8 +1,8 @@
 /**
- * Lets two nodes ask the same of a third, with a crash of the third between the two. It shows a decision that the crashed node has
+ * Lets two nodes send the same request to a third, with a crash of the third between the two. It shows a decision that the crashed node has
  * forgotten.
  *
- * Where the second node would not ask at that moment, messages are delayed or repeated, or the first node is cut off for a while, as far as
+ * Where the second node would not send it at that moment, messages are delayed or repeated, or the first node is cut off for a while, as far as
  * the scenario allows it. A run without the crash shows first whether both do ask.
  */
 
@@ -258,7 +258,7 @@ function slowestUs({ weather: { latency } }: Scenario): number {
   }
 }
 
-/** Draws a duration for which the scenario may hold this link. Undefined if no hold covers it. */
+/** Generates a duration for which the scenario may hold this link. Undefined if no hold covers it. */
 function heldUs(site: Site, from: NodeId, to: NodeId, chance: Chance): number | undefined {
   const { scenario, source } = site;
   for (const { id } of chance.shuffled(holds(site))) {

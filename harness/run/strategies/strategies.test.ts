@@ -1,4 +1,4 @@
-/** Every strategy: the same plan for the same seed whoever asks, and never a schedule that the scenario does not have. */
+/** Every strategy gives the same plan for the same seed, and never a schedule that the scenario does not allow. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

@@ -1,8 +1,8 @@
 /**
- * A strategy makes the plan of a seed from the one that the scenario draws. The result is an ordinary plan: replay, shrinking and shards
+ * A strategy makes the plan of a seed from the one that the scenario generates. The result is an ordinary plan: replay, shrinking and shards
  * need to know nothing of strategies.
  *
- * A strategy makes some schedules more likely, but allows no new ones. It may leave out, move and redraw faults with `every`, and choose
+ * A strategy makes some schedules more likely, but allows no new ones. It may leave out, move and regenerate faults with `every`, and choose
  * delays within the limits of the network. Faults at a given time or moment stay.
  */
 

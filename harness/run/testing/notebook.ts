@@ -1,6 +1,6 @@
 /**
- * A protocol on streams whose mutations are known: every line with an effect is annotated with its result. The owner keeps a page
- * on its disk and answers writes at the next tick; a follower copies it for nobody.
+ * A protocol on streams whose mutations are known: every line with an effect is annotated with its result. The owner keeps a
+ * page on its disk and acknowledges writes at the next tick; a follower copies it for nobody.
  */
 
 import type { Context, Invariant, Node, NodeId, Protocol, Request } from "../../protocol.ts";

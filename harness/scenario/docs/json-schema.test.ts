@@ -1,4 +1,4 @@
-/** What an editor makes of a file: the schema accepts what loads, and refuses what does not, as far as a schema can tell. */
+/** The JSON Schema for editors accepts every file that loads, and rejects the others as far as a schema can. */
 
 import { expect, test } from "vitest";
 import { parse } from "yaml";

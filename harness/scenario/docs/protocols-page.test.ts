@@ -1,4 +1,4 @@
-/** The pages under protocols/ say what the declarations say: rewritten with SEEDQUAKE_UPDATE=1, else compared. */
+/** The pages under protocols/ match the protocols' declarations. SEEDQUAKE_UPDATE=1 rewrites them. */
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-/** The published schema says the same as the one without references. */
+/** The published schema is equivalent to the one without references. */
 
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

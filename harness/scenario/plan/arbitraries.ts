@@ -1,4 +1,4 @@
-/** The operations and faults that a scenario draws, as separate fast-check arbitraries for your own properties. */
+/** The operations and faults that a scenario generates, as separate fast-check arbitraries for your own properties. */
 
 import type * as fc from "fast-check";
 import type { Cluster, Fault, Params } from "../../faults/fault.ts";

@@ -1,4 +1,4 @@
-/** What is drawn for a run, and that it is drawn evenly. */
+/** Tests what is generated for a run, and that it is evenly distributed. */
 
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * Draws the plan of a run: the operations of its clients, and its faults with all times, targets and parameters. The search strategies in
- * run/strategies/ then change this plan. What a new key of a scenario demands of it must hold there, too.
+ * Generates the plan of a run: the operations of its clients, and its faults with all times, targets and parameters. The search
+ * strategies in run/strategies/ then change this plan. They must also respect any limit that a new scenario key sets.
  */
 
 import * as fc from "fast-check";
@@ -20,7 +20,7 @@ export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbi
 }
 
 /**
- * Draws the plan of each run from a source of whole numbers in 0..2^32-1. Create it once for a scenario and call it once for each run.
+ * Generates the plan of each run from a source of whole numbers in 0..2^32-1. Create it once for a scenario and call it once for each run.
  * `index`: the effect that a fault with "every effect" hits in this run (default: the first).
  */
 export function planGenerator(
@@ -34,20 +34,20 @@ export function planGenerator(
   return (next, index) => generate(randomFrom(next), index);
 }
 
-/** Draws a single plan. To draw many for one scenario, keep a `planGenerator`. */
+/** Generates a single plan. To draw many for one scenario, keep a `planGenerator`. */
 export function generatePlan(scenario: Scenario, catalogue: Catalogue, next: () => number): Plan {
   return planGenerator(scenario, catalogue)(next);
 }
 
-/** Draws single parts of a scenario's plans. Search strategies compose their own plans from them. */
+/** Generates single parts of a scenario's plans. Search strategies compose their own plans from them. */
 export interface PlanSource {
-  /** Draws operations for these clients. `settings` replaces the scenario's own workload settings. */
+  /** Generates operations for these clients. `settings` replaces the scenario's own workload settings. */
   operations(next: () => number, clients: readonly NodeId[], settings?: unknown): readonly PlannedOperation[];
-  /** Draws other parameters (target, size, shape) for an occurrence of the fault item with this id. */
+  /** Generates other parameters (target, size, shape) for an occurrence of the fault item with this id. */
   params(next: () => number, item: string): Params;
   /** These parameters of an occurrence, with each amount at the nearer end of the item's range. */
   extreme(item: string, params: Params): Params;
-  /** Draws another duration for it. Undefined for a fault without a duration. */
+  /** Generates another duration for it. Undefined for a fault without a duration. */
   lasting(next: () => number, item: string): number | undefined;
 }
 
@@ -129,7 +129,7 @@ function selectItems(items: readonly PreparedFault[], random: fc.Random): readon
 interface PreparedFault {
   readonly item: FaultItem;
   readonly params: fc.Arbitrary<Params>;
-  /** Draws the duration of an occurrence. Undefined: it lasts until the heal, or is a single moment. */
+  /** Generates the duration of an occurrence. Undefined: it lasts until the heal, or is a single moment. */
   readonly lasting: ((random: fc.Random) => number) | undefined;
 }
 
@@ -141,7 +141,7 @@ function prepareFault(item: FaultItem, fault: Fault, cluster: Cluster): Prepared
   return { item, params, lasting: usual && ((random) => usual.generate(random, undefined).value) };
 }
 
-/** Draws one occurrence, or with `every` as many as fit in before the clients finish. */
+/** Generates one occurrence, or with `every` as many as fit in before the clients finish. */
 function generateOccurrences(
   { item, params, lasting }: PreparedFault,
   withinUs: number,

@@ -7,7 +7,7 @@ export function randomFrom(next: () => number): fc.Random {
   const generator = {
     // fast-check's range is the signed one.
     next: () => next() - 0x8000_0000,
-    // The constructor below calls this once. Two readers of one source would be a mistake.
+    // The constructor below calls this once. Two readers of one source would be an error.
     clone: () => generator,
     getState: () => [],
   };

@@ -1,4 +1,4 @@
-/** Hints for keys that are valid elsewhere in a scenario: they say where the key belongs. */
+/** Hints for keys that are valid elsewhere in a scenario: they show where the key belongs. */
 
 import { z } from "zod";
 import type { Catalogue } from "../catalogue.ts";
@@ -16,7 +16,7 @@ export const otherFileKeys: ReadonlyMap<string, string> = new Map([
 export function keyLocations(catalogue: Catalogue): Hint {
   let home: ReadonlyMap<string, string> | undefined;
   return (key) => {
-    // The map is only built when a file has a mistake.
+    // The map is only built when a file has an error.
     home ??= whereKeysBelong(catalogue);
     const where = home.get(key);
     if (where === undefined && ownPath.test(key))

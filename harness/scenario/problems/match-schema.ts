@@ -1,4 +1,4 @@
-/** Checks data against a schema and turns each mismatch into a sentence: what was expected, what was found, what to do. */
+/** Checks data against a schema and turns each mismatch into a message: what was expected, what was found, what to do. */
 
 import { z } from "zod";
 import type { Code } from "../../codes.ts";

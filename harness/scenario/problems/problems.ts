@@ -1,4 +1,4 @@
-/** What is wrong with a scenario file: whole sentences, each with its position and its code. */
+/** The problems of a scenario file: messages, each with its position and its code. */
 
 import type { Code } from "../../codes.ts";
 

@@ -1,4 +1,4 @@
-/** Turns errors of the YAML parser into sentences that say what to do. */
+/** Turns errors of the YAML parser into messages that explain the fix. */
 
 import type { YAMLError } from "yaml";
 import type { Flaw, Position } from "../problems/problems.ts";

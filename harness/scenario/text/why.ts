@@ -1,4 +1,4 @@
-/** Describes a scenario as an English paragraph: what happens in it, what judges it, and what it would prove. */
+/** Describes a scenario as an English paragraph: what happens in it, what is checked, and what it would prove. */
 
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import { invariant } from "../../check/invariants/index.ts";

@@ -17,7 +17,7 @@ type Transport = Protocol["transport"];
 export function compileNetwork(network: Network, nodes: Nodes, transport: Transport, report: Report): NetworkConditions {
   const written = compileParts(network, nodes, report);
   if (transport !== "stream" || written.duplicatePpm === 0) return written;
-  // A preset may include duplicates for protocols on datagrams. Written explicitly, they are a mistake.
+  // A preset may include duplicates for protocols on datagrams. Written explicitly, they are an error.
   if (typeof network === "object") {
     const message = "this protocol uses streams, where no message arrives twice; remove the key";
     report(["network", "duplicate"], "transport", message);

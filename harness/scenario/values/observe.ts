@@ -128,7 +128,7 @@ export interface ObserveContext {
   readonly epochMs?: number | undefined;
   readonly read: ReadFile;
   readonly report: Report;
-  /** Reports a mistake in another file. */
+  /** Reports an error in another file. */
   readonly reportIn: (file: string, problem: ConfigProblem) => void;
 }
 

@@ -1,4 +1,4 @@
-/** The default client: whom it asks, when it asks again, and that it never claims to know more than it does. */
+/** The default client: which server it picks, when it retries, and that it never reports an unknown outcome as certain. */
 
 import { describe, expect, it } from "vitest";
 import type { ClientPolicy, Context, NodeId, Request } from "../../protocol.ts";

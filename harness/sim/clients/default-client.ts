@@ -1,4 +1,6 @@
-/** The default client: sends each request to one server, follows redirects, retries if its policy says so, and gives up after a timeout. */
+/**
+ * The default client: sends each request to one server, follows redirects, retries if its policy allows, and stops at a timeout.
+ */
 
 import type { ClientPolicy, Node, NodeId, Request } from "../../protocol.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";

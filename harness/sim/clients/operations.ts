@@ -25,7 +25,7 @@ export interface ClientOperation {
   outcome: "open" | "ok" | "fail" | "info";
   output: unknown;
   reason: string | undefined;
-  /** The client gave up because no answer came in time. */
+  /** The client gave up because no response came in time. */
   timedOut: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** A request that is sent a second time: under way or answered already, and never so that the client knows more than it does. */
+/**
+ * A request that is resubmitted while in flight or after its response. The client must never report an unknown outcome as
+ * certain.
+ */
 
 import { describe, expect, it } from "vitest";
 import type { Context, Request } from "../../protocol.ts";

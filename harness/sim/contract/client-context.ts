@@ -1,4 +1,4 @@
-/** What servers answer to the default client, and the one method that its context has beside a client's. */
+/** The responses of servers to the default client, and the one extra method of that client's context. */
 
 import type { ClientContext, NodeId, Request } from "../../protocol.ts";
 

@@ -1,4 +1,4 @@
-/** The contract of protocol.ts: each violation says where it happened and what to do. */
+/** The contract of protocol.ts: each violation reports where it happened and what to do. */
 
 import { describe, expect, it } from "vitest";
 import type { Context, Node, Request } from "../../protocol.ts";

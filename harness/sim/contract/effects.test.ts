@@ -1,4 +1,4 @@
-/** Effects: what a handler asked for takes effect in the order written, once it has returned, and a crash may fall between any two. */
+/** A handler's effects are applied in the order written, after it has returned, and a crash may occur between any two. */
 
 import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";

@@ -1,4 +1,4 @@
-/** The guards: inside a handler ambient chance and time are refused with a sentence; everywhere else all is as it was, exactly. */
+/** The guards: inside a handler, global randomness and time throw an error; outside, they behave exactly as before. */
 
 import { afterEach, describe, expect, it } from "vitest";
 import { boot, build, buildWith, type Handlers, listener, ms } from "../testing/world.ts";

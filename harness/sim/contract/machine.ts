@@ -1,4 +1,4 @@
-/** What the simulator and the machine of a hosted app tell each other, beyond what a protocol's node may. */
+/** The interface between the simulator and the machine of a hosted app, beyond that of a protocol's node. */
 
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ConnectionBreak, Statement } from "../model/trace.ts";
@@ -61,7 +61,7 @@ export interface MachineContext extends Context {
   answered(request: string, status: number, body?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
   exitedWithError(code: number): void;
-  /** Ends the run with a breach of the contract, after what the handler has done so far. */
+  /** Ends the run with a violation of the contract, after what the handler has done so far. */
   breach(violation: ContractViolation): void;
   /** Says that the process which got SIGTERM has ended. */
   terminated(): void;

@@ -66,7 +66,7 @@ export function violationFromResult(node: string, handler: string, result: unkno
 
 const late: ContractViolation[] = [];
 
-/** Keeps a breach that happened after its run was judged. */
+/** Keeps a violation that happened after its run was judged. */
 export function recordLateViolation(violation: ContractViolation): void {
   late.push(violation);
 }

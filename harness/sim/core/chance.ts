@@ -1,9 +1,7 @@
 /**
- * Random numbers as hashes: each draw is a hash of the seed and of what it is for. So removing one event does not change the draws of
- * others, as it would with one shared stream.
+ * Random numbers as hashes: each value is a hash of the seed and of what it is for. So removing one event does not change the values of others, as it would with one shared stream.
  *
- * The root comes from seedrandom (tychei), seeded with a sha256 of the whole name, because raw and consecutive seeds correlate. All other
- * draws are integer mixes (the steps and the finalizer of murmur3), which are the same on every machine.
+ * The root comes from seedrandom (tychei), seeded with a sha256 of the whole name, because raw and consecutive seeds correlate. All other values are integer mixes (the steps and the finalizer of murmur3), which are the same on every machine.
  */
 
 import { sha256 } from "@noble/hashes/sha2.js";

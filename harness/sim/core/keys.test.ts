@@ -1,4 +1,4 @@
-/** The keys of randomness: removing something from a run changes no other draw. */
+/** The keys of randomness: removing something from a run changes no other random value. */
 
 import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";

@@ -18,7 +18,7 @@ export interface RecordBase {
   readonly follows?: number;
 }
 
-/** A protocol's message, a client's request, or the answer to one. */
+/** A protocol's message, a client's request, or the response to one. */
 export type Channel = "message" | "request" | "answer";
 
 /** What a TCP segment between hosted apps is for. A "probe" carries no data, and keeps a connection alive. */

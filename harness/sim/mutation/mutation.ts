@@ -6,7 +6,7 @@ import type { DiskWrite } from "../node/disk.ts";
 import { typeOf } from "../trace/moments.ts";
 
 /**
- * What a mutation changes. Each operator stands for a mistake that real implementations have made: a forgotten line, or two lines in the
+ * What a mutation changes. Each operator stands for an error that real implementations have made: a forgotten line, or two lines in the
  * wrong order.
  *
  *     no-sync       the sync does nothing
@@ -36,7 +36,7 @@ export type Operator = (typeof operators)[number];
 
 export interface Mutation {
   readonly operator: Operator;
-  /** The type of the message, the kind of the answer, or the name of the record, log or timer. "*": any. Empty for a sync. */
+  /** The type of the message, the kind of the response, or the name of the record, log or timer. "*": any. Empty for a sync. */
   readonly name: string;
   /** The line that calls ctx: "protocols/raft/part.ts:139". Absent for older and twice, which have no single line. */
   readonly site?: string;

@@ -1,4 +1,4 @@
-/** A biased draw is one that the network could have drawn by itself. */
+/** A biased delay is one that the network could also have generated without the bias. */
 
 import { expect, test } from "vitest";
 import { finish } from "../core/chance.ts";

@@ -1,4 +1,4 @@
-/** Moves the draw of a delay towards one end of its range. The result is one that the network could have drawn by itself. */
+/** Moves a random delay towards one end of its range. The network could also have generated the result without the bias. */
 
 import type { Toward } from "../model/fault-target.ts";
 

@@ -1,4 +1,4 @@
-/** Byzantine servers: they tell some receivers something else than the others, change fields, and send old messages again. */
+/** Byzantine servers: they send different receivers different messages, change fields, and send old messages again. */
 
 import { type CurrentRoots, finish, hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";

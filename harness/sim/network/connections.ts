@@ -1,4 +1,4 @@
-/** The state of a stream: its two ends, what each knows of the connection, and the messages that are on their way. */
+/** The state of a stream: its two ends, what each knows of the connection, and the messages that are in flight. */
 
 import { channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { FaultId } from "../model/fault-target.ts";

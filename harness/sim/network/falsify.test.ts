@@ -1,4 +1,4 @@
-/** Falsified messages: exactly one field changes, and the same draw changes equal messages in the same way. */
+/** Falsified messages: exactly one field changes, and the same random value changes equal messages in the same way. */
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Draws delays from integer tables, as Math.log may differ between machines in the last bit. */
+/** Generates delays from integer tables, as Math.log may differ between machines in the last bit. */
 
 import type { Latency } from "../model/fault-target.ts";
 

@@ -1,6 +1,6 @@
 /**
- * Datagram links that a fault has put a gate on: a jam keeps messages and drops what does not fit, a shuffle releases them in a drawn
- * order.
+ * Datagram links that a fault has put a gate on: a jam keeps messages and drops what does not fit, a shuffle releases them in a
+ * random order.
  */
 
 import { mix } from "../core/chance.ts";

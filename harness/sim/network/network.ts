@@ -1,4 +1,4 @@
-/** The links between nodes: draws the delay and loss of each message, and keeps what faults have changed about a link. */
+/** The links between nodes: generates the delay and loss of each message, and keeps what faults have changed about a link. */
 
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { FaultId, Latency, LinkChange, NetworkConditions } from "../model/fault-target.ts";
@@ -89,7 +89,7 @@ export class Network<M> {
     this.duplicateBelow = threshold(conditions.duplicatePpm);
   }
 
-  /** Draws the fate of later messages from another root. */
+  /** Generates the fate of later messages from another root. */
   reroot(root: number): void {
     const { size, hashes } = this;
     for (let from = 0; from < size; from++) {
@@ -116,7 +116,7 @@ export class Network<M> {
   }
 
   /**
-   * Draws a message's fate. `loses` is false for messages from a node to itself, `doubles` on a client's connection, which never
+   * Generates a message's fate. `loses` is false for messages from a node to itself, `doubles` on a client's connection, which never
    * duplicates messages. The next call overwrites the result.
    */
   draw(link: number, nowUs: number, loses: boolean, doubles: boolean, message?: unknown): Fate {

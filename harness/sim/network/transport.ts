@@ -62,7 +62,7 @@ export class Transport {
     loop.on(eventKind.segment, (event) => this.streams!.due(event.subject as Segment));
   }
 
-  /** Draws the fate of later messages from another root. */
+  /** Generates the fate of later messages from another root. */
   reroot(root: number): void {
     this.network.reroot(root);
   }

@@ -1,4 +1,4 @@
-/** ctx: records effects for the handler that is running, and answers questions about time, chance and the disk at once. */
+/** ctx: records the effects of the running handler, and gives it synchronous access to time, randomness and the disk. */
 
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";

@@ -52,7 +52,7 @@ export class EffectRunner {
     this.knownGoals = new Set(deps.goals);
   }
 
-  /** Called after the send, so that a story shows the answer. Returns false if a monitor has ended the run. */
+  /** Called after the send, so that a story shows the response. Returns false if a monitor has ended the run. */
   private observeResponse(response: NodeResponse, from: SimNode, to: SimNode): boolean {
     const { monitors, loop } = this.deps;
     const { stop } = loop;

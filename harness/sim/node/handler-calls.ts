@@ -102,7 +102,7 @@ export class HandlerCalls {
     transport.transmit(node, from!, channelNumber.message, recorder.exporter!.answer(node, message), hash, n, undefined);
   }
 
-  /** A message, a request or an answer. */
+  /** A message, a request or a response. */
   private handleMessage(node: SimNode, event: ScheduledEvent): void {
     const { recorder, handler, operations, transport, loop, mutation, monitors } = this.deps;
     const { channel, subject, hash } = event;

@@ -329,7 +329,7 @@ export class Monitors {
     }
   }
 
-  /** An error in a monitor is a mistake in the monitor's code, not a violation of its invariant. */
+  /** An error in a monitor is an error in the monitor's code, not a violation of its invariant. */
   private threw({ name }: Listener, what: string, error: unknown): void {
     const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     this.broke(`${name} threw at ${what}: ${text}`, "monitor-threw", { monitor: name, event: what, error: text });

@@ -1,4 +1,4 @@
-/** The workloads for back ends: each finds the mistake that it is made for, and passes the corrected server. */
+/** The workloads for back ends: each finds the bug that it is made for, and passes the corrected server. */
 
 import { join } from "node:path";
 import * as fc from "fast-check";

@@ -17,7 +17,7 @@ export interface Bursts<Input extends Op> {
   operation(generated: Readonly<Record<"number" | "burst" | "size" | "choice", number>>): Input;
   /** What shows the whole state at the end. */
   readonly read: Input;
-  /** An operation without its answer: "buy 2". */
+  /** An operation without its response: "buy 2". */
   words(op: Input): string;
   readonly model?: Model<unknown, Input, unknown>;
 }

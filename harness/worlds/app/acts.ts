@@ -1,6 +1,6 @@
 /**
- * Mutation testing of apps. One call of a program causes many effects in the simulator, or none yet. So mutations apply to the program's own acts:
- * a write, a sync, a message, an answer or a timer, each known by the line that asked for it.
+ * Mutation testing of apps. One call of a program causes many effects in the simulator, or none yet. So mutations apply to the
+ * program's own acts: a write, a sync, a message, a response or a timer, each known by the line that caused it.
  */
 
 import { type Act, actOfOperator, type Mutation, matchesAct } from "../../sim/mutation/mutation.ts";

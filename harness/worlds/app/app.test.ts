@@ -1,4 +1,7 @@
-/** A whole project with an app of its own: its server knows nothing of a simulator, a scenario names it, and its runs are judged. */
+/**
+ * A whole project with an app of its own: its server knows nothing of a simulator, a scenario names it, and its runs are
+ * checked.
+ */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -125,7 +125,7 @@ export class ClientMachine extends Machine {
   }
 }
 
-/** The answer as JSON would carry it. */
+/** The response as JSON would carry it. */
 function toJsonValue(value: unknown): unknown {
   if (value === undefined) return null;
   if (value instanceof Set) return toJsonValue([...value]);

@@ -196,7 +196,7 @@ export interface App<Op = Operation, Session = unknown> {
    * relative to the file that defines the app. Default: no isolation, with a note that `false` turns off. The simulation does not need it.
    */
   readonly isolation?: boolean | { readonly readable?: readonly string[] };
-  /** How long a client waits for an answer, in ms. Default: 2000. */
+  /** How long a client waits for a response, in ms. Default: 2000. */
   readonly timeoutMs?: number;
 }
 

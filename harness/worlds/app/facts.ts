@@ -1,4 +1,4 @@
-/** Unchanged programs state no facts, so the app's file finds them in what the programs print and answer. */
+/** Unmodified programs record no facts, so the app file's patterns find them in the programs' output and responses. */
 
 import type { NodeId, Selector } from "../../protocol.ts";
 import type { Facts } from "./define.ts";

@@ -221,7 +221,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   );
 }
 
-/** How long a client waits for an answer, in ms, unless the app overrides it. */
+/** How long a client waits for a response, in ms, unless the app overrides it. */
 export const defaultClientMs = 2_000;
 
 const misplaced =

@@ -1,4 +1,4 @@
-/** Errors in an app's file say what to write instead. */
+/** Errors in an app's file explain what to write instead. */
 
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

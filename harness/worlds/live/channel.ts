@@ -1,6 +1,6 @@
 /**
- * Starts the supervisor of a run, and talks to it without returning to the event loop, since a run is one synchronous call. Named pipes
- * allow that. They also tell the supervisor when this side is gone, however it ended.
+ * Starts the supervisor of a run, and talks to it without returning to the event loop, since a run is one synchronous call.
+ * Named pipes allow that. They also notify the supervisor when this side is gone, however it ended.
  */
 
 import { type ChildProcess, execFileSync, type IOType, spawn } from "node:child_process";

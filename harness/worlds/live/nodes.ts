@@ -1,4 +1,7 @@
-/** The nodes that stand for real processes in a cluster: they pass on its orders, and record what the processes print and answer. */
+/**
+ * The nodes that represent real processes in a cluster: they forward its commands, and record the processes' output and
+ * responses.
+ */
 
 import type { ClientContext, ClientPolicy, Context, Invariant, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";

@@ -1,4 +1,4 @@
-/** What the thread of a run and its supervisor tell each other, as lines of JSON. */
+/** The messages between a run's thread and its supervisor, as lines of JSON. */
 
 import type { NodeId } from "../../protocol.ts";
 import type { Latency } from "../../sim/model/fault-target.ts";
@@ -35,7 +35,7 @@ export interface Cast {
   readonly what: AppFiles | { readonly command: readonly string[] };
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly clients: readonly NodeId[];
-  /** The role that clients ask, and how long they wait for an answer. */
+  /** The role that clients ask, and how long they wait for a response. */
   readonly asked: string;
   readonly timeoutMs: number;
   /** What the scenario adds to the environment. */
@@ -87,7 +87,7 @@ export type News =
 export interface Turn {
   readonly orders: readonly Order[];
   readonly waitMs: number;
-  /** The run is over. The answer comes when nothing of it is left. */
+  /** The run is over. The response comes when nothing of it is left. */
   readonly ends?: true;
 }
 

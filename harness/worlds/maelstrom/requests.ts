@@ -1,10 +1,10 @@
-/** How each operation of a workload is put to a node in Maelstrom's words, and what the answer must look like. */
+/** Translates each operation of a workload into a Maelstrom request, and validates the response. */
 
 import { z } from "zod";
 import type { Op } from "../../check/checkers/recording.ts";
 import type { Body } from "./messages.ts";
 
-/** Sends a request, and returns the fields of its answer, which must have this shape. An error ends the operation. */
+/** Sends a request, and returns the fields of its response, which must have this shape. An error ends the operation. */
 export interface Call {
   readonly body: Body;
   readonly shape: z.ZodType;

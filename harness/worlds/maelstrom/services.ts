@@ -1,4 +1,7 @@
-/** The services that Maelstrom offers to nodes: three stores of keys and values with different promises, and a source of timestamps. */
+/**
+ * The services that Maelstrom offers to nodes: three key-value stores with different consistency guarantees, and a source of
+ * timestamps.
+ */
 
 import { fingerprint } from "../../check/search/fingerprint.ts";
 import type { Random } from "../../protocol.ts";
@@ -10,7 +13,7 @@ export type Service = (request: Body, from: string, random: Pick<Random, "intege
 /** A key's value, or undefined if it has none. */
 type Held = { readonly value: unknown } | undefined;
 
-/** The answer to a request about a key that holds this, and what it holds afterwards if that changes. */
+/** The response to a request about a key that holds this, and what it holds afterwards if that changes. */
 function apply(request: Body, held: Held): { readonly answer: Body; readonly written?: Held } {
   const missing = { answer: error(20, "key does not exist") };
   switch (request.type) {

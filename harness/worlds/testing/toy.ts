@@ -1,6 +1,6 @@
 /**
- * A world whose runs do not repeat, as those of real processes: a counter that forgets its total in two of three kills. The dice
- * are shared by all runs, so no seed tells what they show.
+ * A world whose runs do not repeat, as those of real processes: a counter that forgets its total in two of three kills. All runs
+ * share one source of randomness, so a seed does not determine the result.
  */
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";

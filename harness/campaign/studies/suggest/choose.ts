@@ -1,4 +1,4 @@
-/** Chooses the few promises worth printing from the many that held: the strongest, about as many different things as possible. */
+/** Selects the invariants to print from all that held: the strongest, covering as many different facts as possible. */
 
 import { type Before, type PromiseShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
 

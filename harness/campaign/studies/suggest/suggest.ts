@@ -1,4 +1,7 @@
-/** Finds promises that a scenario's runs keep: tries every candidate on the seeds of a campaign, and confirms the best on fresh seeds. */
+/**
+ * Finds invariants that hold in a scenario's runs: tries every candidate on the seeds of a campaign, and confirms the best on
+ * fresh seeds.
+ */
 
 import { monitorOf, type Verdicts } from "../../../check/invariants/monitors.ts";
 import { promiseName } from "../../../check/invariants/promise.ts";

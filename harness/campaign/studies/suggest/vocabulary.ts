@@ -1,4 +1,4 @@
-/** Collects which facts and fields of state occur in runs, and lists the promises that can be written about them. */
+/** Collects which facts and fields of state occur in runs, and lists the invariants that can be written about them. */
 
 import type { PromiseShape } from "../../../check/invariants/promise.ts";
 import { textOf } from "../../../check/invariants/sightings.ts";

@@ -1,4 +1,4 @@
-/** A checker of a counter that promises to stay small. */
+/** An example checker: a counter must stay small. */
 
 import { type Checker, valid } from "../checker.ts";
 

@@ -1,4 +1,7 @@
-/** Writes an app file and a scenario for a server that runs on real processes, tries them, and says what works and what is still needed. */
+/**
+ * Writes an app file and a scenario for a server that runs on real processes, tries them, and reports what works and what is
+ * still needed.
+ */
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";

@@ -1,4 +1,4 @@
-/** One way to start a project's server: what `init` tries, repairs, and in the end writes into the app file. */
+/** A start configuration for a project's server, which `init` tries, repairs, and finally writes into the app file. */
 
 import type { Codebase } from "../survey/codebase.ts";
 import { type Environment, readEnvironment, sqliteFile } from "../survey/environment.ts";

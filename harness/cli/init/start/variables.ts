@@ -1,4 +1,4 @@
-/** Makes up values for the environment variables that a failed start complains about. */
+/** Generates values for the environment variables that a failed start reports as missing or invalid. */
 
 import type { Codebase } from "../survey/codebase.ts";
 import { namesIn, readEnvironment } from "../survey/environment.ts";

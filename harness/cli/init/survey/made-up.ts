@@ -1,4 +1,4 @@
-/** Makes up the value of an environment variable, from its name and from how the project's code uses it. */
+/** Generates the value of an environment variable, from its name and from how the project's code uses it. */
 
 import type { Codebase } from "./codebase.ts";
 

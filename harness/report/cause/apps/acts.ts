@@ -1,4 +1,7 @@
-/** What the processes of an app did in a run, in their own terms: statements, requests that they answered, writes to files, and facts. */
+/**
+ * What the processes of an app did in a run, in their own terms: statements, requests that they served, writes to files, and
+ * facts.
+ */
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
@@ -10,7 +13,7 @@ import { connectionOf, ownersOf } from "./owners.ts";
 
 export interface Act {
   readonly record: RecordOf<"statement" | "fact">;
-  /** "answer": to a client; "call": an answer to another server; "stated": a fact that the app's file defines; "other": files and exits. */
+  /** "answer": to a client; "call": a response to another server; "stated": a fact that the app's file defines; "other": files and exits. */
   readonly kind: "statement" | "answer" | "call" | "stated" | "other";
   readonly who: string;
   readonly text: string;
@@ -21,7 +24,7 @@ export interface Act {
   readonly key: string;
   /** Whether it may have changed something. */
   readonly writes: boolean;
-  /** It waited for a lock, failed, or its answer was lost. */
+  /** It waited for a lock, failed, or its response was lost. */
   readonly isOdd: boolean;
   /** It only asked whether there is work, is the greeting of a driver, or belongs to the start. */
   readonly isRoutine: boolean;
@@ -119,7 +122,7 @@ function keyOf({ record, kind }: Omit<Act, "key">, trace: readonly TraceRecord[]
   return withoutRandom(parts.join(" "));
 }
 
-/** Who asked, and the body of the answer. The fact is stated just before the answer's last bytes are sent. */
+/** Who asked, and the body of the response. The fact is stated just before the response's last bytes are sent. */
 function responseOf(trace: readonly TraceRecord[], fact: RecordOf<"fact">): { readonly to?: string; readonly said: string } {
   for (let i = fact.n; trace[i]?.atUs === fact.atUs; i++) {
     const record = trace[i]!;

@@ -44,7 +44,7 @@ export function crossedClose(trace: readonly TraceRecord[], handler: TraceRecord
   ];
 }
 
-/** Messages that a client sent twice for one operation, each with its first arrival. HTTP requests are told by their answers instead. */
+/** Messages that a client sent twice for one operation, each with its first arrival. HTTP requests are told by their responses instead. */
 export function sentAgain(
   trace: readonly TraceRecord[],
   owners: ReadonlyMap<number, string>,

@@ -19,7 +19,7 @@ export interface Difference {
 const longestOutcome = 80;
 const maxMissing = 2;
 
-/** `acts`: those of the failing run. `culprit`: the operation whose answer is wrong. */
+/** `acts`: those of the failing run. `culprit`: the operation whose response is wrong. */
 export function differenceOf(
   run: TracedRun,
   acts: readonly Act[],

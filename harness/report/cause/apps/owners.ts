@@ -9,7 +9,7 @@ export const connectionOf = ({ message }: { readonly message: unknown }): number
 export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, string> {
   const owners = new Map<number, string>();
   const open = new Map<string, string | undefined>();
-  /** For whom data last came on each connection. An answer is for them, no matter who released the lock that it waited for. */
+  /** For whom data last came on each connection. A response is for them, no matter who released the lock that it waited for. */
   const askers = new Map<number, string | undefined>();
   // Where requests were followed by their async context, a statement without an operation is background work.
   const isFollowed = trace.some((record) => record.kind === "statement" && record.operation !== undefined);

@@ -1,4 +1,4 @@
-/** Draws messages: an arrow for each, whose colour, dashes and end say what became of it. */
+/** Draws messages: an arrow for each, whose colour, dashes and end show its delivery outcome. */
 
 import { cut } from "../../words/text.ts";
 import type { MessageFate } from "../view.ts";

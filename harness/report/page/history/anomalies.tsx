@@ -1,4 +1,4 @@
-/** The anomalies of a history: each in sentences, with its operations, and a cycle as a graph. */
+/** Shows the anomalies of a history: a description of each with its operations, and a graph for a cycle. */
 
 import type { JSX } from "preact";
 import type { Anomaly, Dependency } from "../../../check/anomaly.ts";

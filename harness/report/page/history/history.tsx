@@ -1,4 +1,4 @@
-/** The clients' history: their operations and answers over time, and whether one order explains them. */
+/** The clients' history: their operations and responses over time, and whether an ordering explains them. */
 
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";

@@ -1,4 +1,4 @@
-/** A violation that comes after the last answer, while a lemma keeps the run going. */
+/** A violation that comes after the last response, while a lemma keeps the run going. */
 
 import { expect, it } from "vitest";
 import { raft } from "../../../../protocols/raft/index.ts";

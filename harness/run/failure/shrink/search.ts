@@ -139,7 +139,7 @@ export class Search {
 
   /**
    * Whether the candidate fails for a reason that the original did not have: it breaks the contract in another way, or its smaller cluster
-   * does not work at all. That shows when it fails without the faults that the larger one needs. A wrong answer of a cluster that still has
+   * does not work at all. That shows when it fails without the faults that the larger one needs. A wrong response of a cluster that still has
    * peers is not suspected, as timing alone may take the place of a fault there.
    */
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {

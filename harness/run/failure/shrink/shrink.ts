@@ -99,7 +99,7 @@ export function shrink(
 }
 
 /**
- * A counterexample that expects a violation leaves lemmas out. But a lemma such as "caught up" keeps the run going after its last answer, and
+ * A counterexample that expects a violation leaves lemmas out. But a lemma such as "caught up" keeps the run going after its last response, and
  * another check may fail only in that time. Such a counterexample must name the lemmas.
  */
 function withNeededLemmas({ invariants }: Prepared, catalogue: Catalogue, explicit: Scenario, { violation }: Run): Scenario {

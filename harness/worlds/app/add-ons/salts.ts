@@ -1,6 +1,6 @@
 /**
- * What makes password hashes cheap. A salt that we draw carries a mark, and a hash with such a salt is one round of SHAKE in the real
- * format. Every other salt gets the real algorithm, so hashes in seed data verify.
+ * Makes password hashes cheap. A salt that we generate carries a mark, and a hash with such a salt is one round of SHAKE in the
+ * real format. Every other salt gets the real algorithm, so hashes in seed data verify.
  */
 
 import { createHash } from "node:crypto";

@@ -1,4 +1,4 @@
-/** Sends one HTTP request of the workload `api` from a client's process, and gives its answer as plain data. */
+/** Sends one HTTP request of the workload `api` from a client's process, and returns the response as plain data. */
 
 import type * as Http from "node:http";
 import { type ApiResponse, type HttpRequest, hiddenFieldsOf } from "../../../races/http.ts";
@@ -14,7 +14,7 @@ export interface Address {
 const keptHeaders = /^(?:location|etag|authorization)$|token|(?:^|-)(?:session|key)(?:-|$)/;
 const longestText = 200_000;
 
-/** The whole answer, for a flow. */
+/** The whole response, for a flow. */
 export interface Exchange extends ApiResponse {
   readonly raw: Buffer;
   readonly rawHeaders: readonly string[];

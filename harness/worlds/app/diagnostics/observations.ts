@@ -1,6 +1,6 @@
 /**
- * Reports what hosted programs ask of their surroundings, so that `init` can supply it. The observations of all threads go to one file,
- * because a run that fails often leaves no trace. Observing changes nothing in a run.
+ * Reports what hosted programs need from their environment, so that `init` can supply it. The observations of all threads go to
+ * one file, because a run that fails often leaves no trace. Observing changes nothing in a run.
  */
 
 import { appendFileSync } from "node:fs";

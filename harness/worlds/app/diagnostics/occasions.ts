@@ -1,6 +1,6 @@
 /**
- * Ties what a process does after a wait to the data that set it going. A machine has one timer for all waits of its process, so the trace
- * alone cannot tell which of two requests goes on.
+ * Attributes what a process does after a wait to the data that started it. A machine has one timer for all waits of its process,
+ * so the trace alone does not show which of two requests continues.
  */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";

@@ -1,4 +1,7 @@
-/** Reads what the segments of a trace carry, for reports: bodies of requests and answers, and WebSocket messages, which travel masked and compressed. */
+/**
+ * Reads what the segments of a trace carry, for reports: bodies of requests and responses, and WebSocket messages, which travel
+ * masked and compressed.
+ */
 
 import { isUtf8 } from "node:buffer";
 import { constants, inflateRawSync } from "node:zlib";

@@ -1,6 +1,6 @@
 /**
- * Sends a plain request straight over a socket, and reads the answer with Node's parser. It does on the wire what node:http would do, and
- * shares its idle connections, without the objects and streams that node:http makes for each request.
+ * Sends a plain request straight over a socket, and reads the response with Node's parser. It does on the wire what node:http
+ * would do, and shares its idle connections, without the objects and streams that node:http makes for each request.
  */
 
 import type { Agent } from "node:http";
@@ -61,7 +61,7 @@ export function sendDirectly(agent: Agent, { url, method, headers, body }: Plain
   return response;
 }
 
-/** Parses what arrives on a connection while an answer is expected. Node's own requests may use the connection in between. */
+/** Parses what arrives on a connection while a response is expected. Node's own requests may use the connection in between. */
 class Reader {
   readonly socket: Socket;
   /** Null when the run has ended: see `closeParsers`. */
@@ -96,7 +96,7 @@ class Reader {
     });
     socket.on("end", () => {
       if (this.response === undefined) return;
-      // An answer without a length ends here.
+      // A response without a length ends here.
       parser.finish();
       this.fail(otherSideClosed());
     });
@@ -128,7 +128,7 @@ class Reader {
 
 type HeadArguments = [unknown, unknown, string[] | undefined, unknown, unknown, number, string, boolean, boolean];
 
-/** Passes an answer to its receiver, and then gives the connection back. */
+/** Passes a response to its receiver, and then gives the connection back. */
 class ResponseFlow implements Flow {
   private readonly socket: Socket;
   private receiver: Receiver | undefined;

@@ -1,4 +1,4 @@
-/** One request of `fetch` and its answer, through the process's node:http. */
+/** One request of `fetch` and its response, through the process's node:http. */
 
 import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
@@ -45,7 +45,7 @@ function asInFetch(error: NodeJS.ErrnoException): Error {
   return error.code === "ECONNRESET" && error.syscall === undefined ? otherSideClosed() : error;
 }
 
-/** Sends the request. `receive` is called at once, and returns who gets the answer. */
+/** Sends the request. `receive` is called at once, and returns who gets the response. */
 export function exchange(http: HttpModule, { url, method, headers, body }: Outgoing, receive: (flow: Flow) => Receiver): void {
   // No connection is encrypted, so https differs only in its port.
   const defaultPort = url.protocol === "https:" ? 443 : 80;

@@ -1,4 +1,7 @@
-/** A client's fetch takes a short way where it can. Its twin is Node's own fetch: the same bytes at the same times, and the same results. */
+/**
+ * A client's fetch takes a fast path where it can. It is compared with Node's own fetch: the same bytes at the same times, and
+ * the same results.
+ */
 
 import type * as Http from "node:http";
 import type * as Net from "node:net";

@@ -1,6 +1,7 @@
 /**
- * The global fetch: Node's own, with a dispatcher that speaks through the process's node:http. The two cost more than all else in a small
- * app's run. So a client, which is not under test, sends a plain request without them, and calls Node's fetch only if the answer is not plain.
+ * The global fetch: Node's own, with a dispatcher that speaks through the process's node:http. The two cost more than all else
+ * in a small app's run. So a client, which is not under test, sends a plain request without them, and calls Node's fetch only if
+ * the response is not plain.
  */
 
 import { setMaxListeners } from "node:events";
@@ -57,13 +58,13 @@ async function fetchPlain(request: PlainRequest, agent: Agent, send: Send): Prom
   });
 }
 
-/** Whether fetch gives the answer to its caller as it is. */
+/** Whether fetch gives the response to its caller as it is. */
 function isPlain(head: Head): boolean {
   const isPlainStatus = /^(?!205|407|421)[245]\d\d$/.test(String(head.statusCode));
   return isPlainStatus && /^[ -~]*$/.test(head.statusMessage!) && headerOf(head, "content-encoding") === undefined;
 }
 
-/** Keeps the beginning of an answer until it is known who reads it. */
+/** Keeps the beginning of a response until it is known who reads it. */
 class Arrival implements Receiver {
   flow!: Flow;
   kept: Head | undefined;

@@ -399,7 +399,7 @@ export class Connection {
       this.onReset(segment.refused === true, segment.n);
       return;
     }
-    // Data may overtake the answer to `connect`.
+    // Data may overtake the response to `connect`.
     if (this.state === "connecting") {
       this.unacknowledged.length = 0;
       this.stopRetrying();

@@ -1,4 +1,4 @@
-/** Records what a program loads beyond its bundle, so that a later command can tell whether those files have changed. */
+/** Records what a program loads beyond its bundle, so that a later command can detect whether those files have changed. */
 
 import { createHash } from "node:crypto";
 import type { Way } from "./resolve.ts";

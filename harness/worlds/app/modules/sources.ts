@@ -1,7 +1,7 @@
 /**
- * The code of one program, by the paths that it sees. Bundling fills it with the project's own files that the program names in its text. A
- * file of a package, or one whose name is computed, is added when it is first asked for. Either way it is the same for every run, as it
- * depends on the project's files alone.
+ * The code of one program, by the paths that it sees. Bundling fills it with the project's own files that the program names in
+ * its text. A file of a package, or one whose name is computed, is added when it is first requested. Either way it is the same
+ * for every run, as it depends on the project's files alone.
  */
 
 import { existsSync, readFileSync } from "node:fs";

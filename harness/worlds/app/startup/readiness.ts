@@ -1,4 +1,7 @@
-/** The start of one run of an app: its servers come up, `ready` is asked, and each client makes its `setup`, the first before the others. */
+/**
+ * The start of one run of an app: its servers come up, `ready` is polled, and each client runs its `setup`, the first before the
+ * others.
+ */
 
 import type { NodeId } from "../../../protocol.ts";
 import type { AppProcess } from "../app-process.ts";

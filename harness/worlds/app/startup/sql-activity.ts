@@ -1,4 +1,6 @@
-/** Tells how long an app's start-up SQL has been idle. Many servers listen first, and create or fill their tables afterwards. */
+/**
+ * Measures how long an app's start-up SQL has been idle. Many servers listen first, and create or fill their tables afterwards.
+ */
 
 import type { Statement } from "../../../sim/model/trace.ts";
 import type { Host } from "../app-process.ts";

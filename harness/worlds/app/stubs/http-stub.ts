@@ -1,4 +1,6 @@
-/** `httpStub()` as a service: it stands in for outside HTTP services, answers every request with status 200, and records it. */
+/**
+ * `httpStub()` as a service: it stands in for outside HTTP services, responds to every request with status 200, and records it.
+ */
 
 import type { AppProcess } from "../app-process.ts";
 import type { Service } from "../databases/service.ts";

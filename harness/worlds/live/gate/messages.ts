@@ -1,4 +1,7 @@
-/** What the probe in the thread of a run and the gate in its supervisor tell each other. A request is named by its id in the history. */
+/**
+ * The messages between the probe in a run's thread and the gate in its supervisor. A request is identified by its id in the
+ * history.
+ */
 
 import type { BackgroundJobs } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";

@@ -1,4 +1,4 @@
-/** The process of one node: starts it, signals it, and tells what it prints. */
+/** The process of one node: starts it, signals it, and reports its output. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";

@@ -1,4 +1,4 @@
-/** What /proc tells of a process and its descendants. Where there is no /proc, a process group stands for them. */
+/** Reads a process and its descendants from /proc. Without /proc, the process group is used instead. */
 
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 

@@ -1,6 +1,6 @@
 /**
- * The supervisor's process. It reads orders on its fourth descriptor and answers on its fifth; when they close, the run is over. With the
- * bundle of an app as its argument, it only writes that app's outline.
+ * The supervisor's process. It reads commands on its fourth descriptor and responds on its fifth; when they close, the run is
+ * over. With the bundle of an app as its argument, it only writes that app's outline.
  */
 
 import { rmSync, writeFileSync } from "node:fs";
@@ -79,7 +79,7 @@ function supervise(): void {
       return;
     }
     const { orders, waitMs, ends } = JSON.parse(line) as Turn;
-    // The end of the process is the answer.
+    // The end of the process is the response.
     if (ends === true) return void supervisor.end().finally(() => process.exit(0));
     for (const order of orders) void supervisor.inTurn(() => begun.then(() => supervisor.obey(order)));
     timer = setTimeout(respond, waitMs);

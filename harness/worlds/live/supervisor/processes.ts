@@ -1,4 +1,4 @@
-/** Tells whether the processes of an app and its clients have anything to do, and how much they have done. */
+/** Detects whether the processes of an app and its clients are busy, and how much work they have done. */
 
 import type { Child } from "./child.ts";
 import { cpuMsOf, familyOf, isRunnable } from "./family.ts";

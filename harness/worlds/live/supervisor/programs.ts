@@ -1,4 +1,4 @@
-/** Finds installed programs, and says how to install one that is missing. */
+/** Finds installed programs, and explains how to install one that is missing. */
 
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";

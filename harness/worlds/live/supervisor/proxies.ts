@@ -1,6 +1,7 @@
 /**
- * The ports of a run. Each port of a node has one proxy for every process under Node, so that the port tells who dials. It has one more for
- * all other programs, because servers such as etcd must all know a peer by the same address; there /proc tells who dials.
+ * The ports of a run. Each port of a node has one proxy for every process under Node, so that the port identifies the caller. It
+ * has one more for all other programs, because servers such as etcd must all know a peer by the same address; there /proc
+ * identifies the caller.
  */
 
 import { renameSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** A running server with its sessions, apart from any network: it is given bytes and time, and answers. */
+/** A running server with its sessions, apart from any network: it takes bytes and the time, and returns responses. */
 
 import type { Files } from "../../kernel/files.ts";
 import { DataFiles } from "./engine/data-files.ts";

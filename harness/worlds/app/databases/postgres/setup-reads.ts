@@ -14,7 +14,7 @@ type Question =
   | readonly ["module" | "file" | "listing", path: string]
   | readonly ["entry", folder: string, name: string];
 
-/** Questions as JSON, in the order in which they were first asked, each with a digest of its answer. */
+/** Questions as JSON, in the order in which they were first asked, each with a digest of its response. */
 export type Reads = readonly (readonly [question: string, digest: string])[];
 
 function inputsOf({ program, disk }: BundledRole) {

@@ -4,7 +4,7 @@ import type { Database } from "./database.ts";
 import { type Protocol, type Reply, RequestReader } from "./resp.ts";
 import type { Type } from "./values.ts";
 
-/** The release of Redis whose answers we give. */
+/** The release of Redis whose responses we give. */
 export const version = "7.0.15";
 
 export type ChannelKind = "channel" | "pattern" | "shard";

@@ -1,4 +1,7 @@
-/** Answers `POST /.seedquake/sql`, by which `login` and flows run SQL on an app's SQLite database. Only its own process can open that. */
+/**
+ * Handles `POST /.seedquake/sql`, by which `login` and flows run SQL on an app's SQLite database. Only its own process can open
+ * that.
+ */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AppProcess } from "../../app-process.ts";

@@ -1,4 +1,4 @@
-/** seedquake's own connection to a MongoDB server that it has started, which asks for no password. */
+/** seedquake's own connection to a MongoDB server that it has started, which requires no password. */
 
 import { OwnConnection } from "../connection.ts";
 import { type Document, decode, elementsOf, fieldOf } from "./bson.ts";

@@ -1,4 +1,4 @@
-/** seedquake's own connection to a MariaDB server that it has started, which asks for no password. */
+/** seedquake's own connection to a MariaDB server that it has started, which requires no password. */
 
 import { OwnConnection } from "../connection.ts";
 import {

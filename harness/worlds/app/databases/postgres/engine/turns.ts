@@ -2,7 +2,7 @@
  * Lets several processes take turns in one instance of WebAssembly. A process is its private memory; shared memory stays in place.
  *
  * WebAssembly cannot keep a call stack. So a process that must wait is unwound, and its stack is later rebuilt by replay: the same calls,
- * from the same memory, with the recorded answers of the system. Where it had stopped, today's shared memory is put back and it goes on.
+ * from the same memory, with the recorded results of system calls. Where it had stopped, today's shared memory is put back and it goes on.
  * Copying shared memory before each call would be slow, so a replay begins some calls earlier, at the last copy.
  */
 
@@ -122,7 +122,7 @@ export class Turns {
     this.memory.put(known.shared);
   }
 
-  /** The answers that the running turn has had so far. */
+  /** The responses that the running turn has had so far. */
   prefix(): Prefix {
     return this.turn!.answers.slice();
   }

@@ -119,7 +119,7 @@ export function scanRows(rows: readonly (readonly string[])[], words: readonly s
   return ["0", rows.filter(([name]) => matches(name!)).flat()];
 }
 
-/** Draws `count` different items, or as many with repetition if it is negative. */
+/** Generates `count` different items, or as many with repetition if it is negative. */
 export function sample<T>({ server }: Call, items: readonly T[], count: number): T[] {
   if (count >= items.length || items.length === 0) return [...items];
   if (count < -(2 ** 24)) refuse("value is out of range");

@@ -1,4 +1,4 @@
-/** Debian's redis-server, which judges ours. */
+/** Debian's redis-server, the reference that ours is compared with. */
 
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
