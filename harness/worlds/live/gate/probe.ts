@@ -10,8 +10,6 @@ import {
   type Variation,
 } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
-import type { Statement } from "../../../sim/model/trace.ts";
-import { Activities } from "../../app/probe/activities.ts";
 import type { Contents, Store } from "../../app/probe/store.ts";
 import type { HoldState, Schedule } from "../../schedule.ts";
 import type { Interleaver } from "../../stage.ts";
@@ -19,12 +17,11 @@ import type { LiveCluster } from "../cluster.ts";
 import { liveDatabases } from "../databases/index.ts";
 import type { News } from "../orders.ts";
 import type { Remote } from "../remote.ts";
-import type { GateNews, Quiet, Timings } from "./messages.ts";
+import type { Quiet, Timings } from "./messages.ts";
+import { RequestTracker } from "./tracker.ts";
 
 /** An app that is never quiet is given this long. */
 const maxSettleMs = 2_000;
-
-type Held = Extract<GateNews, { readonly kind: "held" }>;
 
 export class LiveProbe implements Instruments, Interleaver {
   readonly can = onRealProcesses;
@@ -39,11 +36,9 @@ export class LiveProbe implements Instruments, Interleaver {
   private readonly stores = new Map<NodeId, Store>();
   private readonly saved = new WeakMap<Snapshot, ReadonlyMap<NodeId, Contents | undefined>>();
   private readonly snapshots: Snapshot[] = [];
-  private readonly activities = new Activities();
+  private readonly tracker = new RequestTracker();
   private readonly listening = new Set<NodeId>();
   private background: Quiet["background"] = { statements: [], writes: [], ambiguous: [] };
-  private schedule: Schedule | undefined;
-  private held: Held[] = [];
   private firstInterruptionUs: number | undefined;
   private isVaried = false;
   /** When the last request without a variation may have read the clock. */
@@ -61,7 +56,7 @@ export class LiveProbe implements Instruments, Interleaver {
   }
 
   get observations(): Observations {
-    return { snapshots: this.snapshots, activities: this.activities.all, firstInterruptionUs: this.firstInterruptionUs };
+    return { snapshots: this.snapshots, activities: this.tracker.activities.all, firstInterruptionUs: this.firstInterruptionUs };
   }
 
   // What the nodes and the supervisor report
@@ -70,7 +65,7 @@ export class LiveProbe implements Instruments, Interleaver {
   began(client: NodeId, operation: string): boolean {
     const { id } = this.cluster.operations.findLast((one) => one.client.id === client)!;
     this.remote.order({ kind: "gate", order: { kind: "request", request: id, client, operation } });
-    return this.schedule !== undefined;
+    return this.tracker.schedule !== undefined;
   }
 
   stopped(node: NodeId): void {
@@ -83,17 +78,12 @@ export class LiveProbe implements Instruments, Interleaver {
 
   hear(news: News): void {
     if (news.kind === "listens") this.listening.add(news.server);
-    else if (news.kind === "statement") this.executed(news.node, news.statement);
-    else if (news.kind === "overlapped") {
-      const activity = this.activities.of(news.request);
-      activity.overlappedIn = [...(activity.overlappedIn ?? []), news.database];
-    } else if (news.kind === "timed-out") this.activities.of(news.request).hasTimedOut = true;
-    else if (news.kind === "stalled") this.schedule?.blocked(news.request);
-    else if (news.kind === "held") this.held.push(news);
-    else return;
+    else if (!this.tracker.handle(news)) return;
+    const { schedule } = this.tracker;
+    if (schedule?.fault !== undefined) this.firstInterruptionUs ??= this.cluster.nowUs;
     // A fault comes in an event of its own, so that the trace has its statement first.
-    if (this.schedule?.fault !== undefined) this.cluster.at(this.cluster.nowUs, () => this.cluster.finish());
-    else if (this.schedule !== undefined) this.cluster.finish();
+    if (schedule?.fault !== undefined) this.cluster.at(this.cluster.nowUs, () => this.cluster.finish());
+    else if (schedule !== undefined) this.cluster.finish();
   }
 
   listens(node: NodeId): boolean {
@@ -129,7 +119,7 @@ export class LiveProbe implements Instruments, Interleaver {
 
   restore(snapshot: Snapshot): boolean {
     this.awaitQuiet(maxSettleMs * 1_000);
-    this.activities.all.clear();
+    this.tracker.activities.all.clear();
     return [...this.saved.get(snapshot)!].every(([node, state]) => state !== undefined && this.stores.get(node)!.restore(state));
   }
 
@@ -146,7 +136,7 @@ export class LiveProbe implements Instruments, Interleaver {
   }
 
   activityOf(id: string): Activity {
-    return this.activities.of(id);
+    return this.tracker.activities.of(id);
   }
 
   // Interleaver
@@ -160,35 +150,16 @@ export class LiveProbe implements Instruments, Interleaver {
   }
 
   follow(schedule: Schedule | undefined): void {
-    this.schedule = schedule;
-    this.held = [];
+    this.tracker.follow(schedule);
     this.remote.order({ kind: "gate", order: { kind: "holding", isOn: schedule !== undefined } });
   }
 
   stateOf(request: string): HoldState {
-    return this.held.some((item) => item.request === request) ? "ready" : "none";
+    return this.tracker.stateOf(request);
   }
 
   release(): void {
-    this.held = this.held.filter(({ request, item, at }) => {
-      if (this.schedule?.admit(request, { kind: at }, this.cluster.nowUs) === false) return true;
+    for (const item of this.tracker.admit(this.cluster.nowUs))
       this.remote.order({ kind: "gate", order: { kind: "release", item } });
-      return false;
-    });
-  }
-
-  private executed(database: NodeId, statement: Statement): void {
-    const { operation: request, blocked } = statement;
-    if (blocked === true) {
-      if (request !== undefined) this.schedule?.blocked(request);
-      return;
-    }
-    const made = this.activities.stepOf(statement, database);
-    if (made === undefined || request === undefined) return;
-    const { steps } = this.activities.of(request);
-    const step = { ...made, turn: steps.length };
-    steps.push(step);
-    this.schedule?.stepped(request, step);
-    if (this.schedule?.fault !== undefined) this.firstInterruptionUs ??= this.cluster.nowUs;
   }
 }

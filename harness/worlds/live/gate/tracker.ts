@@ -2,6 +2,7 @@
 
 import { Activities } from "../../app/probe/activities.ts";
 import type { HoldState, Schedule } from "../../schedule.ts";
+import type { News } from "../orders.ts";
 import type { GateNews, StatementNews } from "./messages.ts";
 
 export class RequestTracker {
@@ -26,7 +27,7 @@ export class RequestTracker {
   }
 
   /** Returns whether the event concerns a request. */
-  handle(event: GateNews | StatementNews): boolean {
+  handle(event: News): boolean {
     if (event.kind === "statement") this.executed(event);
     else if (event.kind === "overlapped") {
       const activity = this.activities.of(event.request);
