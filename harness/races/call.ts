@@ -1,4 +1,4 @@
-/** A request as a plan holds it, its answer, and the references by which it uses parts of earlier answers. */
+/** A request in a plan, its response, and the references by which it uses values from earlier responses. */
 
 import type { Preemption } from "../check/checkers/instruments.ts";
 import type { Op } from "../check/checkers/recording.ts";
@@ -7,7 +7,7 @@ import type { ApiResponse, HttpRequest } from "./http.ts";
 import { inSteadyOrder, wordsOfPage } from "./names.ts";
 
 /**
- * A text in `url`, `headers` or the body may refer to an earlier answer: "{{o3.order.id}}" is a field of the body that o3 got, "{{o3:etag}}" a
+ * A text in `url`, `headers` or the body may refer to an earlier response: "{{o3.order.id}}" is a field of the body that o3 got, "{{o3:etag}}" a
  * header, and "{{o3:location}}" the last part of that path.
  */
 export interface Call extends HttpRequest, Op {
@@ -21,7 +21,7 @@ export interface Call extends HttpRequest, Op {
   readonly last?: true;
   /** Which of the first role's nodes gets it, from 0. */
   readonly server?: number;
-  /** The headers that its user's later requests carry. "o0" refers to its own answer. */
+  /** The headers that its user's later requests carry. "o0" refers to its own response. */
   readonly grants?: Readonly<Record<string, string>>;
   /** It is a log-in, and is sent again when its session has ended. */
   readonly renews?: true;
@@ -31,15 +31,15 @@ export type { ApiResponse };
 
 export type Scalar = string | number | boolean;
 
-export const isSuccess = (answer: ApiResponse | undefined): boolean =>
-  answer !== undefined && answer.status < 400 && answer.hasErrors !== true;
-/** 501 and 503 are no mistakes, and neither is what fails for want of something that the simulation lacks. */
-export const isServerError = (answer: ApiResponse | undefined): boolean =>
-  answer !== undefined && answer.status >= 500 && ![501, 503].includes(answer.status) && answer.lacked === undefined;
+export const isSuccess = (response: ApiResponse | undefined): boolean =>
+  response !== undefined && response.status < 400 && response.hasErrors !== true;
+/** 501 and 503 are not errors of the app, and neither is what fails for lack of something that the simulation lacks. */
+export const isServerError = (response: ApiResponse | undefined): boolean =>
+  response !== undefined && response.status >= 500 && ![501, 503].includes(response.status) && response.lacked === undefined;
 /** An app may refuse for one reason when it checks and for another when it writes, and say "created" of what it found. 0: no response. */
-export function outcomeClassOf(answer: ApiResponse | undefined): number {
-  if (answer === undefined) return 0;
-  return answer.status >= 500 ? 500 : !isSuccess(answer) ? 400 : answer.status === 201 ? 200 : answer.status;
+export function outcomeClassOf(response: ApiResponse | undefined): number {
+  if (response === undefined) return 0;
+  return response.status >= 500 ? 500 : !isSuccess(response) ? 400 : response.status === 201 ? 200 : response.status;
 }
 /** A GET whose path gives an order, as "/add-job" and "/items/{id}/delete" do, is a write. */
 const order =
@@ -57,12 +57,12 @@ const reference = /\{\{(o\d+)([.:][^{}]*)?\}\}/g;
 /** `place`: ".order.id", ":etag", or "" for the whole body. */
 export const referenceTo = (id: string, place: string): string => `{{${id}${place}}}`;
 
-/** What a request takes from other answers: their ids, each with the place. */
+/** What a request takes from other responses: their ids, each with the place. */
 export function referencesIn({ url, headers, body, form, text }: Call): (readonly [id: string, place: string])[] {
   return [...JSON.stringify([url, headers, body, form, text]).matchAll(reference)].map(([, id, place = ""]) => [id!, place]);
 }
 
-/** The request with each reference led to another operation. */
+/** The request with each reference redirected to another operation. */
 export function redirected(call: Call, to: (id: string) => string): Call {
   const change = (all: string, id: string, place = ""): string => (id === "o0" ? all : referenceTo(to(id), place));
   return JSON.parse(JSON.stringify(call).replace(reference, change)) as Call;
@@ -84,8 +84,8 @@ export function valueAt({ body, headers }: ApiResponse, place: string): Scalar |
 export function filledIn<T>(data: T, responseOf: (id: string) => ApiResponse | undefined): T | undefined {
   let isWhole = true;
   const find = (id: string, place = ""): Scalar => {
-    const answer = responseOf(id);
-    const value = isSuccess(answer) ? valueAt(answer!, place) : undefined;
+    const response = responseOf(id);
+    const value = isSuccess(response) ? valueAt(response!, place) : undefined;
     if (value === undefined) isWhole = false;
     return value ?? "";
   };

@@ -40,7 +40,7 @@ export const asIfSerial: Checker = {
         notes,
       };
     }
-    // The contract and liveness speak of a run that did not come to its end.
+    // Other checkers report unfinished runs.
     if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
     const key = JSON.stringify(["verdict", recording.digest, reruns.operations, reruns.isDrawn]);
     const { finding, core } = reruns.keep(key, () => judgeRun(recording, reruns, search));
@@ -66,14 +66,14 @@ function judgeRun(
 ): { readonly finding: Finding; readonly core: readonly string[] } {
   const settings = reruns.settings as Settings;
   const { operations } = reruns;
-  // A finding is judged without what the search has learned, as its replay will be.
+  // A finding is checked without what the search has learned, as its replay will be.
   const learned = isScheduled(operations) ? undefined : search;
   const runner = new ScriptedRunner(reruns, search?.rewinds);
   const evidence = new GeneratedValues(learned?.rules);
-  const judge = new SerialChecker(runner, evidence, { isThorough: true, checksRewinding: search === undefined });
+  const checker = new SerialChecker(runner, evidence, { isThorough: true, checksRewinding: search === undefined });
   const observed = withoutExempt(observedIn(recording, reruns), settings);
   const verdict = runner.run(
-    judge.judge(observed, function* () {
+    checker.check(observed, function* () {
       const execution = yield () => observedIn(reruns.again(scriptOf(settings, operations, true)), reruns).execution;
       return withoutExempt(observe(operations, execution), settings);
     }),
@@ -94,13 +94,13 @@ function judgeRun(
     return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), notes }, core: [] };
   }
   if (verdict.kind === "violated" && ranksFindings(settings)) {
-    const severity = severityOf(runner.run(impactOf(observed, verdict.attempts, judge)), search?.logTables ?? []);
+    const severity = severityOf(runner.run(impactOf(observed, verdict.attempts, checker)), search?.logTables ?? []);
     // The search reports such findings, once for each table or operation.
     if (severity !== "wrong-data" && settings.allow!.includes(severity))
       return { finding: { verdict: "valid", notes }, core: [] };
   }
-  const { culprits, witness } = explanation;
-  const core = [...culprits.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
+  const { causes, witness } = explanation;
+  const core = [...causes.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
   return {
     finding: { verdict: "invalid", violation: violationOf(observed, explanation), notes },
     core: core.map(({ operation }) => operation.id),

@@ -1,4 +1,4 @@
-/** Says why no ordering explains an execution: which requests overlapped or were interrupted, what was found, and what any ordering gives. */
+/** Explains a violation: which requests overlapped or were interrupted, what was found, and what a serial ordering gives instead. */
 
 import { countOf } from "../../text/count.ts";
 import { cut, formatData } from "../../text/data.ts";
@@ -13,7 +13,7 @@ export interface Explanation {
   /** Equal for violations of one operation. */
   readonly code: string;
   /** The requests that are to blame, and the one whose response shows it, if any does. */
-  readonly culprits: readonly ObservedRequest[];
+  readonly causes: readonly ObservedRequest[];
   readonly witness: ObservedRequest | undefined;
   readonly pattern: Pattern | undefined;
   /** The rows that differ from the closest serial ordering, one line each. */
@@ -24,11 +24,11 @@ export interface Explanation {
 const maxValues = 3;
 const maxRows = 5;
 
-/** A sentence names several requests, so their UUIDs are shortened. The story has them whole. */
-const said = ({ operation }: ObservedRequest): string =>
+/** A message names several requests, so their UUIDs are shortened. The story has them whole. */
+const describeRequest = ({ operation }: ObservedRequest): string =>
   describeCall(operation.input as Call, 60).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi, "$1~$2");
-const got = ({ answer }: ObservedRequest): string =>
-  answer === undefined ? "no response" : answer.hasErrors === true ? "errors" : String(answer.status);
+const describeStatus = ({ response }: ObservedRequest): string =>
+  response === undefined ? "no response" : response.hasErrors === true ? "errors" : String(response.status);
 const shown = (value: unknown, width = 60): string => (value === undefined ? "nothing" : cut(formatData(value), width));
 const listed = (texts: readonly string[], word = "and"): string =>
   texts.length < 2 ? texts.join() : `${texts.slice(0, -1).join(", ")} ${word} ${texts.at(-1)}`;
@@ -51,14 +51,15 @@ function valueText(difference: Difference, side: "found" | "expected", isNamed =
 }
 
 /** "both requests POST /users {name: ann} got 201", "PUT /a got 200 and DELETE /a got 204 at the same time". */
-function together(group: readonly ObservedRequest[]): string {
+function describeOverlap(group: readonly ObservedRequest[]): string {
   const [first] = group as [ObservedRequest];
-  if (group.length === 1) return `${said(first)} got ${got(first)}`;
-  if (!group.every((one) => got(one) === got(first)))
-    return `${listed(group.map((one) => `${said(one)} got ${got(one)}`))} at the same time`;
+  if (group.length === 1) return `${describeRequest(first)} got ${describeStatus(first)}`;
+  if (!group.every((one) => describeStatus(one) === describeStatus(first)))
+    return `${listed(group.map((one) => `${describeRequest(one)} got ${describeStatus(one)}`))} at the same time`;
   const all = group.length === 2 ? "both" : `all ${group.length}`;
-  if (group.every((one) => said(one) === said(first))) return `${all} requests ${said(first)} got ${got(first)}`;
-  return `${listed(group.map(said))} ${group.length === 2 ? "both" : "all"} got ${got(first)}`;
+  if (group.every((one) => describeRequest(one) === describeRequest(first)))
+    return `${all} requests ${describeRequest(first)} got ${describeStatus(first)}`;
+  return `${listed(group.map(describeRequest))} ${group.length === 2 ? "both" : "all"} got ${describeStatus(first)}`;
 }
 
 /** The row as it was found and as it should be. */
@@ -79,14 +80,14 @@ function rowLines({ execution }: Observed, difference: Difference): string[] {
 }
 
 /** The requests that are to blame: a group that overlapped, or else one that a fault met. Among several, those that touched what differs. */
-function culpritsOf(
+function causesOf(
   observed: Observed,
   differences: readonly Difference[],
   witness: ObservedRequest | undefined,
 ): ObservedRequest[] {
   const { requests, execution } = observed;
   const groupOf = (one: ObservedRequest): ObservedRequest[] => requests.filter((other) => other === one || overlaps(one, other));
-  if (witness !== undefined && witness.fate !== "last" && groupOf(witness).length > 1) return groupOf(witness);
+  if (witness !== undefined && witness.category !== "last" && groupOf(witness).length > 1) return groupOf(witness);
   const partsOf = ({ operation }: ObservedRequest): string[] => String(operation.input["url"]).split("/");
   const nearness = (one: ObservedRequest): number =>
     10 *
@@ -99,17 +100,17 @@ function culpritsOf(
   const nearest = (all: readonly ObservedRequest[]): ObservedRequest | undefined =>
     all.toSorted((a, b) => nearness(a) - nearness(b)).at(-1);
   const isWrite = (one: ObservedRequest): boolean =>
-    one.fate !== "read" ||
+    one.category !== "read" ||
     (groupOf(one).length > 1 &&
       groupOf(one).every(
-        ({ id, fate }) => fate === "read" && execution.activities.get(id)?.steps.some(({ commits }) => commits),
+        ({ id, category }) => category === "read" && execution.activities.get(id)?.steps.some(({ commits }) => commits),
       ));
   const earlier = requests.filter((one) => isWrite(one) && one.fromUs <= (witness?.guessUs ?? Number.POSITIVE_INFINITY));
-  const lost = nearest(earlier.filter(({ fate }) => fate === "lost"));
+  const lost = nearest(earlier.filter(({ category }) => category === "lost"));
   if (lost !== undefined && hasFault(observed)) return [lost];
   const raced = earlier.filter((one) => groupOf(one).length > 1);
   const racer =
-    nearest(raced.filter((one) => groupOf(one).filter(({ answer }) => isSuccess(answer)).length > 1)) ??
+    nearest(raced.filter((one) => groupOf(one).filter(({ response }) => isSuccess(response)).length > 1)) ??
     (hasFault(observed) ? undefined : nearest(raced));
   if (racer !== undefined) return groupOf(racer);
   const write = hasFault(observed) ? (nearest(earlier.filter((one) => one !== witness)) ?? witness) : undefined;
@@ -123,14 +124,15 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
   const requestOf = (one: Difference): ObservedRequest | undefined =>
     one.store === undefined ? [...observed.requests, ...observed.last].find(({ id }) => id === one.id) : undefined;
   const witness = requestOf(difference);
-  const culprits = culpritsOf(observed, differences, witness);
-  const [first] = culprits;
+  const causes = causesOf(observed, differences, witness);
+  const [first] = causes;
   if (first === undefined) return undefined;
 
   /** "GET /a gives 5", "the table a has 2 rows". */
   const finding = (one: Difference): string => {
     const request = requestOf(one);
-    if (request !== undefined) return `${said(request)} ${one.kind === "status" ? "gets" : "gives"} ${valueText(one, "found")}`;
+    if (request !== undefined)
+      return `${describeRequest(request)} ${one.kind === "status" ? "gets" : "gives"} ${valueText(one, "found")}`;
     const subject = { sql: `the table ${one.source} has`, command: `${one.source} has`, call: `${one.source} got` }[one.store!];
     return `${subject} ${valueText(one, "found")}`;
   };
@@ -145,42 +147,41 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
   const applied = attempts.find(({ order }) => order.includes(first))?.differences[0];
   const omitted = attempts.find(({ order }) => !order.includes(first))?.differences[0];
   let sentence: string;
-  if (witness !== undefined && culprits.length > 1 && culprits.includes(witness)) {
-    const isAlike = culprits.every((one) => got(one) === got(witness) && one.call.f === witness.call.f);
-    const which = isAlike ? (culprits.length === 2 ? "the second" : "one") : said(witness);
+  if (witness !== undefined && causes.length > 1 && causes.includes(witness)) {
+    const isAlike = causes.every((one) => describeStatus(one) === describeStatus(witness) && one.call.f === witness.call.f);
+    const which = isAlike ? (causes.length === 2 ? "the second" : "one") : describeRequest(witness);
     const flag = difference.kind === "status" ? "" : ` with ${valueText(difference, "found")}`;
     const status = difference.expected === difference.found ? "errors" : expected;
-    sentence = `${together(culprits)}${flag}; one after the other, ${which} gets ${difference.kind === "status" ? status : valueText(difference, "expected")}`;
+    sentence = `${describeOverlap(causes)}${flag}; one after the other, ${which} gets ${difference.kind === "status" ? status : valueText(difference, "expected")}`;
   } else if (
-    culprits.length === 1 &&
-    first.fate === "lost" &&
+    causes.length === 1 &&
+    first.category === "lost" &&
     applied !== undefined &&
     omitted !== undefined &&
     applied.expected !== omitted.expected
   ) {
     const unlike = (one: Difference, how: string): string =>
       `${finding(one)}, not ${valueText(one, "expected", false)} as ${how}`;
-    sentence = `${together(culprits)}, and was partially applied: ${unlike(applied, "with it")}; ${unlike(omitted, "without it")}`;
+    sentence = `${describeOverlap(causes)}, and was partially applied: ${unlike(applied, "with it")}; ${unlike(omitted, "without it")}`;
   } else {
-    const how =
-      culprits.length === 1 ? "without faults" : `one after the other${hasFault(observed) ? " and without faults" : ""}`;
-    sentence = `${together(culprits)}, and ${culprits.length === 1 ? "after the faults" : "then"} ${finding(difference)}; ${how}, it ${verb} ${expected}`;
+    const how = causes.length === 1 ? "without faults" : `one after the other${hasFault(observed) ? " and without faults" : ""}`;
+    sentence = `${describeOverlap(causes)}, and ${causes.length === 1 ? "after the faults" : "then"} ${finding(difference)}; ${how}, it ${verb} ${expected}`;
   }
-  const pattern = patternOf(observed, culprits, differences);
-  const steps = culprits.flatMap(({ id }) => observed.execution.activities.get(id)?.steps ?? []);
+  const pattern = patternOf(observed, causes, differences);
+  const steps = causes.flatMap(({ id }) => observed.execution.activities.get(id)?.steps ?? []);
   const usesSql = steps.some(({ kind }) => kind === "sql") || pattern === "repeated side effect" || pattern === "stale cache";
   const remedy = pattern && (usesSql ? remedies[pattern] : remedyForRedis);
   const exempt =
-    culprits.length === 1 && first.fate === "lost"
+    causes.length === 1 && first.category === "lost"
       ? `if the app compensates for interrupted requests, as a saga does, write exempt: [${JSON.stringify(first.call.f)}]`
       : undefined;
   return {
     sentence: pattern === undefined ? sentence : `${pattern}: ${sentence}`,
-    code: (witness !== undefined && culprits.includes(witness)
+    code: (witness !== undefined && causes.includes(witness)
       ? witness
-      : (culprits.find(({ fate }) => fate !== "read") ?? first)
+      : (causes.find(({ category }) => category !== "read") ?? first)
     ).call.f,
-    culprits,
+    causes,
     witness,
     pattern,
     rows: differences.flatMap((one) => rowLines(observed, one)).slice(0, maxRows),

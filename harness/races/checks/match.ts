@@ -30,7 +30,7 @@ export function mismatchOf(
   );
   const first = outcomes.findIndex(({ length }) => length > 0);
   const calls = new Map([...observed.requests, ...observed.last].map(({ id, call }) => [id, call]));
-  const mayHaveGaps = observed.requests.some(({ fate, answer }) => fate !== "read" && !isSuccess(answer));
+  const mayHaveGaps = observed.requests.some(({ category, response }) => category !== "read" && !isSuccess(response));
   const left = comparer.differences(observed.execution, serial, calls, mayHaveGaps);
   const isTolerated = toleranceOf(observed, serial, left, settings);
   return {
@@ -41,25 +41,25 @@ export function mismatchOf(
 }
 
 /** Before settling only the outcome of a write counts, since the rest of its response may have been read after another request went on. */
-function differencesOfOutcome(observed: Observed, asked: ObservedRequest, serial: Execution): Difference[] {
-  const { id, call, fate, answer: found } = asked;
+function differencesOfOutcome(observed: Observed, observedRequest: ObservedRequest, serial: Execution): Difference[] {
+  const { id, call, category, response: found } = observedRequest;
   const expected = responseTo(serial, id);
   const status: Difference[] = [
     { id, source: call.f, kind: "status", field: "", found: found?.status, expected: expected?.status },
   ];
-  if (fate === "read") return [];
-  if (fate === "lost" || (fate === "refused" && !isSuccess(expected))) return serial.attempts.has(id) ? [] : status;
+  if (category === "read") return [];
+  if (category === "lost" || (category === "refused" && !isSuccess(expected))) return serial.attempts.has(id) ? [] : status;
   // To delete what another request has just deleted does no harm, and many apps say that they did.
   const isDeletedTwice =
     call.f.startsWith("DELETE ") &&
     isSuccess(found) &&
     (expected?.status === 404 || expected?.status === 410) &&
-    observed.requests.some((other) => other.call.f.startsWith("DELETE ") && overlaps(asked, other));
+    observed.requests.some((other) => other.call.f.startsWith("DELETE ") && overlaps(observedRequest, other));
   if (isDeletedTwice) return [];
   if (outcomeClassOf(found) !== outcomeClassOf(expected)) return status;
   if (!isSuccess(found)) return [];
   return flagsThatDiffer(found!, expected!)
-    .filter((field) => isOutcomeFlag(field, observed, asked, serial))
+    .filter((field) => isOutcomeFlag(field, observed, observedRequest, serial))
     .map((field) => {
       const value = (found!.body as Record<string, boolean>)[field];
       return { id, source: call.f, kind: "value", field, found: value, expected: !value };
@@ -74,16 +74,16 @@ function flagsThatDiffer({ body: found }: ApiResponse, { body: expected }: ApiRe
 }
 
 /**
- * Whether a boolean in a response says what came of the request, as in `{ ok: false }`, and does not just show the state. The evidence is
+ * Whether a boolean in a response says whether the request succeeded, as in `{ ok: false }`, and does not just show the state. The evidence is
  * that the request changed a database in one execution and not in the other, or, without a database, that no final read has the field.
  */
 function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: ObservedRequest, serial: Execution): boolean {
   const commits = (activity: Activity | undefined): boolean => activity?.steps.some((step) => step.commits) === true;
   if (serial.state?.hasDatabase === true) return commits(execution.activities.get(id)) !== commits(serial.activities.get(id));
   return !last.some(
-    ({ call, answer }) =>
+    ({ call, response }) =>
       call.f !== serial.attempts.get(id)?.input.f &&
-      [...scalarsOf(answer?.body).keys()].some((path) => path.split(".").at(-1) === field),
+      [...scalarsOf(response?.body).keys()].some((path) => path.split(".").at(-1) === field),
   );
 }
 
@@ -96,7 +96,7 @@ function toleranceOf(
 ): (difference: Difference) => boolean {
   const isAddedRow = (one: Difference): boolean => one.kind === "length" && one.field === "" && one.found > one.expected;
   // A request that only a conflict makes the app refuse has no serial counterpart that would show what such a refusal leaves.
-  const refused = observed.requests.filter(({ id, fate }) => fate === "refused" && !serial.attempts.has(id));
+  const refused = observed.requests.filter(({ id, category }) => category === "refused" && !serial.attempts.has(id));
   const writtenByRefused = new Set(
     refused.flatMap(
       ({ id }) => observed.execution.activities.get(id)?.steps.flatMap(({ commits, writes }) => (commits ? writes : [])) ?? [],
@@ -105,7 +105,7 @@ function toleranceOf(
   // A call to an endpoint that no serial execution calls undoes the others, as a refund does.
   const isCompensated =
     differences.some((one) => one.store === "call" && isAddedRow(one) && one.expected === 0) &&
-    observed.requests.some(({ fate, answer }) => fate !== "read" && !isSuccess(answer));
+    observed.requests.some(({ category, response }) => category !== "read" && !isSuccess(response));
   return (one) => {
     if (one.store === undefined) return false;
     if (one.store === "call")

@@ -5,7 +5,7 @@ import type { Reruns } from "../../check/checkers/reruns.ts";
 import { apiOf } from "../requests/document.ts";
 import { responseOf } from "../runner/sequence.ts";
 import { responseValidator, type Validation } from "./response-schema.ts";
-import { said, sideCheck } from "./side-checks.ts";
+import { describeRequest, sideCheck } from "./side-checks.ts";
 
 /** The result for each successful response that the document has a schema for. */
 function* validations(
@@ -15,9 +15,9 @@ function* validations(
   const api = apiOf(reruns);
   if (typeof api !== "object") return;
   for (const operation of history) {
-    const answer = responseOf(operation);
-    if (answer?.body === undefined || answer.status >= 300) continue;
-    const { status, body } = answer;
+    const response = responseOf(operation);
+    if (response?.body === undefined || response.status >= 300) continue;
+    const { status, body } = response;
     const schemas = api.endpoints.find(({ f }) => f === operation.input.f)?.answers;
     const schema = schemas?.[status] ?? schemas?.["2XX"];
     if (schema === undefined) continue;
@@ -37,7 +37,7 @@ export const matchesSchema = sideCheck(
         notes.add(`matches-schema did not check the response ${status} of ${operation.input.f}: ${skipped}`);
       if (mismatch !== undefined)
         return {
-          sentence: `${said(operation)} got ${status}, and its body is not as the schema says: ${mismatch}`,
+          sentence: `${describeRequest(operation)} got ${status}, and its body is not as the schema says: ${mismatch}`,
           operations: [operation],
         };
     }

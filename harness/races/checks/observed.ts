@@ -13,12 +13,12 @@ export interface ObservedRequest extends Event {
   readonly id: string;
   readonly call: Call;
   readonly operation: RecordedOperation;
-  readonly answer: ApiResponse | undefined;
+  readonly response: ApiResponse | undefined;
   /**
-   * "answered": it happened, with this outcome. "read": its response is not judged. "refused": it did not happen, but may have used
+   * "answered": it happened, with this outcome. "read": its response is not checked. "refused": it did not happen, but may have used
    * something up. "lost": it was applied completely, at any later time, or not at all. "last": it was sent after settling.
    */
-  readonly fate: "answered" | "read" | "refused" | "lost" | "last";
+  readonly category: "answered" | "read" | "refused" | "lost" | "last";
 }
 
 export interface Restart extends Event {
@@ -37,29 +37,31 @@ export interface Observed {
 export const isRequest = (step: Step): step is ObservedRequest => "call" in step;
 export const hasFault = ({ execution }: Observed): boolean => Number.isFinite(execution.firstFaultUs);
 
-/** The statuses by which an app says "not now". */
+/** The statuses with which an app refuses a request temporarily. */
 const isRefusal = (status: number): boolean => [408, 409, 412, 423, 425, 429, 503].includes(status);
 
-/** Whether a response can be the way in which an app says that it has failed. A form is sent back with a redirect, and some apps answer 200 with a flag. */
-function mayBeFailure(answer: ApiResponse, hasCommitted: boolean): boolean {
-  const hasFlag = isRecord(answer.body) && Object.values(answer.body).includes(false);
+/** Whether a response may report a failure. A form is sent back with a redirect, and some apps respond 200 with a flag. */
+function mayBeFailure(response: ApiResponse, hasCommitted: boolean): boolean {
+  const hasFlag = isRecord(response.body) && Object.values(response.body).includes(false);
   return (
-    answer.status >= 300 || !isSuccess(answer) || (hasFlag && !hasCommitted && Object.keys(answer.body as object).length <= 3)
+    response.status >= 300 ||
+    !isSuccess(response) ||
+    (hasFlag && !hasCommitted && Object.keys(response.body as object).length <= 3)
   );
 }
 
 /** After a fault, a 400 or a 503 may stand for a commit whose response was lost, and a failed look-up may show as 401 or 404. */
-function fateOf(
+function categoryOf(
   call: Call,
-  answer: ApiResponse | undefined,
+  response: ApiResponse | undefined,
   isAfterFault: boolean,
   hasCommitted: boolean,
-): ObservedRequest["fate"] {
+): ObservedRequest["category"] {
   if (call.last === true) return "last";
   if (isRead(call)) return "read";
-  if (answer === undefined) return "lost";
-  if ([400, 503].includes(answer.status) || answer.hasErrors === true ? isAfterFault : answer.status >= 500) return "lost";
-  return isRefusal(answer.status) || (isAfterFault && mayBeFailure(answer, hasCommitted)) ? "refused" : "answered";
+  if (response === undefined) return "lost";
+  if ([400, 503].includes(response.status) || response.hasErrors === true ? isAfterFault : response.status >= 500) return "lost";
+  return isRefusal(response.status) || (isAfterFault && mayBeFailure(response, hasCommitted)) ? "refused" : "answered";
 }
 
 /** When the client stopped waiting for the operation, in microseconds of simulated time. */
@@ -79,11 +81,11 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
     const operation = attempts.get(one.id);
     if (operation === undefined || operation.outcome === "fail") return [];
     const call = callOf(one);
-    const answer = responseOf(operation);
-    const status = answer?.status ?? 500;
-    const fate = fateOf(
+    const response = responseOf(operation);
+    const status = response?.status ?? 500;
+    const category = categoryOf(
       call,
-      answer,
+      response,
       endOf(operation) >= firstFaultUs,
       activities.get(one.id)?.steps.some(({ commits }) => commits) === true,
     );
@@ -91,32 +93,33 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
     const mayGoOn = status === 202 || call.preempt !== undefined;
     const awaited = operations.filter((other) => other === one || (mayGoOn && callOf(other).group === (call.group ?? -1)));
     const untilUs =
-      fate === "lost" && status >= 500
+      category === "lost" && status >= 500
         ? Number.POSITIVE_INFINITY
         : Math.max(...awaited.map(({ id }) => endOf(attempts.get(id) ?? operation)));
-    const isOptional = fate === "lost" || fate === "refused" || (fate === "read" && status >= 500);
+    const isOptional = category === "lost" || category === "refused" || (category === "read" && status >= 500);
     const times = { fromUs: operation.invokedAtUs, untilUs, guessUs: endOf(operation) };
     return [
       {
         id: one.id,
         call,
         operation,
-        answer,
-        fate,
+        response,
+        category,
         ...times,
         isOptional,
-        isLikely: fate === "refused" && (status < 400 || status === 409),
+        isLikely: category === "refused" && (status < 400 || status === 409),
       },
     ];
   });
-  const early = sent.filter(({ fate }) => fate !== "last");
-  const requests = early.map((asked): ObservedRequest => {
-    if (asked.fate !== "read" || asked.isOptional || needed.has(asked.id)) return asked;
-    if (early.some((other) => other.fate !== "read" && overlaps(asked, other)))
-      return { ...asked, isOptional: true, isLikely: true };
+  const early = sent.filter(({ category }) => category !== "last");
+  const requests = early.map((observedRequest): ObservedRequest => {
+    if (observedRequest.category !== "read" || observedRequest.isOptional || needed.has(observedRequest.id))
+      return observedRequest;
+    if (early.some((other) => other.category !== "read" && overlaps(observedRequest, other)))
+      return { ...observedRequest, isOptional: true, isLikely: true };
     // Reads that overlap only each other need no other ordering.
-    const atUs = asked.fromUs + early.indexOf(asked) / early.length;
-    return { ...asked, fromUs: atUs, untilUs: atUs, guessUs: atUs };
+    const atUs = observedRequest.fromUs + early.indexOf(observedRequest) / early.length;
+    return { ...observedRequest, fromUs: atUs, untilUs: atUs, guessUs: atUs };
   });
   const all = execution.restarts;
   const isBetween = (fromUs: number, untilUs: number): boolean =>
@@ -125,14 +128,14 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
   const restarts = all
     .filter(({ node, atUs }, i) => isBetween(all.slice(0, i).findLast((other) => other.node === node)?.atUs ?? 0, atUs))
     .map(({ node, atUs }) => ({ node, fromUs: atUs, untilUs: atUs, guessUs: atUs, isOptional: false }));
-  return { execution, requests, restarts, last: sent.filter(({ fate }) => fate === "last") };
+  return { execution, requests, restarts, last: sent.filter(({ category }) => category === "last") };
 }
 
 /** Nothing is known of the state once an operation that need not be atomic has been interrupted. */
 export function withoutExempt(observed: Observed, { exempt }: Settings): Observed {
   const { execution, requests, restarts } = observed;
   const isBroken = (one: ObservedRequest): boolean =>
-    one.fate === "lost" || one.answer?.status === 503 || requests.some((other) => overlaps(one, other));
+    one.category === "lost" || one.response?.status === 503 || requests.some((other) => overlaps(one, other));
   const first = requests.find((one) => isListed(exempt, one.call.f) && isBroken(one));
   if (first === undefined) return observed;
   const isBefore = ({ guessUs }: Event): boolean => guessUs < first.fromUs;
@@ -144,14 +147,14 @@ export function withoutExempt(observed: Observed, { exempt }: Settings): Observe
   };
 }
 
-/** The course in which the app takes these requests one at a time. */
+/** The sequence in which the app takes these requests one at a time. */
 export function serialSequence(order: readonly Step[], last: readonly ObservedRequest[]): RequestSequence {
-  const plannedRequestOf = ({ id, call, operation, fate }: ObservedRequest) => ({
+  const plannedRequestOf = ({ id, call, operation, category }: ObservedRequest) => ({
     id,
     call,
     host: String(operation.input["host"]),
-    ...(fate === "lost" && { ignoresCookies: true }),
-    ...(fate === "refused" && { mayBeRefused: true }),
+    ...(category === "lost" && { ignoresCookies: true }),
+    ...(category === "refused" && { mayBeRefused: true }),
   });
   return {
     actions: order.map((step): Action => (isRequest(step) ? plannedRequestOf(step) : { restart: step.node })),

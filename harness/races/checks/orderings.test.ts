@@ -17,7 +17,7 @@ const text = (order: readonly Named[]): string => order.map(({ name }) => name).
 
 it("lists each order that real time allows once, and none that begins as a dead one", () => {
   const event = fc.record({ fromUs: fc.nat(6), forUs: fc.constantFrom(0, 2, 9), isOptional: fc.boolean() });
-  const property = fc.property(fc.array(event, { maxLength: 5 }), fc.constantFrom("-", "0", "10", "21"), (drawn, dead) => {
+  const property = fc.property(fc.array(event, { maxLength: 5 }), fc.constantFrom("-", "0", "10", "21"), (drawn, ruledOut) => {
     const events = drawn.map(({ forUs, ...one }, name) => ({
       ...one,
       name,
@@ -28,9 +28,9 @@ it("lists each order that real time allows once, and none that begins as a dead 
       (order) =>
         events.every((one) => one.isOptional || order.includes(one)) &&
         order.every((one, i) => order.slice(i).every((later) => later.untilUs >= one.fromUs)) &&
-        !text(order).startsWith(dead),
+        !text(order).startsWith(ruledOut),
     );
-    expect([...orderingsOfEvents(events, (begin) => text(begin).startsWith(dead))].map(text).sort()).toEqual(
+    expect([...orderingsOfEvents(events, (begin) => text(begin).startsWith(ruledOut))].map(text).sort()).toEqual(
       allowed.map(text).sort(),
     );
   });

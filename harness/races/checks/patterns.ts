@@ -21,25 +21,24 @@ export type Pattern = keyof typeof remedies;
 /** The usual remedy where no SQL is involved. */
 export const remedyForRedis = "use one atomic command, a Lua script, or WATCH with MULTI";
 
-/** `culprits`: the requests that overlapped, or the one that was interrupted. Undefined where the steps show no pattern. */
+/** `causes`: the requests that overlapped, or the one that was interrupted. Undefined where the steps show no pattern. */
 export function patternOf(
   { execution }: Observed,
-  culprits: readonly ObservedRequest[],
+  causes: readonly ObservedRequest[],
   differences: readonly Difference[],
 ): Pattern | undefined {
   const stepsOf = ({ id }: ObservedRequest): readonly Step[] => execution.activities.get(id)?.steps ?? [];
   const inTables = differences.filter(({ store }) => store === "sql" || store === "command");
   const hasExtra = (one: Difference): boolean => one.kind === "length" && one.found > one.expected;
   if (differences.some((one) => one.store === "call" && hasExtra(one))) return "repeated side effect";
-  if (culprits.length === 1) {
-    const commits = stepsOf(culprits[0]!).filter((step) => step.commits);
+  if (causes.length === 1) {
+    const commits = stepsOf(causes[0]!).filter((step) => step.commits);
     if (new Set(commits.map(({ text }) => text)).size < commits.length) return "repeated side effect";
-    return culprits[0]!.fate === "lost" && commits.length > 0 ? "partial write" : undefined;
+    return causes[0]!.category === "lost" && commits.length > 0 ? "partial write" : undefined;
   }
-  if (culprits.some(({ call }) => isRead(call)))
-    return inTables.every(({ store }) => store !== "sql") ? "stale cache" : undefined;
+  if (causes.some(({ call }) => isRead(call))) return inTables.every(({ store }) => store !== "sql") ? "stale cache" : undefined;
   /** The first write of a request that comes after one of its reads. */
-  const decided = culprits.map(stepsOf).flatMap((steps) => {
+  const decided = causes.map(stepsOf).flatMap((steps) => {
     const read = steps.findIndex((step) => step.reads.length > 0);
     const writes =
       read < 0
@@ -54,8 +53,8 @@ export function patternOf(
         (step) => step.writes.includes(table) && (step.verb === "INSERT") === isInsert && (isInsert || reads.has(table)),
       ),
     );
-  const isSameTarget = culprits.every(({ operation }) => operation.input["url"] === culprits[0]!.operation.input["url"]);
-  const hasOtherOutcome = differences.some((one) => one.store === undefined && culprits.some(({ id }) => id === one.id));
+  const isSameTarget = causes.every(({ operation }) => operation.input["url"] === causes[0]!.operation.input["url"]);
+  const hasOtherOutcome = differences.some((one) => one.store === undefined && causes.some(({ id }) => id === one.id));
   const added = inTables.find(
     (one) => hasExtra(one) && one.field === "" && one.store === "sql" && wrote(one.source, true).length > 0,
   );
@@ -72,6 +71,6 @@ export function patternOf(
   if (updatesWhatItRead.length === 0) return undefined;
   if (!hasOtherOutcome)
     return added === undefined || inTables.some(({ kind }) => kind === "value") ? "lost update" : "check then update";
-  const changesOtherRows = inTables.length > 0 && !isSameTarget && culprits.every(({ call }) => call.f === culprits[0]!.call.f);
+  const changesOtherRows = inTables.length > 0 && !isSameTarget && causes.every(({ call }) => call.f === causes[0]!.call.f);
   return changesOtherRows ? "write skew" : "check then update";
 }

@@ -16,8 +16,8 @@ function maySignifyState(difference: Difference): boolean {
 }
 
 /**
- * Executes the course after a start, and again after a rewind. What differs between the two, and not between two starts, lives in memory
- * or in a file: the lab then stops rewinding, and that difference is returned. `afterStart`: the first of these, if it has been made.
+ * Executes the sequence after a start, and again after a rewind. What differs between the two, and not between two starts, lives in memory
+ * or in a file: the runner then stops rewinding, and that difference is returned. `afterStart`: the first of these, if it has been made.
  * `logInLength`: how many requests at its beginning log in. The rest is then repeated in the same session too, as a search does.
  */
 export function* checkRewinding(

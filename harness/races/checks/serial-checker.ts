@@ -15,7 +15,7 @@ import { orderingsOfEvents } from "./orderings.ts";
 import { whyNoVerdict } from "./real-processes.ts";
 import { checkRewinding } from "./rewinding.ts";
 
-/** An ordering, with what came of it. */
+/** An ordering, with its result. */
 export interface Attempt extends Mismatch {
   readonly order: readonly Step[];
   readonly serial: Execution;
@@ -46,13 +46,13 @@ const keyOf = (steps: readonly Step[]): string =>
   steps.map((step) => (isRequest(step) ? step.id : `${step.node}@${step.fromUs}`)).join();
 
 export interface SerialCheckerOptions {
-  /** Whether it is still unknown if rewinding works for this app. The judge then finds out before it trusts a rewind. */
+  /** Whether it is still unknown if rewinding works for this app. The checker then finds out before it trusts a rewind. */
   readonly checksRewinding?: boolean;
   /** Whether rare chance is ruled out before a violation is stated. That takes several executions. */
   readonly isThorough: boolean;
 }
 
-/** Judges executions of the same requests. It keeps the serial executions that it has made. */
+/** Checks executions of the same requests. It keeps the serial executions that it has made. */
 export class SerialChecker {
   readonly comparer: Comparer;
   readonly runner: AppRunner;
@@ -79,12 +79,12 @@ export class SerialChecker {
     this.isRewindingKnown = options.checksRewinding !== true;
   }
 
-  /** A thorough judge. Where each execution needs a start, it begins with the serial executions of this one. */
+  /** A thorough checker. Where each execution needs a start, it begins with the serial executions of this one. */
   thorough(): SerialChecker {
     return new SerialChecker(this.runner, this.evidence, { isThorough: true }, this.runner.rewinds ? undefined : this.executions);
   }
 
-  /** Each course is executed once in each manner. */
+  /** Each sequence is executed once with each set of options. */
   *execution(sequence: RequestSequence, executionOptions: ExecutionOptions = {}): Experiment<Execution> {
     const key = JSON.stringify([sequence, { ...executionOptions, pace: executionOptions.pace ?? "usual" }], (name, value) =>
       name === "client" || name === "host" ? undefined : value,
@@ -95,12 +95,12 @@ export class SerialChecker {
     return known;
   }
 
-  /** `patiently`: makes the observed execution again, with a long wait before the final requests. */
-  *judge(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
+  /** `withLongWait`: makes the observed execution again, with a long wait before the final requests. */
+  *check(observed: Observed, withLongWait: () => Experiment<Observed>): Experiment<Verdict> {
     const { settings } = this.runner;
     const early = whyNoVerdict(observed.execution, false, settings);
     if (early !== undefined) return { kind: "disturbed", reason: early };
-    const verdict = yield* this.compare(observed, patiently);
+    const verdict = yield* this.compare(observed, withLongWait);
     const serial = verdict.kind === "explained" ? [verdict.by] : verdict.kind === "violated" ? verdict.attempts : [];
     const reason = [observed.execution, ...serial.map((attempt) => attempt.serial)]
       .map((execution) => whyNoVerdict(execution, verdict.kind === "explained", settings))
@@ -108,7 +108,7 @@ export class SerialChecker {
     return reason === undefined ? verdict : { kind: "disturbed", reason };
   }
 
-  private *compare(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
+  private *compare(observed: Observed, withLongWait: () => Experiment<Observed>): Experiment<Verdict> {
     this.left = { ...budget };
     let usual = yield* this.search(observed, "usual");
     if (usual.explanation === undefined && !usual.isOpen) {
@@ -121,7 +121,7 @@ export class SerialChecker {
     const closest = usual.attempts[0]!;
     const failed = usual.attempts.find((attempt) => failsSerially(observed, attempt));
     if (failed !== undefined) return { kind: "fails-serially", attempt: failed };
-    const searches = yield* this.searchAtOtherPaces(observed, closest, patiently);
+    const searches = yield* this.searchAtOtherPaces(observed, closest, withLongWait);
     const explanation = searches.find((search) => search.explanation !== undefined)?.explanation;
     if (explanation !== undefined) return { kind: "explained", by: explanation };
     if (searches.some(({ isOpen }) => isOpen)) return { kind: "too-many-orderings" };
@@ -137,19 +137,19 @@ export class SerialChecker {
   /** Tries all orderings at one pace, the likeliest first. */
   private *search(observed: Observed, pace: Pace): Experiment<Search> {
     const tried: Pick<Attempt, "order" | "serial">[] = [];
-    const dead: string[] = [];
+    const ruledOut: string[] = [];
     const isOver = (): boolean => this.left.executions <= 0 || this.left.prefixes <= 0;
-    const isDead = (prefix: readonly Step[]): boolean => {
+    const isRuledOut = (prefix: readonly Step[]): boolean => {
       this.left.prefixes--;
       const key = `${keyOf(prefix)},`;
-      return isOver() || dead.some((other) => key.startsWith(other));
+      return isOver() || ruledOut.some((other) => key.startsWith(other));
     };
     const attemptOf = ({ order, serial }: (typeof tried)[number]): Attempt => ({
       order,
       serial,
       ...mismatchOf(observed, order, serial, this.comparer, this.runner.settings),
     });
-    for (const order of orderingsOf(observed, isDead)) {
+    for (const order of orderingsOf(observed, isRuledOut)) {
       const sequence = serialSequence(order, observed.last);
       const serial = yield* this.execution(sequence, { pace });
       let attempt = attemptOf({ order, serial });
@@ -167,7 +167,7 @@ export class SerialChecker {
       if (attempt.differences.length === 0 && serial.stop === undefined)
         return { explanation: attempt, attempts: [], isOpen: false };
       tried.push(attempt);
-      if (attempt.steps !== undefined) dead.push(`${keyOf(order.slice(0, attempt.steps))},`);
+      if (attempt.steps !== undefined) ruledOut.push(`${keyOf(order.slice(0, attempt.steps))},`);
     }
     // What was learned from later orderings holds for the earlier ones too.
     const attempts = tried.map(attemptOf).sort((a, b) => distanceOf(a) - distanceOf(b));
@@ -191,14 +191,18 @@ export class SerialChecker {
   }
 
   /** A cache may be stale until it expires, and work in the background may come before or after the next request. */
-  private *searchAtOtherPaces(observed: Observed, closest: Attempt, patiently: () => Experiment<Observed>): Experiment<Search[]> {
+  private *searchAtOtherPaces(
+    observed: Observed,
+    closest: Attempt,
+    withLongWait: () => Experiment<Observed>,
+  ): Experiment<Search[]> {
     const calls = new Map(observed.last.map(({ id, call }) => [id, call]));
     const differ = (one: Execution, other: Execution): boolean => this.comparer.differences(one, other, calls, false).length > 0;
-    const hasQueue = observed.requests.some(({ answer }) => answer?.status === 202);
+    const hasQueue = observed.requests.some(({ response }) => response?.status === 202);
     const searches: Search[] = [];
     let late = observed;
     if ((hasQueue || closest.steps === undefined) && staleForUs(this.runner.settings, this.runner.can) > 0) {
-      const again = yield* patiently();
+      const again = yield* withLongWait();
       if (again.execution.stop === undefined && (hasQueue || differ(again.execution, observed.execution))) late = again;
     }
     if (late !== observed) searches.push(yield* this.search(late, "usual"));
@@ -259,14 +263,14 @@ export class SerialChecker {
 
 function* orderingsOf(
   { requests, restarts }: Observed,
-  isDead: (prefix: readonly Step[]) => boolean,
+  isRuledOut: (prefix: readonly Step[]) => boolean,
 ): Generator<readonly Step[]> {
-  const plain = orderingsOfEvents<Step>(requests, isDead);
+  const plain = orderingsOfEvents<Step>(requests, isRuledOut);
   for (let i = 0; i < maxWithoutRestarts && restarts.length > 0; i++) {
     const { value, done } = plain.next();
     if (done !== true) yield value;
   }
-  yield* orderingsOfEvents<Step>([...requests, ...restarts], isDead);
+  yield* orderingsOfEvents<Step>([...requests, ...restarts], isRuledOut);
 }
 
 /** An ordering that gives all outcomes is closer than one that does not, and among equals the one with fewer differences is. */
@@ -277,8 +281,8 @@ function distanceOf({ order, steps, differences }: Attempt): number {
 /** Whether the serial execution broke down where it differs, so that it rules nothing out. */
 function failsSerially({ requests, last }: Observed, { serial, differences: [first] }: Attempt): boolean {
   if (serial.stop !== undefined) return true;
-  const asked = [...requests, ...last].find(({ id }) => first?.kind === "status" && id === first.id);
-  if (asked === undefined || !serial.attempts.has(asked.id)) return false;
-  const answer = responseTo(serial, asked.id);
-  return answer === undefined || (answer.status === 429 && !requests.some((other) => overlaps(asked, other)));
+  const observedRequest = [...requests, ...last].find(({ id }) => first?.kind === "status" && id === first.id);
+  if (observedRequest === undefined || !serial.attempts.has(observedRequest.id)) return false;
+  const response = responseTo(serial, observedRequest.id);
+  return response === undefined || (response.status === 429 && !requests.some((other) => overlaps(observedRequest, other)));
 }

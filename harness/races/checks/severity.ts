@@ -22,7 +22,10 @@ export interface Impact {
 export const wrongData: Impact = { severity: "wrong-data", tables: [] };
 
 /** The tables that at least `minAppenders` operations append to, and that none reads or changes. `activities`: pairs of an operation and what it did. */
-export function logTablesOf(activities: Iterable<readonly [operation: string, Pick<Activity, "steps">]>, minAppenders = 3): string[] {
+export function logTablesOf(
+  activities: Iterable<readonly [operation: string, Pick<Activity, "steps">]>,
+  minAppenders = 3,
+): string[] {
   const appenders = new Map<string, Set<string>>();
   const used = new Set<string>();
   for (const [operation, { steps }] of activities) {
@@ -48,12 +51,12 @@ export function* impactOf(observed: Observed, attempts: readonly Attempt[], chec
   const { settings, rewinds } = checker.runner;
   // What is in memory cannot be compared, so there a status may be the only sign of wrong data.
   if (hasFault(observed) || !rewinds || execution.state?.hasDatabase !== true) return wrongData;
-  const writes = requests.filter(({ fate }) => fate !== "read");
-  const accepted = writes.filter(({ answer }) => isSuccess(answer));
+  const writes = requests.filter(({ category }) => category !== "read");
+  const accepted = writes.filter(({ response }) => isSuccess(response));
   const candidates = [...attempts];
   if (accepted.length < writes.length) {
     // A request that was refused only because of the overlap should have left nothing behind.
-    const order = attempts[0]!.order.filter((one) => !isRequest(one) || one.fate === "read" || accepted.includes(one));
+    const order = attempts[0]!.order.filter((one) => !isRequest(one) || one.category === "read" || accepted.includes(one));
     const serial = yield* checker.execution(serialSequence(order, last));
     candidates.push({ order, serial, ...mismatchOf(observed, order, serial, checker.comparer, settings) });
   }
@@ -96,14 +99,14 @@ const tokensIn = (value: unknown): string[] =>
  * Whether the request has spent a single-use credential and got something for it, such as a new password or a token. A log-out and a
  * deletion are refused the second time too, but they only take away. `refusal`: the status that it gets in a serial ordering.
  */
-function reusesCredential({ execution }: Observed, { id, operation, answer }: ObservedRequest, refusal: number): boolean {
+function reusesCredential({ execution }: Observed, { id, operation, response }: ObservedRequest, refusal: number): boolean {
   const { f, url, body, form, headers } = operation.input;
   const steps = execution.activities.get(id)?.steps ?? [];
   const changes = steps.filter((step) => step.writes.length > 0 && !isAppend(step) && !/^(?:COMMIT|SELECT)$/.test(step.verb));
   const sent = JSON.stringify([url, body, form, headers]);
   const isStored = (token: string): boolean =>
     Object.values(execution.state!.tables).some(({ rows }) => rows.some((row) => row.includes(token)));
-  const getsToken = tokensIn(answer?.body).some((token) => !sent.includes(token) && !isStored(token));
+  const getsToken = tokensIn(response?.body).some((token) => !sent.includes(token) && !isStored(token));
   if (refusal === 401 && (getsToken || new Set(changes.flatMap(({ writes }) => writes)).size > 1)) return true;
   if (f.startsWith("DELETE ") || !(getsToken || changes.some(({ verb }) => verb === "UPDATE"))) return false;
   // A token that is stored as a hash appears in no statement, and is refused as invalid instead of as not found.

@@ -26,7 +26,7 @@ import { type ObservedRequest, overlaps, serialSequence } from "./observed.ts";
 
 type Found = { readonly sentence: string; readonly operations: readonly RecordedOperation[] } | undefined;
 
-/** The last of the operations that `find` returns is the one whose answer is wrong. */
+/** The last of the operations that `find` returns is the one whose response is wrong. */
 export function sideCheck(
   name: string,
   demands: string,
@@ -49,7 +49,7 @@ export function sideCheck(
   return { name, demands, comesWith: asIfSerial.name, judge };
 }
 
-export const said = ({ input }: RecordedOperation): string => describeCall(input as Call, 60);
+export const describeRequest = ({ input }: RecordedOperation): string => describeCall(input as Call, 60);
 
 export const noServerErrors = sideCheck(
   "no-server-errors",
@@ -59,16 +59,18 @@ export const noServerErrors = sideCheck(
     const { execution, requests } = observedIn(recording, reruns);
     const failed = recording.history.find((one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)));
     if (failed === undefined) return undefined;
-    const what = `${said(failed)} got ${describeResponse(responseOf(failed)!, 80)}`;
-    const asked = requests.find(({ operation }) => operation === failed);
-    const beside = asked === undefined ? [] : requests.filter((other) => overlaps(asked, other));
+    const what = `${describeRequest(failed)} got ${describeResponse(responseOf(failed)!, 80)}`;
+    const observedRequest = requests.find(({ operation }) => operation === failed);
+    const beside = observedRequest === undefined ? [] : requests.filter((other) => overlaps(observedRequest, other));
     if (beside.length === 0)
       return { sentence: `${what}, although there was no fault and no other request in progress`, operations: [failed] };
-    const before = requests.filter((one) => one !== asked && !beside.includes(one) && one.fromUs < asked!.fromUs);
+    const before = requests.filter(
+      (one) => one !== observedRequest && !beside.includes(one) && one.fromUs < observedRequest!.fromUs,
+    );
     const failsAfter = (others: readonly ObservedRequest[]): boolean => {
-      const sequence = serialSequence([...before, ...others, asked!], []);
+      const sequence = serialSequence([...before, ...others, observedRequest!], []);
       return reruns.keep(JSON.stringify(["5xx", sequence]), () =>
-        isServerError(responseTo(new ScriptedRunner(reruns, false).run(execute(sequence)), asked!.id)),
+        isServerError(responseTo(new ScriptedRunner(reruns, false).run(execute(sequence)), observedRequest!.id)),
       );
     };
     // It has collided with the request that is most like it.
@@ -76,7 +78,8 @@ export const noServerErrors = sideCheck(
       ["f", "url", "body", "form", "text"].filter((field) => JSON.stringify(input[field]) === JSON.stringify(failed.input[field]))
         .length;
     const partner = beside.reduce((best, one) => (likeness(one) > likeness(best) ? one : best));
-    const name = said(partner.operation) === said(failed) ? "the same request" : said(partner.operation);
+    const name =
+      describeRequest(partner.operation) === describeRequest(failed) ? "the same request" : describeRequest(partner.operation);
     const how = failsAfter([partner])
       ? `after ${name}, also when they are sent one at a time`
       : `while ${name} was in progress, although there was no fault`;
@@ -91,7 +94,7 @@ export const idempotent = sideCheck(
   (recording, reruns) => {
     const observed = observedIn(recording, reruns);
     const done = observed.requests
-      .filter(({ answer, fate }) => fate === "read" || isSuccess(answer))
+      .filter(({ response, category }) => category === "read" || isSuccess(response))
       .sort((a, b) => a.guessUs - b.guessUs);
     const firstOf = (call: Call) => done.find((other) => isRepetition(other.call, call))!;
     const repeat = done.find((one) => !isRead(one.call) && idempotencyKeyOf(one.call) !== undefined && firstOf(one.call) !== one);
@@ -112,7 +115,7 @@ export const idempotent = sideCheck(
     const read = reads.find(({ id }) => effect.store === undefined && id === effect.id)!;
     const what = kind === "length" ? `${found} items` : `${field === "" ? "" : `${field} `}${cut(formatData(found), 60)}`;
     return {
-      sentence: `${said(repeat.operation)} takes effect again when it is repeated: ${said(read.operation)} then gives ${what}, and without the repetition ${cut(formatData(expected), 60)}`,
+      sentence: `${describeRequest(repeat.operation)} takes effect again when it is repeated: ${describeRequest(read.operation)} then gives ${what}, and without the repetition ${cut(formatData(expected), 60)}`,
       operations: [first.operation, repeat.operation, read.operation],
     };
   },

@@ -1,4 +1,4 @@
-/** Turns what the judge has found into violations and sentences. */
+/** Turns what the checker has found into violations and messages. */
 
 import type { Violation } from "../../check/checkers/checker.ts";
 import { type Call, describeCall } from "../call.ts";
@@ -11,9 +11,9 @@ export const asIfSerialName = "as-if-serial";
 
 export function violationOf(
   { requests }: Observed,
-  { sentence, code, culprits, witness, pattern, rows, remedy }: Explanation,
+  { sentence, code, causes, witness, pattern, rows, remedy }: Explanation,
 ): Violation {
-  const involved = witness === undefined ? culprits : [...culprits, witness];
+  const involved = witness === undefined ? causes : [...causes, witness];
   return {
     family: "checker",
     check: asIfSerialName,

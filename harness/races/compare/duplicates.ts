@@ -1,4 +1,4 @@
-/** Generated values may differ from those of a serial execution, but two things that each got their own there must not share one. */
+/** Generated values may differ from those of a serial execution, but two resources that each got their own there must not share one. */
 
 import { type Call, isRead, isSuccess } from "../call.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
@@ -40,7 +40,7 @@ export function duplicatesInResponses(found: Execution, expected: Execution, cal
       found.activities.get(request)?.steps.flatMap((step) => (step.verb === "INSERT" ? step.writes : [])) ?? [];
     const valuesOf = (execution: Execution, field: string): Scalar[] =>
       [earlier, id].flatMap((request) => scalarsOf(responseTo(execution, request)!.body).get(field) ?? []);
-    // The outermost key is that of the thing itself. Another may belong to something that the request has only read.
+    // The outermost key is that of the resource itself. Another may belong to something that the request has only read.
     const fields = [...scalarsOf(responseTo(found, id)!.body).keys()].sort((a, b) => a.split(".").length - b.split(".").length);
     return inserted(id)
       .flatMap((source): Difference[] => {

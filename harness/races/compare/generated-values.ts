@@ -29,7 +29,7 @@ export function spanOf({ stateAfterReads, tookMs }: Execution): Span {
   return { fromMs: untilMs - tookMs, untilMs };
 }
 
-/** All that differs between two executions of the same course. Of a write before the end only the status counts, unless `withWrites`. */
+/** All that differs between two executions of the same sequence. Of a write before the end only the status counts, unless `withWrites`. */
 export function rawDifferences(one: Execution, other: Execution, withWrites = false): Difference[] {
   const responses = [...one.attempts].flatMap(([id, { input }]): Difference[] => {
     const found = responseTo(one, id);
@@ -78,7 +78,7 @@ export class GeneratedValues {
   }
 
   /**
-   * Returns what differs in the responses and is more than a generated value. Nothing is learned then: where the app takes another course,
+   * Returns what differs in the responses and is more than a generated value. Nothing is learned then: where the app takes another sequence,
    * its numbers differ for that reason. `isIgnored`: by the user's settings.
    */
   learn(base: Execution, varied: Execution, isIgnored: (difference: Difference) => boolean): Difference[] {
@@ -137,7 +137,7 @@ export class GeneratedValues {
       rule?.kind === "reference" ? rule.table === table : areEqualBy(rule, found as Scalar, expected as Scalar, spans);
     if (fits(known)) return;
     const looser = strictness.slice(known === undefined ? 0 : strictness.indexOf(known.kind) + 1);
-    // A single word that varies may be drawn at random as a whole, and then need not look the same next time.
+    // A single word that varies may be generated at random as a whole, and then need not look the same next time.
     const isWord = /^[\w-]+$/.test(String(found));
     const rules = looser
       .filter((kind) => !isWord || (kind !== "stamped" && kind !== "numbered"))
@@ -145,7 +145,7 @@ export class GeneratedValues {
     this.rules.set(placeOf(difference), rules.find(fits)!);
   }
 
-  /** A sentence for each kind of place that is not compared exactly. */
+  /** A message for each kind of place that is not compared exactly. */
   notes(): string[] {
     const texts: Readonly<Record<Rule["kind"], string | undefined>> = {
       time: "compared by their distance from the current time",

@@ -27,7 +27,7 @@ export type ValueDifference = { readonly field: string } & (
 export interface Equality {
   isIgnored(field: string): boolean;
   isOrdered(field: string): boolean;
-  /** Also called for identical values, which may name different things. */
+  /** Also called for identical values, which may name different resources. */
   areEqual(field: string, found: Scalar, expected: Scalar): boolean;
 }
 

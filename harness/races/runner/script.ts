@@ -11,7 +11,7 @@ import { type Outcome, type PlannedRequest, responseIn, Session } from "./sessio
 
 /** The least time between a response and the next request that does not overlap it. */
 const pauseUs = 10_000;
-const anyRequest: PlannedRequest = { id: "probe-root-0", call: { f: "GET /", url: "/", last: true } };
+const rootRequest: PlannedRequest = { id: "probe-root-0", call: { f: "GET /", url: "/", last: true } };
 
 /** `isPatient`: the app may settle for as long as a cache may be stale. */
 export function scriptOf(settings: Settings, operations: readonly PlannedOperation[], isPatient = false): Script {
@@ -64,9 +64,9 @@ function playTimed(
   driver.awaitHeal();
   const last = operations.filter((one) => callOf(one).last === true).map(plannedRequestOf);
   const { unanswered } = finish(session, last, { longerUs, mayExpire: true });
-  // The client has had all the time to settle before it asked.
+  // The client has had all the time to settle before it sent the request.
   if (unanswered !== undefined) return [{ client: unanswered.client!, asking: describeCall(unanswered.call), sinceUs: 0 }];
   // Where a fault took the response that all other requests build on, any response still shows that the app has recovered.
-  if (session.hasAnyResponse || operations.length === 0 || sendFinal(session, anyRequest, false) !== "silent") return [];
-  return [{ client: driver.clients[0]!, asking: describeCall(anyRequest.call), sinceUs: 0 }];
+  if (session.hasAnyResponse || operations.length === 0 || sendFinal(session, rootRequest, false) !== "silent") return [];
+  return [{ client: driver.clients[0]!, asking: describeCall(rootRequest.call), sinceUs: 0 }];
 }

@@ -12,9 +12,9 @@ import { type Execution, responseOf } from "./sequence.ts";
 
 /** A run keeps its history and its disks in memory, so the app is started again after this many events. */
 const maxEventsPerStart = 300_000;
-/** A try of a small app has about this many events. */
+/** An attempt of a small app has about this many events. */
 const eventsPerTry = 150;
-/** On real processes this much work of the app counts as one try, and a start counts as this many. */
+/** On real processes this much work of the app counts as one attempt, and a start counts as this many. */
 const realTime = { workMsPerTry: 50, startCost: 50 } as const;
 
 export class ScriptedRunner implements AppRunner {

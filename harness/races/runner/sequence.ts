@@ -1,4 +1,4 @@
-/** A course is what one try sends, and an execution is what came of it. Both the race finder and the checker work with these. */
+/** The request sequence of one attempt, its options, and the execution that results. The search and the checks share these types. */
 
 import type { Activity, Preemption, Snapshot, Variation } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
@@ -31,7 +31,7 @@ export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly pace?: Pace;
   /** Above 0: the clocks are set ahead, sequences have gaps, steps take longer, and each final read is made twice. */
   readonly variation?: number;
-  /** Sequences have gaps, so that the id of one kind of thing does not pass for that of another. */
+  /** Sequences have gaps, so that the id of one kind of resource does not pass for that of another. */
   readonly hasGaps?: true;
   /** The seed of a start of its own. Otherwise the running app is rewound, if it can be. */
   readonly bootSeed?: number;
@@ -96,7 +96,7 @@ export function batchesOf(operations: readonly PlannedOperation[]): PlannedOpera
   return [...batches.values()];
 }
 
-/** The course of a scheduled plan. */
+/** The sequence of a scheduled plan. */
 export function sequenceOf(operations: readonly PlannedOperation[]): RequestSequence {
   const actions = batchesOf(operations).map(
     (batch): Action =>

@@ -18,13 +18,13 @@ interface Variant {
   readonly isIdentical?: boolean;
   /** It differs also in the values that are taken from examples or from earlier responses. */
   readonly hasOwnValues?: boolean;
-  /** It has its own instance of what this recipe makes, and of all that depends on that. */
+  /** It has its own instance of what this template makes, and of all that depends on that. */
   readonly own?: RequestTemplate | undefined;
-  /** The set-up makes two things with this recipe, and it works on the other one. */
+  /** The set-up makes two resources with this template, and it works on the other one. */
   readonly swaps?: RequestTemplate;
-  /** The set-up makes three things with this recipe, so that there are bystanders before and after the one that is worked on. */
+  /** The set-up makes three resources with this template, so that there are bystanders before and after the one that is worked on. */
   readonly crowds?: RequestTemplate;
-  /** The request with this recipe has the values of the one in the set-up, so it creates again what the other works on. */
+  /** The request with this template has the values of the one in the set-up, so it creates again what the other works on. */
   readonly repeats?: RequestTemplate;
   /** "limit": one request short of the limit. "small": all amounts are as small as they can be. */
   readonly state?: "limit" | "small";
@@ -55,13 +55,13 @@ export class Candidates {
     this.reads = discovery.known.filter(({ template }) => isRead(template));
   }
 
-  /** The distinct plans for two operations, each given by its recipes, the likeliest to fail first. They are built on demand. */
+  /** The distinct plans for two operations, each given by its templates, the likeliest to fail first. They are built on demand. */
   *ofPair(firsts: readonly WorkingRequest[], seconds: readonly WorkingRequest[], withThird: boolean): Generator<RacePlan> {
-    const couples = firsts.flatMap((first, i) =>
+    const templatePairs = firsts.flatMap((first, i) =>
       (firsts === seconds ? seconds.slice(i) : seconds).map((second) => [first, second] as const),
     );
-    const variants = couples.flatMap(([first, second], i) =>
-      // Further recipes of an operation get only the likeliest variants.
+    const variants = templatePairs.flatMap(([first, second], i) =>
+      // Further templates of an operation get only the likeliest variants.
       this.variantsOf(first, second)
         .slice(0, withThird ? 2 : i === 0 ? undefined : 3)
         .map((variant, rank) => ({ first, second, variant, rank: rank + Math.min(i, 1) * (1 + i / 4) })),
@@ -97,7 +97,7 @@ export class Candidates {
       builder.forget((template) => template.recorded === undefined);
       const request = builder.make(write.template, trials.user, { word: builder.word() });
       const look = (): void => {
-        for (const { known: read, call } of this.looksAt(builder, [write], [trials.user]).slice(0, 2))
+        for (const { known: read, call } of this.readsFor(builder, [write], [trials.user]).slice(0, 2))
           builder.add(read.template, trials.user, { call, things: [] });
       };
       look();
@@ -179,7 +179,7 @@ export class Candidates {
     const values: Omit<Style, "word"> = { amount: limit?.amount ?? builder.style.amount };
     for (const template of variant.prior ?? []) builder.send(template, user);
     for (let i = 1; i < (limit?.times ?? 0); i++) builder.send(first.template, user, values);
-    // The first request then works on the things that the second needs, where they will do.
+    // The first request then works on the resources that the second needs, where they will do.
     if (variant.own === undefined && otherUser === user) builder.prepare(second.template, user);
     const word = builder.word();
     const request = builder.make(first.template, user, {
@@ -238,21 +238,21 @@ export class Candidates {
         ...request,
         call: { ...request.call, group: 1, ...(server > 0 && { server }), preempt: [] },
       });
-    const looks = this.looksAt(
+    const readCalls = this.readsFor(
       builder,
       members.map(({ known }) => known),
       [...new Set(members.map(({ user }) => user))],
     );
-    for (const { known, user, call } of looks.slice(0, maxFinalReads))
+    for (const { known, user, call } of readCalls.slice(0, maxFinalReads))
       builder.add(known.template, user, { call: { ...call, last: true }, things: [] });
     return this.planOf(builder);
   }
 
   /** The reads that may show what these writes did, the closest first. */
-  private looksAt(
+  private readsFor(
     builder: SequenceBuilder,
     writes: readonly WorkingRequest[],
-    lookers: readonly (string | undefined)[],
+    readers: readonly (string | undefined)[],
   ): { known: WorkingRequest; user: string | undefined; call: Call }[] {
     const distanceOf = (read: WorkingRequest): number | undefined => {
       const footprint = footprintOf(read.activity);
@@ -262,17 +262,19 @@ export class Candidates {
       // Nothing is known of what a read takes from memory.
       return footprint.reads.length === 0 && this.reads.length <= 2 * maxFinalReads ? 3 : undefined;
     };
-    const looks = this.reads.flatMap((known) => {
+    const readCalls = this.reads.flatMap((known) => {
       const distance = distanceOf(known);
       if (distance === undefined) return [];
-      return lookers.flatMap((user, nth) =>
+      return readers.flatMap((user, nth) =>
         known.template
           .lookAt(builder, user, false)
           .slice(0, 3)
           .map((call, i) => ({ known, user, call, rank: distance + i + nth })),
       );
     });
-    return [...new Map(looks.sort((a, b) => a.rank - b.rank).map((one) => [JSON.stringify([one.call, one.user]), one])).values()];
+    return [
+      ...new Map(readCalls.sort((a, b) => a.rank - b.rank).map((one) => [JSON.stringify([one.call, one.user]), one])).values(),
+    ];
   }
 
   private planOf(builder: SequenceBuilder): RacePlan {

@@ -1,4 +1,4 @@
-/** Which operations can affect each other, judged by what their requests read and wrote when they ran alone. */
+/** Decides which operations can affect each other, from what their requests read and wrote when they ran alone. */
 
 import type { Activity, Step } from "../../check/checkers/instruments.ts";
 import { isRead, pathOf } from "../call.ts";
@@ -21,7 +21,7 @@ const writesInto = (one: Footprint, other: Footprint): boolean =>
 
 export const conflict = (one: Footprint, other: Footprint): boolean => writesInto(one, other) || writesInto(other, one);
 
-/** Whether two recipes work on the same kind of thing, by their paths or by what they build on. */
+/** Whether two templates work on the same kind of resource, by their paths or by what they build on. */
 export function areRelated({ template: one }: WorkingRequest, { template: other }: WorkingRequest): boolean {
   const resourceOf = (path: string): string => path.replace(/^(?:\/(?:api|v\d+))*/, "").split("/")[1] ?? "";
   return (

@@ -47,7 +47,7 @@ export function* searchFaults(
   let open = singles.map((single) => ({
     plan: single.plan,
     points: faultPointsOf(single, reruns),
-    judge: findings.newChecker(),
+    checker: findings.newChecker(),
   }));
   let tried = 0;
   for (
@@ -55,13 +55,13 @@ export function* searchFaults(
     open.length > 0;
     open = open.filter(({ points }) => points.length > 0)
   ) {
-    for (const { plan, points, judge } of open) {
+    for (const { plan, points, checker } of open) {
       if (runner.cost >= maxCost)
         return {
           tried,
           notes: [...notes, "the budget ended before a fault was tried at every step that commits; raise `budget` to try more"],
         };
-      const result = yield* findings.attempt(interrupted(plan, points.shift()!), judge);
+      const result = yield* findings.attempt(interrupted(plan, points.shift()!), checker);
       if (result.status !== "void") tried++;
       if (result.status === "unknown") notes.add(`a fault at a step could not be judged: ${result.reason}`);
       if (result.status === "failed" || result.status === "unknown") points.length = 0;

@@ -34,7 +34,7 @@ export interface FindingsContext {
   confirmed?(finding: Finding, violation: Violation, execution: Execution): void;
 }
 
-/** "unknown" has a reason. "void": the requests were not all sent, so the try shows nothing. */
+/** "unknown" has a reason. "void": the requests were not all sent, so the attempt shows nothing. */
 export type Result =
   | { readonly status: "held" | "failed" | "server-error" | "void" }
   | { readonly status: "unknown"; readonly reason: string };
@@ -66,13 +66,13 @@ export class Findings {
     return new SerialChecker(this.runner, this.evidence, { isThorough: false });
   }
 
-  /** Executes a scheduled plan. `judge` keeps the serial executions of its requests. */
-  *attempt(plan: RacePlan, judge: SerialChecker): Experiment<Result> {
+  /** Executes a scheduled plan. `checker` keeps the serial executions of its requests. */
+  *attempt(plan: RacePlan, checker: SerialChecker): Experiment<Result> {
     const execution = yield* execute(sequenceOf(plan));
     if (execution.stop?.isCrash === false) return { status: "unknown", reason: execution.stop.sentence };
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     if (execution.stop === undefined && members.some(({ id }) => !execution.attempts.has(id))) return { status: "void" };
-    const found = yield* this.examine(plan, execution, judge);
+    const found = yield* this.examine(plan, execution, checker);
     if (found === undefined || typeof found === "string")
       return found === undefined ? { status: "held" } : { status: "unknown", reason: found };
     // The search goes on after an accepted finding, since other values or another schedule may do more harm.
@@ -83,12 +83,12 @@ export class Findings {
     // A search on real processes takes minutes, so there a 5xx is announced like wrong data.
     const isUrgent = found.kind === "wrong-data" || (found.kind === "server-error" && !this.runner.can.controlTime);
     if (isUrgent && this.listOf(found) === this.all) this.context.announce?.(found.violation, plan);
-    let doubt: string | undefined;
-    const thorough = judge.thorough();
+    let unknownReason: string | undefined;
+    const thorough = checker.thorough();
     for (const one of new Map([withoutBystanders(plan, found.witness), plan].map((some) => [some.length, some])).values()) {
       const fresh = yield* execute(sequenceOf(one), { bootSeed: 3 });
-      const again = yield* this.examine(one, fresh, one.length === plan.length ? thorough : judge.thorough());
-      if (typeof again === "string") doubt = again;
+      const again = yield* this.examine(one, fresh, one.length === plan.length ? thorough : checker.thorough());
+      if (typeof again === "string") unknownReason = again;
       if (typeof again !== "object" || again.kind !== found.kind) continue;
       // The shorter plan may lack the final read that shows the harm.
       const isAsSerious = this.listOf(again) === this.all || this.listOf(found) === this.accepted;
@@ -100,7 +100,7 @@ export class Findings {
       }
       return statusOf(again);
     }
-    if (doubt !== undefined) return { status: "unknown", reason: doubt };
+    if (unknownReason !== undefined) return { status: "unknown", reason: unknownReason };
     // A value that follows a real clock in whole seconds differs only sometimes, and the thorough checker learns that it is generated.
     if (!this.runner.can.controlTime && (yield* this.examine(plan, execution, thorough)) === undefined) return { status: "held" };
     // On real processes the schedule may have gone differently the second time, so that is no pass.
@@ -154,7 +154,7 @@ export class Findings {
   }
 
   /** Undefined if the execution is as it should be. A text says why there is no verdict. */
-  private *examine(plan: RacePlan, execution: Execution, judge: SerialChecker): Experiment<Suspicion | string | undefined> {
+  private *examine(plan: RacePlan, execution: Execution, checker: SerialChecker): Experiment<Suspicion | string | undefined> {
     const { settings } = this.runner;
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const { f } = callOf(members[0]!);
@@ -170,7 +170,7 @@ export class Findings {
     );
     if (hung !== undefined) return noResponse(`${describeCall(callOf(hung), 60)} never got a response`, hung.id);
     const observed = withoutExempt(observe(plan, execution), settings);
-    const verdict = yield* judge.judge(observed, function* () {
+    const verdict = yield* checker.check(observed, function* () {
       return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "patient" })), settings);
     });
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
@@ -181,11 +181,11 @@ export class Findings {
         sentence: explanation.sentence,
         violation: violationOf(observed, explanation),
         witness: explanation.witness?.id,
-        impact: yield* impactOf(observed, verdict.attempts, judge),
+        impact: yield* impactOf(observed, verdict.attempts, checker),
       };
     if (verdict.kind !== "explained") return describeVerdict(verdict);
     for (const difference of verdict.by.tolerated) this.warnings.add(describeTolerated(observed, difference));
-    for (const place of judge.comparer.writtenByReads) this.writtenByReads.add(place);
+    for (const place of checker.comparer.writtenByReads) this.writtenByReads.add(place);
     const failed = hasFault ? undefined : members.find(({ id }) => isServerError(responseTo(execution, id)));
     // One that the serial ordering has too is reported as that.
     if (

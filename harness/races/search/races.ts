@@ -14,7 +14,7 @@ import { type Interleaving, interleavingsOf } from "./schedules.ts";
 /** A plan whose requests succeed, with the interleavings that are still to be tried. */
 interface Open {
   readonly plan: RacePlan;
-  readonly judge: SerialChecker;
+  readonly checker: SerialChecker;
   readonly interleavings: Interleaving[];
 }
 
@@ -48,7 +48,7 @@ interface Pair {
   status: PairCoverage["status"];
   reason: string | undefined;
   interleavings: number;
-  /** It has wrong data or no verdict, so more tries would add nothing. */
+  /** It has wrong data or no verdict, so more attempts would add nothing. */
   isClosed: boolean;
   /** One of its requests was refused after a set-up that succeeded. */
   wasRefused: boolean;
@@ -99,13 +99,13 @@ export function* searchRaces(
   let foundAtCost: number | undefined;
 
   /** Sends the requests one at a time, each of them first once. Undefined unless each succeeds in one of these orderings. */
-  function* activitiesOf(pair: Pair, plan: RacePlan, judge: SerialChecker): Experiment<Activity[] | undefined> {
+  function* activitiesOf(pair: Pair, plan: RacePlan, checker: SerialChecker): Experiment<Activity[] | undefined> {
     const setUp = plan.filter((one) => callOf(one).group === undefined && callOf(one).last !== true);
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const last = plan.filter((one) => callOf(one).last === true);
     const activities: (Activity | undefined)[] = members.map(() => undefined);
     for (const order of [members, [members[1]!, members[0]!, ...members.slice(2)]]) {
-      const serial = yield* judge.execution({
+      const serial = yield* checker.execution({
         actions: [...setUp, ...order].map(plannedRequestOf),
         last: last.map(plannedRequestOf),
       });
@@ -126,8 +126,8 @@ export function* searchRaces(
     for (let tried = 0; tried < plansPerVisit && pair.plans !== undefined && runner.cost < maxCost; tried++) {
       const { value: plan, done } = pair.plans.next();
       if (done === true) pair.plans = undefined;
-      const judge = findings.newChecker();
-      const activities = done === true ? undefined : yield* activitiesOf(pair, plan, judge);
+      const checker = findings.newChecker();
+      const activities = done === true ? undefined : yield* activitiesOf(pair, plan, checker);
       if (activities === undefined) continue;
       kept.set(pair, [...(kept.get(pair) ?? []), plan].slice(0, maxKeptPlans));
       const [one, other] = (plan as RacePlan)
@@ -135,9 +135,9 @@ export function* searchRaces(
         .map((member) => JSON.stringify({ ...callOf(member), server: 0 }));
       const { likely, further } = interleavingsOf(activities, { isSymmetric: one === other, hasHiddenState: !runner.rewinds });
       if (activities.length > 2)
-        return { plan, judge, interleavings: [...likely.slice(0, 2), ...further].slice(0, interleavingsPerVisit) };
-      if (further.length > 0) pair.further.push({ plan, judge, interleavings: further });
-      return { plan, judge, interleavings: likely };
+        return { plan, checker, interleavings: [...likely.slice(0, 2), ...further].slice(0, interleavingsPerVisit) };
+      if (further.length > 0) pair.further.push({ plan, checker, interleavings: further });
+      return { plan, checker, interleavings: likely };
     }
     return undefined;
   }
@@ -148,7 +148,7 @@ export function* searchRaces(
       pair.likely.length > 0 && (pair.plans === undefined || pair.interleavings % (2 * interleavingsPerVisit) === 0);
     const work = isResuming ? pair.likely.shift() : yield* open(pair);
     for (const interleaving of work?.interleavings.splice(0, interleavingsPerVisit) ?? []) {
-      const result = yield* findings.attempt(scheduled(work!.plan, interleaving), work!.judge);
+      const result = yield* findings.attempt(scheduled(work!.plan, interleaving), work!.checker);
       if (result.status === "void") continue;
       pair.interleavings++;
       if (pair.status !== "failed") pair.status = result.status === "server-error" ? "failed" : result.status;

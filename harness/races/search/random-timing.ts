@@ -90,7 +90,7 @@ export function aimAtFaults(
     if (call.group !== undefined && call.group > group) {
       group = call.group;
       const isWrite = operations.some((other) => callOf(other).group === group && !isRead(callOf(other)));
-      // The requests before it need time for their answers.
+      // The requests before it need time for their responses.
       const soonestUs = previousUs + 4 * stepUs * Math.min(i, 8);
       const faultUs = isWrite && draw(99) < 60 ? faultsAtUs.find((atUs) => atUs > soonestUs + 6 * stepUs) : undefined;
       if (faultUs !== undefined) byUs = faultUs - stepUs / 2 - draw(draw(1) === 0 ? 2.5 * stepUs : 5 * stepUs) - one.atUs;

@@ -39,7 +39,7 @@ export interface SearchResult {
   readonly logTables: readonly string[];
 }
 
-/** In tries of a small app. A start of the app, and a try with many steps, count as several. */
+/** In attempts of a small app. A start of the app, and an attempt with many steps, count as several. */
 function budgetOf({ budget }: Settings, writes: number): number {
   return budget ?? 800 + 20 * writes;
 }

@@ -24,7 +24,7 @@ import { conflictingPoints } from "./schedules.ts";
 
 const maxPoints = 3;
 
-/** Returns the warnings. `budget`: in the lab's unit. */
+/** Returns the warnings. `budget`: in the runner's unit. */
 export function* searchTornReads(
   runner: AppRunner,
   { known }: Discovery,

@@ -1,4 +1,4 @@
-/** api: clients send an app's own HTTP requests in small overlapping groups, and the app itself says what is right. */
+/** api: clients send an app's own HTTP requests in small overlapping groups. This file adapts the race finder in races/ to a workload. */
 
 import * as fc from "fast-check";
 import type { Reruns } from "../../check/checkers/reruns.ts";
@@ -49,7 +49,7 @@ export const api: Workload<Settings> = {
     `${describeCall(op as Call)}${isRecord(result) ? ` -> ${describeResponse(result as unknown as ApiResponse)}` : ""}`,
 };
 
-/** The search is made when the first plan is drawn, since only then may it run. Without an app there are no requests. */
+/** The search is made when the first plan is generated, since only then may it run. Without an app there are no requests. */
 class Requests extends fc.Arbitrary<readonly PlannedOperation[]> {
   readonly #draw: (random: fc.Random) => readonly PlannedOperation[];
 
