@@ -1,36 +1,51 @@
 import { describe, expect, it } from "vitest";
-import { inSimulation } from "../../check/checkers/instruments.ts";
+import { inSimulation, type Step } from "../../check/checkers/instruments.ts";
+import type { Call } from "../call.ts";
 import { GeneratedValues } from "../compare/generated-values.ts";
+import type { AppRunner } from "../runner/runner.ts";
+import type { Execution, RequestSequence } from "../runner/sequence.ts";
+import type { PlannedRequest } from "../runner/session.ts";
 import { Findings } from "../search/findings.ts";
 import { describeAccepted } from "./accepted.ts";
 import { logTablesOf, severityOf } from "./severity.ts";
 
-const step = (verb, reads, writes = [], text = verb) => ({ kind: "sql", verb, text, reads, writes, commits: writes.length > 0 });
+const step = (verb: string, reads: string[], writes: string[] = [], text = verb) =>
+  ({ kind: "sql", verb, text, reads, writes, commits: writes.length > 0 }) as unknown as Step;
+
+type Tables = Record<string, Record<string, unknown>[]>;
+interface Model {
+  tables: Tables;
+  calls: Call[];
+  steps: Step[];
+  check(tables: Tables, call: Call): number | undefined;
+  write(tables: Tables, call: Call): unknown;
+}
 
 /**
  * Races two requests against a model of an app. `check` reads the tables and returns a status to refuse with; `write` changes them. In
  * the overlap both pass the check before either writes.
  */
-function race({ tables, calls, steps, check, write, status = 200 }, allow = []) {
-  const execute = ({ actions }) => {
+function race({ tables, calls, steps, check, write }: Model, allow: string[] = []) {
+  const execute = ({ actions }: RequestSequence) => {
     const state = structuredClone(tables);
     const attempts = new Map();
     const activities = new Map();
     for (const [i, action] of actions.entries()) {
-      const group = action.group ?? [action];
+      const group = "group" in action ? action.group : [action as PlannedRequest];
       const refusals = group.map(({ call }) => check(state, call));
       for (const [nth, { id, call }] of group.entries()) {
         if (refusals[nth] === undefined) write(state, call);
         const times = { invokedAtUs: 10 * i, returnedAtUs: 10 * i + 5 };
-        attempts.set(id, { id, input: call, outcome: "ok", output: { status: refusals[nth] ?? status }, ...times });
+        attempts.set(id, { id, input: call, outcome: "ok", output: { status: refusals[nth] ?? 200 }, ...times });
         activities.set(id, { steps: refusals[nth] === undefined ? steps : steps.slice(0, 1), files: { reads: [], writes: [] } });
       }
     }
     const rows = Object.entries(state).map(([name, all]) => [name, { kind: "sql", rows: all.map((row) => JSON.stringify(row)) }]);
     const snapshot = { clockMs: 0, tables: Object.fromEntries(rows), omitted: {}, hasDatabase: true, can: inSimulation };
-    return { attempts, activities, state: snapshot, stateAfterReads: snapshot, tookMs: 1, restarts: [], firstFaultUs: Infinity };
+    const ending = { state: snapshot, stateAfterReads: snapshot, tookMs: 1, restarts: [], firstFaultUs: Infinity };
+    return { attempts, activities, ...ending } as Execution;
   };
-  const runner = { settings: { allow }, can: inSimulation, rewinds: true };
+  const runner = { settings: { allow }, can: inSimulation, rewinds: true } as AppRunner;
   const findings = new Findings(runner, new GeneratedValues(), { logTables: ["audit"] });
   const plan = calls.map((call, i) => ({
     id: `o${i + 1}`,
@@ -40,19 +55,19 @@ function race({ tables, calls, steps, check, write, status = 200 }, allow = []) 
   }));
   const experiment = findings.attempt(plan, findings.newChecker());
   let next = experiment.next();
-  while (!next.done) next = experiment.next(execute(next.value.sequence));
+  while (!next.done) next = experiment.next(execute((next.value as { sequence: RequestSequence }).sequence));
   const [finding] = [...findings.all, ...findings.accepted];
-  return { severity: severityOf(finding.impact, ["audit"]), status: next.value.status, findings };
+  return { severity: severityOf(finding!.impact, ["audit"]), status: next.value.status, findings };
 }
 
-const archive = (log) => ({
+const archive = (log?: string): Model => ({
   tables: { posts: [{ id: 1, archived: false }], audit: [], payments: [] },
   calls: [0, 1].map(() => ({ f: "POST /posts/{id}/archive", url: "/posts/1/archive" })),
   steps: [step("SELECT", ["posts"]), step("UPDATE", [], ["posts"]), ...(log ? [step("INSERT", [], [log])] : [])],
-  check: ({ posts }) => (posts[0].archived ? 404 : undefined),
+  check: ({ posts }) => (posts![0]!["archived"] ? 404 : undefined),
   write(state) {
-    state.posts[0].archived = true;
-    state[log]?.push({ post: 1 });
+    state["posts"]![0]!["archived"] = true;
+    state[log ?? ""]?.push({ post: 1 });
   },
 });
 
@@ -67,24 +82,24 @@ describe("the severity of a race", () => {
   });
 
   it("is wrong data if an acknowledged write is gone, although the rows are those of one ordering", () => {
-    const claim = {
+    const claim: Model = {
       tables: { seats: [{ id: 1, owner: null }] },
       calls: ["ann", "bob"].map((name) => ({ f: "POST /seats/{id}", url: "/seats/1", body: { name } })),
       steps: [step("SELECT", ["seats"]), step("UPDATE", [], ["seats"])],
-      check: ({ seats }) => (seats[0].owner === null ? undefined : 400),
-      write: ({ seats }, { body }) => Object.assign(seats[0], { owner: body.name }),
+      check: ({ seats }) => (seats![0]!["owner"] === null ? undefined : 400),
+      write: ({ seats }, { body }) => Object.assign(seats![0]!, { owner: body }),
     };
     expect(race(claim).severity).toBe("wrong-data");
   });
 
   it("is wrong data if a single-use token is accepted twice, but not if a log-out is", () => {
     const token = "k3J9x0Pq7Lm2Zt5Vb8Nc1Rd4";
-    const spend = (call, steps, refusal) => ({
+    const spend = (call: Call, steps: Step[], refusal: number): Model => ({
       tables: { tokens: [{ token }] },
       calls: [call, call],
       steps: [step("SELECT", ["tokens"], [], `SELECT ${token}`), step("DELETE", [], ["tokens"]), ...steps],
-      check: ({ tokens }) => (tokens.length === 0 ? refusal : undefined),
-      write: ({ tokens }) => tokens.pop(),
+      check: ({ tokens }) => (tokens!.length === 0 ? refusal : undefined),
+      write: ({ tokens }) => tokens!.pop(),
     });
     const reset = spend({ f: "POST /reset", url: "/reset", body: { token } }, [step("UPDATE", [], ["users"])], 404);
     expect(race(reset).severity).toBe("wrong-data");
@@ -102,8 +117,8 @@ describe("the severity of a race", () => {
 });
 
 it("takes a table for a log if three operations append to it and none reads it", () => {
-  const appending = (table, count) =>
-    ["a", "b", "c"].slice(0, count).map((name) => [name, { steps: [step("INSERT", [], [table])] }]);
+  const appending = (table: string, count: number) =>
+    ["a", "b", "c"].slice(0, count).map((name) => [name, { steps: [step("INSERT", [], [table])] }] as const);
   const activities = [...appending("audit", 3), ...appending("orders", 3), ...appending("payments", 2)];
-  expect(logTablesOf([...activities, ["d", { steps: [step("SELECT", ["orders"])] }]])).toEqual(["audit"]);
+  expect(logTablesOf([...activities, ["d", { steps: [step("SELECT", ["orders"])] }] as const])).toEqual(["audit"]);
 });

@@ -1,9 +1,16 @@
 import { describe, expect, it } from "vitest";
+import type { Activity, Snapshot } from "../../../check/checkers/instruments.ts";
+import type { Call } from "../../call.ts";
 import { callOfRequest, fieldsOf, guessRoute, requestOfCall, withFields } from "./captured.ts";
 import { referencesOf, transplant } from "./references.ts";
 
-const base64 = (text) => Buffer.from(text).toString("base64");
-const requestOf = (type, text, url = "/") => ({ method: "POST", url, headers: { "content-type": type }, body: base64(text) });
+const base64 = (text: string) => Buffer.from(text).toString("base64");
+const requestOf = (type: string, text: string, url = "/") => ({
+  method: "POST",
+  url,
+  headers: { "content-type": type },
+  body: base64(text),
+});
 
 describe("a captured request", () => {
   it("is sent again byte for byte", () => {
@@ -36,17 +43,19 @@ describe("a captured request", () => {
 });
 
 describe("a request of another test", () => {
-  const snapshot = (tables) => ({
-    tables: Object.fromEntries(
-      Object.entries(tables).map(([name, ids]) => [
-        name,
-        { kind: "sql", key: "id", rows: ids.map((id) => JSON.stringify({ id })) },
-      ]),
-    ),
-  });
-  const known = (call, before) => {
-    const activity = { steps: [{ text: "", reads: ["carts", "products"], writes: [] }] };
-    return { call, activity, references: referencesOf({ call, activity, before }) };
+  const snapshot = (tables: Record<string, number[]>) =>
+    ({
+      tables: Object.fromEntries(
+        Object.entries(tables).map(([name, ids]) => [
+          name,
+          { kind: "sql", key: "id", rows: ids.map((id) => JSON.stringify({ id })) },
+        ]),
+      ),
+    }) as unknown as Snapshot;
+  const known = (call: Call, before: Snapshot) => {
+    const activity = { steps: [{ text: "", reads: ["carts", "products"], writes: [] }] } as unknown as Activity;
+    const test = { file: "", name: "" };
+    return { call, test, activity, references: referencesOf({ call, test, activity, before }) };
   };
   const other = known(
     { f: "POST /items", url: "/items", headers: { authorization: "old" }, body: { cartId: 1, productId: 1, quantity: 1 } },
