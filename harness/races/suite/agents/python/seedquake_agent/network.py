@@ -1,0 +1,223 @@
+"""Finds the other stores that a test's request may use, and refuses everything but seedquake's databases during attempts.
+
+An audit hook sees all that goes through Python's sockets, whatever the tests have mocked. Libraries that connect in C have hooks of their own.
+"""
+
+import os
+import sys
+from errno import ECONNREFUSED
+from functools import wraps
+from os.path import basename, realpath
+
+from _socket import SOCK_STREAM
+
+from . import descriptors, sent
+from .channel import settings, supervisor
+
+_own_paths = {realpath(path) for path in [*settings["socketPaths"], settings["socket"]]}
+# One set for each request of a test that is in progress.
+_watchers = {}
+_reported = set()
+
+
+def install():
+    def audit(event, args):
+        if event in _handlers:
+            _handlers[event](*args)
+
+    sys.addaudithook(audit)
+
+
+def watch(key):
+    _watchers[key] = _open_stores()
+
+
+def other_stores(key):
+    """Ends `watch`, and returns the stores that were open at its start or are open now, and those opened in between."""
+    return sorted(_watchers.pop(key) | _open_stores())
+
+
+def _open_stores():
+    try:
+        stores = {_name_of(peer) for peer in descriptors.peers() if not _is_ours(peer)}
+        return stores | {_name_of_sqlite(path) for path in descriptors.sqlite_files() if not _is_of_a_tool(path)}
+    except Exception:
+        return {"a connection that could not be inspected"}
+
+
+def _is_loopback(host):
+    return host in ("localhost", "::1") or (host.replace("::ffff:", "").startswith("127.") and host[-1].isdigit())
+
+
+def _is_ours(address):
+    if isinstance(address, tuple):
+        return address[1] in settings["ports"] and _resolves_to_loopback(str(address[0]))
+    return "\0" not in address and realpath(address) in _own_paths
+
+
+def _resolves_to_loopback(host):
+    from _socket import getaddrinfo
+
+    try:
+        return _is_loopback(host) or all(_is_loopback(found[4][0]) for found in getaddrinfo(host, settings["ports"][0]))
+    except OSError:
+        return False
+
+
+def _name_of(address):
+    if not isinstance(address, tuple):
+        return address.replace("\0", "@")
+    return f"[{address[0]}]:{address[1]}" if ":" in str(address[0]) else f"{address[0]}:{address[1]}"
+
+
+def _name_of_sqlite(path):
+    return f"the SQLite database {basename(path)}".strip()
+
+
+def _is_of_a_tool(path):
+    return basename(path).startswith((".coverage", ".testmondata"))
+
+
+def _reach(name):
+    """Notes a store for the test's requests. In an attempt, raises ConnectionRefusedError instead."""
+    if sent.is_fork:
+        request = sent.current()
+        request.calls.append(name)
+        request.refused.append(name)
+        raise ConnectionRefusedError(ECONNREFUSED, f"seedquake blocks {name} during an attempt")
+    for stores in list(_watchers.values()):
+        stores.add(name)
+
+
+def _report_use(what):
+    if what not in _reported and not sent.is_fork:
+        _reported.add(what)
+        supervisor().send({"kind": "uses", "what": what})
+
+
+def _on_connect(connection, address):
+    if connection.type != SOCK_STREAM:
+        return _on_datagram()
+    if not isinstance(address, tuple):
+        address = os.fsdecode(address if isinstance(address, str) else bytes(address))
+        if basename(address) in ("docker.sock", "podman.sock"):
+            _report_use("containers")
+    if (sent.is_fork or _watchers) and not _is_ours(address):
+        _reach(_name_of(address))
+
+
+def _on_datagram(_connection=None, address=True):
+    """Metrics and logs are no side effect to compare, so they are refused without a record."""
+    if sent.is_fork and address is not None:
+        raise ConnectionRefusedError(ECONNREFUSED, "seedquake blocks datagrams during an attempt")
+
+
+def _on_lookup(host, port, *_):
+    if sent.is_fork and host and port and str(port) not in map(str, settings["ports"]):
+        _reach(_name_of((os.fsdecode(host), port)))
+
+
+def _on_sqlite(database):
+    path = os.fsdecode(database) if isinstance(database, (str, bytes, os.PathLike)) else ""
+    if _is_of_a_tool(path):
+        return
+    _report_use("sqlite")
+    # A fork has its own copy of a database in memory.
+    if path and ":memory:" not in path and "mode=memory" not in path:
+        _reach(_name_of_sqlite(path))
+
+
+def _on_program(program, *_):
+    """The connections of another program cannot be blocked."""
+    if sent.is_fork:
+        _reach(f"the program {basename(os.fsdecode(program).split(' ')[0])}")
+
+
+_handlers = {
+    "socket.connect": _on_connect,
+    "socket.sendto": _on_datagram,
+    "socket.sendmsg": _on_datagram,
+    "socket.getaddrinfo": _on_lookup,
+    "sqlite3.connect": _on_sqlite,
+    "subprocess.Popen": _on_program,
+    "os.system": _on_program,
+    "os.posix_spawn": _on_program,
+    "os.exec": _on_program,
+}
+
+
+def _check_connection(descriptor_of):
+    """A driver has connected in C. In an attempt, the app never gets a connection to another server, so no statement reaches it."""
+    if not (sent.is_fork or _watchers):
+        return
+    try:
+        peer = descriptors.peer_of(descriptor_of())
+    except Exception:
+        peer = None
+    if peer is None or not _is_ours(peer):
+        _reach("a database at an unknown address" if peer is None else _name_of(peer))
+
+
+def _check_after_init(cls, descriptor_of):
+    initialize = cls.__init__
+
+    @wraps(initialize)
+    def __init__(self, *args, **kwargs):
+        initialize(self, *args, **kwargs)
+        _check_connection(lambda: descriptor_of(self))
+
+    cls.__init__ = __init__
+
+
+def hook_psycopg(psycopg):
+    _check_after_init(psycopg.BaseConnection, lambda connection: connection.pgconn.socket)
+
+
+def hook_mysqlclient(connections):
+    _check_after_init(connections.Connection, lambda connection: connection.fileno())
+
+
+def hook_psycopg2(psycopg2):
+    connect = psycopg2._connect
+
+    def _connect(*args, **kwargs):
+        connection = connect(*args, **kwargs)
+        _check_connection(connection.fileno)
+        return connection
+
+    psycopg2._connect = _connect
+
+
+def hook_pycurl(pycurl):
+    from urllib.parse import urlsplit
+
+    def reach(handle):
+        try:
+            _reach(getattr(handle, "_seedquake_host", "an unknown host"))
+        except ConnectionRefusedError as error:
+            raise pycurl.error(pycurl.E_COULDNT_CONNECT, error.strerror) from None
+
+    def guarded(name):
+        def perform(self):
+            reach(self)
+            return getattr(super(Curl, self), name)()
+
+        return perform
+
+    class Curl(pycurl.Curl):
+        perform, perform_rb, perform_rs = map(guarded, ("perform", "perform_rb", "perform_rs"))
+
+        def setopt(self, option, value):
+            super().setopt(option, value)
+            if option == pycurl.URL and value:
+                try:
+                    self._seedquake_host = urlsplit(os.fsdecode(value)).netloc.rpartition("@")[2] or "an unknown host"
+                except ValueError:
+                    pass
+
+    class CurlMulti(pycurl.CurlMulti):
+        def add_handle(self, handle):
+            reach(handle)
+            return super().add_handle(handle)
+
+    pycurl.Curl, pycurl.CurlMulti = Curl, CurlMulti

@@ -1,0 +1,54 @@
+"""Records from which line of the project a request sends each statement."""
+
+import sys
+import threading
+import time
+from functools import lru_cache, partial
+from os.path import dirname
+
+from . import sent
+from .channel import project_path
+
+# The methods through which drivers send something.
+_senders = frozenset(["execute", "executemany", "commit", "rollback", "send", "sendall", "sendmsg"])
+_max_sites = 2000
+# Libraries that freeze time replace time.monotonic, also where a module has imported it by name.
+_now = partial(time.clock_gettime, time.CLOCK_MONOTONIC) if sys.platform == "linux" else partial(time.monotonic)
+
+
+def record():
+    """Applies to the threads that start from now on."""
+    threading.setprofile(_profile)
+
+
+@lru_cache(maxsize=None)
+def _project_file(path):
+    if path.startswith(("<", dirname(__file__), dirname(threading.__file__))) or "-packages/" in path:
+        return None
+    relative = project_path(path)
+    return None if relative.startswith("../") else relative
+
+
+def _frames(frame):
+    # Async SQLAlchemy runs statements in a greenlet, whose stack ends before the app's code.
+    greenlet = sys.modules["greenlet"].getcurrent() if "greenlet" in sys.modules else None
+    while frame is not None:
+        yield frame
+        frame = frame.f_back
+        if frame is None and greenlet is not None and greenlet.parent is not None:
+            greenlet = greenlet.parent
+            frame = greenlet.gr_frame
+
+
+def _profile(frame, event, argument):
+    name = frame.f_code.co_name if event == "call" else getattr(argument, "__name__", "") if event == "c_call" else ""
+    if name not in _senders:
+        return
+    sites = sent.current().sites
+    for caller in _frames(frame):
+        file = _project_file(caller.f_code.co_filename)
+        if file is not None:
+            site = f"{file}:{caller.f_lineno}"
+            if len(sites) < _max_sites and (not sites or sites[-1][1] != site):
+                sites.append((1000 * _now(), site))
+            return
