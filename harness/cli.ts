@@ -24,6 +24,7 @@ const groups: Readonly<Record<string, Commands>> = {
     init: () => import("./cli/init/init.ts"),
   },
   "To find bugs:": {
+    race: () => import("./cli/race/race.ts"),
     run: () => import("./cli/run/run.ts"),
     worker: () => import("./cli/commands/worker.ts"),
     merge: () => import("./cli/run/merge.ts"),

@@ -131,12 +131,15 @@ export const codes = [
   "whose-scenario",
   "no-wrong-variants",
   "init",
+  "test-command",
+  "not-raced",
 
   // Files, folders and code of your own
   "no-such-file",
   "reports-folder",
   "no-report",
   "baseline-file",
+  "race-file",
   "kept-lines",
   "own-file",
   "own-export",

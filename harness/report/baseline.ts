@@ -112,8 +112,8 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
 }
 
 /** Two failures of one check may still be two bugs: their shrunk stories tell them apart. One that was not shrunk has no such story. */
-function signatureField({ signature, shrinkRuns }: Failure): { readonly signature?: string } {
-  return shrinkRuns === 0 ? {} : { signature };
+function signatureField({ signature, shrinkRuns, fromTest }: Failure): { readonly signature?: string } {
+  return shrinkRuns === 0 && fromTest === undefined ? {} : { signature };
 }
 
 function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
@@ -133,7 +133,7 @@ export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): 
 
 /** The rate of an entry of `failuresOf`, or of its whole check. Undefined for a limit, and if the runs are not independent. */
 function rateOf(campaign: Campaign, { verdict, check, signature }: BaselineEntry, isWholeCheck = false): FailureRate | undefined {
-  if (verdict !== "violation" || !hasFailureRates(campaign)) return undefined;
+  if (verdict !== "violation" || campaign.scenario.testCommand !== undefined || !hasFailureRates(campaign)) return undefined;
   const failed = campaign.failures
     .filter((failure) => kindOf(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature))
     .reduce((sum, failure) => sum + failedRunsOf(failure, campaign), 0);

@@ -18,12 +18,17 @@ import { markdownReporter } from "./reporters/markdown.ts";
 import { failureFile, summaryReporter } from "./reporters/summary.ts";
 import { tapReporter } from "./reporters/tap.ts";
 import { telemetryFiles } from "./telemetry/index.ts";
+import { raceFileName } from "./words/names.ts";
 
 /** The smallest scenario that still fails, for `seedquake replay`. */
 const counterexampleFile: RunFile = {
   name: "counterexample.yaml",
-  render: ({ failure }, { yaml }) => (failure === undefined ? undefined : yaml(failure.scenario)),
+  render: ({ failure }, { yaml }) =>
+    failure === undefined || failure.fromTest !== undefined ? undefined : yaml(failure.scenario),
 };
+
+/** The same for a finding of `seedquake race`. */
+const raceFile: RunFile = { name: raceFileName, render: ({ failure }) => failure?.fromTest?.raceFile };
 
 /** The reporters for a whole invocation. `--reporter` selects them by name. */
 export const reporters: readonly Reporter[] = [
@@ -42,6 +47,7 @@ export const reporters: readonly Reporter[] = [
 /** The files in each failure's folder. */
 export const runFiles: readonly RunFile[] = [
   counterexampleFile,
+  raceFile,
   failureFile,
   storyFile,
   timelineFile,

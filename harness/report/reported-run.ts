@@ -5,7 +5,7 @@ import type { TracedRun } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
 import { fullName, type Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
-import { argument, folderName, inFolder, replayCommand } from "./words/names.ts";
+import { argument, folderName, inFolder, raceFileName, replayCommand } from "./words/names.ts";
 import { endedEarly, sizes } from "./words/sizes.ts";
 import { count, visible } from "./words/text.ts";
 
@@ -41,7 +41,7 @@ export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Fa
   const taken = new Set<string>();
   for (const { scenario: origin, failures } of campaigns) {
     for (const failure of failures) {
-      const name = folderName(origin, failure.seed);
+      const name = failure.fromTest?.folder ?? folderName(origin, failure.seed);
       let folder = name;
       // Some file systems are case-insensitive.
       for (let i = 2; taken.has(folder.toLowerCase()); i++) folder = `${name}.${i}`;
@@ -67,12 +67,13 @@ export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Fa
 
 /** The command that repeats exactly this run. */
 export function replayOf(reported: ReportedRun, out: string): string {
+  if (reported.failure?.fromTest !== undefined) return replayCommand(inFolder(out, reported.folder, raceFileName));
   return reported.failure === undefined
     ? asFound(reported)
     : replayCommand(inFolder(out, reported.folder, "counterexample.yaml")) + liveFlag(reported.origin);
 }
 
-/** The command that repeats the run before it was shrunk. */
+/** The command that repeats the run before it was shrunk. It does not apply to a finding of `seedquake race`. */
 export function asFound({ origin, run, failure }: ReportedRun): string {
   const seed = origin.explicit === undefined ? (failure?.seed ?? run.seed) : undefined;
   return replayCommand(origin.file, seed, origin.case, seed === undefined ? undefined : origin.strategy) + liveFlag(origin);
@@ -114,6 +115,8 @@ export function heading({ origin, scenario, run, failure }: ReportedRun, headlin
   const { violation, seed, plan, digest } = run;
   const verdict = violation === undefined ? run.verdict : `${visible(violation.check)} is violated`;
   const sentence = headline ?? visible(violation?.sentence ?? run.unknown ?? "");
+  if (failure?.fromTest !== undefined)
+    return [`${visible(failure.fromTest.test)}: ${verdict}`, ...(sentence === "" ? [] : [sentence])];
   return [
     `${visible(fullName(origin))}, seed ${failure?.seed ?? seed}: ${verdict}`,
     ...(sentence === "" ? [] : [sentence]),

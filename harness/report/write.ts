@@ -176,7 +176,7 @@ function stageRun(root: string, run: ReportedRun, setting: Setting, staged: Stag
     const text = partOf(setting, `${run.folder}/${file.name}`, () => file.render(run, setting));
     if (text !== undefined) writeDurably(join(temporary, file.name), text);
   }
-  if (run.scenario.live === true) {
+  if (run.scenario.live === true && run.scenario.testCommand === undefined) {
     mkdirSync(join(temporary, "logs"));
     for (const [name, text] of processLogs(run)) writeDurably(join(temporary, "logs", name), text);
   }

@@ -99,6 +99,8 @@ export interface Scenario {
   readonly protocol: string;
   /** It runs on real processes, so its runs do not repeat exactly. */
   readonly live?: true;
+  /** Set if it only stands for a test suite in the reports of `seedquake race`. It has no file and no seeds. */
+  readonly testCommand?: string;
   /** The mutant's name, never its id or an old name. */
   readonly mutant?: string;
   /** The id of a bug that `seedquake mutate` planted. */

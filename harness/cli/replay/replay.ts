@@ -33,6 +33,7 @@ import { parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
+import { findRaceFile } from "../race/race-file.ts";
 import { saveRegression } from "../run/save.ts";
 import { setting } from "../setting.ts";
 import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
@@ -63,7 +64,7 @@ export const add: Add = (cli, end) => {
   cli
     .command("replay")
     .description("repeat one run and show what happened")
-    .argument("<scenario>", scenarioDoc)
+    .argument("<scenario>", `${scenarioDoc}; or the race.json of a finding of \`race\``)
     .addOption(new Option("--seed <n>", "the seed (a counterexample carries its own)").argParser(count(0)))
     .addOption(caseOption())
     .addOption(strategyOption())
@@ -149,6 +150,8 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 }
 
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
+  const raceFile = findRaceFile(what);
+  if (raceFile !== undefined) return (await import("../race/replay-race.ts")).replayRace(raceFile, flags);
   const {
     file,
     catalogue,

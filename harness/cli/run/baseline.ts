@@ -63,11 +63,15 @@ export class BaselineGate {
     return this.bail && !this.entries.some((entry) => entry.scenario === fullName(scenario));
   }
 
-  /** Writes the baseline and returns the changes as lines. */
-  update(campaigns: readonly Campaign[]): string[] {
+  signaturesOf(scenario: string): string[] {
+    return this.entries.flatMap((entry) => (entry.scenario === scenario ? (entry.signature ?? []) : []));
+  }
+
+  /** Writes the baseline and returns the changes as lines. `isUntested`: the entries that stay although their scenario ran. */
+  update(campaigns: readonly Campaign[], isUntested: (entry: BaselineEntry) => boolean = () => false): string[] {
     const file = this.file!;
     const before = new Set(this.entries.map(describeBaselineEntry));
-    const entries = updateBaseline(this.entries, campaigns);
+    const entries = updateBaseline([...this.entries.filter(isUntested), ...updateBaseline(this.entries, campaigns)], []);
     const isSame = baselineText(entries) === baselineText(this.entries);
     const after = new Set(entries.map(describeBaselineEntry));
     writeText(file, baselineText(entries));

@@ -9,11 +9,12 @@ export interface Interrupts {
   readonly release: () => void;
 }
 
-export function catchInterrupts(doing = "finishing the current runs and writing the reports"): Interrupts {
+export function catchInterrupts(doing = "finishing the current runs and writing the reports", onFirst?: () => void): Interrupts {
   let count = 0;
   const interrupt = (): void => {
     if (++count > 1) process.exit(exit.interrupted);
     complain(`interrupted: ${doing} (press Ctrl-C again to stop at once)`, "interrupted");
+    onFirst?.();
   };
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
   return {

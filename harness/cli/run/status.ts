@@ -17,6 +17,10 @@ export class Status {
   private loggedMs = Number.NEGATIVE_INFINITY;
   private latest: string | undefined;
 
+  get isShown(): boolean {
+    return this.shown;
+  }
+
   /** `sinceMs`: the start of the campaign, from `performance.now()`. `workers`: who makes the runs, where that changes. */
   campaign(name: string, sinceMs: number, progress: Progress, workers = ""): void {
     const { phase, runs, resumed = 0, of, violations, time, smaller } = progress;

@@ -45,14 +45,14 @@ function whyNothingWasWritten(options: SuiteOptions, outcome: Outcome): string {
 /** Undefined if the findings alone decide the verdict. */
 export function problemOf(options: SuiteOptions, outcome: Outcome, tests: SuiteResult["tests"]): SuiteResult["problem"] {
   const { error, stoppedBy, coverage, evidence } = outcome;
-  const inconclusive = (sentence: string) => ({ kind: "inconclusive", code: "not-exercised", sentence }) as const;
+  const inconclusive = (sentence: string) => ({ kind: "inconclusive", code: "not-raced", sentence }) as const;
   if (error !== undefined) {
     const remedy =
       evidence.databases.length === 0 && error.startsWith("the set-up") ? `; ${connectionRemedy(options, outcome)}` : "";
-    return { kind: "set-up", code: "cannot-host", sentence: error + remedy };
+    return { kind: "set-up", code: "test-command", sentence: error + remedy };
   }
   if (outcome.exitCode === 127 && outcome.testCount === 0)
-    return { kind: "set-up", code: "cannot-host", sentence: `the test command was not found: ${outcome.lastLines.join(" | ")}` };
+    return { kind: "set-up", code: "test-command", sentence: `the test command was not found: ${outcome.lastLines.join(" | ")}` };
   if (stoppedBy === "time") return inconclusive("--time ended the run before the last test");
   if (stoppedBy !== undefined) return undefined;
   const isJudged = (first: string, second = first): boolean =>

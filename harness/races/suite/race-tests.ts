@@ -13,10 +13,13 @@ import { problemOf } from "./problems.ts";
 import type { Test } from "./protocol.ts";
 import type { SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
 
+/** The project cannot be isolated, for a reason that the user can remove. */
+export class SandboxError extends Error {}
+
 /**
  * With `isIsolated`, the caller must have checked that isolation is available. When `interrupt` is aborted, the result has what was found
  * until then.
- * @throws if the project cannot be isolated, or the supervisor ends without a result
+ * @throws SandboxError, or an Error if the supervisor ends without a result
  */
 export async function raceTests(options: SuiteOptions, listener: SuiteListener, interrupt?: AbortSignal): Promise<SuiteResult> {
   const beganMs = performance.now();
@@ -71,7 +74,11 @@ function startSupervisor({ isIsolated, folder, hosts }: Order): ChildProcess {
   if (!isIsolated) return spawn(process.execPath, args, { cwd: folder, stdio: [...stdio], detached: true });
   const names = [...hosts.flatMap(({ host }) => host ?? []), ...Object.values(standards).flatMap((standard) => standard.hosts)];
   const sandbox = { project: folder, hosts: names.filter((name) => !/^[\d.]+$/.test(name)), copiesPackages: true };
-  return startIsolated(sandbox, { args, stdio, cwd: folder });
+  try {
+    return startIsolated(sandbox, { args, stdio, cwd: folder });
+  } catch (error) {
+    throw new SandboxError((error as Error).message, { cause: error });
+  }
 }
 
 function runSupervisor(order: Order, listener: SuiteListener, interrupt: AbortSignal | undefined): Promise<Outcome> {

@@ -47,7 +47,8 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   return {
     page: "run",
     format: pageFormat,
-    title: `${fullName(origin)}, seed ${failure?.seed ?? run.seed}`,
+    title:
+      failure?.fromTest === undefined ? `${fullName(origin)}, seed ${failure?.seed ?? run.seed}` : visible(failure.signature),
     verdict: run.verdict,
     headline:
       violation === undefined
@@ -82,6 +83,11 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
 
 function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] {
   const { run, origin, scenario, failure } = reported;
+  if (failure?.fromTest !== undefined)
+    return [
+      ["test", visible(failure.fromTest.test)],
+      ["command", visible(origin.testCommand ?? "")],
+    ];
   const breaks = setting.breaks(origin);
   const small = (before: number | undefined, after: number, noun: string): string =>
     before === undefined || before === after ? count(after, noun) : `${before} -> ${count(after, noun)}`;
@@ -118,6 +124,7 @@ function describeMinimality(failure: Failure): string {
 }
 
 function commands(reported: ReportedRun, { out }: Setting): { what: string; command: string }[] {
+  if (reported.failure?.fromTest !== undefined) return [{ what: "try this race again", command: replayOf(reported, out) }];
   const what =
     reported.origin.live === true ? "try this plan again: runs on real processes do not repeat exactly" : "replay this run";
   const replay = { what, command: replayOf(reported, out) };

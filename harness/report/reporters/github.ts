@@ -51,7 +51,9 @@ export function github(suite: Suite, setting: Setting): string {
     const message = [
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),
-      ...failures.map(({ violation }) => violation.sentence),
+      ...failures.map(
+        ({ violation, fromTest }) => violation.sentence + (fromTest === undefined ? "" : `\ntest: ${fromTest.test}`),
+      ),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
       ...testedLines(campaign).slice(0, 1),
     ];
@@ -69,14 +71,15 @@ export function github(suite: Suite, setting: Setting): string {
     ...wrong.filter((campaign) => isGood(standing(campaign, setting))),
   ];
   const { baseline } = setting;
+  const isRace = campaigns.some(({ scenario }) => scenario.testCommand !== undefined);
   const lines = [
     ...inOrder.map(lineOf),
     ...(notRun.length === 0 ? [] : [formatCommand("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
     ...(baseline?.fixed ?? []).map((entry) =>
       formatCommand(
         "notice",
-        { file: fromRoot(baseline!.file, setting), title: "fixed, or not found with these seeds" },
-        `${describeBaselineEntry(entry)}; \`seedquake run --baseline ${shellQuote(baseline!.file)} --update-baseline\` removes it`,
+        { file: fromRoot(baseline!.file, setting), title: isRace ? "no longer found" : "fixed, or not found with these seeds" },
+        `${describeBaselineEntry(entry)}; \`seedquake ${isRace ? "race" : "run"} --baseline ${shellQuote(baseline!.file)} --update-baseline\` removes it`,
       ),
     ),
   ];

@@ -43,11 +43,11 @@ function failureText(failure: Failure, reported: ReportedRun, setting: Setting):
   const smaller = smallerOf(reported, out);
   return [
     headlineFor(reported, setting),
-    `seed ${failure.seed}; ${sizes(failure)}`,
+    failure.fromTest === undefined ? `seed ${failure.seed}; ${sizes(failure)}` : `test: ${failure.fromTest.test}`,
     ...storyLines(reported, setting),
     "",
     `replay:   ${replayOf(reported, out)}`,
-    `as found: ${asFound(reported)}`,
+    ...(failure.fromTest === undefined ? [`as found: ${asFound(reported)}`] : []),
     ...(smaller === undefined ? [] : [`smaller:  ${smaller}`]),
     `report:   ${inFolder(out, reported.folder)}/`,
   ].join("\n");
@@ -100,7 +100,7 @@ function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failur
     const values: [string, string | number][] = [
       ["description", scenario.description],
       ["verdict", verdict],
-      ["seed", baseSeed],
+      ...(scenario.testCommand === undefined ? [["seed", baseSeed] satisfies [string, number]] : []),
       ["runs", runs],
       ["digest", digest],
       ...(tested === undefined ? [] : [["tested", tested] satisfies [string, string]]),

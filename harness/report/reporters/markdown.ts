@@ -89,13 +89,15 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
     "",
     escapeMarkdown(headlineFor(reported, setting)),
     "",
-    `Seed ${failure.seed}; ${sizes(failure)}.`,
+    failure.fromTest === undefined
+      ? `Seed ${failure.seed}; ${sizes(failure)}.`
+      : `Test: ${escapeMarkdown(failure.fromTest.test)}`,
     "",
     ...(story.length === 0 ? [] : [...codeBlock(story, "text"), ""]),
     ...codeBlock(
       [
         replayOf(reported, out),
-        `${asFound(reported)}   # as found`,
+        ...(failure.fromTest === undefined ? [`${asFound(reported)}   # as found`] : []),
         ...(smaller === undefined ? [] : [`${smaller}   # continue shrinking`]),
       ],
       "sh",
@@ -122,11 +124,13 @@ export function markdown(suite: Suite, setting: Setting): string {
       : bad.length === 0
         ? `${count(campaigns.length, "scenario")} as expected${known.length === 0 ? "" : ", or known"}`
         : `${bad.length} of ${count(campaigns.length, "scenario")} not as expected`;
+  const ofTests = campaigns.find(({ scenario }) => scenario.testCommand !== undefined);
+  const extent = ofTests === undefined ? `${count(runs, "run")}, base seed ${baseSeed}` : count(runs, "attempt");
   const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
   return `${[
-    `## seedquake: ${headline}`,
+    ofTests === undefined ? `## seedquake: ${headline}` : `## seedquake race: ${standing(ofTests, setting)}`,
     "",
-    `${count(runs, "run")}, base seed ${baseSeed}${interrupted ? "; interrupted" : ""}.`,
+    `${extent}${interrupted ? "; interrupted" : ""}.`,
     "",
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(bad.length + known.length === 0 ? [] : [...table([...bad, ...known], setting), ""]),

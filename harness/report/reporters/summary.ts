@@ -43,6 +43,7 @@ function scenarioFields(scenario: Scenario): object {
     name,
     case: own,
     description,
+    testCommand: scenario.testCommand,
     protocol,
     mutant,
     options,
@@ -84,7 +85,8 @@ function failureFields(failure: Failure, reported: ReportedRun, setting: Setting
     moreSeeds,
     folder: inFolder(out, reported.folder),
     replay: replayOf(reported, out),
-    asFound: asFound(reported),
+    asFound: failure.fromTest === undefined ? asFound(reported) : replayOf(reported, out),
+    test: failure.fromTest?.test,
   };
 }
 

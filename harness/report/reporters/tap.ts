@@ -29,7 +29,7 @@ function diagnostics(
     `  - check: ${quoteYaml(failure.violation.check)}`,
     `    sentence: ${quoteYaml(failure.violation.sentence)}`,
     ...(failure.unconfirmed === true ? ["    unconfirmed: true"] : []),
-    `    seed: ${failure.seed}`,
+    failure.fromTest === undefined ? `    seed: ${failure.seed}` : `    test: ${quoteYaml(failure.fromTest.test)}`,
     `    foundAfter: ${runsUntil(campaign, failure)}`,
     `    replay: ${quoteYaml(replayOf(reported.get(failure)!, out))}`,
     `    asFound: ${quoteYaml(asFound(reported.get(failure)!))}`,

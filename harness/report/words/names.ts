@@ -5,6 +5,9 @@ import { fullName, type Scenario } from "../../scenario/scenario.ts";
 /** What a folder's name is made of. */
 export type NameParts = Pick<Scenario, "name" | "case">;
 
+/** The file that repeats a finding of `seedquake race`. */
+export const raceFileName = "race.json";
+
 /** Room for the seed and for a temporary name within the 255 bytes that file systems grant. */
 const longest = 100;
 

@@ -1,0 +1,89 @@
+/** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
+
+import type { Failure } from "../../campaign/campaign.ts";
+import type { SuiteResult } from "../../races/suite/result.ts";
+import { headlineFor } from "../../report/cause/index.ts";
+import { storyLines } from "../../report/failure/story.ts";
+import { missingLines } from "../../report/missing.ts";
+import { type ReportedRun, replayOf } from "../../report/reported-run.ts";
+import type { Setting, Style } from "../../report/reporter.ts";
+import { inFolder } from "../../report/words/names.ts";
+import { count, visible } from "../../report/words/text.ts";
+import { usualWidth, wrapped } from "../../report/words/wrap.ts";
+import { coverageSentence, type Summary } from "./summary.ts";
+
+export interface RaceReport {
+  readonly result: SuiteResult;
+  readonly summary: Summary;
+  /** The findings that fail the command, and those that the baseline lists. */
+  readonly failing: readonly ReportedRun[];
+  readonly known: readonly Failure[];
+  /** The file with the output of the tests. */
+  readonly log: string;
+  readonly wallMs: number;
+}
+
+/** Without --verbose. */
+const maxItems = 10;
+const indent = "    ";
+
+function findingLines(reported: ReportedRun, setting: Setting): string[] {
+  const { paint, out, width = usualWidth } = setting;
+  const { violation, signature, fromTest } = reported.failure!;
+  const inner = width - indent.length;
+  const lines = [
+    ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
+    ...storyLines(reported, setting, inner, paint),
+    "",
+    `test      ${visible(fromTest!.test)}`,
+    `replay    ${paint("cyan", replayOf(reported, out))}`,
+    `report    ${inFolder(out, reported.folder, "report.html")}`,
+  ];
+  const title = paint("red", `\u2717 ${visible(signature)}: ${visible(violation.check)} is violated`);
+  return [title, "", ...lines.map((line) => line && indent + line), ""];
+}
+
+function verdictOf({ result: { isInterrupted, problem }, failing, known }: RaceReport): readonly [Style, string] {
+  if (failing.length > 0) return ["red", `\u2717 ${count(failing.length, "race")} found${isInterrupted ? "; interrupted" : ""}`];
+  if (isInterrupted) return ["yellow", "! interrupted"];
+  if (problem !== undefined) return ["yellow", problem.kind === "set-up" ? "? the tests could not be run" : "? inconclusive"];
+  return ["green", `\u2713 no ${known.length > 0 ? "new" : "failing"} race found`];
+}
+
+export function consoleText(report: RaceReport, setting: Setting): string {
+  const { result, summary, failing, known, log, wallMs } = report;
+  const { paint, out, baseline, verbose = false, width = Number.POSITIVE_INFINITY } = setting;
+  const wrap = (text: string, head = ""): string[] => wrapped(visible(text), head, `${head.replace(/./g, " ")}  `, width);
+  const listed = (items: readonly string[], head: string): string[] => {
+    const shown = verbose ? items : items.slice(0, maxItems);
+    const left = items.length - shown.length;
+    return [...shown.flatMap((item) => wrap(item, head)), ...(left > 0 ? [`  and ${left} more: --verbose lists them`] : [])];
+  };
+  const [style, verdict] = verdictOf(report);
+  const sections = [
+    summary.warnings.flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
+    [
+      ...known.flatMap(({ signature, violation }) =>
+        wrap(`listed in ${baseline!.file}: ${signature}: ${violation.check} is violated`),
+      ),
+      ...(baseline?.fixed ?? []).flatMap(({ signature, check }) =>
+        wrap(`no longer found: ${signature}: ${check}; --update-baseline removes it from ${baseline!.file}`),
+      ),
+    ],
+    [
+      coverageSentence(result),
+      ...summary.lists.flatMap(({ title, items }) => [`${title}:`, ...listed(items, "  ")]),
+      ...listed(summary.notes, "note: "),
+      ...missingLines(setting),
+    ],
+    [
+      ...(result.problem === undefined || result.isInterrupted ? [] : wrap(result.problem.sentence)),
+      `${paint(style, verdict)}; ${(wallMs / 1_000).toFixed(1)} s; reports in ${inFolder(out)}/, output of the tests in ${log}`,
+    ],
+  ];
+  return [
+    "",
+    ...failing.flatMap((reported) => findingLines(reported, setting)),
+    ...sections.filter((lines) => lines.length > 0).flatMap((lines) => [...lines, ""]),
+  ].join("\n");
+}

@@ -1,0 +1,270 @@
+/** The command `race` and the replay of its findings, on results that are made by hand. */
+
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { findScenarioFiles } from "../../campaign/project/load.ts";
+import { main } from "../../cli.ts";
+import { raceTests, SandboxError } from "../../races/suite/race-tests.ts";
+import type { SuiteFinding, SuiteResult } from "../../races/suite/result.ts";
+import { checkIsolation } from "../../worlds/live/isolation/availability.ts";
+
+vi.mock("../../races/suite/race-tests.ts", () => ({ raceTests: vi.fn(), SandboxError: class extends Error {} }));
+vi.mock("../../worlds/live/isolation/availability.ts", () => ({ checkIsolation: vi.fn() }));
+vi.setConfig({ testTimeout: 60_000 });
+
+const [pay, refund] = ["POST /orders/{id}/pay", "POST /refunds"];
+const payFile = "reports/race-POST-orders-id-pay/race.json";
+const test = { file: "test/orders.test.js", name: "orders > pays <once>" };
+
+function findingOf(route: string, more: Partial<SuiteFinding> = {}): SuiteFinding {
+  const request = (nth: number, invokedAtUs: number, returned: number, returnedAtUs: number) =>
+    ({
+      id: `o${nth}`,
+      client: `c${nth}`,
+      process: nth,
+      input: { f: route, url: "/orders/7/pay", group: 1, preempt: [] },
+      outcome: "ok",
+      output: { status: 201, body: { payment: nth } },
+      invoked: nth - 1,
+      invokedAtUs,
+      returned,
+      returnedAtUs,
+    }) as const;
+  const common = { language: "sql", from: "tests", connection: 1, rowCount: 1 } as const;
+  const read = { ...common, verb: "SELECT", text: "SELECT count(*) FROM payments", reads: ["payments"] };
+  const insert = { ...common, verb: "INSERT", text: "INSERT INTO payments VALUES (7)", writes: ["payments"] };
+  const steps = [
+    [1, read, 2],
+    [2, read, 2],
+    [2, insert, 3],
+    [1, insert, 3],
+  ] as const;
+  const data = { rows: "payments has 2 rows instead of 1", remedy: "add a unique constraint" };
+  return {
+    severity: "wrong-data",
+    tables: [],
+    violation: { family: "checker", check: "as-if-serial", code: route, sentence: `${route} succeeded twice`, data, atUs: 1 },
+    race: {
+      test,
+      route,
+      variation: "copy",
+      schedule: [
+        [0, [{ after: 1 }]],
+        [1, []],
+      ],
+      logTables: [],
+    },
+    history: [request(1, 0, 3, 9_000), request(2, 1_500, 2, 3_500)],
+    statements: steps.map(([nth, statement, line], i) => ({
+      atUs: 1_000 * (i + 1),
+      database: "postgres",
+      statement: { ...statement, operation: `o${nth}` },
+      site: `orders.py:${line}`,
+    })),
+    ...more,
+  };
+}
+
+const coverageOf = (...raced: string[]): SuiteResult["coverage"] => ({
+  operations: [
+    ...raced.map((name) => ({ name, status: "exercised" }) as const),
+    { name: "POST /uploads", status: "not-reached", reason: "it depends on a file" },
+  ],
+  pairs: [],
+  faultPoints: 0,
+  findings: 0,
+});
+const tests = { count: 5, disturbed: [], failing: [], failsByItself: false };
+const clean = {
+  findings: [],
+  coverage: coverageOf(pay, refund),
+  uncalled: [],
+  tests,
+  notes: [],
+  attempts: 40,
+  isInterrupted: false,
+};
+const inconclusive = { kind: "inconclusive", code: "not-raced", sentence: "--time ended the run" } as const;
+
+async function type(result: Partial<SuiteResult>, ...args: string[]): Promise<{ status: number; out: string; err: string }> {
+  vi.mocked(raceTests).mockImplementation(async (_, listener) => {
+    listener.output("5 passing\n");
+    return { ...clean, ...result };
+  });
+  const printed = { out: "", err: "" };
+  const spies = (["out", "err"] as const).map((name) =>
+    vi.spyOn(process[`std${name}`], "write").mockImplementation((text) => {
+      printed[name] += String(text);
+      return true;
+    }),
+  );
+  const status = await main(args).finally(() => {
+    for (const spy of spies) spy.mockRestore();
+  });
+  return { status, ...printed };
+}
+
+const race = (result: Partial<SuiteResult>, ...flags: string[]) => type(result, "race", ...flags, "--", "npm", "test", "--bail");
+const read = (file: string): string => readFileSync(file, "utf8");
+const options = () => vi.mocked(raceTests).mock.lastCall![0];
+
+const home = process.cwd();
+beforeEach(() => {
+  vi.resetAllMocks();
+  vi.stubEnv("NO_COLOR", "1");
+  for (const name of ["GITHUB_ACTIONS", "FORCE_COLOR"]) vi.stubEnv(name, undefined);
+  process.chdir(mkdtempSync(join(tmpdir(), "seedquake-race-")));
+  writeFileSync("orders.py", "def pay():\n    count_payments()\n    insert_payment()\n");
+});
+afterEach(() => {
+  const folder = process.cwd();
+  process.chdir(home);
+  rmSync(folder, { recursive: true });
+  vi.unstubAllEnvs();
+});
+
+describe("race", () => {
+  it("shows a finding with its test, both requests, the rows and the remedy", async () => {
+    const { status, out, err } = await race({ findings: [findingOf(pay)] });
+    expect([status, err]).toEqual([1, "what this means: seedquake explain as-if-serial\n"]);
+    expect(out).toMatch(/c1: POST \/orders\/7\/pay +\| c2: POST/);
+    expect(out).toMatch(/\| runs INSERT INTO payments/);
+    for (const text of [
+      "orders.py:3",
+      test.name,
+      "2 rows instead of 1",
+      "add a unique constraint",
+      `seedquake replay ${payFile}`,
+    ])
+      expect(out).toContain(text);
+    const story = read("reports/race-POST-orders-id-pay/story.txt");
+    expect(story).toContain("insert_payment()");
+    for (const text of [out, story, read("reports/junit.xml")]) expect(text).not.toMatch(/\bseeds?\b|scenario|counterexample/i);
+    expect(read("reports/junit.xml")).toContain("pays &lt;once&gt;");
+    expect(JSON.parse(read("reports/summary.json"))).toMatchObject({ campaigns: [{ failures: [{ signature: pay }] }] });
+    expect(existsSync("reports/race-POST-orders-id-pay/report.html")).toBe(true);
+    expect(read("reports/tests.log")).toBe("5 passing\n");
+  });
+
+  it("passes with warnings, says what was not raced, and fails on request", async () => {
+    const findings = [findingOf(pay, { severity: "extra-rows", tables: ["audit"] })];
+    const result = { findings, uncalled: ["DELETE /users/{id}"], tests: { ...tests, disturbed: [test] } };
+    const { status, out } = await race(result);
+    expect(status).toBe(0);
+    expect(out).toContain("5 tests wrote through 3 routes; 2 were raced");
+    for (const text of ["add --ignore audit", "POST /uploads: it depends on a file", "DELETE /users/{id}", test.name])
+      for (const report of [out, read("reports/summary.json")]) expect(report).toContain(text);
+    expect((await race(result, "--fail-on", "extra-rows")).status).toBe(1);
+    expect(options().settings.allow).toEqual(["server-errors", "status-differences"]);
+  });
+
+  it.each([
+    [3, { problem: inconclusive }],
+    [2, { problem: { ...inconclusive, kind: "set-up" } }],
+    [1, { problem: inconclusive, findings: [findingOf(pay)] }],
+    [130, { isInterrupted: true, findings: [findingOf(pay)] }],
+  ] as const)("exits with %i", async (expected, result) => {
+    const { status, out } = await race(result);
+    expect(status).toBe(expected);
+    expect(out).toContain("problem" in result ? inconclusive.sentence : "interrupted");
+  });
+
+  it("prints only the document with --reporter json", async () => {
+    const { out } = await race(
+      { findings: [findingOf(pay)] },
+      "--save",
+      "--reporter",
+      "json",
+      "markdown:a.md",
+      "tap:a.tap",
+      "gitlab:a.json",
+    );
+    expect(JSON.parse(out).verdicts).toEqual({ violation: 1 });
+    expect(read("a.md")).not.toMatch(/\bseed\b/i);
+  });
+
+  it("continues without isolation where there is none, and explains a project that cannot be isolated", async () => {
+    vi.mocked(raceTests).mockRejectedValueOnce(new SandboxError("move the project"));
+    expect(await race({})).toMatchObject({ status: 2, err: expect.stringContaining("move the project, or add --no-isolation") });
+    vi.mocked(checkIsolation).mockReturnValue({ reason: "bwrap is missing", remedy: "install it" });
+    expect((await race({})).err).toBe("running without isolation (bwrap is missing); to get it, install it\n");
+    expect(options().isIsolated).toBe(false);
+    expect((await race({}, "--no-isolation")).err).toBe("");
+  });
+
+  it.each([
+    ["--host postgress=db -- x", "postgres"],
+    ["--host postgres=5433 -- x", "postgres=:5433"],
+    ["--host redis=:70000 -- x", "from 1 to 65535"],
+    ["--env A -- x", "a name and a value"],
+    ["--env A={postgres.uri} -- x", "no placeholder {postgres.uri}"],
+    ["--fail-on extra-row -- x", "extra-rows"],
+    ["-- A=1 x", "--env"],
+    ["--", "expected the test command"],
+  ])("refuses %s", async (line, hint) => {
+    expect(await type({}, "race", ...line.split(" "))).toMatchObject({ status: 2, err: expect.stringContaining(hint) });
+    expect(raceTests).not.toHaveBeenCalled();
+  });
+});
+
+it("knows a finding of the baseline by its check and route", async () => {
+  const [known, baseline] = [{ findings: [findingOf(pay)] }, ["--baseline", "known.json"]];
+  expect((await race(known, ...baseline, "--update-baseline")).status).toBe(0);
+  const written = read("known.json");
+  expect((await race(known, ...baseline, "--bail")).status).toBe(0);
+  expect(options().bail).toEqual({ known: [pay] });
+  expect((await race({ findings: [findingOf(pay), findingOf(refund)] }, ...baseline)).status).toBe(1);
+  expect((await race({ ...known, problem: inconclusive }, ...baseline)).status).toBe(3);
+  await race({ problem: inconclusive }, ...baseline, "--update-baseline");
+  await race({ coverage: coverageOf(refund) }, ...baseline, "--update-baseline");
+  expect(read("known.json")).toBe(written);
+  expect((await race({}, ...baseline)).out).toContain(`no longer found: ${pay}`);
+  await race({}, ...baseline, "--update-baseline");
+  expect(JSON.parse(read("known.json")).failures).toEqual([]);
+});
+
+describe("a race file", () => {
+  const found = { findings: [findingOf(pay)] };
+
+  it("replays with the options of the command that wrote it", async () => {
+    await race(found, "--setup", "make db", "--host", "redis=:6380", "--env", "DB={postgres.url}?a=b", "--ignore", "seen_at");
+    const first = options();
+    expect(first).toMatchObject({
+      command: ["npm", "test", "--bail"],
+      hosts: [{ kind: "redis", port: 6380 }],
+      variables: { DB: "{postgres.url}?a=b" },
+      isIsolated: true,
+    });
+    expect(read(payFile)).not.toContain("payments");
+    const { status, out } = await type(found, "replay", payFile);
+    expect([status, out.includes("INSERT INTO payments")]).toEqual([1, true]);
+    expect(options()).toEqual({ ...first, saved: [findingOf(pay).race], isReplay: true });
+    expect((await type({}, "replay", "reports/race-POST-orders-id-pay")).status).toBe(0);
+    expect((await type({}, "replay", payFile, "--seed", "3")).err).toContain("--seed: this option does not apply");
+  });
+
+  it("is saved once, for `race` and not for `run`", async () => {
+    await race(found, "--save");
+    expect((await race(found, "--save")).out).toContain("scenarios/regressions/POST-orders-id-pay.race.json already exists");
+    expect(options().saved).toEqual([findingOf(pay).race]);
+    expect((await race({ coverage: coverageOf(refund) })).out).toContain(`.race.json: ${pay} was not raced`);
+    writeFileSync("scenarios/a.yaml", "");
+    expect(findScenarioFiles(["scenarios"])).toEqual(["scenarios/a.yaml"]);
+  });
+
+  it.each([
+    ["{", "syntax error"],
+    ['{ "format": 2 }', "needs a newer seedquake"],
+    ['{ "format": 1, "command": [] }', 'field "command": expected the test command'],
+    ['{ "format": 1, "command": ["x"], "hosts": ["db"] }', 'field "hosts.0": expected a database'],
+  ])("is refused if it is %s", async (text, hint) => {
+    mkdirSync("scenarios/regressions", { recursive: true });
+    const file = "scenarios/regressions/a.race.json";
+    writeFileSync(file, text);
+    for (const { status, err } of [await race({}), await type({}, "replay", file)])
+      expect([status, err]).toEqual([2, expect.stringContaining(hint)]);
+    expect(raceTests).not.toHaveBeenCalled();
+  });
+});

@@ -1,0 +1,48 @@
+/** seedquake replay for a race file: runs only the tests that are involved, and tries the race again. */
+
+import { inFolder, reportedFailures } from "../../report/index.ts";
+import { visible } from "../../report/words/text.ts";
+import { ensureWritable, writeRun } from "../../report/write.ts";
+import { out, write } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+import { campaignOf, commandLineOf } from "./campaign.ts";
+import { consoleText } from "./console.ts";
+import { exitStatusOf, raceSetting } from "./outcome.ts";
+import { readRaceFile, saveRace } from "./race-file.ts";
+import { runTests } from "./run-tests.ts";
+import { failingFindings, summaryOf, testName } from "./summary.ts";
+
+/** `flags`: those of `replay`. */
+export async function replayRace(file: string, flags: { readonly out: string; readonly save?: string }): Promise<number> {
+  const { out: folder, save, ...others } = flags;
+  const [unused] = Object.keys(others).filter((name) => name !== "live");
+  if (unused !== undefined) {
+    const flag = `--${unused.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    throw new UsageError(`${flag}: this option does not apply to a race that was found with tests; remove it`, "command-line");
+  }
+  if (save !== undefined && !/^[A-Za-z0-9][\w.-]{0,99}$/.test(save))
+    throw new UsageError(
+      `--save ${save}: expected a name of letters, digits, dots and dashes, such as issue-521`,
+      "option-value",
+    );
+  const { race, ...invocation } = readRaceFile(file);
+  ensureWritable(folder);
+  const setting = raceSetting(folder);
+  const log = inFolder(setting.out, "tests.replay.log");
+  out(visible(`racing ${race.route} in ${testName(race.test)}, with ${commandLineOf(invocation)}`));
+  const { result: whole, wallMs } = await runTests(invocation, { saved: [race], isReplay: true }, log);
+  // The other routes were left out on purpose.
+  const operations = whole.coverage.operations.filter(({ name }) => name === race.route || name === race.partner?.route);
+  const result = { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } };
+  const campaign = campaignOf(invocation, result, wallMs);
+  // Folders of their own keep the reports of `race` as they are.
+  const failing = [...reportedFailures([campaign]).values()].map(({ links: _, ...one }) => ({
+    ...one,
+    folder: `${one.folder}.replay`,
+  }));
+  for (const reported of failing) writeRun(folder, reported, setting);
+  write(consoleText({ result, summary: summaryOf(invocation, result), failing, known: [], log, wallMs }, setting));
+  const [found] = failingFindings(invocation, result);
+  if (save !== undefined) out(found ? saveRace(save, { ...invocation, race: found.race }) : "nothing was saved");
+  return exitStatusOf(result, campaign.failures);
+}

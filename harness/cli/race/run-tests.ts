@@ -1,0 +1,71 @@
+/** Runs the tests for `race` and for `replay`: chooses the isolation, shows the progress, and keeps the tests' output in a log. */
+
+import { appendFileSync } from "node:fs";
+import { raceTests, SandboxError } from "../../races/suite/race-tests.ts";
+import type { SuiteListener, SuiteOptions, SuiteResult } from "../../races/suite/result.ts";
+import { writePage } from "../../report/write.ts";
+import { countOf } from "../../text/count.ts";
+import { cut, visible } from "../../text/data.ts";
+import { checkIsolation } from "../../worlds/live/isolation/availability.ts";
+import { catchInterrupts } from "../run/interrupts.ts";
+import { Status } from "../run/status.ts";
+import { complain } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+import { type Invocation, suiteOptionsOf } from "./flags.ts";
+import { fails } from "./summary.ts";
+
+const logEveryMs = 30_000;
+const maxSentenceLength = 300;
+
+function chooseIsolation({ isolation, hosts }: Invocation): boolean {
+  const unavailable = isolation ? checkIsolation() : undefined;
+  if (unavailable !== undefined) complain(`running without isolation (${unavailable.reason}); to get it, ${unavailable.remedy}`);
+  const isIsolated = isolation && unavailable === undefined;
+  if (!isIsolated && hosts.length > 0) complain("--host has no effect without isolation; pass the addresses with --env instead");
+  return isIsolated;
+}
+
+/** `log`: the file for the output of the tests, which is replaced. */
+export async function runTests(
+  invocation: Invocation,
+  search: Pick<SuiteOptions, "saved" | "isReplay" | "timeMs" | "bail">,
+  log: string,
+): Promise<{ readonly result: SuiteResult; readonly wallMs: number }> {
+  writePage(log, "");
+  const options = { ...suiteOptionsOf(invocation), ...search, folder: process.cwd(), isIsolated: chooseIsolation(invocation) };
+  const [status, abort, beganMs] = [new Status(), new AbortController(), performance.now()];
+  let latest = "waiting for the first test";
+  let hasLog = true;
+  const listener: SuiteListener = {
+    output(text) {
+      try {
+        if (hasLog) appendFileSync(log, text);
+      } catch (error) {
+        hasLog = false;
+        complain(`${log} is incomplete: ${(error as Error).message}`);
+      }
+    },
+    progress({ tests, routes, raced, current }) {
+      latest = `${countOf(tests, "test")}, ${raced} of ${countOf(routes, "route")} raced${current ? `; racing ${visible(current)}` : ""}`;
+      status.show("", raced, Math.max(1, routes), undefined, () => latest);
+    },
+    finding(finding) {
+      if (search.isReplay || !fails(invocation, finding)) return;
+      status.clear();
+      complain(`found: ${cut(visible(finding.violation.sentence), maxSentenceLength)}`);
+    },
+  };
+  const timer = setInterval(() => {
+    if (!status.isShown) complain(`after ${Math.round((performance.now() - beganMs) / 1_000)} s: ${latest}`);
+  }, logEveryMs).unref();
+  const interrupts = catchInterrupts("stopping the tests and writing the reports", () => abort.abort());
+  try {
+    return { result: await raceTests(options, listener, abort.signal), wallMs: performance.now() - beganMs };
+  } catch (error) {
+    throw error instanceof SandboxError ? new UsageError(`${error.message}, or add --no-isolation`, "test-command") : error;
+  } finally {
+    clearInterval(timer);
+    status.clear();
+    interrupts.release();
+  }
+}

@@ -1,0 +1,68 @@
+/** What every report of `race` says beside the failing findings: warnings, and the routes and tests that need attention. */
+
+import { nameOf } from "../../races/call.ts";
+import { describeAccepted } from "../../races/checks/accepted.ts";
+import type { Test } from "../../races/suite/protocol.ts";
+import type { SuiteFinding, SuiteResult } from "../../races/suite/result.ts";
+import { shellQuote } from "../../report/words/names.ts";
+import { countOf } from "../../text/count.ts";
+import type { Invocation } from "./flags.ts";
+
+export interface Summary {
+  /** The findings that do not fail. */
+  readonly warnings: readonly string[];
+  /** None is empty. */
+  readonly lists: readonly { readonly title: string; readonly items: readonly string[] }[];
+  readonly notes: readonly string[];
+}
+
+export const testName = ({ file, name }: Test): string => [file, name].filter(Boolean).join(" > ") || "an unnamed test";
+
+export function fails({ failOn }: Invocation, { severity }: SuiteFinding): boolean {
+  return severity === "wrong-data" || failOn.includes(severity);
+}
+
+export const failingFindings = (invocation: Invocation, { findings }: SuiteResult): SuiteFinding[] =>
+  findings.filter((finding) => fails(invocation, finding));
+
+/** "41 tests wrote through 12 routes; 10 were raced, in 380 attempts". */
+export function coverageSentence({ tests, coverage: { operations }, attempts }: SuiteResult): string {
+  const raced = operations.filter(({ status }) => status === "exercised").length;
+  const wrote = `${countOf(tests.count, "test")} wrote through ${countOf(operations.length, "route")}`;
+  return `${wrote}; ${raced} ${raced === 1 ? "was" : "were"} raced, in ${countOf(attempts, "attempt")}`;
+}
+
+export function summaryOf(invocation: Invocation, { findings, coverage, uncalled = [], tests, notes }: SuiteResult): Summary {
+  const accepted = findings
+    .filter((finding) => !fails(invocation, finding))
+    .map(({ violation, race, severity, tables }) => ({
+      f: violation.code ?? race.route,
+      sentence: violation.sentence,
+      impact: { severity, tables },
+    }));
+  const notRaced = coverage.operations
+    .filter(({ status }) => status !== "exercised")
+    .map(
+      ({ name, status, reason = "no reason is known" }) =>
+        `${nameOf(name)}: ${status === "skipped" ? "excluded by --skip" : reason}`,
+    );
+  const unjudged = coverage.pairs
+    .filter(({ status, first, second }) => status === "unknown" && [first, second].every((one) => isRaced(coverage, one)))
+    .map(({ first, second, reason }) => `${nameOf(first)} with ${nameOf(second)}${reason === undefined ? "" : `: ${reason}`}`);
+  const lists = [
+    { title: "not raced", items: notRaced },
+    { title: "raced without a verdict", items: unjudged },
+    { title: "write routes that no test calls", items: uncalled.map(nameOf) },
+    { title: "tests that the attempts disturbed (they pass without seedquake's requests)", items: tests.disturbed.map(testName) },
+    { title: "tests that fail without any attempt too", items: tests.failing.map(testName) },
+  ];
+  return {
+    warnings: describeAccepted(accepted, (table) => `add --ignore ${shellQuote(table)}`),
+    lists: lists.filter(({ items }) => items.length > 0),
+    notes,
+  };
+}
+
+export function isRaced({ operations }: SuiteResult["coverage"], route: string | undefined): boolean {
+  return operations.some(({ name, status }) => name === route && status === "exercised");
+}
