@@ -1,2 +1,37 @@
-/** The agent for Node.js. */
-export {};
+/**
+ * The agent for Node.js, preloaded into every process and thread of the test command. It hooks Node's own objects, which jest's sandbox
+ * shares, and connects to the supervisor only when it has something to report.
+ */
+
+import { serveAttempts } from "./attempts.ts";
+import { watchTimers } from "./clock.ts";
+import { watchCalls } from "./guards/calls.ts";
+import { guardPrograms } from "./guards/programs.ts";
+import { guardSockets } from "./guards/sockets.ts";
+import { guardSqlite } from "./guards/sqlite.ts";
+import { watchInjection } from "./inject.ts";
+import { isActive } from "./link.ts";
+import { watchFastify } from "./routers/fastify.ts";
+import { followJest } from "./runners/jest.ts";
+import { followMocha } from "./runners/mocha.ts";
+import { followNodeTest } from "./runners/node-test.ts";
+import { followVitest } from "./runners/vitest.ts";
+import { watchServers } from "./servers.ts";
+
+const loaded = Symbol.for("seedquake.race-agent");
+
+if (isActive && !(loaded in process)) {
+  Object.defineProperty(process, loaded, { value: true });
+  watchTimers();
+  guardSockets();
+  guardPrograms(__filename);
+  guardSqlite();
+  watchCalls();
+  watchServers();
+  watchFastify(watchInjection);
+  serveAttempts();
+  followJest();
+  followVitest();
+  followMocha();
+  followNodeTest();
+}

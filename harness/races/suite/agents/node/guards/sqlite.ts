@@ -1,0 +1,68 @@
+/** Finds the SQLite databases of the process. Native code writes to them, so no request is repeated while one may be in use. */
+
+import fs from "node:fs";
+import { areCallsBlocked, attemptRequest } from "../context.ts";
+import { wrap } from "../hooks.ts";
+import { reportUse } from "../link.ts";
+import { recordRefusal, refusal } from "./calls.ts";
+
+/** From before any test has mocked them. */
+const { fstatSync, readdirSync, readlinkSync, readSync } = fs;
+const magic = Buffer.from("SQLite format 3\0");
+/** What a driver has opened for the current test file. It may be in memory, or be opened anew for each request. */
+const opened = new Set<string>();
+let hasUnknownDriver = false;
+
+export function guardSqlite(): void {
+  wrap<unknown, [{ readonly exports: Record<string, unknown> }, string]>(process, "dlopen", (_, [module, path], call) => {
+    const result = call();
+    if (!/sqlite|libsql/i.test(path.replace(/.*node_modules/s, ""))) return result;
+    const { Database } = module.exports;
+    const construct = (target: new () => object, args: unknown[], newTarget: new () => object): object => {
+      const name = `the SQLite database ${String(args[0] || ":memory:")}`;
+      reportUse("sqlite");
+      if (areCallsBlocked()) {
+        recordRefusal(attemptRequest(), name);
+        throw refusal(name, "EACCES");
+      }
+      opened.add(name);
+      return Reflect.construct(target, args, newTarget);
+    };
+    const isWatched =
+      typeof Database === "function" &&
+      Reflect.set(module.exports, "Database", new Proxy(Database as new () => object, { construct }));
+    if (!isWatched) hasUnknownDriver = true;
+    return result;
+  });
+}
+
+/** Called when another test file begins. Files that are still open are found by their descriptors. */
+export function forgetOpenedDatabases(): void {
+  opened.clear();
+}
+
+/** Reads through the process's own descriptor. Opening and closing the file would release SQLite's locks. */
+function sqliteFileAt(fd: number): string[] {
+  try {
+    const head = Buffer.alloc(magic.length);
+    if (!fstatSync(fd).isFile() || readSync(fd, head, 0, head.length, 0) === 0 || !head.equals(magic)) return [];
+  } catch {
+    // It is closed by now, or open only for writing.
+    return [];
+  }
+  return [process.platform === "linux" ? `the SQLite database ${readlinkSync(`/dev/fd/${fd}`)}` : "an SQLite database"];
+}
+
+export function sqliteStores(): string[] {
+  let files: string[];
+  try {
+    files = readdirSync("/dev/fd").flatMap((fd) => sqliteFileAt(Number(fd)));
+  } catch {
+    return ["open files that could not be listed"];
+  }
+  const isBuiltinLoaded = (Reflect.get(process, "moduleLoadList") as string[]).includes("NativeModule sqlite");
+  const others = hasUnknownDriver || isBuiltinLoaded ? ["an SQLite database"] : [];
+  const stores = files.length > 0 ? files : [...opened, ...others];
+  if (stores.length > 0) reportUse("sqlite");
+  return [...new Set(stores)];
+}
