@@ -51,7 +51,7 @@ function holdInSocket(socket: Socket, response: ServerResponse, report: (outcome
     }
     if (size > stream.bytes) end("its response is a stream");
     timer ??= setTimeout(() => end("its response is a stream"), stream.afterMs).unref();
-    setImmediate(done);
+    done();
   };
   const undo = [
     wrap<Socket, [Buffer, BufferEncoding, Done]>(socket, "_write", (_, [chunk, encoding, done]) =>
@@ -73,8 +73,7 @@ function holdInSocket(socket: Socket, response: ServerResponse, report: (outcome
   if (socket.destroyed) setImmediate(end);
   return () => {
     for (const one of undo) one();
-    // Writes that the stream still buffers come after these bytes, so they bypass it.
-    if (held.length > 0 && !socket.destroyed) socket._write(Buffer.concat(held), "binary", () => {});
+    if (held.length > 0 && !socket.destroyed) socket.write(Buffer.concat(held));
     for (const close of closing) close();
   };
 }

@@ -20,9 +20,9 @@ interface NodeTest {
 
 const titlesOf = ({ name, parent }: NodeTest): string[] => (parent === null ? [] : [...titlesOf(parent), name]);
 
-function skip(test: NodeTest): void {
-  test.skip();
-  test.fn = () => {};
+function skip(unselected: NodeTest): void {
+  unselected.skip();
+  unselected.fn = () => {};
 }
 
 function follow(prototype: object): void {
