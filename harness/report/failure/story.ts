@@ -12,7 +12,6 @@ import { needLines, noReturnSentence } from "./lost.ts";
 import { outlineOf } from "./outline.ts";
 import { type StoryLine, weightOfRank } from "./story-lines.ts";
 
-export { outlineOf as storySteps };
 export type Step = StoryLine;
 
 /** The wrap width of files, which are read in an editor or a browser. */

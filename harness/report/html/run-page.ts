@@ -6,7 +6,7 @@ import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { causeFor } from "../cause/index.ts";
 import { curve, noReturnSentence } from "../failure/lost.ts";
-import { storySteps } from "../failure/story.ts";
+import { outlineOf } from "../failure/outline.ts";
 import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
@@ -29,7 +29,6 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { run, origin, scenario, failure, why } = reported;
   const { violation } = run;
   const words = setting.words(scenario.workload.name);
-  const { steps, left } = storySteps(run, words, longestStory);
   const sentence = violation?.sentence ?? run.unknown;
   const demands = violation === undefined ? undefined : setting.demands(scenario, violation.check);
   const trace = judgedTrace(run);
@@ -41,6 +40,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     return made === undefined ? {} : ({ [name]: made } as Pick<RunPage, K>);
   };
   const cause = causeFor(reported, setting);
+  const { steps, left } = cause === undefined ? outlineOf(run, words, longestStory) : { steps: [], left: 0 };
   const { source } = setting;
   const correlation = correlationLines(run, scenario);
   const held = setting.holders?.(scenario, run.trace, run.virtualUs) ?? [];
