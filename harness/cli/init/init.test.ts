@@ -6,8 +6,9 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { init } from "./init.ts";
-import { projectName } from "./project.ts";
+import { planProject, projectName } from "./project.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-init-test-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -59,6 +60,13 @@ describe("seedquake init", () => {
     expect(readFileSync(at("My First/README.md"), "utf8")).toMatch(/^# my-first\n/);
     expect(printed.filter((line) => line.startsWith("wrote"))).toHaveLength(11);
     expect(printed).toContain("  npm install");
+  });
+
+  it("gives a live project a workflow that installs bubblewrap and its databases", () => {
+    const existing = { has: (path: string) => path === "package.json", read: () => "{}", isInsideRepository: false };
+    const workflow = planProject(existing, "shop", "", true, ["mysql", "redis"]).texts.get(".github/workflows/seedquake.yml")!;
+    const commands = parse(workflow).jobs.scenarios.steps.map(({ run }: { readonly run?: string }) => run);
+    expect(commands.join("\n")).toMatch(/bubblewrap\n.*userns=0\n.*mariadb-server\n.*redis-server\nnpx seedquake run --live/);
   });
 
   it("keeps files that are there already", async () => {

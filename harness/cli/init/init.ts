@@ -25,7 +25,7 @@ import { UsageError } from "../usage.ts";
 import type { Server } from "./app-text.ts";
 import { withCleanUp } from "./clean-up.ts";
 import { initApp, type Written } from "./init-app.ts";
-import { unsimulatedServices } from "./live/databases.ts";
+import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { findServer, namedServer } from "./server.ts";
@@ -165,7 +165,7 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
       projectName(basename(target)),
       tarball,
       hasServer,
-      server !== undefined && needsLive(server),
+      server !== undefined && needsLive(server) ? findDatabases(server.base).map(({ service }) => service) : undefined,
     );
     const written = [...texts.keys()].filter((path) => !existsSync(join(target, path)));
     for (const [path, text] of texts) {

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { ourPackage } from "../package.ts";
 import { type Additions, withEntries } from "./json-text.ts";
+import type { Service } from "./live/databases.ts";
 
 /** The target of each template file. npm treats a .gitignore inside a package as its own, so the template's has another name. */
 const template: Readonly<Record<string, string>> = {
@@ -15,6 +16,17 @@ const template: Readonly<Record<string, string>> = {
   "scenarios/mirror.yaml": "scenarios/mirror.yaml",
   "scenarios/mirror.ts": "scenarios/mirror.ts",
   "scenarios/mirror.test.ts": "scenarios/mirror.test.ts",
+};
+
+/** The commands that install each database server on GitHub's Ubuntu machines. */
+const installCommands: Readonly<Record<Service, readonly string[]>> = {
+  postgres: ["sudo apt-get install -y postgresql"],
+  mysql: ["sudo apt-get install -y mariadb-server"],
+  mongodb: [
+    "conda create -y -p /opt/mongodb --override-channels -c conda-forge mongodb",
+    "sudo ln -s /opt/mongodb/bin/mongod /usr/local/bin/",
+  ],
+  redis: ["sudo apt-get install -y redis-server"],
 };
 
 /** Development tools of a new project, in the versions that seedquake itself uses. */
@@ -42,11 +54,17 @@ export interface Project {
 
 /**
  * `tarball`: the path of the seedquake package in the project. A project with a server gets no example protocol.
- * `isLive`: that server runs on real processes.
+ * `live`: the databases of that server, if it runs on real processes.
  * @throws SyntaxError when package.json is no JSON object
  */
-export function planProject(folder: Folder, name: string, tarball: string, hasServer = false, isLive = false): Project {
-  return folder.has("package.json") ? planAdditions(folder, tarball, hasServer, isLive) : planNewProject(folder, name, tarball);
+export function planProject(
+  folder: Folder,
+  name: string,
+  tarball: string,
+  hasServer = false,
+  live?: readonly Service[],
+): Project {
+  return folder.has("package.json") ? planAdditions(folder, tarball, hasServer, live) : planNewProject(folder, name, tarball);
 }
 
 function textOf(from: string, name = ""): string {
@@ -90,7 +108,7 @@ export function withAdditions(text: string, additions: Additions): string {
 }
 
 /** Neither tests nor tools: the project has its own. */
-function planAdditions(folder: Folder, tarball: string, hasServer: boolean, isLive: boolean): Project {
+function planAdditions(folder: Folder, tarball: string, hasServer: boolean, live: readonly Service[] | undefined): Project {
   const before = folder.read("package.json");
   const text = before.replace(/^\uFEFF/, "");
   const manifest = JSON.parse(text) as Manifest | null;
@@ -103,7 +121,7 @@ function planAdditions(folder: Folder, tarball: string, hasServer: boolean, isLi
   const isInstalled = { ...manifest.dependencies, ...manifest.devDependencies }[ourPackage.name] !== undefined;
   const additions: Additions = {
     ...(manifest.scripts?.["scenarios"] === undefined
-      ? { scripts: { scenarios: `seedquake run${isLive ? " --live" : ""}` } }
+      ? { scripts: { scenarios: `seedquake run${live === undefined ? "" : " --live"}` } }
       : {}),
     ...(isInstalled ? {} : { devDependencies: { [ourPackage.name]: `file:${tarball}` } }),
   };
@@ -127,16 +145,19 @@ function planAdditions(folder: Folder, tarball: string, hasServer: boolean, isLi
   }
 
   const workflow = template["seedquake.yml"]!;
-  if (isLive)
-    notes.push("in CI, install bubblewrap and the database server first; see node_modules/seedquake/docs/guides/live.md");
-  else if (
-    folder.isInsideRepository ||
-    folder.has(".gitlab-ci.yml") ||
-    ["yarn.lock", "pnpm-lock.yaml", "bun.lock"].some(folder.has)
-  )
-    notes.push("to set up CI, see node_modules/seedquake/docs/guides/ci.md");
-  else if (!folder.has(workflow)) texts.set(workflow, textOf("seedquake.yml"));
+  if (folder.isInsideRepository || folder.has(".gitlab-ci.yml") || ["yarn.lock", "pnpm-lock.yaml", "bun.lock"].some(folder.has))
+    notes.push(
+      live === undefined
+        ? "to set up CI, see node_modules/seedquake/docs/guides/ci.md"
+        : "in CI, install bubblewrap and the database server first; see node_modules/seedquake/docs/guides/live.md",
+    );
+  else if (!folder.has(workflow)) texts.set(workflow, live === undefined ? textOf("seedquake.yml") : liveWorkflow(live));
   return { texts, needsPackage: !isInstalled, added, notes };
+}
+
+function liveWorkflow(services: readonly Service[]): string {
+  const steps = services.flatMap((service) => installCommands[service]).map((command) => `      - run: ${command}`);
+  return textOf("seedquake-live.yml").replace("{servers}", steps.join("\n"));
 }
 
 /** TypeScript's settings for scenarios/ in a project with its own: they suit CommonJS packages as well, and need no other package. */

@@ -146,6 +146,11 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   if (own === undefined) for (const [file, text] of texts.helpers) write(`${folder}/${file}`, text);
 
   const needed = own === undefined || !makesTrial ? [...job.risks] : [];
+  // A file that was written where isolation is unavailable has no key, and editing it is no decision to run without.
+  if (own !== undefined && job.warning !== undefined && !/^(?:(?!\/\/).)*\bisolation["']?\s*:/m.test(own))
+    needed.push(
+      `${app} has no key \`isolation\`, so nothing was started. Add \`isolation: true\`, or \`isolation: false\` to let its commands reach your own databases and files`,
+    );
   const works: string[] = [];
   const documentFile = findSchemaFile(base);
   let openapi = documentFile && `../${documentFile}`;

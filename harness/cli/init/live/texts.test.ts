@@ -144,6 +144,17 @@ it("does not remove the key on a machine without isolation", async () => {
   expect(readFileSync(join(project, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");
 });
 
+it("starts nothing for an edited app file that has no key", async () => {
+  const project = projectOf(python);
+  withoutIsolation();
+  await initCommand("./server", project, true, () => {});
+  appendFileSync(join(project, "scenarios/shop.app.ts"), "// isolation: true\n");
+  const progress: string[] = [];
+  const { lines } = await initCommand("./server", project, true, (line) => progress.push(line));
+  expect(progress).toEqual([]);
+  expect(lines.join(" ")).toContain("has no key `isolation`");
+});
+
 it("refuses a command that sets the address of a database", async () => {
   await expect(written("DATABASE_URL=postgres://localhost/dev ./server", python)).rejects.toThrow("no value for DATABASE_URL");
 });
