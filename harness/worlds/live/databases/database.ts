@@ -34,6 +34,8 @@ export interface ServerPiece {
 export interface Conversation {
   /** The server's id for this connection, as `Inspector.blockedSessions` lists it. */
   readonly session?: number | undefined;
+  /** Called with the server's message when it does not find a table, also while a statement is only prepared. */
+  onMissingTable?: (message: string) => void;
   fromClient(bytes: Buffer): void;
   /** The next piece to send, if it is complete. While a statement runs, only bytes that belong to it may be returned, such as the rows of COPY. */
   next(): ClientPiece | undefined;

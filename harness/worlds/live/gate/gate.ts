@@ -96,10 +96,16 @@ export class DatabaseGate {
   }
 
   /** Returns the function that opens a connection to this database through the gate. */
-  add(database: NodeId, port: number, inspector: GateInspector): (from: NodeId) => Duplex {
+  add(
+    database: NodeId,
+    port: number,
+    inspector: GateInspector,
+    onMissingTable: (message: string) => void = () => {},
+  ): (from: NodeId) => Duplex {
     this.inspectors.set(database, inspector);
     return (from) => {
       const lane: Lane = { number: ++this.numbers, from, database, conversation: inspector.converse() };
+      lane.conversation.onMissingTable = onMissingTable;
       this.lanes.add(lane);
       const connection = new GatedConnection(dial(port, { allowHalfOpen: true }), lane.conversation, {
         arrived: () => {

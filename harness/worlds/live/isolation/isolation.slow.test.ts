@@ -63,6 +63,16 @@ describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("
     expect([await tables(), read("notes.txt"), leftOver()]).toEqual([[["precious"]], "precious\n", []]);
   });
 
+  it("does not blame an app for tables that no migration has created", async () => {
+    const handler =
+      "def create():\n    try:\n        return insert()\n    except psycopg.Error:\n        return 500, {}\n\ndef insert():";
+    const file = scenario("bare", "postgres://localhost/shop", "", (source) => source.replace("def create():", handler));
+    write("scenarios/bare.app.ts", read("scenarios/bare.app.ts").replace(/setup: \{.*?\}, /, ""));
+    const { status, said } = await run(file);
+    expect(said).toMatch(/500, as db has no migrations \(relation "wallets" does not exist\)/);
+    expect(status).toBe(3);
+  });
+
   it("refuses the migrations a port that leads to no role, and says so", async () => {
     const { status, said } = await run(scenario("unmapped", `postgres://postgres@127.0.0.1:${own.port}/postgres`, ""));
     expect(said).toContain("isolation refused a connection to a port of localhost");

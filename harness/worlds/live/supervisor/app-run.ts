@@ -1,7 +1,7 @@
 /** The processes of an app in one run: how each role is started, in which order, and when it is ready. */
 
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
@@ -68,6 +68,8 @@ export class AppRun {
   private network: IsolatedNetwork | undefined;
   /** By client: what isolation has refused since its request began. */
   private readonly refused = new Map<string, () => string | undefined>();
+  /** By client: the table that a database without migrations has not found since its request began. */
+  private readonly missingTables = new Map<string, string | undefined>();
   private hasUnattributed = false;
   private ports: number[] = [];
   private claimed: ReadonlySet<number> = new Set();
@@ -141,13 +143,15 @@ export class AppRun {
   }
 
   writing(id: string): void {
+    this.missingTables.set(id, undefined);
     if (this.network !== undefined) this.refused.set(id, this.network.watch());
   }
 
-  /** A response with an error is no finding if isolation has refused a connection during its request. */
-  private withRefusal(news: NodeNews): NodeNews {
-    const sentence = news.kind === "line" && news.text.startsWith('{"id"') ? this.refused.get(news.node)?.() : undefined;
-    if (news.kind !== "line" || sentence === undefined) return news;
+  /** A response with an error is no finding if isolation has refused a connection during its request, or the tables were never created. */
+  private withSetupProblem(news: NodeNews): NodeNews {
+    if (news.kind !== "line" || !news.text.startsWith('{"id"')) return news;
+    const sentence = this.refused.get(news.node)?.() ?? this.missingTables.get(news.node);
+    if (sentence === undefined) return news;
     this.supervisor.tell({ kind: "log", node: news.node, text: `seedquake: ${sentence}` });
     const response = JSON.parse(news.text) as { readonly output?: { readonly status?: number; readonly hasErrors?: boolean } };
     const { output } = response;
@@ -157,7 +161,7 @@ export class AppRun {
 
   /** Looks at news of a node before the run gets it. */
   filter(given: NodeNews, pass: (news: NodeNews) => void): void {
-    const news = this.withRefusal(given);
+    const news = this.withSetupProblem(given);
     const member = this.members.get(news.node);
     if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
       this.sessions.set(news.node, JSON.parse(news.text) as ClientResponse);
@@ -366,6 +370,15 @@ export class AppRun {
     };
   }
 
+  /** The variables of all programs, and the `.env` files in their working directories. */
+  private configuration(): string {
+    const launches = [...this.members.values()].map(({ child }) => child.launch);
+    const files = launches
+      .map(({ cwd }) => join(cwd, ".env"))
+      .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
+    return [...launches.flatMap(({ env }) => Object.values(env)), ...files.map((file) => readFileSync(file, "utf8"))].join("\n");
+  }
+
   private serviceOf(node: AppNode, folder: string, name: string, options: PostgresOptions): Member {
     const { id, role } = node;
     const { supervisor, files } = this;
@@ -384,6 +397,7 @@ export class AppRun {
     const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell, stopSignal });
     const after = async (): Promise<void> => {
       await service.after?.();
+      if (this.network !== undefined) await service.addUsersFrom?.(this.configuration());
       if (setup === undefined || isPrepared) return;
       if (isCommand) {
         // PGPORT also applies to a URL of the project's own without a port, whose user only the proxy accepts.
@@ -402,7 +416,13 @@ export class AppRun {
       const place = supervisor.folderOf(`${id}.setup`);
       await supervisor.run(id, this.launchOf(node, place, `${role} setup`, typeof setup === "string" ? {} : setup, server));
     };
-    const gated = this.gate?.add(id, real, liveDatabases[name]!.inspect(real));
+    const onMissingTable = (message: string): void => {
+      // With migrations, a missing table is a bug of the app.
+      if (setup !== undefined || [options.sql ?? []].flat().length > 0) return;
+      const sentence = `${id} has no migrations (${message}); name them as \`sql\` or \`setup\` of the role ${role}`;
+      for (const client of this.missingTables.keys()) this.missingTables.set(client, sentence);
+    };
+    const gated = this.gate?.add(id, real, liveDatabases[name]!.inspect(real), onMissingTable);
     return { child, role, ports: [[service.port, real]], service, gated, after, before: async () => service.before?.() };
   }
 

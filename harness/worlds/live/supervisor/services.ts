@@ -41,6 +41,8 @@ export interface RealService {
   /** Whether it has recovered and takes clients, by what it prints. */
   readonly isReady: RegExp;
   rewriter(): Rewrite;
+  /** Given if a login needs the right password. Creates the users of the URLs in this text. */
+  addUsersFrom?(text: string): Promise<void>;
   /** Given if its clients may ask for TLS. Calls `use` with the connection as plain text. */
   acceptTls?(socket: Socket, use: (plain: Socket) => void): void;
   /** The variables by which a setup program finds the server at this address. */

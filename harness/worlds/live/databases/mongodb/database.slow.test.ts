@@ -8,6 +8,7 @@ import type { Contents } from "../../../app/probe/store.ts";
 import { installDrivers, lacks, startProxy, startServer } from "../testing/servers.ts";
 import { liveMongodb } from "./database.ts";
 import { realMongodb } from "./server.ts";
+import { addUsers } from "./users.ts";
 
 describe.skipIf(lacks("mongod"))("mongodb()", () => {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-drivers-"));
@@ -46,6 +47,18 @@ describe.skipIf(lacks("mongod"))("mongodb()", () => {
       { verb: "FIND", result: "no documents", reads: ["wallets"] },
       { reads: ["wallets", "users"], writes: ["copies"] },
     ]);
+  });
+
+  it("accepts the users of the URLs in the app's configuration", async () => {
+    const urls = ["ann:s%40cret@HOST/shop", "bob:two@HOST", "eve:three@HOST/shop?authSource=users"].map(
+      (url) => `mongodb://${url}`,
+    );
+    await addUsers(server.port, [...urls, ...urls].map((url) => `URL="${url}"`).join("\n"));
+    for (const url of urls) {
+      const client = await load("mongodb").MongoClient.connect(url.replace("HOST", `127.0.0.1:${server.port}`));
+      expect(await client.db("shop").collection("none").countDocuments()).toBe(0);
+      await client.close();
+    }
   });
 
   it("refuses transactions, change streams and unacknowledged writes", async () => {

@@ -1,4 +1,4 @@
-/** `mongodb()` as the installed server, standalone and without authentication. */
+/** `mongodb()` as the installed server, standalone and without access control. */
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -6,6 +6,7 @@ import type { MongodbOptions } from "../../../app/define.ts";
 import { findProgram } from "../../supervisor/programs.ts";
 import type { RealService, ServiceSite } from "../../supervisor/services.ts";
 import { standaloneOnly } from "./commands.ts";
+import { addUsers } from "./users.ts";
 
 export function realMongodb(_options: MongodbOptions, { role, folder, from, real }: ServiceSite): RealService {
   const data = join(folder, "data");
@@ -34,6 +35,7 @@ export function realMongodb(_options: MongodbOptions, { role, folder, from, real
           `the variable ${name} names a replica set, but ${standaloneOnly}; write a mongodb:// URL without replicaSet`,
         );
     },
+    addUsersFrom: (text) => addUsers(real, text),
     isReady: /Waiting for connections/,
     rewriter: () => (chunk) => chunk,
   };

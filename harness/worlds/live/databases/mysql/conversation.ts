@@ -4,13 +4,15 @@ import type { ClientPiece, Conversation, Outcome, ServerPiece } from "../databas
 import { Messages } from "../messages.ts";
 import { shapeOf } from "../sql-scanner.ts";
 import { MysqlReader, type MysqlStatement, type Result } from "./statements.ts";
-import { messageLength } from "./wire.ts";
+import { errorOf, isError, messageLength } from "./wire.ts";
 
 type TablesOf = (sql: string) => { readonly reads: readonly string[]; readonly writes: readonly string[] };
 
+const noSuchTable = 1146;
 const controlVerbs = ["BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "SET", "USE", "SHOW", "DESCRIBE", "XA", ""];
 
 export class MysqlConversation implements Conversation {
+  onMissingTable?: (message: string) => void;
   private readonly tablesOf: TablesOf;
   private readonly reader = new MysqlReader();
   private readonly asked = new Messages(messageLength);
@@ -48,6 +50,9 @@ export class MysqlConversation implements Conversation {
     let messages: Buffer[] = [];
     for (let bytes = this.responses.next(); bytes !== undefined; bytes = this.responses.next()) {
       messages.push(bytes);
+      const payload = bytes.subarray(4);
+      if (isError(payload) && payload.length > 9 && payload.readUInt16LE(1) === noSuchTable)
+        this.onMissingTable?.(errorOf(payload));
       const result = this.reader.answered(bytes);
       if (result === undefined) continue;
       pieces.push({ bytes: Buffer.concat(messages), outcome: this.end(result) });

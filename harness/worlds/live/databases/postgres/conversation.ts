@@ -1,12 +1,13 @@
 /** Cuts a connection to PostgreSQL into statements: a client's messages up to Query, or up to Execute and a Sync that directly follows. */
 
 import { StatementReader } from "../../../app/databases/postgres/statements.ts";
-import { letterOf, message, messageLength, stringsOf } from "../../../app/databases/postgres/wire.ts";
+import { letterOf, message, messageLength, problemOf, stringsOf } from "../../../app/databases/postgres/wire.ts";
 import type { ClientPiece, Conversation, ServerPiece } from "../database.ts";
 import { Messages } from "../messages.ts";
 import { shapeOf } from "../sql-scanner.ts";
 import type { Tables } from "./tables.ts";
 
+const undefinedTable = "42P01";
 const flush = message("H");
 const [tlsRequest, gssRequest] = [80_877_103, 80_877_104];
 
@@ -25,6 +26,7 @@ type TablesOf = (sql: string, shape: string) => Tables;
 
 export class PostgresConversation implements Conversation {
   session: number | undefined;
+  onMissingTable?: (message: string) => void;
   private readonly tablesOf: TablesOf;
   private readonly onIdle: () => void;
   private readonly reader = new StatementReader(integerOf);
@@ -107,6 +109,7 @@ export class PostgresConversation implements Conversation {
         // The server ignores the Sync that came with the Execute.
         this.awaitsReady = running?.isSimple === true;
       }
+      if (letter === "E" && problemOf(one).code === undefinedTable) this.onMissingTable?.(problemOf(one).text);
       if (letter === "E") [this.isCopying, this.isSkipping] = [false, !awaitsReady];
       if (letter === "Z") [this.awaitsReady, this.isSkipping] = [false, false];
       if (letter === "Z" && one[5] === "I".charCodeAt(0)) this.onIdle();
