@@ -47,7 +47,8 @@ describe.each(reporters.filter(({ live }) => live !== undefined))("the live repo
   });
 });
 
-describe.each(runFiles)("the file $name", ({ render }) => {
+// Only findings of `seedquake race` have a race.json, and the tests of that command cover it.
+describe.each(runFiles.filter(({ name }) => name !== "race.json"))("the file $name", ({ render }) => {
   const reported = reportedFailures(frozen(suite).campaigns).get(failure)!;
 
   it("is a pure function of its run: the same bytes each time", () => {
