@@ -1,4 +1,4 @@
-/** Results of `seedquake mutants` and `seedquake mutate`, kept in the reports folder: later reports show what a green suite could have found. */
+/** Stores the results of `seedquake mutants` and `seedquake mutate` in the reports folder, so that later reports can say how many planted bugs a suite finds. */
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";

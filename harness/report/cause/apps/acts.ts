@@ -1,6 +1,5 @@
 /**
- * What the processes of an app did in a run, in their own terms: statements, requests that they served, writes to files, and
- * facts.
+ * Turns the trace of a hosted app into the steps that its story can show: statements, requests that it served, file writes and facts.
  */
 
 import type { TracedRun } from "../../../run/run.ts";
