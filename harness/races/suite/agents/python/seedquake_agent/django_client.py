@@ -1,11 +1,14 @@
 """Hooks Django's test client, on which that of Django REST framework is built, and reads the URL configuration."""
 
 import re
+import sys
 from copy import copy, deepcopy
 from functools import wraps
 
 from . import wsgi
 from .intercept import find_route, intercepted, is_wanted
+
+_exception_key = "seedquake.exception"
 
 
 def hook(client):
@@ -23,7 +26,12 @@ def hook(client):
             self.load_middleware()
 
         def send(other):
-            response = call(_with_own_user(self), wsgi.environ_of(other, original, client.FakePayload(other.body)))
+            client.got_request_exception.connect(_keep_exception)
+            own = wsgi.environ_of(other, original, client.FakePayload(other.body))
+            response = call(_with_own_user(self), own)
+            if response.status_code == 500 and _exception_key in own:
+                # It says more than the error page.
+                raise own[_exception_key]
             return response.status_code, response.items(), b"".join(response) if response.streaming else response.content
 
         with intercepted(request, _route_of(request.method, environ), send) as outcome:
@@ -35,6 +43,11 @@ def hook(client):
         return response
 
     client.ClientHandler.__call__ = __call__
+
+
+def _keep_exception(request=None, **_):
+    if request is not None:
+        request.META[_exception_key] = sys.exc_info()[1]
 
 
 def _with_own_user(handler):
