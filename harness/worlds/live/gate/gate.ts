@@ -266,7 +266,10 @@ export class DatabaseGate {
     const { reads = [], writes = [], rowCount, error } = outcome;
     const { description, shape } = lane.current!.statement;
     const hasChanged = writes.length > 0 && rowCount !== 0 && error === undefined && description.verb !== "SELECT";
-    lane.hasWritten = inTransaction && (hasChanged || lane.hasWritten === true);
+    // Before the first request, the inspector may not know the tables yet.
+    const isWrite =
+      /^(?:INSERT|UPDATE|DELETE|MERGE|COPY|TRUNCATE)$/.test(description.verb) && rowCount !== 0 && error === undefined;
+    lane.hasWritten = inTransaction && (hasChanged || isWrite || lane.hasWritten === true);
     const named = (names: readonly string[]): readonly string[] =>
       description.language === "sql" ? names : names.map(tableOfKey);
     if (typeof lane.owner === "object") this.background.seenInRequest(lane.number);
