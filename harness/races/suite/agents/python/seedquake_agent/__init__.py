@@ -15,6 +15,7 @@ def install():
             "werkzeug.test": werkzeug_client.hook,
             "starlette.testclient": asgi_clients.hook_starlette,
             "httpx": asgi_clients.hook_httpx,
+            "httpx2": asgi_clients.hook_httpx,
             "psycopg": network.hook_psycopg,
             "psycopg2": network.hook_psycopg2,
             "MySQLdb.connections": network.hook_mysqlclient,

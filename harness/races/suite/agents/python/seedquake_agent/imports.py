@@ -51,3 +51,6 @@ class _Loader:
         module.__loader__ = module.__spec__.loader = self._loader
         self._loader.exec_module(module)
         _apply(self._hook, module)
+
+    # A warning at import time skips the frames of files with such a name, and so still names the importing module.
+    exec_module.__code__ = exec_module.__code__.replace(co_filename="<seedquake importlib._bootstrap>")
