@@ -38,6 +38,11 @@ export function logTablesOf(
   return [...appenders].filter(([table, { size }]) => size >= minAppenders && !used.has(table)).map(([table]) => table);
 }
 
+/** Whether a finding with the impact `other` shows nothing that one with `impact` does not. */
+export function covers(impact: Impact, other: Impact): boolean {
+  return impact.severity === other.severity && other.tables.every((table) => impact.tables.includes(table));
+}
+
 export function severityOf({ severity, tables }: Impact, logTables: readonly string[]): Severity {
   return tables.every((table) => logTables.includes(table)) ? severity : "wrong-data";
 }

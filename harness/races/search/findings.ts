@@ -5,7 +5,7 @@ import { describeCall, describeResponse, isServerError, referencesIn } from "../
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
 import { SerialChecker } from "../checks/serial-checker.ts";
-import { type Impact, impactOf, severityOf, wrongData } from "../checks/severity.ts";
+import { covers, type Impact, impactOf, severityOf, wrongData } from "../checks/severity.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "../checks/verdicts.ts";
 import type { GeneratedValues } from "../compare/generated-values.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -100,9 +100,10 @@ export class Findings {
       }
       return statusOf(again);
     }
-    if (unknownReason !== undefined) return { status: "unknown", reason: unknownReason };
+    if (unknownReason !== undefined && this.listOf(found) === this.all) return { status: "unknown", reason: unknownReason };
     // A value that follows a real clock in whole seconds differs only sometimes, and the thorough checker learns that it is generated.
     if (!this.runner.can.controlTime && (yield* this.examine(plan, execution, thorough)) === undefined) return { status: "held" };
+    if (this.listOf(found) === this.accepted) return { status: "held" };
     // On real processes the schedule may have gone differently the second time, so that is no pass.
     if (!this.runner.can.repeatExactly)
       return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
@@ -149,7 +150,7 @@ export class Findings {
   private has(finding: Pick<Finding, "kind" | "f" | "impact">): boolean {
     const list = this.listOf(finding);
     const isAlike = ({ kind, f, impact }: Finding): boolean =>
-      kind === finding.kind && f === finding.f && (list === this.all || impact.severity === finding.impact.severity);
+      kind === finding.kind && f === finding.f && (list === this.all || covers(impact, finding.impact));
     return list.some(isAlike);
   }
 

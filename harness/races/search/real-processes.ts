@@ -77,7 +77,7 @@ export function* withoutEmptyPasses(
 }
 
 /** The databases in which two steps of `own` conflict with `other`, so that it matters whether a request can come between them. */
-function databasesOfRaces(own: WorkingRequest, other: WorkingRequest): Set<NodeId> {
+export function databasesOfRaces(own: Pick<WorkingRequest, "activity">, other: Pick<WorkingRequest, "activity">): Set<NodeId> {
   const footprint = footprintOf(other.activity);
   const databases = own.activity.steps.filter((step) => conflict(step, footprint)).map(({ to }) => to);
   return new Set(databases.filter((database, i) => databases.indexOf(database) < i));

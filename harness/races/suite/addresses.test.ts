@@ -21,6 +21,21 @@ it("changes only the host and port of a project's URL, and leads the general var
   });
 });
 
+it.each([
+  ["postgresql://db.example:5432/app?user=admin@srv", "postgresql://127.0.0.1:1/app?user=admin@srv"],
+  ["postgres://u@localhost/app?host=/cloudsql/x&sslmode=disable", "postgres://u@127.0.0.1:1/app?sslmode=disable"],
+  ["postgresql:///app?host=/run/postgresql", "postgresql://127.0.0.1:1/app"],
+  ["postgres://u@[::1]:5432/app", "postgres://u@127.0.0.1:1/app"],
+  ["mongodb://a:27017,b:27017/app?replicaSet=rs", "mongodb://127.0.0.1:3/app"],
+])("leaves no way to the server of %s", (url, expected) => {
+  expect(usualVariables([{ OWN: url }], ports)["OWN"]).toBe(expected);
+});
+
+it("changes a host only together with a port that the project reads", () => {
+  expect(usualVariables([{ DB_HOST: "ci-db" }], ports)).not.toHaveProperty("DB_HOST");
+  expect(usualVariables([{ DB_HOST: "ci-db", DB_PORT: "5432" }], ports)).toMatchObject({ DB_HOST: "127.0.0.1", DB_PORT: "1" });
+});
+
 it("fills placeholders and leaves other braces alone", () => {
   expect(fillPlaceholders({ A: '{"port": {redis.port}, "x": {other}}' }, ports)).toEqual({ A: '{"port": 4, "x": {other}}' });
 });

@@ -8,9 +8,8 @@ import { type DatabaseKind, databaseKinds, type SuiteOptions } from "./result.ts
 type Variables = Readonly<Record<string, string | undefined>>;
 export type Ports = Readonly<Record<DatabaseKind, number>>;
 
-/** The scheme with the user, the host and port, and the rest. */
-const databaseUrl =
-  /^((?:jdbc:)?(postg(?:res|is)|mysql|mariadb|mongodb|redis)[\w+]*:\/\/(?:.*@)?)([\w.-]+)(?::(\d+))?([/?].*)?$/is;
+/** The scheme with the user, the kind, the hosts with their ports, and the rest. */
+const databaseUrl = /^((?:jdbc:)?(postg(?:res|is)|mysql|mariadb|mongodb|redis)[\w+]*:\/\/(?:[^/?]*@)?)([^/?]*)(.*)$/is;
 
 function kindOfScheme(scheme: string): DatabaseKind {
   const name = scheme.toLowerCase();
@@ -34,8 +33,11 @@ export function readProjectVariables(folder: string): Variables[] {
 export function hostsIn(sources: readonly Variables[]): SuiteOptions["hosts"] {
   return sources.flatMap((variables) =>
     Object.values(variables).flatMap((value) => {
-      const [, , scheme, host, port] = databaseUrl.exec(value ?? "") ?? [];
-      return scheme === undefined ? [] : [{ kind: kindOfScheme(scheme), host: host!, ...(port && { port: Number(port) }) }];
+      const [, , scheme, hosts = ""] = databaseUrl.exec(value ?? "") ?? [];
+      return hosts.split(",").flatMap((address) => {
+        const [, host, port] = /^([\w.-]+)(?::(\d+))?$/.exec(address) ?? [];
+        return host === undefined ? [] : [{ kind: kindOfScheme(scheme!), host, ...(port && { port: Number(port) }) }];
+      });
     }),
   );
 }
@@ -70,14 +72,24 @@ export function usualVariables(sources: readonly Variables[], ports: Ports): Rec
     MONGODB_URI: urlOf("mongodb", ports.mongodb),
     MONGO_URL: urlOf("mongodb", ports.mongodb),
     MYSQL_TCP_PORT: String(ports.mysql),
-    POSTGRES_SERVER: "127.0.0.1",
   };
   for (const kind of databaseKinds)
-    for (const prefix of [...prefixes[kind], ...(kind === main ? ["DB_", "DATABASE_"] : [])])
-      Object.assign(variables, { [`${prefix}HOST`]: "127.0.0.1", [`${prefix}PORT`]: String(ports[kind]) });
+    for (const prefix of [...prefixes[kind], ...(kind === main ? ["DB_", "DATABASE_"] : [])]) {
+      variables[`${prefix}PORT`] = String(ports[kind]);
+      // An app that takes only its host from a variable would otherwise reach the user's own server at the standard port.
+      const takesPort = `${prefix}PORT` in all || (prefix === "PG" && !("PGHOST" in all));
+      if (takesPort) variables[`${prefix}HOST`] = "127.0.0.1";
+      if (takesPort && `${prefix}SERVER` in all) variables[`${prefix}SERVER`] = "127.0.0.1";
+    }
   for (const [name, value] of Object.entries(all)) {
-    const [, start, scheme, , , rest = ""] = databaseUrl.exec(value ?? "") ?? [];
-    if (scheme !== undefined) variables[name] = `${start!.replace("+srv", "")}127.0.0.1:${ports[kindOfScheme(scheme)]}${rest}`;
+    const [, start, scheme, , rest = ""] = databaseUrl.exec(value ?? "") ?? [];
+    if (scheme === undefined) continue;
+    const [path, query = ""] = rest.split(/\?(.*)/s);
+    const options = query
+      .split("&")
+      .filter((option) => !/^(?:(?:host|hostaddr|port|socket|unix_socket|replicaSet)=|$)/i.test(option));
+    const address = `127.0.0.1:${ports[kindOfScheme(scheme)]}`;
+    variables[name] = `${start!.replace("+srv", "")}${address}${path}${options.length > 0 ? `?${options.join("&")}` : ""}`;
   }
   return variables;
 }

@@ -42,8 +42,13 @@ function whyNothingWasWritten(options: SuiteOptions, outcome: Outcome): string {
   return `the tests sent requests to ${countOf(writeRequests, "write route")}, and none succeeded and changed a database`;
 }
 
-/** Undefined if the findings alone decide the verdict. */
-export function problemOf(options: SuiteOptions, outcome: Outcome, tests: SuiteResult["tests"]): SuiteResult["problem"] {
+/** Undefined if the findings alone decide the verdict. `plainCount`: how many tests ran without attempts. */
+export function problemOf(
+  options: SuiteOptions,
+  outcome: Outcome,
+  tests: SuiteResult["tests"],
+  plainCount: number,
+): SuiteResult["problem"] {
   const { error, stoppedBy, coverage, evidence } = outcome;
   const inconclusive = (sentence: string) => ({ kind: "inconclusive", code: "not-raced", sentence }) as const;
   if (error !== undefined) {
@@ -70,6 +75,8 @@ export function problemOf(options: SuiteOptions, outcome: Outcome, tests: SuiteR
   }
   if (options.isReplay) return undefined;
   const { exercised, of } = exercisedShare(coverage);
+  if (exercised === 0 && evidence.otherStores.length > 0)
+    return inconclusive(`nothing was raced: ${whyNothingWasWritten(options, outcome)}`);
   if (of === 0)
     return inconclusive(
       `nothing was raced: ${coverage.operations.length > 0 ? "--skip excludes every route" : whyNothingWasWritten(options, outcome)}`,
@@ -80,6 +87,10 @@ export function problemOf(options: SuiteOptions, outcome: Outcome, tests: SuiteR
       `${exercised === 0 ? "none" : `only ${exercised}`} of ${countOf(of, "write route")} could be raced; ${name}: ${reason}`,
     );
   }
+  if (plainCount > tests.count)
+    return inconclusive(
+      `attempts disturbed the tests, so that only ${tests.count} of ${plainCount} ran; remove the runner's option to stop at the first failure, or exclude the route with --skip`,
+    );
   if (!tests.failsByItself) return undefined;
   const what = tests.failing.length > 0 ? `${countOf(tests.failing.length, "test")} failed` : "the test command failed";
   const refused = evidence.refused === undefined ? "" : `; isolation refused a connection to ${evidence.refused}`;

@@ -38,13 +38,12 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
     outcome.error === undefined && outcome.stoppedBy === undefined && (outcome.exitCode !== 0 || outcome.failed.length > 0);
   let plain = outcome;
   if (hasFailed && outcome.attempts > 0 && !options.isReplay) {
-    listener.output("\nseedquake: running the failed tests again, without attempts\n");
-    const files = filesOf(outcome.failed);
-    plain = await run(false, files.length > 0 ? { files } : undefined);
+    listener.output("\nseedquake: running the tests again, without attempts\n");
+    plain = await run(false, undefined);
   }
   const failsToo = (test: Test): boolean => plain.failed.some(({ file, name }) => file === test.file && name === test.name);
   // A replay runs tests without those before them, so their result says nothing about the suite.
-  const isKnown = hasFailed && plain.stoppedBy === undefined && !options.isReplay;
+  const isKnown = hasFailed && plain.stoppedBy === undefined && plain.error === undefined && !options.isReplay;
   const tests = {
     count: outcome.testCount,
     disturbed: isKnown ? outcome.failed.filter((test) => !failsToo(test)) : [],
@@ -52,7 +51,12 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
     failsByItself: isKnown && (outcome.failed.length > 0 ? outcome.failed.some(failsToo) : plain.exitCode !== 0),
   };
   const { findings, coverage, uncalled, notes, attempts } = outcome;
-  const problem = problemOf(options, { ...outcome, stoppedBy: outcome.stoppedBy ?? plain.stoppedBy }, tests);
+  const problem = problemOf(
+    options,
+    { ...outcome, stoppedBy: outcome.stoppedBy ?? plain.stoppedBy, error: outcome.error ?? plain.error },
+    tests,
+    plain.testCount,
+  );
   return { findings, coverage, uncalled, notes, attempts, tests, problem, isInterrupted: interrupt?.aborted === true };
 }
 

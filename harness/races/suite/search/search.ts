@@ -12,6 +12,7 @@ import { type Execution, preemptionsOf, responseTo } from "../../runner/sequence
 import type { RacePlan } from "../../search/candidates.ts";
 import { type Finding, Findings } from "../../search/findings.ts";
 import { type OperationPair, scheduled, searchRaces } from "../../search/races.ts";
+import { databasesOfRaces } from "../../search/real-processes.ts";
 import { conflictingPoints } from "../../search/schedules.ts";
 import type { Test } from "../protocol.ts";
 import type { SavedRace, SuiteOptions } from "../result.ts";
@@ -55,8 +56,12 @@ export class SuiteSearch {
   readonly generatedValues = new GeneratedValues();
   /** By the two routes. */
   readonly pairs = new Map<string, PairCoverage>();
-  /** The routes for which it matters whether another request can come between two of their statements. */
-  readonly needOverlap = new Set<string>();
+  /** For each route: the databases in which it matters whether another request can come between two of its statements. */
+  readonly needOverlap = new Map<string, readonly string[]>();
+  /** The tables that were read outside write requests, by a GET request or by a test itself. */
+  readonly readElsewhere = new Set<string>();
+  /** The routes whose search ended with its budget. */
+  readonly cutShort = new Set<string>();
   private readonly runner: AppRunner;
   private readonly options: Pick<SuiteOptions, "saved" | "isReplay">;
   /** One request for each state that was raced. */
@@ -87,7 +92,8 @@ export class SuiteSearch {
   }
 
   logTables(minAppenders?: number): string[] {
-    return [...new Set([...logTablesOf(this.activities, minAppenders), ...this.options.saved.flatMap((one) => one.logTables)])];
+    const own = logTablesOf(this.activities, minAppenders).filter((table) => !this.readElsewhere.has(table));
+    return [...new Set([...own, ...(this.options.isReplay ? this.options.saved.flatMap((one) => one.logTables) : [])])];
   }
 
   /** Whether a request to this route may be raced, before its statements are known. */
@@ -122,7 +128,7 @@ export class SuiteSearch {
     const saved = this.savedFor(call.f, test);
     const variations: Variation[] = [{ name: "copy", pair: [call, call] }];
     if (conflictingPoints(activity!, activity!).length > 0) {
-      this.needOverlap.add(call.f);
+      this.needOverlap.set(call.f, [...databasesOfRaces({ activity: activity! }, { activity: activity! })]);
       const earlier = this.recent.map((one) => one.call);
       if (isFirstState || saved.length > 0)
         variations.push(...(yield* new Variations(request, before, alone.state!).all(earlier)));
@@ -161,7 +167,9 @@ export class SuiteSearch {
       pairs.push({ first: call.f, second: partner?.route ?? call.f, plans: () => plans.values(), isGuessed: () => true });
     }
     const limits = { budget: budgetPerState, maxMembers: 2, goesDeeper: false };
-    for (const pair of (yield* searchRaces(this.runner, pairs, this.findings, limits)).pairs) this.add(pair);
+    const races = yield* searchRaces(this.runner, pairs, this.findings, limits);
+    for (const pair of races.pairs) this.add(pair);
+    if (races.cutShortBy === "budget") this.cutShort.add(call.f);
     return undefined;
   }
 

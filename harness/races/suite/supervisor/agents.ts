@@ -9,6 +9,8 @@ export type MessageOf<Kind extends AgentMessage["kind"]> = Extract<AgentMessage,
 /** What an agent sends on its own accord. Without a message, its process has ended. */
 export type AgentListener = (agent: Agent, message?: AgentMessage) => void;
 
+const replyTimeoutMs = 60_000;
+
 export class Agent {
   readonly pid: number;
   readonly forks: boolean;
@@ -27,10 +29,18 @@ export class Agent {
     if (!this.isGone) this.socket.write(`${JSON.stringify(message)}\n`);
   }
 
-  /** Settles when the agent has carried the message out, or its process has ended. */
+  /** Settles when the agent has carried the message out, or its process has ended. @throws if it does not reply in time */
   call(message: Extract<SupervisorMessage, { readonly kind: "pause" | "begin" | "end" }>): Promise<void> {
     this.send(message);
-    return this.isGone ? Promise.resolve() : new Promise((done) => this.awaitingDone.push(done));
+    if (this.isGone) return Promise.resolve();
+    return new Promise((done, fail) => {
+      const sentence = `the test process stopped responding during an attempt, perhaps in an endless loop; exclude the route with --skip`;
+      const timer = setTimeout(() => fail(new Error(sentence)), replyTimeoutMs);
+      this.awaitingDone.push(() => {
+        clearTimeout(timer);
+        done();
+      });
+    });
   }
 
   /** Undefined if the process ends first. */

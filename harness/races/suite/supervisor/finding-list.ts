@@ -1,6 +1,6 @@
 /** The findings of a test suite, ranked by what is known of its tables so far. */
 
-import { severities, severityOf } from "../../checks/severity.ts";
+import { covers, severities, severityOf } from "../../checks/severity.ts";
 import type { SuiteFinding, SuiteOptions, TimedStatement } from "../result.ts";
 import type { ConfirmedRace, SuiteSearch } from "../search/search.ts";
 
@@ -31,11 +31,11 @@ export class FindingList {
   all(): SuiteFinding[] {
     const rankOf = ({ severity }: SuiteFinding): number => severities.indexOf(severity);
     const all = this.races.map(({ race, statements }) => this.findingOf(race, statements)).sort((a, b) => rankOf(a) - rankOf(b));
-    const covers = ({ violation, severity }: SuiteFinding, other: SuiteFinding): boolean =>
-      violation.code === other.violation.code &&
-      violation.check === other.violation.check &&
-      (severity === other.severity || severity === "wrong-data");
-    return all.filter((one, i) => !all.slice(0, i).some((earlier) => covers(earlier, one)));
+    const hides = (one: SuiteFinding, other: SuiteFinding): boolean =>
+      one.violation.code === other.violation.code &&
+      one.violation.check === other.violation.check &&
+      (one.severity === "wrong-data" || covers(one, other));
+    return all.filter((one, i) => !all.slice(0, i).some((earlier) => hides(earlier, one)));
   }
 
   private findingOf({ finding, violation, execution, race }: ConfirmedRace, statements: readonly TimedStatement[]): SuiteFinding {

@@ -87,7 +87,9 @@ export class Interceptor {
     }
     const known = route ?? log.routeOf(method, url);
     const mayRace = !this.parts.isOver() && (known === undefined || search.mayWant(known, test));
+    traffic.isBorrowing = true;
     const before = mayRace ? await databases.watch(agent.forks) : undefined;
+    traffic.isBorrowing = false;
     traffic.pid = agent.pid;
     traffic.clear();
     await traffic.gate.obey({
@@ -126,8 +128,10 @@ export class Interceptor {
     if (watched.before !== undefined) await traffic.settle();
     const activity = traffic.tracker.activities.of(`t${this.requests}`);
     const otherStores = [...new Set([...message.otherStores, ...this.parts.foreignServersOf(watched.agent.pid)])];
-    if (!traffic.statements.some(({ statement }) => isChange(statement))) return log.changedNothing(otherStores);
+    const hasChanged = traffic.statements.some(({ statement }) => isChange(statement));
+    if (!hasChanged && otherStores.length === 0) return;
     if (isListed(runner.settings.skip, call.f)) return log.skipped(call.f);
+    if (!hasChanged) return log.wroteElsewhere(call.f, otherStores);
     log.wrote(call.f);
     const { test, before } = watched;
     if (!search.wants({ call, test, activity }) || before === undefined || this.parts.isOver()) return;
@@ -163,7 +167,7 @@ export class Interceptor {
     const paused = [...log.agents].filter(({ forks }) => !forks);
     this.racing = call.f;
     // The agent of a process that waits in a blocking call cannot reply.
-    for (const other of paused) if (other !== agent) void other.call({ kind: "pause" });
+    for (const other of paused) if (other !== agent) other.call({ kind: "pause" }).catch(() => {});
     if (!agent.forks) await agent.call({ kind: "pause" });
     let after: States | undefined;
     try {
@@ -176,6 +180,7 @@ export class Interceptor {
       runner.test = { agent, id, before, tookMs };
       return await runner.run(search.race({ call, test, activity, before: snapshotOf(before) }));
     } catch (error) {
+      if (error instanceof Error) error.message = `${call.f}: ${error.message}`;
       if (error !== stopped) throw error;
       return "the search was stopped";
     } finally {

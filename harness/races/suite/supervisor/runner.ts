@@ -59,6 +59,8 @@ export class TestRunner implements AppRunner {
   readonly overlaps = new Set<string>();
   /** The statements of each execution that confirms a finding. */
   readonly statements = new WeakMap<Execution, readonly TimedStatement[]>();
+  /** The tables that were not compared, each with the reason. */
+  readonly omitted = new Map<string, string>();
   /** The state from which sequences are executed. */
   test!: PausedTest;
   private readonly traffic: Traffic;
@@ -128,6 +130,7 @@ export class TestRunner implements AppRunner {
       restarts: [],
       firstFaultUs: Number.POSITIVE_INFINITY,
     };
+    for (const [table, why] of Object.entries(state?.omitted ?? {})) this.omitted.set(table, why);
     for (const overlap of overlapsIn(execution)) this.overlaps.add(overlap);
     if (bootSeed !== undefined) this.statements.set(execution, this.statementsOf(sent, beganMs));
     return execution;

@@ -55,6 +55,10 @@ export class SuiteLog {
     else if (message.kind === "uses") this.uses.add(message.what);
   }
 
+  get isTestRunning(): boolean {
+    return [...this.running.values()].some(({ name }) => name !== "");
+  }
+
   /** The app may run in another process than the test. */
   testOf(agent: Agent): Test {
     return this.running.get(agent) ?? [...this.running.values()].at(-1) ?? { file: this.latest.file, name: "" };
@@ -81,7 +85,8 @@ export class SuiteLog {
     this.routes.get(route)!.hasWritten = true;
   }
 
-  changedNothing(otherStores: readonly string[]): void {
+  wroteElsewhere(route: string, otherStores: readonly string[]): void {
+    this.notRaced(route, `it changed none of seedquake's databases, and may write to ${otherStores.join(" or ")}`);
     for (const store of otherStores) this.otherStores.add(store);
   }
 

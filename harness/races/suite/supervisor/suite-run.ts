@@ -56,6 +56,9 @@ export class SuiteRun {
       emit({ kind: "finding", finding });
       if (order.bail?.known.includes(finding.violation.code ?? "") === false) this.stop("bail");
     });
+    this.traffic.onRead = (tables) => {
+      for (const table of this.log.isTestRunning ? tables : []) this.search.readElsewhere.add(table);
+    };
     supervisor.onNews = () => {
       for (const news of supervisor.news.splice(0)) {
         if (news.kind !== "failed") continue;
@@ -164,8 +167,10 @@ export class SuiteRun {
 
   private outcome(): Outcome {
     const { log, search, runner, stoppedBy, command } = this;
+    const overlaps = [...runner.overlaps];
     // A lock in the app keeps two requests apart too, but not all of them.
-    const isUntested = (route: string): boolean => runner.overlaps.size === 0 && search.needOverlap.has(route);
+    const isUntested = (route: string): boolean =>
+      search.needOverlap.get(route)?.some((database) => !overlaps.some((one) => one.endsWith(` ${database}`))) === true;
     const pairs = [...search.pairs.values()].map((pair) =>
       pair.status === "held" && isUntested(pair.first) ? { ...pair, status: "unknown" as const, reason: neverOverlapped } : pair,
     );
@@ -175,7 +180,13 @@ export class SuiteRun {
       findings,
       coverage: { operations: log.operations(pairs, "the search was stopped"), pairs, faultPoints: 0, findings: findings.length },
       uncalled: log.uncalled(),
-      notes: [...log.notes, ...search.findings.warnings, ...search.generatedValues.notes()],
+      notes: [
+        ...log.notes,
+        ...[...runner.omitted].map(([table, why]) => `${table} is not compared: ${why}`),
+        ...(search.cutShort.size === 0 ? [] : [`not every schedule was tried for ${[...search.cutShort].join(", ")}`]),
+        ...search.findings.warnings,
+        ...search.generatedValues.notes(),
+      ],
       attempts: runner.cost,
       exitCode: command?.code,
       stoppedBy,
