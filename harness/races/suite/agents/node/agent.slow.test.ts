@@ -1,0 +1,165 @@
+/** The Node.js agent in real test suites, with each runner, client and router installed from npm. */
+
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { lacks, lacksIsolation } from "../../../../worlds/live/databases/testing/servers.ts";
+import { raceTests } from "../../race-tests.ts";
+import type { SuiteOptions, SuiteResult } from "../../result.ts";
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-race-")));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+beforeAll(() => {
+  cpSync(join(import.meta.dirname, "../../../../dev/testing/fixtures/race-shop"), folder, { recursive: true });
+  mkdirSync(join(folder, "bin"));
+  writeFileSync(join(folder, "bin/docker"), "#!/bin/sh\n", { mode: 0o755 });
+  const flags = ["--no-audit", "--no-fund", "--ignore-scripts", "--legacy-peer-deps", "--prefer-offline"];
+  const { status, stderr } = spawnSync("npm", ["install", ...flags], { cwd: folder, encoding: "utf8" });
+  expect(status, stderr).toBe(0);
+}, 300_000);
+
+type Run = SuiteResult & { readonly output: string };
+
+async function race(command: string, options: Partial<SuiteOptions> = {}): Promise<Run> {
+  let output = "";
+  const result = await raceTests(
+    {
+      command: command.split(" "),
+      folder,
+      isIsolated: false,
+      hosts: [],
+      variables: {},
+      settings: { allow: ["server-errors", "extra-rows", "status-differences"] },
+      saved: [],
+      isReplay: false,
+      ...options,
+    },
+    {
+      output(text) {
+        output += text;
+      },
+      progress() {},
+      finding() {},
+    },
+  );
+  return { ...result, output };
+}
+
+function expectPassingTests({ tests, output }: Run, count: number): void {
+  expect(tests, output).toEqual({ count, disturbed: [], failing: [], failsByItself: false });
+}
+
+/** For each route with a finding, the source lines that its statements are said to come from, each with the verb of its statement. */
+function sitesOf({ findings }: Run): Record<string, string[]> {
+  const lineAt = (site = ":0"): string => {
+    const [file, line] = site.split(":");
+    return file === "" ? "" : readFileSync(join(folder, file!), "utf8").split("\n")[Number(line) - 1]!.trim();
+  };
+  return Object.fromEntries(
+    findings.map(({ race, statements }) => [
+      race.route,
+      [...new Set(statements.map(({ statement, site }) => `${statement.verb}: ${lineAt(site)}`))],
+    ]),
+  );
+}
+
+const readThenUpdate = (read: string, update: string): unknown[] => [
+  expect.stringMatching(`^SELECT: .*${read}`),
+  expect.stringMatching(`^UPDATE: .*${update}`),
+];
+const withPg = readThenUpdate("select balance", "update accounts");
+
+describe.skipIf(lacks("postgres"))("requests", () => {
+  it.skipIf(lacksIsolation())("finds the races of a shop with jest, supertest and Express 5, and no others", async () => {
+    const run = await race("npm test -- test/shop", { isIsolated: true });
+    const found = run.findings.map(({ severity, race }) => [severity, race.route, race.partner?.route ?? race.variation]);
+    expect(found.sort(), run.output).toEqual([
+      ["extra-rows", "POST /accounts/{id}/verify", "copy"],
+      ["wrong-data", "POST /accounts/{id}/close", "POST /accounts/{id}/safe-deposit"],
+      ["wrong-data", "POST /accounts/{id}/deposit", "copy"],
+      ["wrong-data", "POST /accounts/{id}/pins", "one before a limit"],
+      ["wrong-data", "POST /users", "copy"],
+    ]);
+    expect(run.coverage.operations.map(({ status }) => status)).toEqual(Array(7).fill("exercised"));
+    expect(run.uncalled).toEqual(["DELETE /accounts/{id}"]);
+    expect(sitesOf(run)["POST /accounts/{id}/deposit"]).toEqual(withPg);
+    const disturbed = [{ file: "test/shop/shop.spec.js", name: "users > welcomes a member" }];
+    expect(run.tests).toEqual({ count: 7, disturbed, failing: [], failsByItself: false });
+  });
+
+  it("follows fastify.inject with fake timers, and Koa with three ORMs under ts-jest", async () => {
+    const run = await race("node_modules/.bin/jest test/clients");
+    expectPassingTests(run, 4);
+    expect(sitesOf(run)).toEqual({
+      "POST /fastify/{id}/deposit": withPg,
+      "POST /koa/{id}/Knex": readThenUpdate("builder.*first", "builder.*update"),
+      "POST /koa/{id}/Sequelize": readThenUpdate("findByPk", "account.update"),
+      "POST /koa/{id}/Typeorm": readThenUpdate("findOneByOrFail", "manager.update"),
+    });
+    expect(run.uncalled).toEqual(["DELETE /koa/{id}", "PUT /fastify/{id}"]);
+  });
+
+  it.each(["forks", "threads"])("follows a real port of Express 4 in vitest's %s, unseen by msw", async (pool) => {
+    const run = await race(`node_modules/.bin/vitest run --pool ${pool} test/vitest`);
+    expectPassingTests(run, 1);
+    expect(sitesOf(run)).toEqual({ "POST /v1/accounts/{account}/deposit": withPg });
+    expect(run.uncalled).toEqual(["PATCH /v1/accounts/{account}/name"]);
+  });
+
+  it("counts the calls that a stub server or nock handles, with mocha and Hono", async () => {
+    const run = await race("node_modules/.bin/mocha test/mocha");
+    expectPassingTests(run, 3);
+    expect(run.findings.map(({ violation }) => violation.sentence).sort()).toEqual([
+      expect.stringMatching(/^lost update/),
+      expect.stringContaining("POST 127.0.0.1/mock got 2 calls"),
+      expect.stringContaining("POST 127.0.0.1/stub got 2 calls"),
+    ]);
+  });
+
+  it("repeats nothing at another store without isolation, with node:test and a server in another process", async () => {
+    const run = await race("node --test test/node/server.spec.js");
+    // The tests check that the stand-in has got one write only.
+    expectPassingTests(run, 4);
+    expect(run.findings.map(({ race }) => race.test)).toEqual([{ file: "test/node/server.spec.js", name: "deposits" }]);
+    expect(run.coverage.operations).toEqual([
+      { name: "POST /accounts/{id}/deposit", status: "exercised" },
+      { name: "POST /both", status: "not-reached", reason: expect.stringMatching(/may also use 127\.0\.0\.1:\d+/) },
+      { name: "POST /later", status: "exercised" },
+      { name: "POST /sqlite", status: "not-reached", reason: expect.stringContaining("SQLite database") },
+    ]);
+  });
+});
+
+describe.each([
+  ["jest", "spec", "node_modules/.bin/jest test/runners"],
+  ["vitest with forks", "spec", "node_modules/.bin/vitest run --pool forks test/runners"],
+  ["vitest with threads", "spec", "node_modules/.bin/vitest run --pool threads test/runners"],
+  ["mocha", "spec", "node_modules/.bin/mocha test/runners/*.spec.js"],
+  ["node:test", "node", "node --test --test-concurrency=2 test/runners/a.node.js test/runners/b.node.js"],
+])("%s", (_, ending, command) => {
+  const testOf = (file: string, name: string) => ({ file: `test/runners/${file}.${ending}.js`, name: `group > ${name}` });
+
+  async function logged(options: Partial<SuiteOptions> = {}): Promise<Run & { readonly log: string[] }> {
+    const path = join(folder, "log.txt");
+    writeFileSync(path, "");
+    const run = await race(command, { ...options, variables: { TEST_LOG: path } });
+    return { ...run, log: readFileSync(path, "utf8").trim().split("\n") };
+  }
+
+  it("runs one file at a time, and reports tests, failures and containers", async () => {
+    const { tests, log, problem, output } = await logged();
+    expect(tests.count, output).toBe(4);
+    expect(tests.failing.toSorted((a, b) => a.file.localeCompare(b.file))).toEqual([testOf("a", "fails"), testOf("b", "fails")]);
+    expect(log.map((line) => line[0]).join("")).toMatch(/^(?:aaabbb|bbbaaa)$/);
+    expect(problem?.sentence).toContain("their own containers");
+  });
+
+  it("runs only the test of a saved race, and then only its file", async () => {
+    const saved = [{ test: testOf("b", "passes"), route: "POST /", variation: "copy", schedule: [], logTables: [] }];
+    const { log, output } = await logged({ saved, isReplay: true });
+    expect(log, output).toEqual(["b began", "b ended", "b began", "b ended", "b failed"]);
+  });
+});
