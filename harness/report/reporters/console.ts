@@ -255,7 +255,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
         // The only failure has its headline a few lines above.
         ...named(
           isAlone && campaign.failures.length === 1
-            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (unconfirmed)" : ""}`
+            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (unconfirmed)" : standing(campaign, setting) === "known" ? " (known)" : ""}`
             : headlineFor(own, setting),
         ),
         `  report  ${inFolder(out, own.folder, "report.html")}`,

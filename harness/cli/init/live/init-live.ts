@@ -95,7 +95,7 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
     ...(databases.some(({ service }) => service !== "redis") || (databases.length > 0 && !usesSqlite(base))
       ? []
       : [
-          `no driver for PostgreSQL, MySQL or MongoDB was found, so the server was not started: requests would change the data that it uses now. Add its database to ${app}. An SQLite file is not set back between tries`,
+          `no driver for PostgreSQL, MySQL or MongoDB was found, so the server was not started: ${isolation.isIsolated ? "seedquake could neither hold its statements nor restore its data" : "requests would change the data that it uses now"}. Add its database to ${app}. If that is SQLite, switch the app to its PostgreSQL or MySQL setting first`,
         ]),
     // Under isolation, the app's usual address leads to our server.
     ...(isolation.isIsolated ? [] : variables.unaddressed).map(

@@ -26,6 +26,7 @@ export const systemFolders = [
 const homeToolchains = [
   ".rustup",
   ".m2/repository",
+  "go/pkg/mod",
   ".gem",
   ".local/lib",
   ".local/share/gem",
@@ -34,7 +35,16 @@ const homeToolchains = [
   ".cache/pypoetry/virtualenvs",
   ".cache/node/corepack",
 ];
-const toolchainVariables = ["VIRTUAL_ENV", "CONDA_PREFIX", "PYENV_ROOT", "JAVA_HOME", "GOROOT", "GEM_HOME", "DOTNET_ROOT"];
+const toolchainVariables = [
+  "VIRTUAL_ENV",
+  "CONDA_PREFIX",
+  "PYENV_ROOT",
+  "JAVA_HOME",
+  "GOROOT",
+  "GOMODCACHE",
+  "GEM_HOME",
+  "DOTNET_ROOT",
+];
 
 export const isWithin = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
