@@ -29,6 +29,10 @@ export interface ApiResponse {
   readonly lacked?: string;
 }
 
+/** Whether a response header, by its name in lower case, is one that later requests may need. */
+export const isKeptHeader = (name: string): boolean =>
+  /^(?:location|etag|authorization)$|token|(?:^|-)(?:session|key)(?:-|$)/.test(name);
+
 /** Sends back the cookie XSRF-TOKEN in the header that a request has for it, as the script of a page does. */
 export function withCookies(
   headers: Readonly<Record<string, string>>,

@@ -3,12 +3,13 @@
 import { createHash } from "node:crypto";
 import { Document, isMap, isScalar, LineCounter, type Node, parseDocument, visit } from "yaml";
 import { looksVolatile, wordsOf } from "../names.ts";
-import type { Schema } from "../requests/openapi.ts";
+import { type Link, pointerTo } from "../requests/links.ts";
+import { follow, type Schema } from "../requests/openapi.ts";
 import { activeChildren, type Field, isIdentity, isPassword, omit, unlinked } from "./fields.ts";
 import type { Attempt, Operation } from "./operation.ts";
 
 const header = ` The requests that \`seedquake init\` learned from the running app. Edit and commit this file: runs only read it.
- To fix a value, set the field's \`example\`. Ids come from earlier responses, and names and addresses are varied.
+ To fix a value, set the field's \`example\`. Ids come from earlier responses, as \`links\` say, and names and addresses are varied.
  Running \`init\` again retries what did not work, and leaves the operations that you have edited or removed alone.`;
 
 /** The key under which the file lists a checksum of each operation as it was written. */
@@ -133,6 +134,15 @@ const checksumOf = (entry: unknown): string =>
     .slice(0, 8);
 const pathIn = (f: string): string[] => ["paths", f.slice(f.indexOf(" ") + 1), f.split(" ")[0]!.toLowerCase()];
 
+interface Entry {
+  responses?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+}
+
+/** The key of the response that stands for this status. */
+function successKeyOf({ responses = {} }: Entry, status: string): string {
+  return status in responses ? status : (Object.keys(responses).find((key) => /^(?:[23]|default)/.test(key)) ?? status);
+}
+
 export class LearnedDocument {
   private readonly document: Document;
 
@@ -147,7 +157,7 @@ export class LearnedDocument {
 
   /** Whether the user has added, changed or removed this operation. */
   isEdited(f: string): boolean {
-    const entry = (this.document.getIn(pathIn(f)) as Node | undefined)?.toJS(this.document);
+    const entry = this.entryOf(f);
     const written = this.document.getIn([checksumsKey, f]);
     return written === undefined ? entry !== undefined : String(written) !== checksumOf(entry);
   }
@@ -157,9 +167,45 @@ export class LearnedDocument {
     return String(this.document.getIn([...pathIn(f), "description"])).startsWith(stuckNote);
   }
 
-  set(f: string, entry: object): void {
-    if (this.isEdited(f) || String(this.document.getIn([checksumsKey, f])) === checksumOf(entry)) return;
-    const node = this.document.createNode(entry, { aliasDuplicateObjects: false });
+  /** Replaces an operation, unless the user has edited it. Its links stay. */
+  set(f: string, given: object): void {
+    if (this.isEdited(f)) return;
+    const entry = structuredClone(given) as Entry;
+    for (const [status, { links }] of Object.entries(this.entryOf(f)?.responses ?? {})) {
+      if (links === undefined) continue;
+      const key = successKeyOf(entry, status);
+      entry.responses = { ...entry.responses, [key]: { description: "", ...entry.responses?.[key], links } };
+    }
+    if (String(this.document.getIn([checksumsKey, f])) === checksumOf(entry)) return;
+    this.document.setIn(pathIn(f), this.nodeOf(entry));
+    this.document.setIn([checksumsKey, f], checksumOf(entry));
+  }
+
+  /**
+   * Adds a link to a response of the producer, or replaces the one of that name. `definition`: its `parameters` and `requestBody`.
+   * Returns false if the file lacks one of the operations, or the user has edited the producer.
+   */
+  setLink({ producer, consumer, status, name, definition }: Omit<Link, "inputs">): boolean {
+    const entry = this.entryOf(producer);
+    if (entry === undefined || this.entryOf(consumer) === undefined || this.isEdited(producer)) return false;
+    const key = successKeyOf(entry, status);
+    const path = [...pathIn(producer), "responses", key];
+    const written = entry.responses?.[key] ?? { description: "" };
+    // A shared response is copied, as the link belongs to this operation only.
+    const response = "$ref" in written ? follow(this.document.toJS(), written) : written;
+    const { operationId: _, operationRef: __, ...inputs } = definition;
+    const links = { ...Object(response["links"]), [name]: { operationRef: pointerTo(pathIn(consumer)), ...inputs } };
+    this.document.setIn(path.slice(0, -1), this.nodeOf({ ...entry.responses, [key]: { ...response, links } }));
+    this.document.setIn([checksumsKey, producer], checksumOf(this.entryOf(producer)));
+    return true;
+  }
+
+  private entryOf(f: string): Entry | undefined {
+    return (this.document.getIn(pathIn(f)) as Node | undefined)?.toJS(this.document);
+  }
+
+  private nodeOf(value: object): Node {
+    const node = this.document.createNode(value, { aliasDuplicateObjects: false });
     // A field takes one line.
     visit(node, {
       Map(_, map) {
@@ -169,8 +215,7 @@ export class LearnedDocument {
         list.flow = list.items.every(isScalar);
       },
     });
-    this.document.setIn(pathIn(f), node);
-    this.document.setIn([checksumsKey, f], checksumOf(entry));
+    return node;
   }
 
   /** What the entries that are copied from another document refer to. */

@@ -183,8 +183,8 @@ export class Explorer {
         const learner = new Learner(client, this.operations);
         const [ann, bob] = signInAs === undefined ? [] : [signInAs(client, 0), signInAs(client, 1)];
         // Most operations that name a user are meant for another than the sender.
-        for (const { request, response } of [...(ann?.exchanges ?? []), ...(bob?.exchanges ?? [])].filter(isOk))
-          for (const data of [request.body ?? request.form, response?.body]) learner.pool.add(data, "user", undefined, 0.45);
+        for (const exchange of [...(ann?.exchanges ?? []), ...(bob?.exchanges ?? [])].filter(isOk))
+          for (const part of ["request", "response"] as const) learner.pool.add(exchange, part, "user", undefined, 0.45);
         if (ann !== undefined) [learner.session, learner.isSignedIn] = [ann.session, true];
         learner.signUp = login?.steps.find(({ purpose }) => purpose === "sign-up")?.operation;
         const gateStatus = (): number =>

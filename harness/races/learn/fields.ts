@@ -2,6 +2,7 @@
 
 import { isRecord } from "../call.ts";
 import { wordsOf } from "../names.ts";
+import type { LinkedValue } from "../requests/links.ts";
 import { type Schema, type Slot, typeOf } from "../requests/openapi.ts";
 import { isPassword as isPasswordSlot, listedValues, numbersFor, textFor } from "../requests/values.ts";
 import type { Place } from "./observe/tracking.ts";
@@ -28,6 +29,8 @@ export interface Field {
   choice: Choice;
   /** What a validator or a document says about it. Its type is then never changed. */
   stated?: Schema;
+  /** What the links of a document give it. */
+  links?: readonly LinkedValue[];
   isRequired: boolean;
   /** The app listed its keys when it was sent as an empty object, so it may hold fields that are not read by name. */
   isListed?: boolean;
@@ -202,6 +205,15 @@ export function state(field: Field, given: Schema, isRequired: boolean, root = g
     const needed = schema.required?.includes(key) === true || field.place[0] === "path";
     if (own?.readOnly !== true && (needed || field.place.length < 4)) state(childOf(field, key), own, needed, root);
   }
+}
+
+/** Makes the values that a document's links give to a field its first choices. */
+export function applyLinks(field: Field, values: readonly LinkedValue[]): void {
+  field.links = values;
+  const constants = values.flatMap((one) => (one.from === "constant" ? [constant(one.value)] : []));
+  const needsLink = constants.length < values.length && field.choice.kind !== "link";
+  field.choices = [...(needsLink ? links(1, true) : []), ...constants, ...field.choices];
+  field.choice = field.choices[0]!;
 }
 
 /** The value of a generated choice. Different values of `nth` give different texts. */

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
 import { type Lesson, learn, type Setting } from "./testing/learning.ts";
 import { accounts, accountTables, pg, serverFiles } from "./testing/servers.ts";
@@ -15,9 +16,12 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(project, { recursive: true }));
 
-function learnFrom(files: Record<string, string>, setting: Setting = {}): Promise<Lesson> {
+/** Also checks that whatever learning reports as working works in a run. */
+async function learnFrom(files: Record<string, string>, setting: Setting = {}): Promise<Lesson> {
   writeFiles(project, files);
-  return learn(project, { document: "../openapi.json", ...setting });
+  const lesson = await learn(project, { document: "../openapi.json", ...setting });
+  expect(await lesson.lost()).toEqual([]);
+  return lesson;
 }
 
 /** The scenario's own survey must get every operation to succeed with what was learned, also with other random values. */
@@ -174,6 +178,49 @@ describe("bodies", () => {
       undefined,
       [expect.stringMatching(/no routes were found.*`flows` in scenarios\/app\.app\.ts/)],
     ]);
+  });
+});
+
+describe("links", () => {
+  const tables = "CREATE TABLE carts (id TEXT PRIMARY KEY, paid INTEGER DEFAULT 0); CREATE TABLE payments (cart TEXT)";
+  const shop = {
+    "POST /carts": `return [201, (await query("INSERT INTO carts (id) VALUES ($1) RETURNING id", randomUUID()))[0]];`,
+    "POST /payments": `if (typeof body.basket !== "string") return [400, { error: "basket must be a string" }];
+      const [cart] = await query("SELECT paid FROM carts WHERE id = $1", body.basket);
+      if (cart === undefined) return [404, { error: "basket not found" }];
+      if (cart.paid) return [409, { error: "already paid" }];
+      await query("INSERT INTO payments (cart) VALUES ($1)", body.basket);
+      await query("UPDATE carts SET paid = 1 WHERE id = $1", body.basket);
+      return [201, { paid: true }];`,
+  };
+  const linksOf = ({ text }: Lesson): unknown =>
+    Object.values<{ links?: object }>(parse(text).paths["/carts"].post.responses)[0]!.links;
+  const basket = { operationRef: "#/paths/~1payments/post", requestBody: { basket: "$response.body#/id" } };
+
+  it("finds the race behind an id that has another name, and changes nothing in a second init", async () => {
+    const lesson = await learnFrom(serverFiles(shop, tables));
+    expect(linksOf(lesson)).toEqual({ "post-payments.basket": basket });
+    expect((await lesson.run(1)).coverage?.findings).toBe(1);
+    expect((await learn(project, { document: "../openapi.json" })).files).toEqual([]);
+  });
+
+  it("writes a file for a link that the project's document lacks, and keeps the document's own links", async () => {
+    const schema = { type: "object", required: ["basket"], properties: { basket: { type: "string" } } };
+    const own = { operationId: "show", parameters: { id: "$response.body#/id" } };
+    const paths = {
+      "/carts": { post: { responses: { 201: { description: "", links: { own } } } } },
+      "/carts/{id}": { get: { operationId: "show", responses: {} } },
+      "/payments": { post: { requestBody: { content: { "application/json": { schema } } }, responses: {} } },
+    };
+    const handlers = { ...shop, "GET /carts/{id}": `return [200, await query("SELECT * FROM carts WHERE id = $1", id)];` };
+    const lesson = await learnFrom({
+      ...serverFiles(handlers, tables),
+      "openapi.json": JSON.stringify({ openapi: "3.1.0", paths }),
+    });
+    expect(linksOf(lesson)).toEqual({
+      own: { operationRef: "#/paths/~1carts~1%7Bid%7D/get", parameters: own.parameters },
+      "post-payments.basket": basket,
+    });
   });
 });
 

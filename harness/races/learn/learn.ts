@@ -13,6 +13,7 @@ import { type Client, Host, isDenied } from "./client.ts";
 import { entryOf, LearnedDocument, lineOf, originalEntry } from "./document.ts";
 import { Explorer, listOperations } from "./explore.ts";
 import { generated, isIdentity, isLeaf, isPassword, omit, unlinked } from "./fields.ts";
+import { definitionOf, expressionOf, type FoundLink, foundLinksOf, nameOf } from "./links.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
 import { fieldsOf, isRead, type Operation, sentFieldsOf } from "./operation.ts";
 import { stuckWrites } from "./stuck.ts";
@@ -43,6 +44,8 @@ export interface Learned {
   /** What was learned, and what is still needed, the most blocking first. An item may have several lines. */
   readonly found: readonly string[];
   readonly needed: readonly string[];
+  /** The operations that count as working in `found`, such as "POST /orders". */
+  readonly working?: readonly string[];
   /** Nothing was learned, because the app or its document could not be loaded. */
   readonly hasFailed?: boolean;
   /** Whether a write that does not work got a 5xx or no response. */
@@ -138,10 +141,16 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     (one.outcome === "works"
       ? one.documented === undefined || isCorrected(one)
       : !isDenied(one.last) && (one.outcome === "refused" || one.documented === undefined));
-  const writesFile = before !== undefined || api === undefined || tested.some(addsToDocument);
   const listed = existing.filter((one) =>
     inLogin.includes(one) ? !needsLogin : !isRead(one) || one.documented !== undefined || isUsefulRead(one, existing),
   );
+  const links = listed
+    .filter((one) => !inLogin.includes(one))
+    .flatMap((one) => foundLinksOf(one, listed, host.hasDatabase))
+    // Runs have their own rules for the values of accounts, which give each user another user's id.
+    .filter(({ producer, isGuessable }) => !isGuessable || !login?.steps.some(({ operation }) => operation === producer));
+  const writesFile =
+    before !== undefined || api === undefined || tested.some(addsToDocument) || links.some(({ isGuessable }) => !isGuessable);
   const entryFor = (one: Operation): object => {
     const isAsDocumented =
       one.documented !== undefined &&
@@ -153,16 +162,25 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
       entryOf(inLogin.includes(one) ? asLogIn(one, login!) : one)
     );
   };
+  const unwritten: FoundLink[] = [];
   if (writesFile) {
     if (before === undefined) document.setComponents(Object(api?.document).components);
-    for (const one of listed)
-      if (
+    const updated = listed.filter(
+      (one) =>
         before === undefined ||
         one.documented === undefined ||
         document.wasStuck(one.f) ||
-        (one.outcome === "works" && addsToDocument(one))
-      )
-        document.set(one.f, entryFor(one));
+        (one.outcome === "works" && addsToDocument(one)),
+    );
+    for (const one of updated) document.set(one.f, entryFor(one));
+    // The project's own links name their targets by an operationId or a path that the copy may not have.
+    if (before === undefined) for (const link of api?.links ?? []) document.setLink(link);
+    for (const link of links.filter(({ consumer, isGuessable }) => !isGuessable || updated.includes(consumer))) {
+      const { status } = link.origin.exchange;
+      const ends = { producer: link.producer.f, consumer: link.consumer.f };
+      const isWritten = document.setLink({ ...ends, status: String(status), name: nameOf(link), definition: definitionOf(link) });
+      if (!isWritten && !link.isGuessable) unwritten.push(link);
+    }
   }
   const text = writesFile ? String(document) : undefined;
   if (text !== undefined && text !== before) writeFileSync(join(project, file), text);
@@ -188,6 +206,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
       ),
     ],
+    working: tested.filter(isWorking).map(({ f }) => f),
     hasServerErrors: tested.some(
       (one) =>
         !isRead(one) && one.outcome !== "works" && one.last !== undefined && (one.last.status >= 500 || one.last.status === 0),
@@ -195,6 +214,10 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     needed: [
       ...(explorer.cutShort === undefined ? [] : [`learning ended early: ${explorer.cutShort}`]),
       ...stuckWrites(tested, hasLogin || login !== undefined, { appFile: `${folder}/${name}.app.ts`, inDocument }),
+      ...unwritten.map(
+        ({ producer, consumer, input, origin }) =>
+          `${consumer.f} needs a link from ${producer.f}, which you have edited\nedit ${inDocument(producer, undefined)}: add a link that gives ${input.path.join(".")} the value ${expressionOf(origin)} (docs/guides/api-races.md#links)`,
+      ),
     ],
   };
 }
@@ -245,10 +268,11 @@ function asLogIn(operation: Operation, { steps }: Login): Operation {
   return rest;
 }
 
+const isWorking = ({ outcome, skipped }: Operation): boolean => outcome === "works" && skipped === undefined;
+
 function summaryOf(operations: readonly Operation[], hasDatabase: boolean): string {
   const [reads, writes] = [operations.filter(isRead), operations.filter((one) => !isRead(one))];
-  const working = (all: readonly Operation[]): number =>
-    all.filter(({ outcome, skipped }) => outcome === "works" && skipped === undefined).length;
+  const working = (all: readonly Operation[]): number => all.filter(isWorking).length;
   const effect = hasDatabase ? "changed a store" : "succeeded (the app uses no database, so only their status was checked)";
   return `requests: ${working(writes)} of ${count(writes.length, "write")} ${effect}, and ${working(reads)} of ${count(reads.length, "read")} succeeded`;
 }

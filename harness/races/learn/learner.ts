@@ -67,9 +67,9 @@ export class Learner {
     const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
     if (this.outcomeOf(operation, exchange) !== "refused" && !isDeletion(operation) && !hasProbes) {
       const [noun, source] = [nounOfOperation(operation), isRead(operation) ? undefined : operation];
-      this.pool.add(request.body ?? request.form, noun, source, -0.2);
-      this.pool.add(exchange.response?.body, noun, source);
-      this.pool.add({ id: /([^/?]+)\/?$/.exec(exchange.response?.headers?.["location"] ?? "")?.[1] }, noun, source, 0);
+      this.pool.add(exchange, "request", noun, source, -0.2, linked);
+      this.pool.add(exchange, "response", noun, source, undefined, linked);
+      this.pool.add(exchange, "location", noun, source, 0);
     }
     return { ...exchange, values, linked };
   }

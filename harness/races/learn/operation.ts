@@ -3,11 +3,13 @@
 import { isRead as isReadByName } from "../call.ts";
 import type { HttpRequest } from "../http.ts";
 import { nounOf, nounOfPath, wordsOf } from "../names.ts";
+import type { Input } from "../requests/links.ts";
 import type { Endpoint, Schema, Slot } from "../requests/openapi.ts";
 import type { Exchange } from "./client.ts";
 import {
   activeChildren,
   activeFields,
+  applyLinks,
   type Choice,
   childOf,
   descendants,
@@ -71,6 +73,10 @@ export function fieldAt({ roots }: Operation, [root, ...keys]: Place): Field | u
   return keys.reduce<Field | undefined>((field, key) => field?.children.get(key), roots[root as Slot["in"]]);
 }
 
+export function inputOf({ place: [root, ...keys] }: Field): Input {
+  return { in: root as Input["in"], path: keys.map((key) => (key === "0" ? 0 : key)) };
+}
+
 export function newOperation(method: string, path: string): Operation {
   const roots = { path: rootField("path"), query: rootField("query"), header: rootField("header"), body: rootField("body") };
   for (const [, name] of path.matchAll(/\{([^}]+)\}/g)) childOf(roots.path, name!);
@@ -121,6 +127,10 @@ export function operationOfEndpoint(endpoint: Endpoint): Operation {
     const slots = endpoint.slots.filter((slot) => slot.in === root.place[0] && slot.path.length > 0);
     if (slots.length > 0) state(root, schemaOfSlots(slots, 0), true);
   }
+  for (const { in: root, path: keys, links } of endpoint.slots) {
+    const field = links && fieldAt(operation, [root, ...keys.map(String)]);
+    if (field !== undefined && keys.length > 0) applyLinks(field, links!);
+  }
   return operation;
 }
 
@@ -162,7 +172,8 @@ export function linkOf(operation: Operation, field: Field, choice: Choice, pool:
   const fitting = pool
     .candidates(field, context, choice.isExact)
     .filter(({ value }) => (type !== "integer" && type !== "number") || /^\d+$/.test(String(value)));
-  return fitting[choice.rank];
+  const selected = field.links && pool.selectedBy(field.links);
+  return (selected === undefined ? fitting : [selected, ...fitting.filter(({ value }) => value !== selected.value)])[choice.rank];
 }
 
 export interface Built {

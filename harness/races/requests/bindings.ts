@@ -3,16 +3,27 @@
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
 import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Added, BuildContext, Request, RequestTemplate, SequenceBuilder, Thing } from "./builder.ts";
+import type { LinkedValue } from "./links.ts";
 import type { Endpoint, Slot } from "./openapi.ts";
-import { hasNoun, type Kind, kindOf, type Offer } from "./outputs.ts";
+import { hasNoun, type Kind, kindOf, type Offer, typeOfOffer } from "./outputs.ts";
 import { isNumeric, isPassword, listedValues, nearestAllowed, numbersFor, slotType, textFor } from "./values.ts";
 
 /** Where values of one kind can be had. */
-export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & { readonly type: string } & (
+export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & {
+  readonly type: string;
+  /** The text that a link puts before and after the value. */
+  readonly affixes?: readonly [string, string];
+} & (
     | { readonly from: "answer"; readonly template: RequestTemplate; readonly place: string; readonly skips?: number }
-    | { readonly from: "request"; readonly template: RequestTemplate }
+    | { readonly from: "request"; readonly template: RequestTemplate; readonly slot?: number }
     /** The app has these from the start. With a recipe, they differ from run to run, and are the places in that read's answer. */
-    | { readonly from: "start"; readonly values: readonly unknown[]; readonly template?: RequestTemplate }
+    | {
+        readonly from: "start";
+        readonly values: readonly unknown[];
+        readonly template?: RequestTemplate;
+        /** The read that showed them, and their place without indexes. */
+        readonly shownBy: { readonly f: string; readonly place: string };
+      }
   );
 
 /** "word": a text that differs from request to request. "usual": the example, or a value that stays the same. */
@@ -24,6 +35,8 @@ export type Source =
 /** What is known of the app while ways are tried. */
 export interface Knowledge {
   readonly supplies: readonly Supply[];
+  /** By `keyOfLink`: the supplies of the links whose producers have succeeded. */
+  readonly linked: ReadonlyMap<string, readonly Supply[]>;
   /** The nouns of the things that paths name. */
   readonly nouns: ReadonlySet<string>;
   /** Amounts in the app's first answers and in the examples. */
@@ -69,7 +82,45 @@ function scoreOf(endpoint: Endpoint, slot: Slot, supply: Supply, nouns: Readonly
   return field === "id" && !nouns.has(supply.noun) && supply.from === "answer" ? 2 : 0;
 }
 
-function sourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: Knowledge): Source[] {
+export const keyOfLink = (link: LinkedValue): string => JSON.stringify(link);
+export const withoutIndexes = (place: string): string => place.replace(/\.\d+/g, "");
+
+/** The sources that the document's links name come first. Guesses follow, in case those fail. */
+function sourcesOf(endpoint: Endpoint, slot: Slot, knowledge: Knowledge): Source[] {
+  const linked = (slot.links ?? []).flatMap((link) => linkedSourcesOf(link, knowledge));
+  const guessed = guessedSourcesOf(endpoint, slot, knowledge);
+  return [...new Set(linked), ...guessed.filter((source) => !linked.includes(source))];
+}
+
+function linkedSourcesOf(link: LinkedValue, { supplies, linked }: Knowledge): readonly Source[] {
+  if (link.from === "constant") return [{ from: "list", value: link.value }];
+  // A link to a list that the app has from the start stands for any of its items.
+  const initial = supplies.filter(
+    (one) =>
+      one.from === "start" &&
+      link.from === "response" &&
+      link.affixes === undefined &&
+      one.shownBy.f === link.producer &&
+      one.shownBy.place === withoutIndexes(link.place),
+  );
+  return initial.length > 0 ? initial : (linked.get(keyOfLink(link)) ?? []);
+}
+
+/** The producers that a slot of the endpoint waits for, because none of its links has a source yet. */
+export function awaitedProducersOf({ f, slots }: Endpoint, knowledge: Knowledge): string[] {
+  return slots
+    .flatMap(({ links = [] }) => (links.some((link) => linkedSourcesOf(link, knowledge).length > 0) ? [] : links))
+    .flatMap((link) => (link.from === "constant" || link.producer === f ? [] : [link.producer]));
+}
+
+/** Whether the search would try this output for a slot of the operation `f` without a link. */
+export function isGuessable(f: string, slot: Slot, offer: Offer, nouns: ReadonlySet<string>): boolean {
+  const template = { f: "" } as RequestTemplate;
+  const supply: Supply = { ...offer, type: typeOfOffer(offer), from: "answer", template };
+  return guessedSourcesOf({ f, slots: [slot], answers: {} }, slot, { supplies: [supply], nouns }).includes(supply);
+}
+
+function guessedSourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: Pick<Knowledge, "supplies" | "nouns">): Source[] {
   const [word, usual] = [{ from: "word" }, { from: "usual" }] as const;
   if (listedValues(slot) !== undefined || isPassword(slot) || slotType(slot) === "object") return [usual];
   if (isIdempotencyKey(slot.name)) return [word];
@@ -181,6 +232,8 @@ export function templateOf(
   knowledge: Knowledge,
   base?: RequestTemplate,
 ): Bindings {
+  const isLinked = ({ place }: Offer): boolean =>
+    endpoint.outputs?.some((link) => link.from === "response" && link.place === place) === true;
   const template: Bindings = {
     ...(base && { base }),
     f: endpoint.f,
@@ -192,7 +245,7 @@ export function templateOf(
     make: (buildContext) => requestOf(endpoint, valuesOf(endpoint, bindings, buildContext, knowledge), bindings),
     shows: (id) =>
       (isRead(endpoint) ? [] : template.offers)
-        .filter((offer) => isIdName(offer.field) && !offer.isForeign && !/\.[1-9]/.test(offer.place))
+        .filter((offer) => (isIdName(offer.field) || isLinked(offer)) && !offer.isForeign && !/\.[1-9]/.test(offer.place))
         .flatMap(({ noun, aliases, field, place }) =>
           [noun, ...aliases].map((one) => ({ noun: one, field, value: referenceTo(id, place) })),
         ),
@@ -202,7 +255,7 @@ export function templateOf(
 }
 
 function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext: BuildContext, knowledge: Knowledge): unknown[] {
-  const { pick, fields, isReversed } = buildContext;
+  const { fields, isReversed } = buildContext;
   const optional = endpoint.slots.filter((slot, i) => slot.in === "body" && !slot.isRequired && bindings[i]!.from !== "nowhere");
   const left = fields === undefined || optional.length < 2 ? [] : fields === "first" ? optional.slice(1) : optional.slice(0, 1);
   return endpoint.slots.map((slot, i) => {
@@ -211,19 +264,32 @@ function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext:
     if (source.from === "list") return source.value;
     if (!isSupply(source)) return ownValue(slot, source.from, buildContext, knowledge);
     const mayBeContent =
-      slot.in === "body" && source.type === "string" && !usualKeys.test(source.field) && !isIdName(source.field);
+      slot.in === "body" &&
+      slot.links === undefined &&
+      source.type === "string" &&
+      !usualKeys.test(source.field) &&
+      !isIdName(source.field);
     if (buildContext.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", buildContext, knowledge);
     // Two slots with one source, such as "from" and "to", get different things.
     const nth = bindings.filter(
       (other, j) => (isReversed === true ? j > i : j < i) && other === source && endpoint.slots[j]!.name !== slot.name,
     ).length;
-    if (source.from === "answer")
-      return referenceTo(buildContext.use(source.template, nth + (source.skips ?? 0)).id, source.place);
-    if (source.from === "request")
-      return buildContext.use(source.template, nth).things.findLast(({ field }) => field === source.field)?.value;
-    const value = source.values[(pick + nth) % source.values.length];
-    return source.template === undefined ? value : referenceTo(buildContext.use(source.template, 0).id, String(value));
+    return withAffixes(source, suppliedValue(source, nth, buildContext));
   });
+}
+
+const withAffixes = (source: Source, value: unknown): unknown =>
+  isSupply(source) && source.affixes !== undefined && value !== undefined ? source.affixes.join(String(value)) : value;
+
+function suppliedValue(supply: Supply, nth: number, buildContext: BuildContext): unknown {
+  if (supply.from === "answer") return referenceTo(buildContext.use(supply.template, nth + (supply.skips ?? 0)).id, supply.place);
+  if (supply.from === "request") {
+    const isWanted = ({ field, slot }: Thing): boolean =>
+      supply.slot === undefined ? field === supply.field : slot === supply.slot;
+    return buildContext.use(supply.template, nth).things.findLast(isWanted)?.value;
+  }
+  const value = supply.values[(buildContext.pick + nth) % supply.values.length];
+  return supply.template === undefined ? value : referenceTo(buildContext.use(supply.template, 0).id, String(value));
 }
 
 /** Whether a number in this slot is an amount, which may be varied. */
@@ -252,7 +318,11 @@ function ownValue(
 }
 
 function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: readonly Source[]): Request {
-  const inUrl = (value: unknown): string => (/^\{\{o\d/.test(String(value)) ? String(value) : encodeURIComponent(String(value)));
+  const inUrl = (value: unknown): string =>
+    String(value)
+      .split(/(\{\{o\d[^{}]*\}\})/)
+      .map((part, i) => (i % 2 === 1 ? part : encodeURIComponent(part)))
+      .join("");
   let url = pathOf(endpoint).replace(/#.*/, "");
   const [query, things]: [string[], Thing[]] = [[], []];
   const headers: Record<string, string> = {};
@@ -264,8 +334,8 @@ function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: rea
     else if (slot.in === "query") query.push(`${encodeURIComponent(slot.name)}=${inUrl(value)}`);
     else if (slot.in === "header") headers[slot.name.toLowerCase()] = String(value);
     else setAt(holder, ["body", ...slot.path], value);
-    const { noun, field } = isSupply(source) ? source : kindOfSlot(endpoint, slot);
-    things.push({ noun, field, value }, { ...kindOfSlot(endpoint, slot), value });
+    const { noun, field } = isSupply(source) && source.affixes === undefined ? source : kindOfSlot(endpoint, slot);
+    things.push({ noun, field, value }, { ...kindOfSlot(endpoint, slot), value, ...(endpoint.outputs && { slot: i }) });
   }
   const payload =
     typeof endpoint.body !== "string"
@@ -303,15 +373,27 @@ function looksOf(
   let rows: unknown[][] = [[]];
   for (const [i, slot] of endpoint.slots.entries()) {
     const source = bindings[i]!;
-    const kinds = [kindOfSlot(endpoint, slot), ...(isSupply(source) ? [source] : [])];
+    const kinds = !isSupply(source)
+      ? [kindOfSlot(endpoint, slot)]
+      : source.affixes
+        ? [source]
+        : [kindOfSlot(endpoint, slot), source];
     const named = things.filter((thing) =>
       kinds.some(({ noun, field }) => thing.field === field && (thing.noun === noun || !isIdName(field))),
     );
     const own =
       source.from === "start" && source.template === undefined ? [source.values[builder.pick % source.values.length]] : [];
-    const fallback = isSupply(source) ? own : [ownValue(slot, "usual", { word: 0 }, knowledge)];
+    const fallback = isSupply(source)
+      ? own
+      : source.from === "list"
+        ? [source.value]
+        : [ownValue(slot, "usual", { word: 0 }, knowledge)];
     const values =
-      source.from === "nowhere" ? [undefined] : named.length > 0 ? [...new Set(named.map(({ value }) => value))] : fallback;
+      source.from === "nowhere"
+        ? [undefined]
+        : named.length > 0
+          ? [...new Set(named.map(({ value }) => withAffixes(source, value)))]
+          : fallback;
     rows = rows.flatMap((row) => values.map((value) => [...row, value])).slice(0, mostLooks);
   }
   return rows.map((row) => requestOf(endpoint, row, bindings).call);

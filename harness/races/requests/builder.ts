@@ -34,6 +34,8 @@ export interface Thing {
   readonly noun: string;
   readonly field: string;
   readonly value: unknown;
+  /** The index of the slot that carried it, where a link may select it. */
+  readonly slot?: number;
 }
 
 /** What decides the values of a request that are not taken from another. */

@@ -72,6 +72,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   };
   const read = yield* readApi(reruns);
   if (typeof read === "string") notes.push(read);
+  else notes.push(...(read?.notes ?? []));
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
   if (!runner.can.seeInside) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);

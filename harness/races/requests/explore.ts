@@ -3,6 +3,7 @@
 import { isRead, isServerError, pathOf } from "../call.ts";
 import type { Experiment } from "../runner/runner.ts";
 import {
+  awaitedProducersOf,
   type Bindings,
   bindingChoicesOf,
   hasLiteralId,
@@ -16,7 +17,7 @@ import {
 import { dependsOn, type RequestTemplate, SequenceBuilder } from "./builder.ts";
 import type { Endpoint } from "./openapi.ts";
 import { offersOf } from "./outputs.ts";
-import { noteStart, type OpenKnowledge, suppliesOf } from "./producers.ts";
+import { addProducer, noteStart, type OpenKnowledge } from "./producers.ts";
 import { activityOf, hasEffect, type Trial, type Trials } from "./trials.ts";
 
 export interface Explored {
@@ -65,7 +66,7 @@ export function* explore(
   const keep = (trial: Trial): void => {
     const template = trial.added.template as Bindings;
     template.offers = offersOf(template.f, trial.answer!, template.endpoint.title);
-    if (templatesFor(template.endpoint).length === 0) knowledge.supplies.push(...suppliesOf(template));
+    if (templatesFor(template.endpoint).length === 0) addProducer(knowledge, template);
     successes.push(trial);
   };
 
@@ -153,6 +154,8 @@ export function* explore(
 
   for (const trial of known) keep(trial);
   const hasNoParameters = ({ slots }: Endpoint): boolean => slots.every((slot) => slot.in !== "path");
+  const isWaiting = (endpoint: Endpoint): boolean =>
+    awaitedProducersOf(endpoint, knowledge).some((producer) => endpoints.some(({ f }) => f === producer));
   const reads = endpoints.filter(isRead);
   for (const endpoint of reads.filter(hasNoParameters)) {
     const [bindings] = bindingChoicesOf(endpoint, knowledge);
@@ -161,17 +164,19 @@ export function* explore(
     builder.send(templateOf(endpoint, bindings!, knowledge), undefined);
     const open = yield* trials.send(builder);
     if (open.succeeded) noteStart(knowledge, offersOf(endpoint.f, open.answer!, endpoint.title), open.added.template, true);
-    if ((yield* learn(endpoint, [bindings!], false)) && !open.succeeded)
+    if (!isWaiting(endpoint) && (yield* learn(endpoint, [bindings!], false)) && !open.succeeded)
       noteStart(knowledge, templates().at(-1)!.offers, templates().at(-1)!, false);
   }
   const writes = endpoints.filter((one) => !isRead(one)).sort((a, b) => rankOf(a) - rankOf(b));
   const isDeletion = ({ f }: Endpoint): boolean => f.startsWith("DELETE ");
   const inOrder = [...writes.filter((one) => !isDeletion(one)), ...reads, ...writes.filter(isDeletion)];
-  // An id from an example is the last resort: it may name a thing by chance.
-  for (const allowsLiterals of [false, true]) {
+  // At first an operation waits for the producers of its links. An id from an example is the last resort: it may fit by chance.
+  for (const phase of endpoints.some(isWaiting) ? ["links", "guesses", "literals"] : ["guesses", "literals"]) {
+    const allowsLiterals = phase === "literals";
     for (let pass = 0, count = -1; pass < maxPasses && successes.length > count; pass++) {
       count = successes.length;
       for (const endpoint of inOrder.filter((one) => templatesFor(one).length === 0)) {
+        if (phase === "links" && isWaiting(endpoint)) continue;
         const bindingChoices = bindingChoicesOf(endpoint, knowledge).filter(
           (bindings) => allowsLiterals || !hasLiteralId(endpoint, bindings),
         );

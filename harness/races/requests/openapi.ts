@@ -2,6 +2,16 @@
 
 import { upgrade } from "@scalar/openapi-upgrader";
 import { isIdempotencyKey, isRecord } from "../call.ts";
+import {
+  type DocumentedOperation,
+  isSameInput,
+  type Link,
+  type LinkedInput,
+  type LinkedValue,
+  readLinks,
+  stepsOfPointer,
+  valuesFor,
+} from "./links.ts";
 
 /** The subset of JSON Schema that is used to generate values. */
 export interface Schema {
@@ -42,6 +52,8 @@ export interface Slot {
   readonly schema: Schema;
   readonly isRequired: boolean;
   readonly example?: unknown;
+  /** The values that the document's links give it. Absent if there are none. */
+  readonly links?: readonly LinkedValue[];
 }
 
 export interface Endpoint {
@@ -54,9 +66,14 @@ export interface Endpoint {
   readonly answers: Readonly<Record<string, Schema>>;
   /** The schema name of the successful response. */
   readonly title?: string;
+  /** The values that links take from this operation. Absent if there are none. */
+  readonly outputs?: readonly LinkedValue[];
 }
 
 export interface Api {
+  readonly links: readonly Link[];
+  /** About the links that cannot be followed. */
+  readonly notes: readonly string[];
   readonly endpoints: readonly Endpoint[];
   /** The API key headers of the security schemes, except Authorization. */
   readonly keyHeaders: readonly string[];
@@ -99,7 +116,7 @@ export function readOpenApi(data: unknown, base?: string): Api {
   if (typeof copy["openapi"] === "number") copy["openapi"] = copy["openapi"].toFixed(1);
   const documentPrefix = serverPathOf(copy["servers"]) ?? serverPathOf([{ url: copy["basePath"] }])!;
   const document = upgradeDocument(copy);
-  const endpoints = Object.entries(nodeOf(document["paths"])).flatMap(([key, raw]) => {
+  const operations = Object.entries(nodeOf(document["paths"])).flatMap(([key, raw]): DocumentedOperation[] => {
     if (key.startsWith("x-")) return [];
     const path = key.replace(/^\/?/, "/");
     const item = Object.fromEntries(Object.entries(follow(document, raw)).map(([name, part]) => [name.toLowerCase(), part]));
@@ -110,12 +127,34 @@ export function readOpenApi(data: unknown, base?: string): Api {
         const prefix =
           base?.replace(/\/+$/, "") ?? serverPathOf(operation["servers"]) ?? serverPathOf(item["servers"]) ?? documentPrefix;
         const fullPath = base === undefined && path.startsWith(`${prefix}/`) ? path : prefix + path;
-        return endpointOf(document, `${method.toUpperCase()} ${fullPath.replace(/(?<=\/):(\w+)/g, "{$1}")}`, item, operation);
+        const f = `${method.toUpperCase()} ${fullPath.replace(/(?<=\/):(\w+)/g, "{$1}")}`;
+        const parameters = [...listOf(item["parameters"]), ...listOf(operation["parameters"])].map((one) =>
+          follow(document, one),
+        );
+        return { f, key, operation, parameters };
       });
   });
+  const { links, notes } = readLinks(operations, (value) => follow(document, value));
+  const endpoints = withOutputs(
+    operations.map((one) =>
+      endpointOf(
+        document,
+        one,
+        links.flatMap(({ consumer, inputs }) => (consumer === one.f ? inputs : [])),
+      ),
+    ),
+  );
   const schemes = Object.values(nodeOf(nodeOf(document["components"])["securitySchemes"])).map((one) => follow(document, one));
   const keyHeaders = schemes.flatMap((one) => (one["in"] === "header" ? [String(one["name"]).toLowerCase()] : []));
-  return { endpoints, keyHeaders: keyHeaders.filter((name) => name !== "authorization"), document };
+  return { endpoints, links, notes, keyHeaders: keyHeaders.filter((name) => name !== "authorization"), document };
+}
+
+function withOutputs(endpoints: readonly Endpoint[]): Endpoint[] {
+  const values = endpoints.flatMap(({ slots }) => slots.flatMap(({ links = [] }) => links));
+  return endpoints.map((endpoint) => {
+    const outputs = values.filter((value) => value.from !== "constant" && value.producer === endpoint.f);
+    return outputs.length === 0 ? endpoint : { ...endpoint, outputs };
+  });
 }
 
 function upgradeDocument(document: Record<string, unknown>): Node {
@@ -163,16 +202,11 @@ export function follow(document: Node, value: unknown): Node {
   let node = nodeOf(value);
   for (let hops = 0; typeof node["$ref"] === "string" && hops < 20; hops++) {
     const { $ref, ...siblings } = node;
-    const steps = String($ref)
-      .split("/")
-      .slice(1)
-      .map((step) => percentDecode(step).replaceAll("~1", "/").replaceAll("~0", "~"));
+    const steps = stepsOfPointer(String($ref));
     node = { ...nodeOf(steps.reduce<unknown>((at, step) => (Object(at) as Node)[step], document)), ...siblings };
   }
   return node;
 }
-
-const percentDecode = (step: string): string => step.replace(/%[0-7][\da-f]/gi, decodeURIComponent);
 
 /** A cache by schema and depth. Without it, schemas that refer to each other take exponential time. */
 const flattened = new WeakMap<object, Schema[]>();
@@ -230,8 +264,11 @@ function exampleOf(document: Node, { example, examples, ...rest }: Node): unknow
   return follow(document, Object.values(nodeOf(examples))[0])["value"] ?? rest["x-example"];
 }
 
-function endpointOf(document: Node, f: string, item: Node, operation: Node): Endpoint {
-  const raw = [...listOf(item["parameters"]), ...listOf(operation["parameters"])].map((one) => follow(document, one));
+function endpointOf(
+  document: Node,
+  { f, operation, parameters: raw }: DocumentedOperation,
+  linked: readonly LinkedInput[],
+): Endpoint {
   // Generated documents often leave out the parameters of the path.
   const inPath = [...f.matchAll(/\{([^}]+)\}/g)].map(([, name]): Node => ({ in: "path", name }));
   const parameters = new Map([...inPath, ...raw].map((one) => [`${one["in"]} ${one["name"]}`, one]));
@@ -240,7 +277,8 @@ function endpointOf(document: Node, f: string, item: Node, operation: Node): End
     const [location, name] = [parameter["in"], String(parameter["name"])];
     const isRequired = location === "path" || parameter["required"] === true;
     if (location !== "path" && location !== "query" && location !== "header") continue;
-    if (location === "path" ? !f.includes(`{${name}}`) : !(isRequired || isIdempotencyKey(name))) continue;
+    const isLinked = linked.some((input) => isSameInput(input, { in: location, path: [name] }));
+    if (location === "path" ? !f.includes(`{${name}}`) : !(isRequired || isLinked || isIdempotencyKey(name))) continue;
     if (location === "header" && /^(?:authorization|content-type|accept|cookie)$/i.test(name)) continue;
     const parameterSchema = flatten(document, parameter["schema"]);
     const schema = typeOf(parameterSchema) === "array" ? flatten(document, parameterSchema.items) : parameterSchema;
@@ -257,9 +295,10 @@ function endpointOf(document: Node, f: string, item: Node, operation: Node): End
     content.find(([one]) => encodingOf(one) !== undefined) ??
     content[0] ??
     [];
-  const body = type === undefined || f.startsWith("GET ") ? undefined : (encodingOf(type) ?? { unsupported: type });
+  const implied = linked.some((input) => input.in === "body") ? "body" : undefined;
+  const body = f.startsWith("GET ") ? undefined : type === undefined ? implied : (encodingOf(type) ?? { unsupported: type });
   const given = exampleOf(document, nodeOf(media));
-  if (typeof body === "string")
+  if (typeof body === "string" && type !== undefined)
     addFields(document, slots, nodeOf(media)["schema"], body === "body" ? parseJsonExample(given) : given, [], true);
   const responses = Object.entries(nodeOf(operation["responses"])).flatMap(([status, response]) => {
     const json = Object.entries(nodeOf(follow(document, response)["content"])).find(([one]) => one.includes("json"));
@@ -268,7 +307,30 @@ function endpointOf(document: Node, f: string, item: Node, operation: Node): End
   });
   const success = responses.find(([status]) => status.startsWith("2"))?.[1];
   const title = (success?.items ?? success)?.$ref?.split("/").at(-1);
-  return { f, slots, ...(body && { body }), answers: Object.fromEntries(responses), ...(title && { title }) };
+  const sendable = linked.filter((input) => input.in !== "body" || typeof body === "string");
+  return {
+    f,
+    slots: withLinks(slots, sendable),
+    ...(body && { body }),
+    answers: Object.fromEntries(responses),
+    ...(title && { title }),
+  };
+}
+
+/** Gives each slot its links, and adds a slot for each linked field of the body that the schema lacks. */
+function withLinks(documented: readonly Slot[], linked: readonly LinkedInput[]): Slot[] {
+  let slots = [...documented];
+  for (const input of linked) {
+    if (input.in !== "body" || slots.some((slot) => valuesFor(slot, [input]).length > 0)) continue;
+    const { path } = input;
+    // An object without documented fields is one slot, which its linked fields replace.
+    slots = slots.filter((slot) => !isSameInput(slot, { in: "body", path: path.slice(0, slot.path.length) }));
+    slots.push({ in: "body", path, name: path.findLast((step) => typeof step === "string") ?? "", schema: {}, isRequired: true });
+  }
+  return slots.map((slot) => {
+    const links = valuesFor(slot, linked);
+    return links.length === 0 ? slot : { ...slot, links };
+  });
 }
 
 /** JSON examples are often written as strings. */

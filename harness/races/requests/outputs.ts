@@ -67,6 +67,8 @@ export function offersOf(f: string, answer: ApiResponse, title = ""): Offer[] {
   return all;
 }
 
+export const typeOfOffer = ({ value }: Offer): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
+
 export const hasNoun = ({ noun, aliases }: Pick<Offer, "noun" | "aliases">, wanted: string): boolean =>
   noun === wanted || aliases.includes(wanted);
 

@@ -4,10 +4,13 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { learnProject } from "../../../cli/init/learn-project.ts";
+import { rerunsOf } from "../../../run/reruns.ts";
 import type { TracedRun } from "../../../run/run.ts";
-import { runTraced } from "../../../run/simulate.ts";
+import { record, runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
 import { prepareFile, writeFiles } from "../../../worlds/app/testing/project.ts";
+import { discoverRequests } from "../../requests/discovery.ts";
+import { ScriptedRunner } from "../../runner/scripted-runner.ts";
 import type { Learned } from "../learn.ts";
 
 export interface Setting {
@@ -29,6 +32,8 @@ export interface Lesson extends Learned {
   bodyOf(f: string): unknown;
   /** Runs the scenario that uses what was learned. */
   run(seed: number): Promise<TracedRun>;
+  /** The operations that learning reported as working and that the scenario's discovery cannot send, each with the reason. */
+  lost(): Promise<string[]>;
 }
 
 export async function learn(
@@ -48,19 +53,31 @@ export async function learn(
     ),
   );
   let prepared: ReturnType<typeof prepareFile> | undefined;
+  const prepare = (): ReturnType<typeof prepareFile> => {
+    const workload = { api: { openapi: learned.openapi, skip: learned.skip } };
+    writeFiles(project, {
+      "scenarios/app.app.ts": appText(learned.fields),
+      "scenarios/app.yaml": JSON.stringify({ app: "./app.app.ts", clients: 3, workload, check: ["as-if-serial"] }),
+    });
+    prepared ??= prepareFile(join(project, "scenarios/app.yaml"));
+    return prepared;
+  };
   return {
     ...learned,
+    async lost() {
+      const { working = [] } = learned;
+      if (working.length === 0) return [];
+      const reruns = rerunsOf(await prepare(), record);
+      const runner = new ScriptedRunner(reruns);
+      const { known, unreached } = await inMacrotask(() => runner.run(discoverRequests(runner, reruns)));
+      const missing = working.filter((f) => !known.some(({ template }) => template.f === f));
+      return missing.map((f) => `${f}: ${unreached.get(f) ?? "it is not in the document"}`);
+    },
     text,
     operations: [...entries.keys()].sort(),
     bodyOf: (f) => Object(Object.values(entries.get(f)?.requestBody.content ?? {})[0]).schema,
     async run(seed) {
-      const workload = { api: { openapi: learned.openapi, skip: learned.skip } };
-      writeFiles(project, {
-        "scenarios/app.app.ts": appText(learned.fields),
-        "scenarios/app.yaml": JSON.stringify({ app: "./app.app.ts", clients: 3, workload, check: ["as-if-serial"] }),
-      });
-      prepared ??= prepareFile(join(project, "scenarios/app.yaml"));
-      const ready = await prepared;
+      const ready = await prepare();
       return inMacrotask(() => runTraced(ready, seed, { sites: false }));
     },
   };

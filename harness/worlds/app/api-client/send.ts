@@ -1,7 +1,7 @@
 /** Sends one HTTP request of the workload `api` from a client's process, and returns the response as plain data. */
 
 import type * as Http from "node:http";
-import { type ApiResponse, type HttpRequest, hiddenFieldsOf } from "../../../races/http.ts";
+import { type ApiResponse, type HttpRequest, hiddenFieldsOf, isKeptHeader } from "../../../races/http.ts";
 import type { ClientProcess } from "./client-process.ts";
 import { handleRoleRequest } from "./role-requests.ts";
 
@@ -11,7 +11,6 @@ export interface Address {
   readonly signal: AbortSignal;
 }
 
-const keptHeaders = /^(?:location|etag|authorization)$|token|(?:^|-)(?:session|key)(?:-|$)/;
 const longestText = 200_000;
 
 /** The whole response, for a flow. */
@@ -72,7 +71,7 @@ function payloadOf({ body, form, text }: HttpRequest): [type?: string | undefine
 
 function exchangeOf({ statusCode = 0, headers, rawHeaders }: Http.IncomingMessage, raw: Buffer): Exchange {
   const kept = [
-    ...Object.entries(headers).filter(([name, value]) => keptHeaders.test(name) && typeof value === "string"),
+    ...Object.entries(headers).filter(([name, value]) => isKeptHeader(name) && typeof value === "string"),
     ...(headers["content-type"]?.includes("html") === true ? hiddenFieldsOf(raw.toString()) : []),
   ];
   const cookies = headers["set-cookie"];
