@@ -1,5 +1,7 @@
 /** What the name and the look of a value say about it. Names only help to fill in requests; no verdict depends on one. */
 
+import pluralize from "pluralize";
+
 /** "orderItemId" and "order_item_id" are both order, item, id. */
 export function wordsOf(name: string): string[] {
   return name
@@ -9,17 +11,24 @@ export function wordsOf(name: string): string[] {
     .filter((word) => word !== "");
 }
 
-export function singular(word: string): string {
-  if (/(?:ss|us|is)$/.test(word)) return word;
-  if (/(?:mov|cook|calor)ies$/.test(word)) return word.slice(0, -1);
-  return word
-    .replace(/ies$/, "y")
-    .replace(/(ss|x|ch|sh|status)es$/, "$1")
-    .replace(/(?<!s)s$/, "");
+// pluralize would give "cooky", "calory" and "cach".
+pluralize.addSingularRule(/(cookie|calorie|cache)s$/i, "$1");
+
+/** pluralize tries dozens of patterns for a word, and the search asks for the same few words all the time. */
+const singulars = new Map<string, string>();
+const maxSingulars = 10_000;
+
+function singular(word: string): string {
+  if (singulars.size >= maxSingulars) singulars.clear();
+  if (!singulars.has(word)) singulars.set(word, pluralize.singular(word));
+  return singulars.get(word)!;
 }
 
 /** "order-items" is "orderitem". */
-export const nounOf = (name: string): string => singular(wordsOf(name).join(""));
+export function nounOf(name: string): string {
+  const words = wordsOf(name);
+  return words.slice(0, -1).join("") + singular(words.at(-1) ?? "");
+}
 
 /** The noun of the last part of a path that is no parameter. */
 export function nounOfPath(path: string): string {

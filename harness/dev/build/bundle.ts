@@ -15,6 +15,7 @@ const external = ["esbuild", "libpg-query", "pino", "vitest"];
 const lazy: Readonly<Record<string, string>> = {
   pino: "pino",
   tinyglobby: "globSync",
+  "tough-cookie": "Cookie.parse",
   "@prometheus-io/lezer-promql": "parser.parse",
 };
 

@@ -10,8 +10,10 @@ import type { Statement, TraceRecord } from "../../sim/model/trace.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
 import { tableOfKey } from "../../worlds/app/probe/activities.ts";
 import { isRecord } from "../call.ts";
+import { storeCookies } from "../cookies.ts";
 import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../http.ts";
 import { wordOf } from "../requests/values.ts";
+import { rateLimitWaitsUs } from "../retries.ts";
 import { fieldsNamedIn, messagesOf } from "./messages.ts";
 import type { RawRoute } from "./observe/adapter.ts";
 import { Observer } from "./observe/observer.ts";
@@ -43,8 +45,6 @@ export const isDenied = ({ status }: Pick<Exchange, "status">): boolean => statu
 
 const pauseUs = 30_000;
 const quietUs = 500_000;
-/** The usual windows of rate limits. */
-const rateLimitWaitsUs = [2e6, 61e6, 15 * 60e6, 60 * 60e6];
 /** A wait ends after so many events, as an app that polls makes virtual time costly. */
 const mostEventsOfWait = 50_000;
 
@@ -137,7 +137,7 @@ export class Client {
       readonly grants?: Session["headers"];
     };
     const session = { ...newSession(), headers: grants };
-    for (const { answer } of exchanges) keepCookies(session, answer);
+    for (const { answer } of exchanges) storeCookies(session.cookies, answer.cookies);
     const unobserved = { observation: emptyObservation(), statements: [], changed: [], errors: [] };
     return {
       session,
@@ -180,7 +180,7 @@ export class Client {
       driver.wait(answer?.status === 202 ? 2 * quietUs : pauseUs);
       return answer;
     });
-    keepCookies(session, response);
+    storeCookies(session.cookies, response?.cookies);
     const records = this.newRecords();
     const statements = statementsIn(records);
     const isIdle = host.hasDatabase && statements.length === 0;
@@ -200,14 +200,6 @@ export class Client {
     this.position += records.length;
     this.host.hasDatabase ||= records.some(({ kind }) => kind === "statement");
     return records;
-  }
-}
-
-function keepCookies(session: Session, response: ApiResponse | undefined): void {
-  for (const [pair = ""] of (response?.cookies ?? []).map((line) => line.split(";"))) {
-    const name = pair.split("=")[0]!;
-    if (pair === `${name}=`) session.cookies.delete(name);
-    else session.cookies.set(name, pair);
   }
 }
 

@@ -2,13 +2,12 @@
 
 import type { RunDriver } from "../../check/checkers/reruns.ts";
 import { type ApiResponse, isRead } from "../call.ts";
+import { finalWaitsUs } from "../retries.ts";
 import type { Execution } from "./sequence.ts";
 import { type Outcome, type PlannedRequest, responseIn, type Session } from "./session.ts";
 
 /** An app that polls makes a long wait costly, so the wait ends after this many events. */
 const maxEventsOfWait = 30_000;
-/** How long a client waits before each retry of a final request: after a 429, and after a 5xx. */
-const waitsUs = { limited: [1_000_000, 10_000_000, 61_000_000], failed: [250_000, 1_000_000] } as const;
 
 export interface Ending {
   /** How much longer than the scenario says the app may settle. */
@@ -59,7 +58,7 @@ export function finish(
 /** Retries a request once its user has logged in again, after a 429, and if it is a read that fails. */
 export function sendFinal(session: Session, planned: PlannedRequest, mayExpire: boolean): Outcome {
   const { driver } = session;
-  const left = { limited: affordable(driver, waitsUs.limited), failed: [...waitsUs.failed] };
+  const left = { limited: affordable(driver, finalWaitsUs.rateLimited), failed: [...finalWaitsUs.serverError] };
   const untilUs = driver.nowUs + driver.settleUs;
   let mayRenew = mayExpire;
   for (;;) {
@@ -72,7 +71,7 @@ export function sendFinal(session: Session, planned: PlannedRequest, mayExpire: 
     } else if (status === 429) waitUs = left.limited.shift();
     else if (!isRead(planned.call)) return outcome;
     else if (status >= 500) waitUs = left.failed.shift();
-    else if (outcome === "silent" && driver.nowUs < untilUs) waitUs = waitsUs.failed[0];
+    else if (outcome === "silent" && driver.nowUs < untilUs) waitUs = finalWaitsUs.serverError[0];
     if (waitUs === undefined) return outcome;
     driver.wait(waitUs);
   }

@@ -4,14 +4,13 @@ import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { RunDriver } from "../../check/checkers/reruns.ts";
 import { type ApiResponse, isSuccess } from "../call.ts";
+import { shortRateLimitWaitsUs } from "../retries.ts";
 import { type Settings, staleForUs } from "../settings.ts";
 import { affordable, finish } from "./final-requests.ts";
 import { type Action, attemptsIn, type Execution, type ExecutionOptions, type RequestSequence } from "./sequence.ts";
 import { type PlannedRequest, responseIn, Session, type SessionState } from "./session.ts";
 
 const pauseUs = 500_000;
-/** How long a client waits before each retry of a request that got 429 or 503. */
-const retryWaitsUs = [2_000_000, 61_000_000];
 const longerWaitUs = 3_300_000;
 const clockShiftUs = 187_013_000;
 /** An older state is not used again, since its tokens and reservations may have expired. */
@@ -125,7 +124,7 @@ export class RunningApp {
       driver.pause(driver.settleUs);
     } else {
       let answer = responseIn(session.send(action));
-      for (const waitUs of action.mayBeRefused === true ? [] : affordable(driver, retryWaitsUs)) {
+      for (const waitUs of action.mayBeRefused === true ? [] : affordable(driver, shortRateLimitWaitsUs)) {
         if (answer?.status !== 429 && answer?.status !== 503) break;
         driver.wait(waitUs);
         answer = responseIn(session.send(action));

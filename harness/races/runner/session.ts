@@ -5,6 +5,7 @@ import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { PlannedOperation, RunDriver } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type ApiResponse, type Call, filledIn, isSuccess } from "../call.ts";
+import { storeCookies } from "../cookies.ts";
 import { type Command, withCookies } from "../http.ts";
 import type { Settings } from "../settings.ts";
 
@@ -157,12 +158,7 @@ export class Session {
     if (!this.answers.has(id) || !isSuccess(this.answers.get(id))) this.answers.set(id, answer);
     if (ignoresCookies === true || call.group !== undefined) return;
     const user = this.userOf(call);
-    for (const line of answer.cookies ?? []) {
-      const pair = line.split(";")[0]!;
-      const name = pair.split("=")[0]!;
-      if (pair === `${name}=`) user.cookies.delete(name);
-      else user.cookies.set(name, pair);
-    }
+    storeCookies(user.cookies, answer.cookies);
     if (!isSuccess(answer)) return;
     const granted = filledIn({ headers: call.grants ?? {} }, (other) => (other === "o0" ? answer : this.answers.get(other)));
     user.headers = { ...user.headers, ...granted?.headers };

@@ -1,5 +1,6 @@
 /** What a client does for an operation of the workload `api`: it sends a request, or runs a flow and records what that sends. */
 
+import { storeCookies } from "../../../races/cookies.ts";
 import { hasGraphqlErrors } from "../../../races/graphql.ts";
 import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../../../races/http.ts";
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
@@ -78,8 +79,7 @@ async function record(
     const request = await sentOf(new Request(new URL(path, "http://app"), init));
     const headers = withCookies({ ...visitor.headers, ...request.headers }, visitor.cookies);
     const response = await ask(proc, { ...request, headers }, address);
-    for (const [pair] of (response.cookies ?? []).map((line) => line.split(";")))
-      visitor.cookies.set(pair!.split("=")[0]!, pair!);
+    storeCookies(visitor.cookies, response.cookies);
     exchanges.push({ request, answer: withoutRaw(response) });
     const pairs = response.rawHeaders.flatMap((name, i, raw): [string, string][] => (i % 2 === 0 ? [[name, raw[i + 1]!]] : []));
     return new Response(response.raw.length === 0 ? null : new Uint8Array(response.raw), {
