@@ -1,4 +1,4 @@
-/** An HTTP request of the workload `api` and its answer, as a history holds them. */
+/** An HTTP request of the workload `api` and its response, as a history holds them. */
 
 /** A request has at most one of `body` (JSON), `form` and `text`. */
 export interface HttpRequest {
@@ -43,7 +43,7 @@ export function withCookies(
   return { ...(cookie !== "" && { cookie }), ...headers, ...(echoed && { "x-xsrf-token": echoed.get("XSRF-TOKEN")! }) };
 }
 
-/** The tokens against forged requests in a page's forms and its head, each as one of an answer's `headers`. */
+/** The CSRF tokens in a page's forms and its head, each as one of a response's `headers`. */
 export function hiddenFieldsOf(page: string): [name: string, value: string][] {
   return [...page.matchAll(/<(?:input|meta)\b[^<>]*>/gi)].flatMap(([tag]): [string, string][] => {
     const name = /\bname=["']?([\w-]*(?:csrf|xsrf|token)[\w-]*)/i.exec(tag)?.[1];

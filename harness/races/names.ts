@@ -53,7 +53,7 @@ export function isTimeNumber(value: number): boolean {
   return (value > 1.7e9 && value < 2.1e9) || (value > 1.7e12 && value < 2.1e12);
 }
 
-/** The text without times, and without what looks drawn at random. A JSON web token counts as a time, as it holds one. */
+/** The text without times, and without what looks random. A JSON web token counts as a time, as it holds one. */
 export const withoutVolatile = (text: string): string => text.replace(time, "<time>").replace(token, "<token>");
 
 export const looksVolatile = (value: unknown): boolean =>

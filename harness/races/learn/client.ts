@@ -46,7 +46,7 @@ export const isDenied = ({ status }: Pick<Exchange, "status">): boolean => statu
 const pauseUs = 30_000;
 const quietUs = 500_000;
 /** A wait ends after so many events, as an app that polls makes virtual time costly. */
-const mostEventsOfWait = 50_000;
+const maxEventsOfWait = 50_000;
 
 /** Starts the app as often as needed. What it learns about the app's stores outlasts a run. */
 export class Host {
@@ -161,7 +161,7 @@ export class Client {
 
   wait(forUs: number): void {
     const { driver } = this;
-    const [untilUs, lastEvent] = [driver.nowUs + forUs, driver.events + mostEventsOfWait];
+    const [untilUs, lastEvent] = [driver.nowUs + forUs, driver.events + maxEventsOfWait];
     while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1e6, untilUs - driver.nowUs));
   }
 

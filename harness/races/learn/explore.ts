@@ -1,4 +1,4 @@
-/** The course of learning: operations are listed, tried without a session, and then learned in rounds as a signed-in user. */
+/** The phases of learning: operations are listed, tried without a session, and then learned in rounds as a signed-in user. */
 
 import type { Endpoint } from "../requests/openapi.ts";
 import { AccountFinder, checksPassword, hasPassword, type Resources } from "./account/find.ts";
@@ -19,7 +19,7 @@ import {
   sentFieldsOf,
 } from "./operation.ts";
 
-const most = { rounds: 3, restarts: 12, seconds: 180 };
+const limits = { rounds: 3, restarts: 12, seconds: 180 };
 
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
 const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
@@ -94,7 +94,7 @@ export class Explorer {
       if (this.login !== undefined) this.progress("signed in");
     }
     const working = (): number => this.operations.filter(({ outcome }) => outcome === "works").length;
-    for (let round = 0, before = -1; round < most.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
+    for (let round = 0, before = -1; round < limits.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
       before = round === 0 ? -1 : working();
       const ordinary = this.login;
       await this.round(true, ownLogin, round === 0 ? finder : undefined);
@@ -136,8 +136,8 @@ export class Explorer {
       });
       if (isDone) return;
       if (stop !== undefined && current !== undefined) current.skipped = `it ended the run: ${stop}`;
-      if (current === undefined || ++this.restarts > most.restarts) {
-        this.cutShort = stop ?? `the app had to be started again ${most.restarts} times`;
+      if (current === undefined || ++this.restarts > limits.restarts) {
+        this.cutShort = stop ?? `the app had to be started again ${limits.restarts} times`;
         return;
       }
     }
@@ -146,7 +146,7 @@ export class Explorer {
   /** Past the limit, what is known is only repeated. The time is that of the CPU, so that a busy machine learns as much. */
   private hasTime(): boolean {
     const { user, system } = process.cpuUsage(this.began);
-    if (user + system > most.seconds * 1e6) this.cutShort ??= `it had taken ${most.seconds} s; run init again to continue`;
+    if (user + system > limits.seconds * 1e6) this.cutShort ??= `it had taken ${limits.seconds} s; run init again to continue`;
     return this.cutShort === undefined;
   }
 

@@ -80,7 +80,7 @@ export const isAmount = ({ name }: Field): boolean =>
 /** Fields that a schema often lists although the server fills them in. */
 export const isServerOwned = ({ name }: Pick<Field, "name">): boolean =>
   /^(?:id|uuid|slug|(?:created|updated|deleted) (?:at|on|by)|.+ count)$/.test(phrase(name));
-/** Middleware looks for these in every request, and refuses a made-up one. */
+/** Middleware looks for these in every request, and refuses a generated one. */
 export const isCredential = ({ name }: Field): boolean =>
   /^(?:(?:api|access|auth)[_-]?(?:key|token)|token|_method|_?csrf.*)$/i.test(name);
 export const isLeaf = ({ choice }: Field): boolean => choice.kind !== "object" && choice.kind !== "array";

@@ -25,7 +25,7 @@ import { Pool } from "./pool.ts";
 import { applyObservation, Repair } from "./repair.ts";
 
 /** How many requests one search may send. */
-const mostTries = 24;
+const maxAttempts = 24;
 /** The first words are the names of the test users. */
 const firstWord = 3;
 
@@ -130,7 +130,7 @@ export class Learner {
       operation.last = repeated;
       return;
     }
-    let best = this.search(operation, isAsBefore ? mostTries / 3 : mostTries);
+    let best = this.search(operation, isAsBefore ? maxAttempts / 3 : maxAttempts);
     const again = (change: () => boolean): void => {
       if (isAsBefore || this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status))
         return;
@@ -170,13 +170,13 @@ export class Learner {
     );
   }
 
-  private search(operation: Operation, limit = mostTries): Best {
+  private search(operation: Operation, limit = maxAttempts): Best {
     const repair = this.repairOf(operation);
     const signatures = new Set<string>();
     let best: Best | undefined;
     /** The request from which single changes are tried. */
     let base: (Best & { readonly guessed: readonly Field[] }) | undefined;
-    for (let tries = 0; tries < (isRead(operation) ? mostTries / 3 : limit); tries++) {
+    for (let tries = 0; tries < (isRead(operation) ? maxAttempts / 3 : limit); tries++) {
       const choices = choicesOf(operation);
       const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
       let attempt = this.send(operation, true);
@@ -193,7 +193,7 @@ export class Learner {
       // An empty object in place of a text may have spoiled the thing that it was written to.
       if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, 0);
       // The app has read further fields in a request that worked. They are worth a few more tries.
-      if (outcome === "works" && !hasProbes) tries = Math.max(tries, mostTries - 8);
+      if (outcome === "works" && !hasProbes) tries = Math.max(tries, maxAttempts - 8);
       if (applyObservation(operation, attempt)) {
         if (operation.method !== "POST") spareAccount(operation);
         base = undefined;

@@ -5,7 +5,7 @@ import { array, type Choice, childOf, type Field, isCredential, isLeaf, isPasswo
 import { choicesAskedIn, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
 import { fieldAt, fieldsOf, isGraphql, type Operation, sentFieldsOf } from "./operation.ts";
 
-const mostFields = 60;
+const maxFields = 60;
 const deepest = 5;
 
 export function choose(field: Field, choice: Choice): void {
@@ -22,7 +22,7 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
   let isChanged = probes.length > 0;
   for (const { place, schema } of schemas) {
     const field = fieldAt(operation, place);
-    if (field === undefined || place[0] === "header" || field.children.size > mostFields) continue;
+    if (field === undefined || place[0] === "header" || field.children.size > maxFields) continue;
     const before = [...field.children.values()].filter(({ stated }) => stated !== undefined).length;
     if (before > 0) continue;
     // Validators check what the handler has added, too, so a field that it only read is not lost.
@@ -31,7 +31,7 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
   }
   for (const place of reads) {
     const parent = place[0] === "header" ? undefined : fieldAt(operation, place.slice(0, -1));
-    if (parent === undefined || place.length > deepest || fieldsOf(operation).length > mostFields) continue;
+    if (parent === undefined || place.length > deepest || fieldsOf(operation).length > maxFields) continue;
     if (parent.choice.kind === "probe") choose(parent, object);
     if (parent.children.has(place.at(-1)!)) continue;
     const field = childOf(parent, place.at(-1)!);

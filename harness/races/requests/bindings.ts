@@ -1,4 +1,4 @@
-/** The ways to fill in an operation of a schema: for each slot, where its value may come from, the likeliest source first. */
+/** Binds the inputs of a documented operation: for each slot, where its value may come from, the likeliest source first. */
 
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
 import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
@@ -16,7 +16,7 @@ export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & {
 } & (
     | { readonly from: "answer"; readonly template: RequestTemplate; readonly place: string; readonly skips?: number }
     | { readonly from: "request"; readonly template: RequestTemplate; readonly slot?: number }
-    /** The app has these from the start. With a recipe, they differ from run to run, and are the places in that read's answer. */
+    /** The app has these from the start. With a template, they differ from run to run, and are the places in that read's response. */
     | {
         readonly from: "start";
         readonly values: readonly unknown[];
@@ -32,21 +32,21 @@ export type Source =
   | { readonly from: "word" | "usual" | "nowhere" }
   | { readonly from: "list"; readonly value: unknown };
 
-/** What is known of the app while ways are tried. */
+/** What is known of the app while bindings are tried. */
 export interface Knowledge {
   readonly supplies: readonly Supply[];
   /** By `keyOfLink`: the supplies of the links whose producers have succeeded. */
   readonly linked: ReadonlyMap<string, readonly Supply[]>;
   /** The nouns of the things that paths name. */
   readonly nouns: ReadonlySet<string>;
-  /** Amounts in the app's first answers and in the examples. */
+  /** Amounts in the app's first responses and in the examples. */
   readonly amounts: readonly number[];
 }
 
 const isSupply = (source: Source): source is Supply => "field" in source;
-const mostLinks = 3;
+const maxGuesses = 3;
 const maxBindingChoices = 10;
-const mostLooks = 6;
+const maxReads = 6;
 
 const prose =
   /^(?:name|username|title|email|mail|login|handle|nickname|text|description|body|note|content|message|comment|label|subject|url|bio|value)$/;
@@ -78,7 +78,7 @@ function scoreOf(endpoint: Endpoint, slot: Slot, supply: Supply, nouns: Readonly
   if (slot.in === "path" && isKey && hasNoun(supply, noun)) return 4 + own;
   if (supply.field !== "id" || supply.isForeign) return 0;
   if (words.some((word) => party.test(word))) return nouns.has(supply.noun) ? 5 : 3;
-  // An action such as POST /checkout answers with the id of a thing that has another name.
+  // An action such as POST /checkout responds with the id of a thing that has another name.
   return field === "id" && !nouns.has(supply.noun) && supply.from === "answer" ? 2 : 0;
 }
 
@@ -130,7 +130,7 @@ function guessedSourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: P
     .filter(({ score }) => score > 0);
   const links = fitting
     .sort((a, b) => b.score - a.score)
-    .slice(0, mostLinks)
+    .slice(0, maxGuesses)
     .map(({ supply }) => supply);
   const words = wordsOf(slot.name);
   const isOwnField = slot.in === "body" && noun === nounOfPath(pathOf(endpoint));
@@ -174,11 +174,11 @@ export function bindingChoicesOf(endpoint: Endpoint, knowledge: Knowledge): Sour
   return bindingChoices.slice(0, maxBindingChoices);
 }
 
-/** Which things a way works on: those that the app has from the start, or those that requests create. */
+/** Which resources the bindings use: those that the app has from the start, or those that requests create. */
 export const originOf = (bindings: readonly Source[]): string =>
   [...new Set(bindings.filter(isSupply).map(({ from }) => from === "start"))].sort().join();
 
-/** Whether the way names a thing by an example, and not by what the app has shown. */
+/** Whether the bindings name a resource by an example, and not by what the app has shown. */
 export function hasLiteralId({ slots }: Endpoint, bindings: readonly Source[]): boolean {
   return slots.some(
     (slot, i) =>
@@ -188,7 +188,7 @@ export function hasLiteralId({ slots }: Endpoint, bindings: readonly Source[]): 
   );
 }
 
-/** The way with each other value of the first fields whose values the schema lists. */
+/** The bindings with each other value of the first fields whose values the schema lists. */
 export function valueVariantsOf({ slots }: Endpoint, bindings: readonly Source[]): Source[][] {
   const listed = slots.flatMap((slot, i) => (bindings[i]!.from === "usual" && (listedValues(slot)?.length ?? 0) > 1 ? [i] : []));
   return listed.slice(0, 2).flatMap((i) =>
@@ -198,7 +198,7 @@ export function valueVariantsOf({ slots }: Endpoint, bindings: readonly Source[]
   );
 }
 
-/** The way with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */
+/** The bindings with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */
 export function otherTargetsOf(endpoint: Endpoint, bindings: readonly Source[], knowledge: Knowledge): Source[][] {
   const i = endpoint.slots.findLastIndex((slot) => slot.in === "path");
   const own = bindings[i];
@@ -222,7 +222,7 @@ export const hasBindings = (template: RequestTemplate): template is Bindings => 
 export interface Bindings extends RequestTemplate {
   readonly endpoint: Endpoint;
   readonly bindings: readonly Source[];
-  /** What its answer offered. */
+  /** The outputs of its response. */
   offers: readonly Offer[];
 }
 
@@ -361,7 +361,7 @@ function setAt(holder: object, [step, ...rest]: Slot["path"], value: unknown): v
   }
 }
 
-/** The read for each thing of its slots' kinds that the draft has touched, the latest first. */
+/** The read for each thing of its slots' kinds that the sequence has touched, the latest first. */
 function looksOf(
   endpoint: Endpoint,
   bindings: readonly Source[],
@@ -394,7 +394,7 @@ function looksOf(
         : named.length > 0
           ? [...new Set(named.map(({ value }) => withAffixes(source, value)))]
           : fallback;
-    rows = rows.flatMap((row) => values.map((value) => [...row, value])).slice(0, mostLooks);
+    rows = rows.flatMap((row) => values.map((value) => [...row, value])).slice(0, maxReads);
   }
   return rows.map((row) => requestOf(endpoint, row, bindings).call);
 }

@@ -1,9 +1,9 @@
-/** A list of requests in the making. Adding one adds what it needs first: its user's log-in, and the request that creates the thing in its path. */
+/** Builds a request sequence. Adding a request adds what it needs first: its user's log-in, and the request that creates the thing in its path. */
 
 import type { Call } from "../call.ts";
 import { wordOf } from "./values.ts";
 
-/** A way to send an operation. */
+/** A template for the requests of one operation. */
 export interface RequestTemplate {
   readonly f: string;
   /** The requests whose responses or values it uses. */
@@ -14,12 +14,12 @@ export interface RequestTemplate {
   buildsOnOthers?: boolean;
   /** It was recorded, and so has the same values every time. `context`: the writes that came before it then. */
   readonly recorded?: { readonly context: readonly RequestTemplate[] };
-  /** The recipe from which it differs only in a value. What it creates serves wherever that one's would. */
+  /** The template from which it differs only in a value. What it creates serves wherever that one's would. */
   readonly base?: RequestTemplate;
   make(buildContext: BuildContext): Request;
   /** The things that a successful request creates or names in its response. `id` is the request's. */
   shows?(id: string): readonly Thing[];
-  /** For a read: the requests that look at what the draft has touched, the latest first. `isEarly`: they do not follow its groups. */
+  /** For a read: the requests that look at what the sequence has touched, the latest first. `isEarly`: they do not follow its groups. */
   lookAt(builder: SequenceBuilder, user: string | undefined, isEarly: boolean): readonly Call[];
 }
 
@@ -56,7 +56,7 @@ export interface BuildContext extends Style {
   readonly user: string | undefined;
   /** Chooses among the things that the app has from the start. */
   readonly pick: number;
-  /** The nth request of this recipe, which is added if there is none. */
+  /** The nth request of this template, which is added if there is none. */
   use(template: RequestTemplate, nth: number): Added;
 }
 
@@ -71,7 +71,7 @@ export type LogIn = (builder: SequenceBuilder, nth: number) => void;
 
 export const users = [0, 1, 2].map(wordOf);
 
-/** Whether `recipe` is `other`, or needs it first. */
+/** Whether `template` is `other`, or needs it first. */
 export function dependsOn(template: RequestTemplate, other: RequestTemplate): boolean {
   return (
     (template.base ?? template) === (other.base ?? other) ||
@@ -90,10 +90,10 @@ export class SequenceBuilder {
   pick = 0;
   /** The style of the requests that are added because another needs them. */
   style: Omit<Style, "word"> = {};
-  /** Whether a user builds on what another user has made with this recipe. */
+  /** Whether a user builds on what another user has made with this template. */
   shares: (template: RequestTemplate) => boolean = () => false;
   /**
-   * When a request needs one thing of this recipe, this many are made at once, before later writes can make that impossible. Of three,
+   * When a request needs one thing of this template, this many are made at once, before later writes can make that impossible. Of three,
    * the middle one is used first.
    */
   several: { readonly template: RequestTemplate; readonly count: 2 | 3 } | undefined;
@@ -121,7 +121,7 @@ export class SequenceBuilder {
     return this.logIns.has(added);
   }
 
-  /** Adds the user's log-in, unless the draft has it. */
+  /** Adds the user's log-in, unless the sequence has it. */
   logIn(user: string | undefined): void {
     if (user === undefined || !users.includes(user) || this.known.has(user)) return;
     this.known.add(user);
@@ -133,7 +133,7 @@ export class SequenceBuilder {
     for (const added of all.slice(from)) this.logIns.add(added);
   }
 
-  /** Adds the writes that must come before the recipe. Returns the user who owns the things that it works on. */
+  /** Adds the writes that must come before the template. Returns the user who owns the things that it works on. */
   prepare(template: RequestTemplate, user: string | undefined): string | undefined {
     this.logIn(user);
     const owner = template.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
@@ -176,7 +176,7 @@ export class SequenceBuilder {
       const others = made.filter((one) => one.user !== user && this.logIns.has(one));
       const found = (this.shares(template) && others.length === 0 ? made : [...own, ...others])[nth];
       if (found !== undefined) return found;
-      // Where a request names other users, they are those of the draft.
+      // Where a request names other users, they are those of the sequence.
       const next = own.some((one) => this.logIns.has(one)) ? users.find((one) => !this.known.has(one)) : undefined;
       if (next !== undefined) this.logIn(next);
       else if (template === this.several?.template && own.length === 0) this.sendSeveral(template, user, this.several.count);

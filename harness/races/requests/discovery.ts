@@ -17,7 +17,7 @@ import { knowledgeOf } from "./producers.ts";
 import { type Takes, templatesOf, withAuthorization } from "./recorded.ts";
 import { activityOf, describeFailure, type Trial, Trials } from "./trials.ts";
 
-/** A recipe that has succeeded. */
+/** A template that has succeeded. */
 export interface WorkingRequest {
   readonly template: RequestTemplate;
   readonly activity: Activity;
@@ -42,7 +42,7 @@ export interface Discovery {
 const aboutTheServer =
   /^GET (?:\/[^/{]+){0,2}\/(?:_?health\w*|ready\w*|live\w*|metrics|ping|docs?(?:-json)?|openapi(?:\.\w+)?|swagger[\w.-]*)(?:\/\w+)?$/;
 
-/** The work that exploring may take, in the lab's unit: in all, and for each operation. */
+/** The work that exploring may take, in the unit of `AppRunner.cost`: in all, and for each operation. */
 const allowance = { base: 600, perOperation: 25 } as const;
 
 export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment<Discovery> {

@@ -21,7 +21,7 @@ import { addProducer, noteStart, type OpenKnowledge } from "./producers.ts";
 import { activityOf, hasEffect, type Trial, type Trials } from "./trials.ts";
 
 export interface Explored {
-  /** A trial for each recipe that succeeded. */
+  /** A trial for each template that succeeded. */
   readonly successes: readonly Trial[];
   /** By operation, for those that never succeeded: the most telling trial. One that the budget did not reach is missing. */
   readonly failures: ReadonlyMap<string, Trial>;
@@ -70,7 +70,7 @@ export function* explore(
     successes.push(trial);
   };
 
-  /** Tries the recipe in the states that other writes lead to: after each of them, after all of them, and on another user's things. */
+  /** Tries the template in the states that other writes lead to: after each of them, after all of them, and on another user's things. */
   function* attemptInOtherStates(template: Bindings, needsEffect = false): Experiment<Trial | undefined> {
     const related = relatedTo(template, templates());
     const together = templates().filter((one) => related.includes(one) && one.base === undefined && one.f !== template.f);
@@ -91,7 +91,7 @@ export function* explore(
     return undefined;
   }
 
-  /** Keeps the first of the ways that succeeds. */
+  /** Keeps the first choice of bindings that succeeds. */
   function* learn(
     endpoint: Endpoint,
     bindingChoices: readonly (readonly Source[])[],
@@ -121,7 +121,7 @@ export function* explore(
     return false;
   }
 
-  /** Further ways of a write that has succeeded: with each value that its schema lists, and on things of another origin. */
+  /** Further templates for a write that has succeeded: with each value that its schema lists, and on things of another origin. */
   function* vary(first: Bindings): Experiment<void> {
     const { endpoint, bindings } = first;
     for (const other of valueVariantsOf(endpoint, bindings)) {

@@ -69,7 +69,7 @@ function asSignedUp(endpoint: Endpoint, { added }: Trial, nameAs?: string): Sour
   });
 }
 
-/** Undefined if the schema shows no way that gives a token or a cookie. */
+/** Undefined if the schema has no operation that returns a token or a cookie. */
 export function* findLogin(api: Api, trials: Trials, knowledge: Knowledge): Experiment<Login | undefined> {
   const { endpoints } = api;
   const likeliest = (endpoint: Endpoint, count: number): Bindings[] =>

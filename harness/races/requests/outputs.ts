@@ -1,4 +1,4 @@
-/** The values in an answer that later requests can use, each with the kind of thing that it may name. */
+/** The values in a response that later requests can use, each with the kind of thing that it may name. */
 
 import { type ApiResponse, isRecord, pathOf, type Scalar, valueAt } from "../call.ts";
 import { inSteadyOrder, isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
@@ -15,7 +15,7 @@ export interface Offer extends Kind {
   readonly value: Scalar;
   /** Other nouns that it may have, such as the name of its schema. */
   readonly aliases: readonly string[];
-  /** It names a thing that the answer only refers to. */
+  /** It names a thing that the response only refers to. */
   readonly isForeign: boolean;
 }
 
@@ -56,7 +56,7 @@ export function offersOf(f: string, answer: ApiResponse, title = ""): Offer[] {
     }
   };
   walk(answer.body, "", "", noun, title === "" ? [] : [nounOf(title.replace(/(?:Dto|DTO|Response|Entity|Model)+$/, ""))], 0);
-  // An answer that is only a value is taken for an id.
+  // A response that is only a value is taken for an id.
   const all = offers.map((offer) => (offer.place === "" ? { ...offer, field: "id" } : offer));
   for (const [header, value] of Object.entries(answer.headers ?? {})) {
     const place = `:${header}`;

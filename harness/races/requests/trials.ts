@@ -6,7 +6,7 @@ import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { type Added, type LogIn, type RequestTemplate, SequenceBuilder, type Style } from "./builder.ts";
 
-/** What came of the last request of a draft. */
+/** The result of the last request of a sequence. */
 export interface Trial {
   readonly added: Added;
   readonly builder: SequenceBuilder;
@@ -50,7 +50,7 @@ export class Trials {
     this.runner = runner;
   }
 
-  /** Allows this much further work, in the lab's unit. */
+  /** Allows this much further work, in the unit of `AppRunner.cost`. */
   allow(cost: number): void {
     this.maxCost = this.runner.cost + cost;
   }
@@ -63,7 +63,7 @@ export class Trials {
     return new SequenceBuilder(this.logIn);
   }
 
-  /** Sends the requests of the draft until one fails. */
+  /** Sends the requests of the sequence until one fails. */
   *send(builder: SequenceBuilder): Experiment<Trial> {
     const actions = builder.all.map(({ id, call }) => ({ id, call }));
     const key = JSON.stringify(actions);
@@ -81,7 +81,7 @@ export class Trials {
     return yield* this.send(builder);
   }
 
-  /** Drops each of the writes before a successful recipe that it can do without, the last first. Returns the trial of what is left. */
+  /** Drops each of the writes before a successful template that it can do without, the last first. Returns the trial of what is left. */
   *minimize(template: RequestTemplate, trial: Trial): Experiment<Trial> {
     for (const dropped of template.after.toReversed()) {
       const { after } = template;

@@ -29,7 +29,7 @@ export function listedValues(slot: Slot): readonly unknown[] | undefined {
   return listed.length === 0 ? undefined : [...new Set([...(listed.includes(example) ? [example] : []), ...listed])];
 }
 
-/** The numbers that a slot may get, the usual one first. `seen`: numbers from the app's answers, such as a stock or a balance. */
+/** The numbers that a slot may get, the usual one first. `seen`: numbers from the app's responses, such as a stock or a balance. */
 export function numbersFor({ schema, example }: Slot, seen: readonly number[]): number[] {
   const step = schema.multipleOf ?? 1;
   const least =
@@ -98,7 +98,7 @@ function matching(pattern: RegExp, { minLength = 1, maxLength = 200 }: Schema, w
     const texts = fc.sample(fc.stringMatching(pattern, { size: "small" }), { seed: word + 1, numRuns: 30, unbiased: true });
     return texts.find((text) => text.length >= minLength && text.length <= maxLength);
   } catch {
-    // fast-check cannot draw from every pattern, such as one that looks ahead.
+    // fast-check cannot generate from every pattern, such as one that looks ahead.
     return undefined;
   }
 }

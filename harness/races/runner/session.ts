@@ -1,4 +1,4 @@
-/** The clients' side of one run: it fills in what requests take from earlier answers, and keeps each user's cookies and log-in. */
+/** The clients' side of one run: it fills in what requests take from earlier responses, and keeps each user's cookies and log-in. */
 
 import type { Preemption } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
@@ -10,7 +10,7 @@ import { type Command, withCookies } from "../http.ts";
 import type { Settings } from "../settings.ts";
 
 export interface PlannedRequest {
-  /** The id by which later requests refer to its answer. */
+  /** The id by which later requests refer to its response. */
   readonly id: string;
   readonly call: Call;
   /** Default: the first client. */
@@ -18,11 +18,11 @@ export interface PlannedRequest {
   readonly afterUs?: number;
   /** Instead of the one that the request's `server` chooses among those that listen. */
   readonly host?: NodeId;
-  /** Its answer changes no cookie and no log-in. */
+  /** Its response changes no cookie and no log-in. */
   readonly ignoresCookies?: boolean;
 }
 
-/** "unsent": an answer that it needs is missing. "silent": it got no answer. */
+/** "unsent": a response that it needs is missing. "silent": it got no response. */
 export type Outcome = ApiResponse | "unsent" | "silent";
 
 export const responseIn = (outcome: Outcome | undefined): ApiResponse | undefined =>
@@ -65,7 +65,7 @@ export class Session {
     this.port = port;
   }
 
-  /** Whether any request has had an answer. */
+  /** Whether any request has had a response. */
   get hasAnyResponse(): boolean {
     return this.answers.size > 0;
   }
@@ -115,7 +115,7 @@ export class Session {
     return this.sendAll([planned])[0]!;
   }
 
-  /** Logs the request's user in again. False if there is no way to, or it failed. */
+  /** Logs the request's user in again. False if the user has no log-in, or it failed. */
   renew(call: Call): boolean {
     const { login } = this.userOf(call);
     return login !== undefined && isSuccess(responseIn(this.send(login)));

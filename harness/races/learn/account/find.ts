@@ -165,7 +165,7 @@ export class AccountFinder {
     return this.logInSteps(undefined, (field) => (isPassword(field) ? password : identity));
   }
 
-  /** Ways to log in. `valueFor` gives the nth user's password, or the name or address for a field. */
+  /** Candidate log-ins. `valueFor` gives the nth user's password, or the name or address for a field. */
   private logInSteps(
     signUp: Operation | undefined,
     valueFor: (field: Field, nth: number, prefersEmail: boolean) => unknown,
@@ -220,7 +220,7 @@ export class AccountFinder {
     return [...new Map(steps.map((step) => [JSON.stringify(step.requests), step])).values()];
   }
 
-  /** Ways to use the mail that the first user got for signing up: following its link, or sending its token or code to an operation. */
+  /** Candidate uses of the mail that the first user got for signing up: following its link, or sending its token or code to an operation. */
   private verifications(client: Client, signUp: Step): Step[][] {
     const addresses = signUp.requests.map(({ body, form }) => /[\w.+-]+@[\w.-]+/.exec(JSON.stringify(body ?? form))?.[0]);
     for (const role of addresses[0] === undefined ? [] : this.resources.mailRoles) {

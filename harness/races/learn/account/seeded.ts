@@ -15,7 +15,7 @@ export interface Account {
   readonly source: string;
 }
 
-const mostAccounts = 8;
+const maxAccounts = 8;
 const ofServices = /DB|DATABASE|PG|POSTGRES|SQL|REDIS|MONGO|SMTP|(?:^|_)E?MAIL(?:ER)?_|AMQP|RABBIT|MINIO|S3/;
 
 function accountsInEnvironment(env: Readonly<Record<string, string>>): Account[] {
@@ -57,5 +57,5 @@ export function seededAccounts(base: ProjectFiles, env: Readonly<Record<string, 
   return [...distinct.values()]
     .reverse()
     .sort((a, b) => isAdmin(b) - isAdmin(a))
-    .slice(0, mostAccounts);
+    .slice(0, maxAccounts);
 }
