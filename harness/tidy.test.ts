@@ -88,6 +88,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "worlds",
     "check/checkers/recording.ts",
     "races/http.ts",
+    "races/cookies.ts",
     "races/graphql.ts",
     "races/harm.ts",
     "check/checkers/instruments.ts",

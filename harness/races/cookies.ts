@@ -2,8 +2,8 @@
 
 import { Cookie } from "tough-cookie";
 
-/** A server removes a cookie with an expiry date such as 1970. Later dates are ignored, so that no clock decides. */
-const removedBeforeMs = Date.UTC(2020, 0);
+/** A server removes a cookie with an expiry date such as 1970. Dates after 2001 are ignored, so that no clock decides. */
+const removedBeforeMs = 1e12;
 
 /** Applies the Set-Cookie headers of a response. `cookies` maps each name to its "name=value". */
 export function storeCookies(cookies: Map<string, string>, setCookieHeaders: readonly string[] = []): void {
