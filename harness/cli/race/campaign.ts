@@ -74,6 +74,7 @@ function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number):
     otherSeeds: [],
     fromTest: {
       test: `${testName(race.test)} (${other ?? variation})`,
+      routes: [...new Set([race.route, race.partner?.route ?? race.route])].map(nameOf).join(" with "),
       folder: `${campaignName}-${fileNameOf(finding)}`,
       raceFile: raceFileText({ ...invocation, race }),
     },

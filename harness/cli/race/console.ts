@@ -29,7 +29,7 @@ const indent = "    ";
 
 function findingLines(reported: ReportedRun, setting: Setting): string[] {
   const { paint, out, width = usualWidth } = setting;
-  const { violation, signature, fromTest } = reported.failure!;
+  const { violation, fromTest } = reported.failure!;
   const inner = width - indent.length;
   const lines = [
     ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
@@ -39,7 +39,7 @@ function findingLines(reported: ReportedRun, setting: Setting): string[] {
     `replay    ${paint("cyan", replayOf(reported, out))}`,
     `report    ${inFolder(out, reported.folder, "report.html")}`,
   ];
-  const title = paint("red", `\u2717 ${visible(signature)}: ${visible(violation.check)} is violated`);
+  const title = paint("red", `\u2717 ${visible(fromTest!.routes)}: ${visible(violation.check)} is violated`);
   return [title, "", ...lines.map((line) => line && indent + line), ""];
 }
 
@@ -71,7 +71,7 @@ export function consoleText(report: RaceReport, setting: Setting): string {
       ),
     ],
     [
-      coverageSentence(result),
+      ...(result.tests.count + result.coverage.operations.length === 0 ? [] : [coverageSentence(result)]),
       ...summary.lists.flatMap(({ title, items }) => [`${title}:`, ...listed(items, "  ")]),
       ...listed(summary.notes, "note: "),
       ...missingLines(setting),

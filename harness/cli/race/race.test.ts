@@ -148,6 +148,11 @@ describe("race", () => {
     expect(read("reports/tests.log")).toBe("5 passing\n");
   });
 
+  it("names both routes of a race, since either may have the bug", async () => {
+    const finding = findingOf(pay, { race: { ...findingOf(pay).race, partner: { test, route: refund } } });
+    expect((await race({ findings: [finding] })).out).toContain(`${pay} with ${refund}: as-if-serial is violated`);
+  });
+
   it("passes with warnings, says what was not raced, and fails on request", async () => {
     const findings = [findingOf(pay, { severity: "extra-rows", tables: ["audit"] })];
     const result = { findings, uncalled: ["DELETE /users/{id}"], tests: { ...tests, disturbed: [test] } };

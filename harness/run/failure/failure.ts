@@ -45,8 +45,8 @@ export interface Failure {
   readonly otherSeeds: readonly number[];
   /** How many more there are. */
   readonly moreSeeds?: number;
-  /** From `seedquake race`: the test, the name of the report's folder, and the text of the file that repeats it. Its signature is its route. */
-  readonly fromTest?: { readonly test: string; readonly folder: string; readonly raceFile: string };
+  /** From `seedquake race`: the test, the routes that raced, the name of the report's folder, and the text of the file that repeats it. Its signature is its route. */
+  readonly fromTest?: { readonly test: string; readonly routes: string; readonly folder: string; readonly raceFile: string };
 }
 
 export interface FailureTask {
