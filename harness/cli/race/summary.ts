@@ -52,7 +52,7 @@ export function summaryOf(invocation: Invocation, { findings, coverage, uncalled
   const lists = [
     { title: "not raced", items: notRaced },
     { title: "raced without a verdict", items: unjudged },
-    { title: "write routes that no test calls", items: uncalled.map(nameOf) },
+    { title: "routes through which no test writes", items: uncalled.map(nameOf) },
     { title: "tests that the attempts disturbed (they pass without seedquake's requests)", items: tests.disturbed.map(testName) },
     { title: "tests that fail without any attempt too", items: tests.failing.map(testName) },
   ];

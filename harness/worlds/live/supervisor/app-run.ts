@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
+import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -293,7 +294,12 @@ export class AppRun {
 
   /** Nothing but PATH comes from our own environment, where real credentials and proxies may be. */
   private plainEnv(id: string, folder: string): Environment {
-    return { PATH: process.env["PATH"], HOME: folder, TMPDIR: join(folder, "tmp"), TZ: "UTC", HOSTNAME: id };
+    // With a new home folder, `go run` would download and compile everything at each start. A sandbox mounts the modules read-only.
+    const go = this.network && {
+      GOMODCACHE: process.env["GOMODCACHE"] ?? join(homedir(), "go/pkg/mod"),
+      GOCACHE: join(this.files.kept, "go-build"),
+    };
+    return { PATH: process.env["PATH"], HOME: folder, TMPDIR: join(folder, "tmp"), TZ: "UTC", HOSTNAME: id, ...go };
   }
 
   private underNode(id: string, folder: string, env: Environment): Environment {
