@@ -48,6 +48,7 @@ describe("the package", () => {
       ...entries.map(({ file }) => file),
       "dist/harness/index.d.ts",
       "dist/summary.schema.json",
+      "dist/harness/races/suite/agents/python/sitecustomize.py",
     ])
       expect(files).toContain(path);
     const template = files.filter((path) => path.startsWith("dist/harness/cli/init/template/"));
@@ -60,7 +61,9 @@ describe("the package", () => {
     expect(packed!.size).toBeLessThan(5_000_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/worlds/app/define.js", "harness/report/page/page.js"];
-    others.push(...["client", "preload", "stub", "supervisor"].map((name) => `bundle/live-${name}.cjs`));
+    others.push(
+      ...["client", "preload", "race-agent", "race-supervisor", "stub", "supervisor"].map((name) => `bundle/live-${name}.cjs`),
+    );
     expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
   });
 
@@ -108,7 +111,9 @@ describe("the package", () => {
     });
     const command = "python3 serve.py {port} --bind 127.0.0.1 --directory public";
     const { status, out } = type(shop, join(prefix, "bin/seedquake"), "init", "--command", command, "--no-search");
-    expect([status, out]).toEqual([0, expect.stringMatching(/the server starts.*outside services.*starting the server/s)]);
+    expect([status, out]).toEqual([0, expect.stringMatching(/the server starts.*starting the server/s)]);
+    // Under isolation no call reaches an outside service, so there is no warning about those.
+    expect(readFileSync(join(shop, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");
     expect(readFileSync(join(shop, "scenarios/shop.yaml"), "utf8")).toContain("openapi: /api/v1/openapi.json");
     expect(readdirSync(shop).sort()).toEqual(["public", "requirements.txt", "scenarios", "serve.py"]);
   }, 600_000);

@@ -15,7 +15,8 @@ export interface CapturedRequest {
 
 /** Where the router is unknown, a segment with a digit or an @ is taken for a parameter, apart from a version such as v2. */
 export function guessRoute(method: string, url: string): string {
-  const isParameter = (segment: string): boolean => /^\d+$|@|%40/.test(segment) || looksVolatile(segment) || /\d.*\d/.test(segment);
+  const isParameter = (segment: string): boolean =>
+    /^\d+$|@|%40/.test(segment) || looksVolatile(segment) || /\d.*\d/.test(segment);
   return `${method} ${pathIn(url).replace(/[^/]+/g, (segment) => (isParameter(segment) ? "{id}" : segment))}`;
 }
 
@@ -82,16 +83,22 @@ export function fieldsOf({ f, body, form }: Call): Readonly<Record<string, unkno
 
 export function withFields({ bytes: _, ...call }: Call, fields: Readonly<Record<string, unknown>>): Call {
   const changed =
-    call.form !== undefined ? { form: fields } : { body: call.f.includes("#") ? { ...(call.body as object), variables: fields } : fields };
+    call.form !== undefined
+      ? { form: fields }
+      : { body: call.f.includes("#") ? { ...(call.body as object), variables: fields } : fields };
   return { ...call, ...changed } as Call;
 }
 
 function encodeBody({ headers, body, form }: Call): string {
   if (form === undefined) return JSON.stringify(body) ?? "";
-  const pairs = Object.entries(form).flatMap(([name, value]) => [value].flat().map((one): [string, string] => [name, String(one)]));
+  const pairs = Object.entries(form).flatMap(([name, value]) =>
+    [value].flat().map((one): [string, string] => [name, String(one)]),
+  );
   const boundary = boundaryOf(headers);
   if (boundary === undefined) return new URLSearchParams(pairs).toString();
-  const parts = pairs.map(([name, value]) => `--${boundary}\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n${value}\r\n`);
+  const parts = pairs.map(
+    ([name, value]) => `--${boundary}\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n${value}\r\n`,
+  );
   return `${parts.join("")}--${boundary}--\r\n`;
 }
 

@@ -20,7 +20,9 @@ function commonTablesOf(known: readonly KnownRequest[]): Set<string> {
   for (const { call, activity } of known)
     for (const table of footprintOf(activity).reads) readers.set(table, (readers.get(table) ?? new Set<string>()).add(call.f));
   const routes = new Set(known.map(({ call }) => call.f)).size;
-  return new Set([...readers].flatMap(([table, { size }]) => (routes >= minRoutesForCommonTables && size > 0.7 * routes ? [table] : [])));
+  return new Set(
+    [...readers].flatMap(([table, { size }]) => (routes >= minRoutesForCommonTables && size > 0.7 * routes ? [table] : [])),
+  );
 }
 
 /** At most one for each route, the likeliest to race first. One writes what the other reads, and they work on the same row or do so both ways. */

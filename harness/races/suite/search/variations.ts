@@ -118,7 +118,8 @@ export class Variations {
       const actions = Array.from({ length: maxRepetitions + 1 }, (_, nth) => ({ id: `o${nth + 1}`, call: make(nth) }));
       const execution = yield* execute({ actions, last: [] }, { isTrial: true });
       const times = actions.findIndex(({ id }) => !isSuccess(responseTo(execution, id)));
-      if (times < 0 || execution.stop !== undefined || responseTo(execution, actions[times]!.id)?.status === 429) return undefined;
+      if (times < 0 || execution.stop !== undefined || responseTo(execution, actions[times]!.id)?.status === 429)
+        return undefined;
       if (times < 2) continue;
       const calls = actions.map((action) => action.call);
       return { name: "one before a limit", setUp: calls.slice(0, times - 1), pair: [calls[times - 1]!, calls[times]!] };
