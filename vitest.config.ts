@@ -1,4 +1,4 @@
-/** The groups of tests, one project each. `npm test` runs the fast one, `npm run test:all` all of them. */
+/** The groups of tests, one project each. `npm test` runs the fast ones, `npm run test:all` all of them. */
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
@@ -7,7 +7,13 @@ const named = (ending: string): string[] => ["harness", "protocols", "scenarios"
 
 const groups = [
   // Needs nothing but Node, and no test takes many seconds.
-  { name: "fast", include: named(".test.ts"), exclude: ["**/node_modules/**", ...named(".slow.test.ts")] },
+  {
+    name: "fast",
+    include: named(".test.ts"),
+    exclude: ["**/node_modules/**", ...named(".slow.test.ts"), ...named(".mocked.test.ts")],
+  },
+  // vi.mock does not replace a module that an earlier file has loaded, and its mocks would reach later files.
+  { name: "fast-mocked", include: named(".mocked.test.ts"), isolate: true },
   // Takes many seconds, or needs a program such as a database server.
   { name: "slow", include: named(".slow.test.ts"), testTimeout: 600_000 },
   { name: "browser", include: ["harness/dev/testing/browser.ts"] },

@@ -94,13 +94,13 @@ it.each([
 it.each([
   [{ "requirements.txt": "psycopg", "app.py": 'DATABASE_URL = "postgres://localhost/mine"' }, "it would use your own database"],
   [{ "requirements.txt": "psycopg", "app.py": 'os.getenv("DB_HOST")' }, "it would use your own database"],
-  [{ "requirements.txt": "flask" }, "requests would change the data that it uses now"],
+  [{ "requirements.txt": "flask" }, "could neither hold its statements nor restore its data"],
   [
     { "requirements.txt": "redis", "app.py": 'import sqlite3; os.getenv("REDIS_URL")' },
     "requests would change the data that it uses now",
   ],
 ])("does not start the server of %j", async (files, reason) => {
-  if (reason.includes("your own")) withoutIsolation();
+  if (!reason.includes("could neither")) withoutIsolation();
   expect(await written("./server", files, true)).toMatchObject({
     said: expect.stringContaining(reason),
     progress: [],
