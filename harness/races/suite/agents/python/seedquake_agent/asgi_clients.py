@@ -1,6 +1,7 @@
 """Hooks Starlette's test client, which FastAPI uses, and the ASGITransport of httpx."""
 
 import re
+import sys
 from functools import wraps
 from threading import Lock, Thread
 from urllib.parse import unquote
@@ -21,8 +22,9 @@ def hook_starlette(testclient):
             return handle(self, request)
         with _intercepted(self, request, request.read()) as outcome:
             response = handle(self, request)
-            # The stream holds the complete body, and can be read again.
-            outcome.response = (response.status_code, response.headers, b"".join(response.stream))
+            body = b"".join(response.stream)
+            response.stream.close()
+            outcome.response = _keep_body(response, body)
         return response
 
     testclient._TestClientTransport.handle_request = handle_request
@@ -37,10 +39,19 @@ def hook_httpx(httpx):
             return await handle(self, request)
         with _intercepted(self, request, await request.aread()) as outcome:
             response = await handle(self, request)
-            outcome.response = (response.status_code, response.headers, b"".join([part async for part in response.stream]))
+            body = b"".join([part async for part in response.stream])
+            await response.stream.aclose()
+            outcome.response = _keep_body(response, body)
         return response
 
     httpx.ASGITransport.handle_async_request = handle_async_request
+
+
+def _keep_body(response, body):
+    """Newer clients stream the body, so it can be read only once. The test gets a stream that holds it."""
+    library = sys.modules[type(response).__module__.partition(".")[0]]
+    response.stream = library.ByteStream(body)
+    return response.status_code, response.headers, body
 
 
 def _intercepted(transport, original, body):
