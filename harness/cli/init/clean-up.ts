@@ -3,6 +3,8 @@
 import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+// After Ctrl-C during a run, the global `process` is still that of the hosted app.
+import process from "node:process";
 import { exit } from "../terminal.ts";
 
 /** Does `work` with a temporary folder of its own. That folder and the trial files in `scenarios` are removed however it ends. */
