@@ -10,6 +10,7 @@ export type LesserSeverity = (typeof lesserSeverities)[number];
 export interface Invocation {
   readonly command: readonly string[];
   readonly setup?: string | undefined;
+  readonly start?: string | undefined;
   readonly isolation: boolean;
   /** "postgres=db.test:5433". */
   readonly hosts: readonly string[];

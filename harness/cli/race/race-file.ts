@@ -30,6 +30,7 @@ const schema = z.strictObject({
   format: z.literal(format, { error: `expected ${format}; a file with a higher number needs a newer seedquake` }),
   command: z.array(word).refine(([program = ""]) => program !== "", { error: "expected the test command" }),
   setup: word.optional(),
+  start: word.optional(),
   isolation: z.boolean().default(true),
   hosts: z.array(checked(hostProblem)).default([]),
   env: z.array(checked(variableProblem)).default([]),

@@ -27,6 +27,7 @@ import { failingFindings, isRaced, summaryOf } from "./summary.ts";
 
 interface RaceFlags extends BaselineFlags {
   readonly setup?: string;
+  readonly start?: string;
   readonly isolation: boolean;
   readonly host?: readonly string[];
   readonly env?: readonly string[];
@@ -63,6 +64,7 @@ export const add: Add = (cli, end) => {
     .usage("[options] -- <test command>")
     .argument("[command...]", "the command that runs the tests, after --")
     .option("--setup <command>", "a shell command to run before the tests, such as the migrations")
+    .option("--start <command>", "starts the server, for Node.js tests that run inside a transaction (default: npm start)")
     .option("--no-isolation", "run without a sandbox; the databases take free ports, and variables carry their addresses")
     .addOption(
       repeatable("--host <kind=host[:port]>", "another address of a database, e.g. postgres=db:5433 or redis=:6380", hostProblem),
@@ -111,8 +113,8 @@ function invocationOf(command: readonly string[], flags: RaceFlags): Invocation 
       `"${program}": expected a program and its arguments as separate words; remove the quotes, or write -- sh -c ${shellQuote(program)}`,
       "test-command",
     );
-  const { setup, isolation, host: hosts = [], env = [], skip = [], ignore = [], failOn = [] } = flags;
-  return { command, setup, isolation, hosts, env, skip, ignore, failOn };
+  const { setup, start, isolation, host: hosts = [], env = [], skip = [], ignore = [], failOn = [] } = flags;
+  return { command, setup, start, isolation, hosts, env, skip, ignore, failOn };
 }
 
 /** A known finding counts as fixed only if the run was complete and its route was raced. Nothing else can be known. */

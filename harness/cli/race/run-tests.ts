@@ -1,6 +1,6 @@
 /** Runs the tests for `race` and for `replay`: chooses the isolation, shows the progress, and keeps the tests' output in a log. */
 
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { raceTests, SandboxError } from "../../races/suite/race-tests.ts";
 import type { SuiteListener, SuiteOptions, SuiteResult } from "../../races/suite/result.ts";
 import { writePage } from "../../report/write.ts";
@@ -17,12 +17,23 @@ import { fails } from "./summary.ts";
 const logEveryMs = 30_000;
 const maxSentenceLength = 300;
 
-function chooseIsolation({ isolation, hosts }: Invocation): boolean {
+function chooseIsolation({ isolation, hosts, start }: Invocation): boolean {
   const unavailable = isolation ? checkIsolation() : undefined;
   if (unavailable !== undefined) complain(`running without isolation (${unavailable.reason}); to get it, ${unavailable.remedy}`);
   const isIsolated = isolation && unavailable === undefined;
   if (!isIsolated && hosts.length > 0) complain("--host has no effect without isolation; pass the addresses with --env instead");
+  if (!isIsolated && start !== undefined)
+    complain("--start has no effect without isolation: the server might use your own database");
   return isIsolated;
+}
+
+function hasStartScript(): boolean {
+  try {
+    return typeof JSON.parse(readFileSync("package.json", "utf8")).scripts?.start === "string";
+  } catch {
+    // The tests may be in another language.
+    return false;
+  }
 }
 
 /** `log`: the file for the output of the tests, which is replaced. */
@@ -32,7 +43,14 @@ export async function runTests(
   log: string,
 ): Promise<{ readonly result: SuiteResult; readonly wallMs: number }> {
   writePage(log, "");
-  const options = { ...suiteOptionsOf(invocation), ...search, folder: process.cwd(), isIsolated: chooseIsolation(invocation) };
+  const start = invocation.start ?? (hasStartScript() ? "npm start" : undefined);
+  const options = {
+    ...suiteOptionsOf(invocation),
+    start,
+    ...search,
+    folder: process.cwd(),
+    isIsolated: chooseIsolation(invocation),
+  };
   const [status, abort, beganMs] = [new Status(), new AbortController(), performance.now()];
   let latest = "waiting for the first test";
   let hasLog = true;

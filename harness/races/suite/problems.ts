@@ -53,7 +53,9 @@ export function problemOf(
   const inconclusive = (sentence: string) => ({ kind: "inconclusive", code: "not-raced", sentence }) as const;
   if (error !== undefined) {
     const remedy =
-      evidence.databases.length === 0 && error.startsWith("the set-up") ? `; ${connectionRemedy(options, outcome)}` : "";
+      evidence.databases.length === 0 && error.startsWith("the set-up") && /connect|refused|host|ENOTFOUND|EAI_AGAIN/i.test(error)
+        ? `; ${connectionRemedy(options, outcome)}`
+        : "";
     return { kind: "set-up", code: "test-command", sentence: error + remedy };
   }
   if (outcome.exitCode === 127 && outcome.testCount === 0)

@@ -27,7 +27,12 @@ export interface AgentSettings {
   readonly project: string;
   /** Runs only the tests of these files, or with `names`, only those tests of them. */
   readonly only?: { readonly files: readonly string[]; readonly names?: readonly string[] } | undefined;
+  /** The process is the app alone, without tests. */
+  readonly isAppServer?: boolean;
 }
+
+/** The `id` by which `begin` names the app of a process with `isAppServer`. */
+export const appServerId = 0;
 
 export interface Test {
   /** Relative to the project, with forward slashes. */
@@ -63,6 +68,8 @@ export type AgentMessage =
   | { readonly kind: "test-ended"; readonly test: Test; readonly hasFailed: boolean }
   /** The write routes of a router, named as in `route` below, with "*" for a method that is unknown. It may come several times. */
   | { readonly kind: "routes"; readonly routes: readonly string[] }
+  /** With `isAppServer`: its first HTTP server listens. */
+  | { readonly kind: "listening" }
   /** The process has opened an SQLite database, or has tried to reach a container engine. */
   | { readonly kind: "uses"; readonly what: "sqlite" | "containers" }
   /** A request other than GET, HEAD and OPTIONS has arrived. `id` is unique within the process. It waits for `proceed`. */

@@ -17,7 +17,9 @@ export interface SuiteOptions {
   /** The test command with its arguments, and a shell command that runs before it. */
   readonly command: readonly string[];
   readonly setup?: string | undefined;
-  /** The absolute path of the folder in which both run. */
+  /** With isolation: a shell command that starts the app, for Node.js tests that run inside a transaction. */
+  readonly start?: string | undefined;
+  /** The absolute path of the folder in which they run. */
   readonly folder: string;
   readonly isIsolated: boolean;
   /** With isolation: further host names and ports that lead to a database. */

@@ -5,13 +5,14 @@ import type { Duplex } from "node:stream";
 import type { Contents } from "../../../worlds/app/probe/store.ts";
 import type { Inspector } from "../../../worlds/live/databases/database.ts";
 import { liveDatabases } from "../../../worlds/live/databases/index.ts";
+import { postgresClient } from "../../../worlds/live/databases/postgres/client.ts";
 import type { ServerStore } from "../../../worlds/live/databases/server-store.ts";
 import type { DatabaseGate } from "../../../worlds/live/gate/gate.ts";
 import { offerDatabase } from "../../../worlds/live/isolation/databases.ts";
 import type { Endpoint } from "../../../worlds/live/isolation/endpoints.ts";
 import type { Supervisor } from "../../../worlds/live/supervisor/supervisor.ts";
 import type { DatabaseKind } from "../result.ts";
-import { ClientConnection, databaseIn } from "./client-connection.ts";
+import { ClientConnection, parameterIn, readerRole } from "./client-connection.ts";
 import { ScratchServer } from "./scratch-server.ts";
 
 /** What one store covers: a database of PostgreSQL, or a whole server of another kind. */
@@ -32,6 +33,9 @@ export type States = Map<Database, Contents | undefined>;
 export class Databases {
   /** The kinds to which something has connected. */
   readonly used = new Set<DatabaseKind>();
+  /** Why a database could last not be read. */
+  readError = "";
+  private readonly readers = new Set<string>();
   private readonly supervisor: Supervisor;
   private readonly gate: DatabaseGate;
   private readonly all = new Map<string, Database>();
@@ -41,6 +45,7 @@ export class Databases {
   private watched: States[] | undefined;
   /** The scratch copies to which new connections go instead. */
   private readonly copies = new Map<Database, Database>();
+  private onlyDatabase: Database | undefined;
 
   constructor(supervisor: Supervisor, gate: DatabaseGate) {
     this.supervisor = supervisor;
@@ -56,10 +61,7 @@ export class Databases {
   /** Listens for clients at these endpoints and at a free port, which it returns. `real`: a free port for the server itself. */
   async offer(kind: DatabaseKind, real: number, endpoints: readonly Endpoint[]): Promise<number> {
     this.realPorts.set(kind, real);
-    const destination = (): Duplex => {
-      const client: ClientConnection = new ClientConnection((first) => this.accept(kind, client, first), kind === "mysql");
-      return client;
-    };
+    const destination = (): Duplex => new ClientConnection((client, first) => this.accept(kind, client, first), kind === "mysql");
     const kept = join(this.supervisor.folder, "templates");
     return (await offerDatabase(this.supervisor, { service: kind, real, kept, endpoints, destination: () => destination })).port;
   }
@@ -79,36 +81,38 @@ export class Databases {
     this.watched = [states];
     for (const database of this.all.values()) {
       if (!this.isInUse(database)) continue;
-      const writer = seesUncommitted ? this.writersOf(database)[0] : undefined;
-      const store = writer === undefined ? database.store : writer.store;
-      states.set(database, await store.read().catch(() => undefined));
+      if (database.kind === "postgres" && this.writersOf(database).length === 0)
+        for (const client of database.clients) await client.checkForWrites();
+      const writer = seesUncommitted && database.kind === "postgres" ? this.writersOf(database)[0] : undefined;
+      const read = writer === undefined ? database.store.read() : this.allowReading(writer.user!).then(() => writer.store.read());
+      states.set(database, await read.catch(this.unreadable));
     }
     return states;
   }
 
   /** The databases of `states` in which a connection has written without committing. */
   uncommittedIn(states: States): Database[] {
-    return [...states.keys()].filter(({ clients }) => [...clients].some(({ far }) => this.gate.hasUncommittedWrites(far)));
+    return [...states.keys()].filter((database) => this.writersOf(database).length > 0);
   }
 
-  /** From now on, new connections to this database of PostgreSQL go to a scratch copy, which is also what is read and restored. */
-  async useCopyOf(database: Database): Promise<void> {
+  /**
+   * From now on, new connections to this database of PostgreSQL go to a scratch copy, which is also what is read and restored. With
+   * `takesAll`, so do those to any other database, since an app outside its tests names another one. Returns whether the scratch server has
+   * been restarted.
+   */
+  async useCopyOf(database: Database, takesAll: boolean): Promise<boolean> {
     const isNew = await this.scratch.update(this.realPorts.get("postgres")!);
     for (const copy of isNew ? this.all.values() : []) if (copy.id.startsWith("copy ")) this.forget(copy);
     this.copies.set(database, this.databaseOf("postgres", database.name, true));
+    if (takesAll) this.onlyDatabase = database;
+    return isNew;
   }
 
   /** The current contents of the databases of `like`. With `isKept`, databases that come into use later join the result. */
   async read(like: States, isKept = false): Promise<States> {
     const states: States = new Map();
     if (isKept) this.watched?.push(states);
-    for (const database of like.keys())
-      states.set(
-        database,
-        await this.storeOf(database)
-          .read()
-          .catch(() => undefined),
-      );
+    for (const database of like.keys()) states.set(database, await this.storeOf(database).read().catch(this.unreadable));
     return states;
   }
 
@@ -136,7 +140,22 @@ export class Databases {
   release(): void {
     this.watched = undefined;
     this.copies.clear();
+    this.onlyDatabase = undefined;
     for (const database of this.all.values()) this.disconnectIfUnused(database);
+  }
+
+  private readonly unreadable = (error: unknown): undefined => {
+    this.readError = error instanceof Error ? error.message : String(error);
+    return undefined;
+  };
+
+  /** Lets this user take on the reader's role. A member of that role gains nothing until it does. */
+  private async allowReading(user: string): Promise<void> {
+    if (this.readers.has(user)) return;
+    const client = postgresClient(this.realPorts.get("postgres")!);
+    const create = this.readers.size === 0 ? `CREATE ROLE ${readerRole} SUPERUSER;` : "";
+    await client.query(`${create} GRANT ${readerRole} TO "${user.replaceAll('"', '""')}"`).finally(() => client.close());
+    this.readers.add(user);
   }
 
   private forget({ id, inspector }: Database): void {
@@ -152,8 +171,8 @@ export class Databases {
     return !id.startsWith("copy ") && (kind !== "postgres" || clients.size > 0);
   }
 
-  private writersOf({ kind, clients }: Database): ClientConnection[] {
-    return kind === "postgres" ? [...clients].filter(({ far }) => this.gate.hasUncommittedWrites(far)) : [];
+  private writersOf({ clients }: Database): ClientConnection[] {
+    return [...clients].filter(({ far, hasWritten }) => hasWritten || this.gate.hasUncommittedWrites(far));
   }
 
   /** A connection of ours would keep the tests from dropping or copying the database. */
@@ -163,7 +182,9 @@ export class Databases {
 
   private async accept(kind: DatabaseKind, client: ClientConnection, first: Buffer): Promise<Duplex> {
     this.used.add(kind);
-    const wanted = this.databaseOf(kind, kind === "postgres" ? (databaseIn(first) ?? "postgres") : undefined, false);
+    const name = kind === "postgres" ? parameterIn(first, "database") : undefined;
+    if (name !== undefined) [client.user, client.redirectedTo] = [parameterIn(first, "user"), this.onlyDatabase?.name];
+    const wanted = this.databaseOf(kind, kind === "postgres" ? (client.redirectedTo ?? name ?? "postgres") : undefined, false);
     const database = this.copies.get(wanted) ?? wanted;
     database.clients.add(client);
     client.once("close", () => {
@@ -172,7 +193,7 @@ export class Databases {
     });
     const { watched } = this;
     if (watched?.[0]?.has(wanted) === false) {
-      const state = await wanted.store.read().catch(() => undefined);
+      const state = await wanted.store.read().catch(this.unreadable);
       for (const states of watched) if (!states.has(wanted)) states.set(wanted, state);
     }
     if (watched !== undefined) await database.inspector.refresh?.().catch(() => {});

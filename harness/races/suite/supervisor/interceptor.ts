@@ -1,13 +1,14 @@
 /** Watches each write request of the tests, and pauses the test to race it. Afterwards the databases are as the request left them. */
 
 import type { Activity } from "../../../check/checkers/instruments.ts";
-import type { Statement } from "../../../sim/model/trace.ts";
+import { changesData } from "../../../worlds/app/probe/activities.ts";
 import { type Call, isSuccess } from "../../call.ts";
 import { isListed } from "../../settings.ts";
-import { maxBodyBytes, type Test } from "../protocol.ts";
+import { appServerId, maxBodyBytes, type Test } from "../protocol.ts";
 import { apiResponseOf, callOfRequest, guessRoute } from "../search/captured.ts";
 import type { SuiteSearch } from "../search/search.ts";
 import type { Agent, MessageOf } from "./agents.ts";
+import type { AppServer } from "./app-server.ts";
 import type { Databases, States } from "./databases.ts";
 import { snapshotOf, stopped, type TestRunner } from "./runner.ts";
 import type { SuiteLog } from "./suite-log.ts";
@@ -19,6 +20,7 @@ export interface InterceptorParts {
   readonly runner: TestRunner;
   readonly search: SuiteSearch;
   readonly log: SuiteLog;
+  readonly appServer: AppServer | undefined;
   /** Whether no further request is raced. */
   isOver(): boolean;
   /** The addresses of other database servers to which this process is connected. */
@@ -88,7 +90,7 @@ export class Interceptor {
     const known = route ?? log.routeOf(method, url);
     const mayRace = !this.parts.isOver() && (known === undefined || search.mayWant(known, test));
     traffic.isBorrowing = true;
-    const before = mayRace ? await databases.watch(agent.forks) : undefined;
+    const before = mayRace ? await databases.watch(agent.forks || this.parts.appServer !== undefined) : undefined;
     traffic.isBorrowing = false;
     traffic.pid = agent.pid;
     traffic.clear();
@@ -128,7 +130,7 @@ export class Interceptor {
     if (watched.before !== undefined) await traffic.settle();
     const activity = traffic.tracker.activities.of(`t${this.requests}`);
     const otherStores = [...new Set([...message.otherStores, ...this.parts.foreignServersOf(watched.agent.pid)])];
-    const hasChanged = traffic.statements.some(({ statement }) => isChange(statement));
+    const hasChanged = traffic.statements.some(({ statement }) => changesData(statement));
     if (!hasChanged && otherStores.length === 0) return;
     if (isListed(runner.settings.skip, call.f)) return log.skipped(call.f);
     if (!hasChanged) return log.wroteElsewhere(call.f, otherStores);
@@ -152,10 +154,12 @@ export class Interceptor {
     if (isOverlapped) return "the test sent it together with another request";
     if (this.parts.log.runsBeside(agent)) return "another test was running in parallel; run the tests with one worker";
     if ([...before!.values()].includes(undefined))
-      return "a database could not be read before it, perhaps because the test holds a lock";
+      return `a database could not be read before it (${this.parts.databases.readError})`;
     const uncommitted = this.parts.databases.uncommittedIn(before!);
-    if (uncommitted.some(({ kind }) => !agent.forks || kind !== "postgres"))
-      return "the test runs inside a transaction that it rolls back, which is supported for Python with PostgreSQL; let the tests commit, and clean up by deleting";
+    if (uncommitted.some(({ kind }) => kind !== "postgres"))
+      return "the test runs inside a transaction that it rolls back, which is supported only for PostgreSQL; let the tests commit, and clean up by deleting";
+    if (uncommitted.length > 0 && !agent.forks && this.parts.appServer === undefined)
+      return "the test runs inside a transaction that it rolls back, where requests cannot overlap; give --start the command that starts the server, which needs isolation";
     return undefined;
   }
 
@@ -170,14 +174,20 @@ export class Interceptor {
     for (const other of paused) if (other !== agent) other.call({ kind: "pause" }).catch(() => {});
     if (!agent.forks) await agent.call({ kind: "pause" });
     let after: States | undefined;
+    const uncommitted = databases.uncommittedIn(before);
+    const appServer = agent.forks || uncommitted.length === 0 ? undefined : this.parts.appServer;
     try {
-      for (const database of databases.uncommittedIn(before)) await databases.useCopyOf(database);
+      let isRestarted = false;
+      for (const database of uncommitted) if (await databases.useCopyOf(database, appServer !== undefined)) isRestarted = true;
+      const own = await appServer?.resume(isRestarted);
+      if (typeof own === "string") return own;
+      if (own !== undefined) await this.switchTo(own);
       after = await databases.read(before, true);
       if ([...after.values()].includes(undefined)) {
         after = undefined;
-        return "a database could not be read after it, perhaps because the test holds a lock";
+        return `a database could not be read after it (${databases.readError})`;
       }
-      runner.test = { agent, id, before, tookMs };
+      runner.test = { ...(own === undefined ? { agent, id } : { agent: own, id: appServerId }), before, tookMs };
       return await runner.run(search.race({ call, test, activity, before: snapshotOf(before) }));
     } catch (error) {
       if (error instanceof Error) error.message = `${call.f}: ${error.message}`;
@@ -185,14 +195,19 @@ export class Interceptor {
       return "the search was stopped";
     } finally {
       if (after !== undefined && !(await databases.restore(after))) log.notRestored(test);
+      appServer?.suspend();
       for (const other of paused) other.send({ kind: "resume" });
       this.racing = undefined;
     }
   }
-}
 
-/** Whether the statement has changed data, committed or not. */
-function isChange({ writes = [], error, rowCount, language, verb, text }: Statement): boolean {
-  if (writes.length === 0 || error !== undefined) return false;
-  return language !== "sql" || (rowCount !== 0 && !(verb === "SELECT" && /\bFOR\s|…$/i.test(text)));
+  /** Follows the app's own process from now on. Its timers stand still, so its background jobs end with their current turn. */
+  private async switchTo(agent: Agent): Promise<void> {
+    const { traffic } = this.parts;
+    traffic.pid = agent.pid;
+    await agent.call({ kind: "pause" });
+    await traffic.settle();
+    traffic.gate.forgetBackground();
+    traffic.background = undefined;
+  }
 }

@@ -1,9 +1,9 @@
 /** The runner inside a test process: executes request sequences through an agent, each from the state in which a test sent its request. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { onRealProcesses, type Preemption, type Snapshot, type Table } from "../../../check/checkers/instruments.ts";
+import { onRealProcesses, type Preemption, type Snapshot } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
-import { splitName } from "../../../worlds/app/probe/store.ts";
+import { mergeContents, splitName } from "../../../worlds/app/probe/store.ts";
 import { Schedule } from "../../../worlds/schedule.ts";
 import { isSuccess } from "../../call.ts";
 import { type AppRunner, type Experiment, overlapsIn, stoppedExecution } from "../../runner/runner.ts";
@@ -40,12 +40,7 @@ interface SentRequest {
 const baseTimeoutMs = 10_000;
 
 export function snapshotOf(states: States): Snapshot {
-  const tables: Record<string, Table> = Object.create(null);
-  const omitted: Record<string, string> = {};
-  for (const [{ id }, state] of states) {
-    Object.assign(omitted, state?.omitted);
-    for (const [name, table] of Object.entries(state?.tables ?? {})) tables[name in tables ? `${id} ${name}` : name] = table;
-  }
+  const { tables, omitted } = mergeContents([...states].map(([{ id }, state]) => [id, state]));
   const isPartial = [...states.values()].includes(undefined);
   return { clockMs: Date.now(), tables, omitted, hasDatabase: true, can: onRealProcesses, ...(isPartial && { isPartial }) };
 }

@@ -13,6 +13,7 @@ import { type AgentSettings, settingsVariable } from "../protocol.ts";
 import { databaseKinds } from "../result.ts";
 import { SuiteSearch } from "../search/search.ts";
 import { listenForAgents } from "./agents.ts";
+import { AppServer } from "./app-server.ts";
 import { Databases } from "./databases.ts";
 import { FindingList } from "./finding-list.ts";
 import { Interceptor } from "./interceptor.ts";
@@ -94,6 +95,22 @@ export class SuiteRun {
       const setup = await this.start("the set-up command", ["/bin/sh", "-c", order.setup], env);
       if (setup.code !== 0 && !this.isStopped) throw supervisor.failureOf(setup, `exited with code ${setup.code}`);
     }
+    const withAgents = (settings: Pick<AgentSettings, "socket" | "only" | "isAppServer">): NodeJS.ProcessEnv => ({
+      ...env,
+      [settingsVariable]: JSON.stringify({ ...settings, ports, socketPaths, project: order.folder } satisfies AgentSettings),
+      NODE_OPTIONS: [`--require ${JSON.stringify(order.agents.node)}`, env["NODE_OPTIONS"]].filter(Boolean).join(" "),
+      PYTHONPATH: [order.agents.python, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
+    });
+    // Without isolation, the app's usual configuration would lead it to the user's own database.
+    const appServer =
+      order.start === undefined || !order.isIsolated
+        ? undefined
+        : new AppServer(supervisor, {
+            command: order.start,
+            cwd: order.folder,
+            env: (socket) => withAgents({ socket, isAppServer: true }),
+            onLine: (line) => this.emit({ kind: "output", text: `[app] ${line}\n` }),
+          });
     const connections = new Connections();
     const interceptor = new Interceptor({
       traffic: this.traffic,
@@ -101,6 +118,7 @@ export class SuiteRun {
       runner: this.runner,
       search,
       log,
+      appServer,
       isOver: () => this.isStopped || !order.races,
       foreignServersOf: (pid) =>
         connections
@@ -126,13 +144,7 @@ export class SuiteRun {
         state: { tests: log.testCount, routes: operations.length, raced, ...(current && { current }) },
       });
     }, progressEveryMs);
-    const settings: AgentSettings = { socket, ports, socketPaths, project: order.folder, only: order.only };
-    await this.start("the test command", order.command, {
-      ...env,
-      [settingsVariable]: JSON.stringify(settings),
-      NODE_OPTIONS: [`--require ${JSON.stringify(order.agents.node)}`, env["NODE_OPTIONS"]].filter(Boolean).join(" "),
-      PYTHONPATH: [order.agents.python, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
-    });
+    await this.start("the test command", order.command, withAgents({ socket, only: order.only }));
     await interceptor.idle();
     clearInterval(progress);
   }

@@ -31,15 +31,13 @@ export class Activities {
   /** The step that a finished statement is; undefined if it touches no data. `to`: the node that executed it. */
   stepOf(statement: Statement, to: NodeId): Omit<Step, "turn"> | undefined {
     const verb = statement.verb === "END" ? "COMMIT" : statement.verb;
-    const { language, text, from, connection, error, rowCount, rolledBack } = statement;
+    const { language, text, from, connection, error, rolledBack } = statement;
     const named = (names: readonly string[] = []): string[] => (language === "sql" ? [...names] : names.map(tableOfKey));
     const reads = named(statement.reads);
     const writes = named(statement.writes);
     const key = `${from} ${to} ${connection}`;
     const written = this.transactions.get(key);
-    // A SELECT that only locks rows counts as a write, as other requests must wait for it.
-    const onlyLocks = verb === "SELECT" && /\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDATE|SHARE)\b|…$/i.test(text);
-    const changes = writes.length > 0 && error === undefined && (language !== "sql" || (!onlyLocks && rowCount !== 0));
+    const changes = changesData(statement);
     let commits = changes && written === undefined;
     if (language === "sql") {
       if (changes) for (const table of writes) written?.add(table);
@@ -58,6 +56,12 @@ export class Activities {
   forgetTransactionsOf(node: NodeId): void {
     for (const key of this.transactions.keys()) if (key.startsWith(`${node} `)) this.transactions.delete(key);
   }
+}
+
+/** Whether the statement has changed data, committed or not. A SELECT that only locks rows lists them as written, and changes nothing. */
+export function changesData({ writes = [], error, rowCount, language, verb, text }: Statement): boolean {
+  const onlyLocks = verb === "SELECT" && /\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDATE|SHARE)\b|…$/i.test(text);
+  return writes.length > 0 && error === undefined && (language !== "sql" || (!onlyLocks && rowCount !== 0));
 }
 
 /** The name under which a snapshot has a Redis key. */

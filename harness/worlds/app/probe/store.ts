@@ -1,8 +1,23 @@
 /** What a database offers so that its contents can be compared and set back. */
 
-import type { Snapshot } from "../../../check/checkers/instruments.ts";
+import type { Snapshot, Table } from "../../../check/checkers/instruments.ts";
 
 export type Contents = Pick<Snapshot, "tables" | "omitted">;
+
+/** The contents of several databases as one. A table whose name is taken gets its database's name as a prefix. */
+export function mergeContents(parts: Iterable<readonly [database: string, Contents | undefined]>): {
+  tables: Record<string, Table>;
+  omitted: Record<string, string>;
+} {
+  const tables: Record<string, Table> = Object.create(null);
+  const omitted: Record<string, string> = {};
+  for (const [database, contents] of parts) {
+    Object.assign(omitted, contents?.omitted);
+    for (const [name, table] of Object.entries(contents?.tables ?? {}))
+      tables[name in tables ? `${database} ${name}` : name] = table;
+  }
+  return { tables, omitted };
+}
 
 /** All methods are called inside a handler of the database's machine. `State` holds whatever `restore` needs. */
 export interface Store<State extends Contents = Contents> {

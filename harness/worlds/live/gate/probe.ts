@@ -6,11 +6,10 @@ import {
   type Observations,
   onRealProcesses,
   type Snapshot,
-  type Table,
   type Variation,
 } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
-import type { Contents, Store } from "../../app/probe/store.ts";
+import { type Contents, mergeContents, type Store } from "../../app/probe/store.ts";
 import type { HoldState, Schedule } from "../../schedule.ts";
 import type { Interleaver } from "../../stage.ts";
 import type { LiveCluster } from "../cluster.ts";
@@ -94,13 +93,8 @@ export class LiveProbe implements Instruments, Interleaver {
 
   snapshot(): Snapshot {
     const states = new Map([...this.stores].map(([node, store]) => [node, store.read()]));
-    const tables: Record<string, Table> = Object.create(null);
-    const omitted: Record<string, string> = {};
-    for (const [node, state] of states) {
-      if (state === undefined) omitted[node] = "the database could not be read";
-      Object.assign(omitted, state?.omitted);
-      for (const [name, table] of Object.entries(state?.tables ?? {})) tables[name in tables ? `${node} ${name}` : name] = table;
-    }
+    const { tables, omitted } = mergeContents(states);
+    for (const [node, state] of states) if (state === undefined) omitted[node] = "the database could not be read";
     for (const name of this.background.writes) omitted[name] = "a background job changes it";
     const snapshot: Snapshot = {
       clockMs: Date.now(),

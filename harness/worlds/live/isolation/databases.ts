@@ -41,7 +41,7 @@ export async function startServer(
   const env = { PATH: process.env["PATH"], HOME: folder, TZ: "UTC" };
   const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
   const site = { role: id, folder, from: folder, kept, real, run, isInspected: true, prepared: undefined, keepsNames: true };
-  const service = realServices[options.service]!({} as never, site);
+  const service = realServices[options.service]!({} as never, { ...site, startsEmpty: true });
   const { command, owner, farewell, stopSignal } = service;
   let isReady = false;
   const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell, stopSignal }, (line) => {

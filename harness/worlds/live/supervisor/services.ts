@@ -24,6 +24,8 @@ export interface ServiceSite {
   readonly prepared: string | undefined;
   /** Whether a client that names an existing database gets that one, and any other client the prepared one. */
   readonly keepsNames?: boolean;
+  /** Whether no database is prepared. MySQL then creates the one that a client names, since migration tools look up its name. */
+  readonly startsEmpty?: boolean;
   /** Runs a program to its end. @throws when it fails */
   run(command: readonly string[], owner?: number): Promise<void>;
 }

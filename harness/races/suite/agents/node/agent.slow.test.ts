@@ -133,6 +133,40 @@ describe.skipIf(lacks("postgres"))("requests", () => {
   });
 });
 
+describe.skipIf(lacks("postgres") || lacksIsolation())("tests inside a transaction", () => {
+  const command = "node --test test/transaction/bank.spec.js";
+
+  it("are raced in the app's own process, with real transactions and without its poller", async () => {
+    const run = await race(command, { isIsolated: true, start: "node src/bank.js" });
+    expectPassingTests(run, 2);
+    expect(
+      run.coverage.operations.map(({ status }) => status),
+      run.output,
+    ).toEqual(["exercised", "exercised"]);
+    // The locked route is right beside itself, but the other one overwrites its deposit too.
+    expect(run.findings.map(({ race }) => [race.route, race.partner?.route ?? race.variation])).toEqual([
+      ["POST /accounts/{id}/deposit", "copy"],
+      ["POST /accounts/{id}/locked-deposit", "POST /accounts/{id}/deposit"],
+    ]);
+  });
+
+  it("are inconclusive if that process does not start", async () => {
+    const run = await race(command, { isIsolated: true, start: "echo no settings; exit 3" });
+    expectPassingTests(run, 2);
+    expect(run.problem?.sentence).toMatch(/exited with code 3; its last output was: no settings; give --start/);
+  });
+});
+
+describe.skipIf(lacksIsolation())("other databases", () => {
+  for (const [kind, program] of Object.entries({ mysql: "mariadbd", mongodb: "mongod", redis: "redis-server" }))
+    it.skipIf(lacks(program))(`finds a lost update in ${kind}, and none in an atomic one`, async () => {
+      const run = await race("node --test test/databases/databases.spec.js", { isIsolated: true, variables: { DATABASE: kind } });
+      expectPassingTests(run, 1);
+      expect(run.coverage.operations.map(({ status }) => status)).toEqual(["exercised", "exercised"]);
+      expect(run.findings.map(({ race }) => race.route)).toEqual(["POST /wrong"]);
+    });
+});
+
 describe.each([
   ["jest", "spec", "node_modules/.bin/jest test/runners"],
   ["vitest with forks", "spec", "node_modules/.bin/vitest run --pool forks test/runners"],

@@ -27,6 +27,9 @@ interface Stop {
 }
 
 const minPollMs = 5;
+/** A shorter timer may be one that a database driver needs. */
+const minJobIntervalMs = 100;
+let stopsJobs = false;
 const stops: Stop[] = [];
 const holds = new Set<{ readonly cutoffMs: number }>();
 let stoppedSinceMs: number | undefined;
@@ -74,8 +77,9 @@ function fireOrPostpone(this: Timer, ...args: unknown[]): unknown {
     if (startMs < cutoffMs) owedMs += toMs - Math.max(fromMs, startMs);
   }
   const last = stops.at(-1)!;
-  const isStopped = last.toMs === undefined && startMs < last.cutoffMs;
   const durationMs = this._idleTimeout;
+  const isJob = stopsJobs && durationMs >= minJobIntervalMs && currentRequest()?.isAttempt !== true;
+  const isStopped = last.toMs === undefined && (startMs < last.cutoffMs || isJob);
   const leftMs = startMs + durationMs + owedMs - nowMs;
   if (!isStopped && (owedMs === 0 || leftMs < 1 || this._repeat !== null)) {
     this[postponed] = undefined;
@@ -91,7 +95,9 @@ function fireOrPostpone(this: Timer, ...args: unknown[]): unknown {
   return undefined;
 }
 
-export function watchTimers(): void {
+/** `withJobs`: timers that start while the time stands still wait too, unless a request has set them. That keeps pollers quiet. */
+export function watchTimers(withJobs: boolean): void {
+  stopsJobs = withJobs;
   const probe = setTimeout(() => {}, 1);
   clearTimeout(probe);
   Object.defineProperty(Object.getPrototypeOf(probe), "_onTimeout", {

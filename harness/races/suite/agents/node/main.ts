@@ -10,7 +10,7 @@ import { guardPrograms } from "./guards/programs.ts";
 import { guardSockets } from "./guards/sockets.ts";
 import { guardSqlite } from "./guards/sqlite.ts";
 import { watchInjection } from "./inject.ts";
-import { isActive } from "./link.ts";
+import { isActive, settings } from "./link.ts";
 import { watchFastify } from "./routers/fastify.ts";
 import { followJest } from "./runners/jest.ts";
 import { followMocha } from "./runners/mocha.ts";
@@ -22,7 +22,7 @@ const loaded = Symbol.for("seedquake.race-agent");
 
 if (isActive && !(loaded in process)) {
   Object.defineProperty(process, loaded, { value: true });
-  watchTimers();
+  watchTimers(settings.isAppServer === true);
   guardSockets();
   guardPrograms(__filename);
   guardSqlite();

@@ -1,11 +1,13 @@
 /** Catches the requests of http and https servers. A response is held in its socket, so the app sees it finish as usual. */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Server, Socket } from "node:net";
+import { type AddressInfo, Server, Socket } from "node:net";
+import { appServerId } from "../../protocol.ts";
 import { runAs } from "./context.ts";
 import { callerOf, ownServers } from "./guards/sockets.ts";
 import { clearTimeout, setImmediate, setTimeout, wrap } from "./hooks.ts";
-import { admit, knownRequests, type Outcome } from "./requests.ts";
+import { send, settings } from "./link.ts";
+import { admit, apps, knownRequests, type Outcome } from "./requests.ts";
 import { parseResponse } from "./responses.ts";
 import { observeExpress } from "./routers/express.ts";
 import { observeKoa } from "./routers/koa.ts";
@@ -78,13 +80,24 @@ function holdInSocket(socket: Socket, response: ServerResponse, report: (outcome
   };
 }
 
+/** Makes the first HTTP server the app that attempts go to. */
+function offerApp(server: Server): void {
+  if (apps.has(appServerId) || server.listenerCount("request") === 0) return;
+  const { port } = Object(server.address()) as AddressInfo;
+  const own = { remoteAddress: "127.0.0.1", remotePort: 1_024, remoteFamily: "IPv4", localAddress: "127.0.0.1", localPort: port };
+  apps.set(appServerId, { handle: (...args) => void server.emit("request", ...args), connection: connectionOf(own as Socket) });
+  send({ kind: "listening" });
+}
+
 export function watchServers(): void {
   wrap<Server, [string, IncomingMessage, ServerResponse]>(
     Server.prototype,
     "emit",
     (server, [event, request, response], call) => {
-      if (event === "listening") ownServers.add(server);
-      else if (event === "close") ownServers.delete(server);
+      if (event === "listening") {
+        ownServers.add(server);
+        if (settings.isAppServer === true) offerApp(server);
+      } else if (event === "close") ownServers.delete(server);
       const socket = event === "request" && request?.httpVersionMajor === 1 ? response?.socket : undefined;
       if (!(socket instanceof Socket) || knownRequests.has(request)) return call();
       const caller = callerOf(socket);

@@ -64,7 +64,7 @@ const catalogs: Readonly<Record<string, readonly [oid: string, columns: string, 
   pg_type: ["oid", "c.*", "typtype IN ('d', 'e', 'r')"],
   pg_namespace: ["oid", "c.*", "nspname !~ '^pg_'"],
   pg_description: ["objoid", "c.*"],
-  pg_authid: ["oid", "oid, rolname"],
+  pg_authid: ["oid", "oid, rolname", "rolname !~ '^seedquake_'"],
 };
 const firstUserOid = 16_384;
 

@@ -1,6 +1,7 @@
-/** Rewrites the login of a client, so that a database that does not exist leads to the prepared one. */
+/** Rewrites the login of a client, so that a database that does not exist leads to the prepared one, or is created. */
 
 import type { Rewrite } from "../../supervisor/links.ts";
+import { quote } from "./catalog.ts";
 import { mysqlClient } from "./client.ts";
 import { Fields, toMessage } from "./wire.ts";
 
@@ -17,8 +18,8 @@ function databaseIn(payload: Buffer): readonly [start: number, end: number] | un
   return end > start ? [start, end] : undefined;
 }
 
-/** Returns a function that makes the `Rewrite` of one connection. */
-export function loginRewriter(port: number, prepared: string): () => Rewrite {
+/** Returns a function that makes the `Rewrite` of one connection. Without `prepared`, a missing database is created. */
+export function loginRewriter(port: number, prepared: string | undefined): () => Rewrite {
   const { query } = mysqlClient(port);
   return () => {
     let chunks = 0;
@@ -28,6 +29,11 @@ export function loginRewriter(port: number, prepared: string): () => Rewrite {
       const [start, end] = (isLogin && databaseIn(payload)) || [];
       if (start === undefined) return chunk;
       const name = payload.subarray(start, end);
+      if (prepared === undefined)
+        return query(`CREATE DATABASE IF NOT EXISTS ${quote(name.toString())}`).then(
+          () => chunk,
+          () => chunk,
+        );
       const renamed = Buffer.concat([payload.subarray(0, start), Buffer.from(prepared), payload.subarray(end)]);
       return query("SHOW DATABASES").then(
         ([rows]) => (rows!.some(([one]) => one?.equals(name)) ? chunk : toMessage(renamed, chunk[3])),

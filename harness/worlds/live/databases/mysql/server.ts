@@ -95,6 +95,7 @@ export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOp
     },
     clientEnv: (host, port) => ({ DATABASE_URL: `mysql://root@${host}:${port}/${encodeURIComponent(database)}` }),
     isReady: /ready for connections/,
-    rewriter: site.keepsNames === true ? loginRewriter(real, database) : () => (chunk) => chunk,
+    rewriter:
+      site.keepsNames === true ? loginRewriter(real, site.startsEmpty === true ? undefined : database) : () => (chunk) => chunk,
   };
 }
