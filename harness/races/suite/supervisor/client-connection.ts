@@ -6,12 +6,11 @@ import { letterOf, query, split } from "../../../worlds/app/databases/postgres/w
 import { type Results, resultsOf } from "../../../worlds/live/databases/postgres/client.ts";
 import { postgresStore } from "../../../worlds/live/databases/postgres/store.ts";
 
-/** A parameter of a startup message. Undefined for a request to cancel or to encrypt. */
+/** A parameter of a startup message, in which `loginRewriter` has set both. Undefined for a request to cancel or to encrypt. */
 export function parameterIn(startup: Buffer, name: "database" | "user"): string | undefined {
   if (startup.length < 9 || startup.readUInt16BE(4) !== 3) return undefined;
   const texts = startup.toString("utf8", 8).split("\0");
-  const at = texts.findIndex((text, i) => i % 2 === 0 && text === name);
-  return at >= 0 ? texts[at + 1] : name === "database" ? parameterIn(startup, "user") : undefined;
+  return texts[texts.findIndex((text, i) => i % 2 === 0 && text === name) + 1];
 }
 
 /** A superuser whose role a borrowed connection takes on, since the tests' own user may not be allowed to read everything. */

@@ -40,7 +40,7 @@ interface SentRequest {
 const baseTimeoutMs = 10_000;
 
 export function snapshotOf(states: States): Snapshot {
-  const { tables, omitted } = mergeContents([...states].map(([{ id }, state]) => [id, state]));
+  const { tables, omitted } = mergeContents([...states].flatMap(([{ id }, state]) => (state ? [[id, state] as const] : [])));
   const isPartial = [...states.values()].includes(undefined);
   return { clockMs: Date.now(), tables, omitted, hasDatabase: true, can: onRealProcesses, ...(isPartial && { isPartial }) };
 }

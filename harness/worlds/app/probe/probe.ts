@@ -21,7 +21,7 @@ import { Activities } from "./activities.ts";
 import { asRequest, currentRequest } from "./context.ts";
 import { type Lane, RequestGate } from "./gate.ts";
 import { CallReader, isSafeMethod, type OutgoingCall } from "./outgoing.ts";
-import type { Contents, Store } from "./store.ts";
+import { type Contents, mergeContents, type Store } from "./store.ts";
 
 /** Statements that cannot change the schema. */
 const dataVerbs =
@@ -183,16 +183,9 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
   }
 
   snapshot(): Snapshot {
-    const states = new Map<string, Contents | undefined>();
-    const tables: Record<string, Table> = Object.assign(Object.create(null), this.tablesOfCalls());
-    const omitted: Record<string, string> = {};
-    for (const [key, { proc, store }] of this.stores) {
-      const state = this.inside(proc, () => store.read());
-      states.set(key, state);
-      if (state === undefined) omitted[key] = "the database could not be read";
-      Object.assign(omitted, state?.omitted);
-      for (const [name, table] of Object.entries(state?.tables ?? {})) tables[name in tables ? `${key} ${name}` : name] = table;
-    }
+    const calls: Contents = { tables: this.tablesOfCalls(), omitted: {} };
+    const states = new Map([...this.stores].map(([key, { proc, store }]) => [key, this.inside(proc, () => store.read())]));
+    const { tables, omitted } = mergeContents([["", calls], ...states]);
     const server = [...this.processes.values()].find(({ dead }) => !dead);
     const clockMs = (server && this.inside(server, () => server.host.now())) ?? 0;
     const snapshot = {

@@ -4,7 +4,7 @@ import type { Snapshot, Table } from "../../../check/checkers/instruments.ts";
 
 export type Contents = Pick<Snapshot, "tables" | "omitted">;
 
-/** The contents of several databases as one. A table whose name is taken gets its database's name as a prefix. */
+/** The contents of several databases as one. A table whose name is taken gets its database's name as a prefix. Undefined contents could not be read. */
 export function mergeContents(parts: Iterable<readonly [database: string, Contents | undefined]>): {
   tables: Record<string, Table>;
   omitted: Record<string, string>;
@@ -12,6 +12,7 @@ export function mergeContents(parts: Iterable<readonly [database: string, Conten
   const tables: Record<string, Table> = Object.create(null);
   const omitted: Record<string, string> = {};
   for (const [database, contents] of parts) {
+    if (contents === undefined) omitted[database] = "the database could not be read";
     Object.assign(omitted, contents?.omitted);
     for (const [name, table] of Object.entries(contents?.tables ?? {}))
       tables[name in tables ? `${database} ${name}` : name] = table;

@@ -94,7 +94,6 @@ export class LiveProbe implements Instruments, Interleaver {
   snapshot(): Snapshot {
     const states = new Map([...this.stores].map(([node, store]) => [node, store.read()]));
     const { tables, omitted } = mergeContents(states);
-    for (const [node, state] of states) if (state === undefined) omitted[node] = "the database could not be read";
     for (const name of this.background.writes) omitted[name] = "a background job changes it";
     const snapshot: Snapshot = {
       clockMs: Date.now(),
