@@ -107,7 +107,7 @@ function fields(op: RegisterOp, result: unknown): HistoryFields {
 }
 
 /** Raw random numbers for one operation. They are interpreted later, in time order. */
-interface Draft {
+interface PartialOperation {
   readonly atUs: number;
   readonly client: number;
   readonly kind: number;
@@ -123,7 +123,7 @@ export function generatePlan(
   keys: readonly string[],
 ): fc.Arbitrary<readonly PlannedOperation[]> {
   const { operations: count, mix } = settings;
-  const draft: fc.Arbitrary<Draft> = fc.record({
+  const draft: fc.Arbitrary<PartialOperation> = fc.record({
     atUs: fc.nat({ max: common.withinUs(settings) }),
     client: fc.nat({ max: clients.length - 1 }),
     kind: fc.nat({ max: mix.read + mix.write + mix.cas - 1 }),
@@ -150,7 +150,7 @@ interface Written {
 
 function planOperations(
   settings: Settings,
-  drafts: readonly Draft[],
+  drafts: readonly PartialOperation[],
   clients: readonly NodeId[],
   keys: readonly string[],
 ): readonly PlannedOperation[] {
@@ -181,7 +181,12 @@ function withKey(op: RegisterOp, key: string): RegisterOp {
   return op.f === "write" ? { f: op.f, key, value: op.value } : { f: op.f, key, from: op.from, to: op.to };
 }
 
-function operation({ read, write }: Settings["mix"], { kind, from }: Draft, value: number, written: Written): RegisterOp {
+function operation(
+  { read, write }: Settings["mix"],
+  { kind, from }: PartialOperation,
+  value: number,
+  written: Written,
+): RegisterOp {
   if (kind < read) return { f: "read" };
   if (kind < read + write) return { f: "write", value };
   // Half of the compare-and-sets expect the likely value: any other one matches by luck only, and tests little but the comparison.

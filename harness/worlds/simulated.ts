@@ -8,8 +8,8 @@ import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
 import { scheduleFaults } from "./schedule-faults.ts";
+import { type Direction, playScript } from "./scripted-run.ts";
 import { settle } from "./settle.ts";
-import { type Direction, playScript } from "./stage.ts";
 import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
 
 /** The faults of apps, and what a protocol has in their place. */

@@ -6,7 +6,7 @@ import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { worldOf } from "../../scenario/catalogue.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { type Mutation, mutationId, operators, type Way } from "../../sim/index.ts";
+import { type EffectSite, type Mutation, mutationId, operators } from "../../sim/index.ts";
 import type { Campaign } from "../campaign.ts";
 import { emptyTotals } from "../totals.ts";
 import { judgeCampaign } from "../verdict.ts";
@@ -69,7 +69,7 @@ export function mutationsOf(
           if (those.length > 0) planned.push(plan({ operator, ...place }, [via ?? path[0]!], those));
         };
         add(removals[word as keyof typeof removals], own);
-        const beforeSending = own.filter(({ beforeTelling }) => beforeTelling);
+        const beforeSending = own.filter(({ precedesSend }) => precedesSend);
         if (word === "sync") add("late-sync", beforeSending);
         if (word === "write") add("late-write", beforeSending);
       }
@@ -167,7 +167,10 @@ export function actLines(source: string): readonly number[] {
 }
 
 /** The given lines that are on no recorded call path. */
-export function findUnexecutedLines(ways: readonly Way[], lines: ReadonlyMap<string, readonly number[]>): readonly string[] {
+export function findUnexecutedLines(
+  ways: readonly EffectSite[],
+  lines: ReadonlyMap<string, readonly number[]>,
+): readonly string[] {
   const gone = new Set(ways.flatMap(({ path }) => path));
   const all = [...lines].flatMap(([file, own]) => own.map((line) => `${file}:${line}`));
   return all.filter((place) => !gone.has(place)).sort(byPlace);

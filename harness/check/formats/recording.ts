@@ -58,7 +58,7 @@ export function unjudgedOperations({ failed, refused, unjudgedReads }: Recording
   ];
 }
 
-type Draft = { -readonly [Name in keyof FileOperation]: FileOperation[Name] };
+type PartialOperation = { -readonly [Name in keyof FileOperation]: FileOperation[Name] };
 
 /** @throws FormatError */
 export function operationsOf(calls: Calls, meaning: ValueSemantics, timeIsNs: boolean): Recording {
@@ -124,7 +124,7 @@ class Interpreter {
   }
 
   /** The operation as it was invoked, still open. */
-  #asked({ process, invocation, completion, invoked, returned }: Call, shape: OperationShape): Draft {
+  #asked({ process, invocation, completion, invoked, returned }: Call, shape: OperationShape): PartialOperation {
     const { line, f, at } = invocation;
     const { key, value } = this.#contentOf(invocation);
     const name = key === undefined || typeof key === "string" ? key : JSON.stringify(key);
@@ -147,7 +147,7 @@ class Interpreter {
     const isTimed = this.#timeIsNs && at !== undefined && (completion === undefined || completion.at !== undefined);
     const written = this.#meaning.isFile ? line : 0;
     // Each form is a literal: a spread takes several times as long, and a field that is added later takes more room.
-    let operation: Draft;
+    let operation: PartialOperation;
     if (!isTimed) operation = { process, input, output: undefined, outcome: "info", invoked, returned: Infinity, line: written };
     else {
       const invokedAtUs = at / 1000;
@@ -184,7 +184,7 @@ class Interpreter {
 
   /** Enters what the completion says. "failed", "nil" and "refused" are operations that are not to be judged. */
   #completedOperation(
-    operation: Draft,
+    operation: PartialOperation,
     { invocation, completion, returned, isAbandoned }: Call,
     shape: OperationShape,
   ): "judged" | "failed" | "nil" | "refused" {
@@ -218,7 +218,7 @@ class Interpreter {
     if (output === undefined)
       throw new FormatError(
         line,
-        `the result of ${withArticle(f)} to be ${shape.answers}`,
+        `the result of ${withArticle(f)} to be ${shape.responses}`,
         formatValue(response),
         "history-event",
       );
@@ -303,7 +303,7 @@ function splitTuple({ line, value, f }: HistoryEvent, { takesPair }: OperationSh
   );
 }
 
-function refuseAnotherKey(operation: Draft, key: unknown, { line }: HistoryEvent): void {
+function refuseAnotherKey(operation: PartialOperation, key: unknown, { line }: HistoryEvent): void {
   const asked = (operation.input as { readonly key?: string }).key;
   const name = typeof key === "string" ? key : JSON.stringify(key);
   if (asked !== name)

@@ -10,7 +10,7 @@ export interface OperationShape {
   /** Converts the value of an invocation to the model's input; undefined if it is invalid. */
   input(value: unknown, key: string | undefined, process: number): unknown;
   /** Ends the sentence "expected the result of a read to be ...". */
-  readonly answers: string;
+  readonly responses: string;
   /** Converts the value of an ok to the model's output, or to DID_NOT_HAPPEN; undefined if it is invalid. */
   output(value: unknown, input: unknown): unknown;
   /** The input once it is answered, when the response says more about it than the invocation did. */
@@ -78,7 +78,7 @@ const unlessRefused =
     value === false && typeof (input as { readonly value?: unknown }).value !== "boolean" ? DID_NOT_HAPPEN : output(value, input);
 
 /** An operation that takes nothing: what its invocation carries does not matter. */
-function takesNothing(f: string, answers: string, output: OperationShape["output"]): OperationShape {
+function takesNothing(f: string, responses: string, output: OperationShape["output"]): OperationShape {
   const bare = { f };
   /** Operations in a row often have one key, and can share their input. */
   let keyed = { f, key: "" };
@@ -87,27 +87,27 @@ function takesNothing(f: string, answers: string, output: OperationShape["output
     if (key !== keyed.key) keyed = { f, key };
     return keyed;
   };
-  return { takes: "anything", input, answers, output };
+  return { takes: "anything", input, responses, output };
 }
 
 /** An operation that takes a value. */
 function takesValue(
   f: string,
-  answers = "anything",
+  responses = "anything",
   output: OperationShape["output"] = readUnrefusable,
   takes = ONE,
   taken: (value: unknown) => unknown = readSingle,
 ): OperationShape {
   return {
     takes,
-    isEchoed: answers === "anything",
-    mayBeNo: answers === "anything",
+    isEchoed: responses === "anything",
+    mayBeNo: responses === "anything",
     input(given, key) {
       const value = taken(given);
       if (value === undefined) return undefined;
       return key === undefined ? { f, value } : { f, key, value };
     },
-    answers,
+    responses,
     output,
   };
 }
@@ -133,7 +133,7 @@ const cas: OperationShape = {
     return key === undefined ? { f: "cas", from, to } : { f: "cas", key, from, to };
   },
   isEchoed: true,
-  answers: "true, false or the two values",
+  responses: "true, false or the two values",
   mayBeNo: true,
   digitsMeanNo: () => true,
   output(value) {
@@ -148,7 +148,7 @@ const contains: OperationShape = {
   ...takesValue("contains"),
   isEchoed: false,
   digitsMeanNo: () => true,
-  answers: "[element, true or false]",
+  responses: "[element, true or false]",
   output: (value) => readBoolean(Array.isArray(value) && value.length === 2 ? value[1] : value),
   amended: (input, value) =>
     Array.isArray(value) && isSingleValue(value[0]) ? { ...(input as object), value: value[0] } : input,
@@ -162,7 +162,7 @@ const logRead: OperationShape = {
     if (!isNatural(offset)) return undefined;
     return key === undefined ? { f: "read", offset } : { f: "read", key, offset };
   },
-  answers: "[offset, values]",
+  responses: "[offset, values]",
   output: (value) => (Array.isArray(value) && value.length === 2 && isNatural(value[0]) ? readList(value[1]) : undefined),
   amended: (input, value) => ({ ...(input as object), offset: (value as readonly unknown[])[0] }),
 };
@@ -189,7 +189,7 @@ function takesOwner(f: "acquire" | "release"): OperationShape {
       if (typeof owner !== "string" && typeof owner !== "number") return undefined;
       return key === undefined ? { f, owner } : { f, key, owner };
     },
-    answers: "anything",
+    responses: "anything",
     mayBeNo: true,
     // The responses to an acquire may be fencing tokens: these grow, and the first may be 0 or 1.
     digitsMeanNo: (responses) =>
@@ -222,7 +222,7 @@ function transaction(change: "write" | "append", isRead: (value: unknown) => boo
       return steps === undefined ? undefined : { f: "txn", value: steps };
     },
     isEchoed: true,
-    answers: "the same steps, with what the reads found",
+    responses: "the same steps, with what the reads found",
     output: (value) => (value === false ? DID_NOT_HAPPEN : value === null ? null : stepsOf(value)),
   };
 }
@@ -296,7 +296,7 @@ export const shapes: ReadonlyMap<string, Shape> = new Map([
   ["priority-queue", shape({ insert, "delete-min": minimum })],
   ["set", shape({ add, remove, contains, read: readAll })],
   // Go writes an empty list as null.
-  ["g-set", shape({ add, read: takesNothing("read", readAll.answers, (value) => readList(value ?? [])) })],
+  ["g-set", shape({ add, read: takesNothing("read", readAll.responses, (value) => readList(value ?? [])) })],
   ["counter", shape({ add: takesNumber("add"), increment, read: takesNothing("read", "a number", readNumber) })],
   ["fetch-add", shape({ "fetch-add": takesNumber("fetch-add", "a number, the sum before it", unlessRefused(readNumber)) })],
   ["unique-ids", shape({ generate: takesNothing("generate", ONE, unlessRefused(readSingle)) })],
@@ -314,7 +314,7 @@ export function userModelShape(f: string): OperationShape {
   return {
     takes: "anything",
     input: (value, key) => (key === undefined ? { f, value } : { f, key, value }),
-    answers: "anything",
+    responses: "anything",
     output: (value) => value,
   };
 }

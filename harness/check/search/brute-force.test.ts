@@ -24,24 +24,24 @@ const cas = fc.record({ f: fc.constant("cas" as const), from: value, to: value }
 const key = fc.constantFrom("x", "y");
 
 const testModels: Readonly<Record<string, GeneratedModel>> = {
-  register: { model: register, input: fc.oneof(read, write), answers: [null, 0, 1, 2] },
-  "cas-register": { model: casRegister, input: fc.oneof(read, write, cas, cas), answers: [null, 0, 1, 2, true, false] },
+  register: { model: register, input: fc.oneof(read, write), responses: [null, 0, 1, 2] },
+  "cas-register": { model: casRegister, input: fc.oneof(read, write, cas, cas), responses: [null, 0, 1, 2, true, false] },
   "cas-register that gives no hints": {
     model: { name: "bare", init: null, step: casRegister.step } as Model,
     input: fc.oneof(read, write, cas),
-    answers: [null, 0, 1, 2, true, false],
+    responses: [null, 0, 1, 2, true, false],
   },
   "fifo-queue": {
     model: queue,
     input: fc.oneof(fc.record({ f: fc.constant("enqueue"), value }), fc.constant({ f: "dequeue" })),
-    answers: [null, 0, 1, 2],
+    responses: [null, 0, 1, 2],
   },
 };
 
 const byKey: GeneratedModel = {
   model: { name: "both keys", init: { x: null, y: null }, step: stepBoth } as Model,
   input: fc.oneof(read, write, cas).chain((input) => key.map((name) => ({ ...input, key: name }))),
-  answers: [null, 0, 1, 2, true, false],
+  responses: [null, 0, 1, 2, true, false],
 };
 
 /** A key-value model with both keys in one state, which does not use their independence. */
@@ -189,8 +189,8 @@ it("the core of a long, truncated history is a contradiction whatever the other 
   const many = fc.integer({ min: 0, max: 30 });
   const writes = fc.record({ f: fc.constant("write" as const), value: many });
   const swaps = fc.record({ f: fc.constant("cas" as const), from: many, to: many });
-  const answers = [null, ...Array.from({ length: 31 }, (_, i) => i), true, false];
-  const testModel: GeneratedModel = { model: casRegister, input: fc.oneof(read, writes, swaps), answers };
+  const responses = [null, ...Array.from({ length: 31 }, (_, i) => i), true, false];
+  const testModel: GeneratedModel = { model: casRegister, input: fc.oneof(read, writes, swaps), responses };
   let shown = 0;
   fc.assert(
     fc.property(histories(testModel, { operations: 90, processes: 5, lies: 1 }), (history) => {
@@ -280,7 +280,7 @@ it("lookahead on append-only strings changes no verdict", () => {
     input: fc
       .tuple(fc.constantFrom("get", "append", "append", "put"), fc.constantFrom("a", "b"))
       .map(([f, text]) => (f === "get" ? { f, key: "x" } : { f, key: "x", value: text })),
-    answers: ["", "a", "b", "aa", "ab", "ba", "bb", "aab", "aba", "abb", "ok"],
+    responses: ["", "a", "b", "aa", "ab", "ba", "bb", "aab", "aba", "abb", "ok"],
   };
   const { reaches: _, ...blind } = kv;
   fc.assert(

@@ -13,7 +13,7 @@ export interface GeneratedModel {
   readonly model: Model;
   readonly input: fc.Arbitrary<Input>;
   /** All answers that any operation may give; the first possible one is given. */
-  readonly answers: readonly unknown[];
+  readonly responses: readonly unknown[];
 }
 
 /** The size of a history, and how many answers are falsified. */
@@ -25,17 +25,17 @@ export interface Shape {
 }
 
 /** Histories of a correct copy whose clients overlap, fail and crash, and of which some answers may then be falsified. */
-export function histories({ model, input, answers }: GeneratedModel, shape: Shape): fc.Arbitrary<readonly Operation<Input>[]> {
+export function histories({ model, input, responses }: GeneratedModel, shape: Shape): fc.Arbitrary<readonly Operation<Input>[]> {
   const { operations, processes, lies } = shape;
   const chance = fc.nat(2 ** 20);
   return fc
     .record({
       inputs: fc.array(input, { minLength: 1, maxLength: operations, size: "max" }),
       moves: fc.array(chance, { minLength: 4 * operations, maxLength: 4 * operations, size: "max" }),
-      lies: fc.array(fc.tuple(chance, fc.constantFrom(...answers)), { maxLength: lies }),
+      lies: fc.array(fc.tuple(chance, fc.constantFrom(...responses)), { maxLength: lies }),
     })
     .map((generated) =>
-      falsifyResponses(performOperations(model, answers, generated.inputs, generated.moves, processes), generated.lies),
+      falsifyResponses(performOperations(model, responses, generated.inputs, generated.moves, processes), generated.lies),
     );
 }
 

@@ -15,7 +15,7 @@ export interface Shape {
   readonly lies: number;
 }
 
-interface Draft {
+interface PartialOperation {
   process: number;
   input: Input;
   output: unknown;
@@ -27,9 +27,9 @@ interface Draft {
 /** A history of a correct object, then falsified. */
 export function generateHistory({ model, input, answer }: Subject, random: Chance, shape: Shape): readonly Operation<Input>[] {
   const states = new Map<string, unknown>();
-  const all: Draft[] = [];
-  const open: (Draft | undefined)[] = new Array(shape.processes).fill(undefined);
-  const done = new Set<Draft>();
+  const all: PartialOperation[] = [];
+  const open: (PartialOperation | undefined)[] = new Array(shape.processes).fill(undefined);
+  const done = new Set<PartialOperation>();
   const names = open.map((_, process) => process);
   let value = 0;
   let position = 0;
@@ -39,7 +39,7 @@ export function generateHistory({ model, input, answer }: Subject, random: Chanc
     if (here === undefined) {
       if (all.length === shape.operations) continue;
       const asked = input(random, () => value++, process, states.get("") ?? model.init);
-      const draft: Draft = {
+      const draft: PartialOperation = {
         process: names[process]!,
         input: asked,
         output: undefined,
@@ -93,7 +93,7 @@ function falsifyReads(steps: unknown, others: unknown, random: Chance): unknown 
 }
 
 /** Gives an operation the answer of another of its kind, or moves it, with the processes renamed where they collide. */
-function falsifyOperation(all: readonly Draft[], random: Chance): void {
+function falsifyOperation(all: readonly PartialOperation[], random: Chance): void {
   const succeeded = all.filter(({ outcome }) => outcome === "ok");
   if (succeeded.length < 2) return;
   const liar = pickOne(random, succeeded);

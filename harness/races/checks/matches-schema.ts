@@ -18,7 +18,7 @@ function* validations(
     const response = responseOf(operation);
     if (response?.body === undefined || response.status >= 300) continue;
     const { status, body } = response;
-    const schemas = api.endpoints.find(({ f }) => f === operation.input.f)?.answers;
+    const schemas = api.endpoints.find(({ f }) => f === operation.input.f)?.responses;
     const schema = schemas?.[status] ?? schemas?.["2XX"];
     if (schema === undefined) continue;
     const validate = reruns.keep(`schema ${operation.input.f} ${status}`, () => responseValidator(api.document, schema));

@@ -206,12 +206,12 @@ export class SerialChecker {
       if (again.execution.stop === undefined && (hasQueue || differ(again.execution, observed.execution))) late = again;
     }
     if (late !== observed) searches.push(yield* this.search(late, "usual"));
-    for (const pace of ["hasty", "patient"] as const) {
+    for (const pace of ["no-wait", "long-wait"] as const) {
       if (searches.some(({ explanation }) => explanation !== undefined)) break;
       const serial = yield* this.execution(serialSequence(closest.order, observed.last), { pace });
       const hasOtherOutcome = rawDifferences(closest.serial, serial).some(({ kind }) => kind === "status");
-      const matters = hasOtherOutcome || differ(serial, closest.serial) || (pace === "hasty" ? hasQueue : late !== observed);
-      if (matters) searches.push(yield* this.search(pace === "patient" ? late : observed, pace));
+      const matters = hasOtherOutcome || differ(serial, closest.serial) || (pace === "no-wait" ? hasQueue : late !== observed);
+      if (matters) searches.push(yield* this.search(pace === "long-wait" ? late : observed, pace));
     }
     return searches;
   }

@@ -137,15 +137,20 @@ export class Client {
   /** Runs the app file's `login` for the nth user. */
   runOwnLogin(nth: number): { readonly session: Session; readonly exchanges: readonly Exchange[] } {
     const { exchanges = [], grants = {} } = Object(this.command({ kind: "run-flow", user: wordOf(nth) })) as {
-      readonly exchanges?: readonly { readonly request: HttpRequest; readonly answer: ApiResponse }[];
+      readonly exchanges?: readonly { readonly request: HttpRequest; readonly response: ApiResponse }[];
       readonly grants?: Session["headers"];
     };
     const session = { ...newSession(), headers: grants };
-    for (const { answer } of exchanges) storeCookies(session.cookies, answer.cookies);
+    for (const { response } of exchanges) storeCookies(session.cookies, response.cookies);
     const unobserved = { observation: emptyObservation(), statements: [], changed: [], errors: [] };
     return {
       session,
-      exchanges: exchanges.map(({ request, answer }) => ({ request, response: answer, status: answer.status, ...unobserved })),
+      exchanges: exchanges.map(({ request, response }) => ({
+        request,
+        response,
+        status: response.status,
+        ...unobserved,
+      })),
     };
   }
 
@@ -180,9 +185,9 @@ export class Client {
     this.newRecords();
     const json = request.body === undefined ? undefined : JSON.stringify(request.body);
     const [response, observation] = host.observer.request(json, isTracked, () => {
-      const answer = this.perform({ ...request, headers }) as ApiResponse | undefined;
-      driver.wait(answer?.status === 202 ? 2 * quietUs : pauseUs);
-      return answer;
+      const response = this.perform({ ...request, headers }) as ApiResponse | undefined;
+      driver.wait(response?.status === 202 ? 2 * quietUs : pauseUs);
+      return response;
     });
     storeCookies(session.cookies, response?.cookies);
     const records = this.newRecords();

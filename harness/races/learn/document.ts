@@ -97,7 +97,7 @@ export function entryOf(operation: Operation): object {
     (schema.properties !== undefined ||
       schema.items !== undefined ||
       (method !== "DELETE" && last?.observation.isParsed === true));
-  const answers = Object.entries(documented?.answers ?? {}).map(([status, own]) => [
+  const responses = Object.entries(documented?.responses ?? {}).map(([status, own]) => [
     status,
     { description: "", content: { "application/json": { schema: own } } },
   ]);
@@ -110,7 +110,7 @@ export function entryOf(operation: Operation): object {
     ...(outcome === "works" || last === undefined ? {} : { description: `${stuckNote}: ${problem}.` }),
     ...(parameters.length > 0 && { parameters }),
     ...(hasBody && { requestBody: { content: { [type]: { schema } } } }),
-    responses: answers.length > 0 ? Object.fromEntries(answers) : { [success]: { description: "" } },
+    responses: responses.length > 0 ? Object.fromEntries(responses) : { [success]: { description: "" } },
   };
 }
 

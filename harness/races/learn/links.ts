@@ -5,7 +5,7 @@ import { nounOfPath } from "../names.ts";
 import { isGuessable } from "../requests/bindings.ts";
 import { type Input, isSameInput, isSelectable, placeOf, pointerTo } from "../requests/links.ts";
 import type { Slot } from "../requests/openapi.ts";
-import { kindOf, nounsOf, offersOf } from "../requests/outputs.ts";
+import { kindOf, nounsOf, outputsOf } from "../requests/outputs.ts";
 import type { Exchange } from "./client.ts";
 import type { Field } from "./fields.ts";
 import { inputOf, type Operation } from "./operation.ts";
@@ -49,9 +49,9 @@ function outputOf(
   producer: Operation,
 ): Parameters<typeof isGuessable>[2] {
   const place = location === "location" ? ":location" : placeOf(firstItems(path));
-  const offers = location === "request" ? [] : offersOf(producer.f, exchange.response!, producer.documented?.title);
+  const outputs = location === "request" ? [] : outputsOf(producer.f, exchange.response!, producer.documented?.title);
   const kind = kindOf(path.at(-1) ?? "id", nounOfPath(pathOf(producer)));
-  return offers.find((offer) => offer.place === place) ?? { ...kind, place, value, aliases: [], isForeign: false };
+  return outputs.find((output) => output.place === place) ?? { ...kind, place, value, aliases: [], isForeign: false };
 }
 
 /** Whether the consumer used a table or key that the producer wrote, or, if that wrote none, read. */

@@ -50,7 +50,7 @@ function dataOf({ request, response }: Exchange, part: Origin["in"]): unknown {
 type Named = Pick<Known<unknown>, "value" | "name" | "nouns">;
 
 /** A random value names one thing. Other values may be equal by chance, so their names must agree too. */
-function isSameThing(earlier: Named, later: Named): boolean {
+function isSameResource(earlier: Named, later: Named): boolean {
   if (String(earlier.value) !== String(later.value)) return false;
   if (looksVolatile(later.value)) return true;
   return earlier.nouns.some(
@@ -83,7 +83,7 @@ export class Pool<Source> {
       const echoed = [...linked].find(
         ([field, one]) => joined(field.name) === name && name !== "id" && String(one.value) === String(value),
       );
-      const first = (echoed?.[1] ?? this.known.find((one) => isSameThing(one, { value, name, nouns })))?.origin;
+      const first = (echoed?.[1] ?? this.known.find((one) => isSameResource(one, { value, name, nouns })))?.origin;
       // The app may have changed a value that it was sent, so its response is the better origin.
       const origin = first === undefined || (first.exchange === exchange && part === "response") ? seenAt : first;
       this.known.push({ value, name, nouns, weight: weight - (isNested ? 0.5 : 0), source, seenAt, origin });

@@ -51,7 +51,7 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
 }
 
 /** One change to a request. */
-export type Move = ReadonlyMap<Field, Choice>;
+export type RepairAction = ReadonlyMap<Field, Choice>;
 
 export class Repair {
   private readonly operation: Operation;
@@ -120,14 +120,15 @@ export class Repair {
   }
 
   /** Single changes that may help where no message says what is wrong, the likeliest first. */
-  guesses(exchange: Exchange): Move[] {
+  guesses(exchange: Exchange): RepairAction[] {
     const { operation } = this;
     const sent = sentFieldsOf(operation).filter(isLeaf);
     const lastRead = exchange.observation.reads
       .map((place) => fieldAt(operation, place))
       .findLast((field) => field !== undefined && isLeaf(field));
     const others = (field: Field): Choice[] => field.choices.filter((choice) => this.isUntried(field, choice));
-    const single = (field: Field, choices: readonly Choice[]): Move[] => choices.map((choice) => new Map([[field, choice]]));
+    const single = (field: Field, choices: readonly Choice[]): RepairAction[] =>
+      choices.map((choice) => new Map([[field, choice]]));
     const links = sent.filter(({ choice }) => choice.kind === "link").toReversed();
     const relinked = links.flatMap((field) =>
       single(
@@ -164,7 +165,7 @@ export class Repair {
     ];
   }
 
-  apply(move: Move): void {
+  apply(move: RepairAction): void {
     for (const [field, choice] of move) {
       this.markTried(field, field.choice);
       this.markTried(field, choice);

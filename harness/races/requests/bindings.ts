@@ -2,19 +2,19 @@
 
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
 import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
-import type { Added, BuildContext, Request, RequestTemplate, SequenceBuilder, Thing } from "./builder.ts";
+import type { Added, BuildContext, Request, RequestTemplate, Resource, SequenceBuilder } from "./builder.ts";
 import type { LinkedValue } from "./links.ts";
 import type { Endpoint, Slot } from "./openapi.ts";
-import { hasNoun, type Kind, kindOf, type Offer, typeOfOffer } from "./outputs.ts";
+import { hasNoun, type Kind, kindOf, type Output, typeOfOutput } from "./outputs.ts";
 import { isNumeric, isPassword, listedValues, nearestAllowed, numbersFor, slotType, textFor } from "./values.ts";
 
 /** Where values of one kind can be had. */
-export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & {
+export type ProducedValue = Pick<Output, "noun" | "field" | "aliases" | "isForeign"> & {
   readonly type: string;
   /** The text that a link puts before and after the value. */
   readonly affixes?: readonly [string, string];
 } & (
-    | { readonly from: "answer"; readonly template: RequestTemplate; readonly place: string; readonly skips?: number }
+    | { readonly from: "response"; readonly template: RequestTemplate; readonly place: string; readonly skips?: number }
     | { readonly from: "request"; readonly template: RequestTemplate; readonly slot?: number }
     /** The app has these from the start. With a template, they differ from run to run, and are the places in that read's response. */
     | {
@@ -28,22 +28,22 @@ export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & {
 
 /** "word": a text that differs from request to request. "usual": the example, or a value that stays the same. */
 export type Source =
-  | Supply
+  | ProducedValue
   | { readonly from: "word" | "usual" | "nowhere" }
   | { readonly from: "list"; readonly value: unknown };
 
 /** What is known of the app while bindings are tried. */
 export interface Knowledge {
-  readonly supplies: readonly Supply[];
+  readonly producedValues: readonly ProducedValue[];
   /** By `keyOfLink`: the supplies of the links whose producers have succeeded. */
-  readonly linked: ReadonlyMap<string, readonly Supply[]>;
-  /** The nouns of the things that paths name. */
+  readonly linked: ReadonlyMap<string, readonly ProducedValue[]>;
+  /** The nouns of the resources that paths name. */
   readonly nouns: ReadonlySet<string>;
   /** Amounts in the app's first responses and in the examples. */
   readonly amounts: readonly number[];
 }
 
-const isSupply = (source: Source): source is Supply => "field" in source;
+const isSupply = (source: Source): source is ProducedValue => "field" in source;
 const maxGuesses = 3;
 const maxBindingChoices = 10;
 const maxReads = 6;
@@ -59,27 +59,27 @@ export function kindOfSlot({ f }: Endpoint, { in: place, name }: Slot): Kind {
   return kindOf(name, nounOfPath(place === "path" ? path.slice(0, path.indexOf(`{${name}}`)) : path));
 }
 
-/** How well a supply fits a slot, from 0. A number is only taken from a thing of the right kind, since any id may fit by chance. */
-function scoreOf(endpoint: Endpoint, slot: Slot, supply: Supply, nouns: ReadonlySet<string>): number {
+/** How well a produced fits a slot, from 0. A number is only taken from a thing of the right kind, since any id may fit by chance. */
+function scoreOf(endpoint: Endpoint, slot: Slot, produced: ProducedValue, nouns: ReadonlySet<string>): number {
   const { noun, field } = kindOfSlot(endpoint, slot);
   const words = wordsOf(slot.name);
-  const isKey = usualKeys.test(supply.field);
-  if (isNumeric(slot) && supply.type !== "number") return 0;
-  if (supply.type === "boolean" || supply.template?.f === endpoint.f) return 0;
-  if (/^if-match$/i.test(slot.name)) return supply.field === "etag" && hasNoun(supply, noun) ? 9 : 0;
-  const own = supply.isForeign ? -3 : supply.from === "request" ? -1 : 0;
-  if (supply.field === field && hasNoun(supply, noun)) return 9 + own;
+  const isKey = usualKeys.test(produced.field);
+  if (isNumeric(slot) && produced.type !== "number") return 0;
+  if (produced.type === "boolean" || produced.template?.f === endpoint.f) return 0;
+  if (/^if-match$/i.test(slot.name)) return produced.field === "etag" && hasNoun(produced, noun) ? 9 : 0;
+  const own = produced.isForeign ? -3 : produced.from === "request" ? -1 : 0;
+  if (produced.field === field && hasNoun(produced, noun)) return 9 + own;
   // "product", "couponCode" or "fromAccount" names a thing by one of its keys.
-  if (isKey && words.some((word) => hasNoun(supply, nounOf(word)))) {
-    if (supply.field === field) return 9 + own;
-    return field === "id" && supply.field !== "uuid" ? 2 : (supply.field === "id" ? 8 : 7) + own;
+  if (isKey && words.some((word) => hasNoun(produced, nounOf(word)))) {
+    if (produced.field === field) return 9 + own;
+    return field === "id" && produced.field !== "uuid" ? 2 : (produced.field === "id" ? 8 : 7) + own;
   }
-  if (supply.field === field && field !== "id" && supply.type === "string") return 6 + own;
-  if (slot.in === "path" && isKey && hasNoun(supply, noun)) return 4 + own;
-  if (supply.field !== "id" || supply.isForeign) return 0;
-  if (words.some((word) => party.test(word))) return nouns.has(supply.noun) ? 5 : 3;
+  if (produced.field === field && field !== "id" && produced.type === "string") return 6 + own;
+  if (slot.in === "path" && isKey && hasNoun(produced, noun)) return 4 + own;
+  if (produced.field !== "id" || produced.isForeign) return 0;
+  if (words.some((word) => party.test(word))) return nouns.has(produced.noun) ? 5 : 3;
   // An action such as POST /checkout responds with the id of a thing that has another name.
-  return field === "id" && !nouns.has(supply.noun) && supply.from === "answer" ? 2 : 0;
+  return field === "id" && !nouns.has(produced.noun) && produced.from === "response" ? 2 : 0;
 }
 
 export const keyOfLink = (link: LinkedValue): string => JSON.stringify(link);
@@ -92,10 +92,10 @@ function sourcesOf(endpoint: Endpoint, slot: Slot, knowledge: Knowledge): Source
   return [...new Set(linked), ...guessed.filter((source) => !linked.includes(source))];
 }
 
-function linkedSourcesOf(link: LinkedValue, { supplies, linked }: Knowledge): readonly Source[] {
+function linkedSourcesOf(link: LinkedValue, { producedValues, linked }: Knowledge): readonly Source[] {
   if (link.from === "constant") return [{ from: "list", value: link.value }];
   // A link to a list that the app has from the start stands for any of its items.
-  const initial = supplies.filter(
+  const initial = producedValues.filter(
     (one) =>
       one.from === "start" &&
       link.from === "response" &&
@@ -114,24 +114,28 @@ export function awaitedProducersOf({ f, slots }: Endpoint, knowledge: Knowledge)
 }
 
 /** Whether the search would try this output for a slot of the operation `f` without a link. */
-export function isGuessable(f: string, slot: Slot, offer: Offer, nouns: ReadonlySet<string>): boolean {
+export function isGuessable(f: string, slot: Slot, output: Output, nouns: ReadonlySet<string>): boolean {
   const template = { f: "" } as RequestTemplate;
-  const supply: Supply = { ...offer, type: typeOfOffer(offer), from: "answer", template };
-  return guessedSourcesOf({ f, slots: [slot], answers: {} }, slot, { supplies: [supply], nouns }).includes(supply);
+  const produced: ProducedValue = { ...output, type: typeOfOutput(output), from: "response", template };
+  return guessedSourcesOf({ f, slots: [slot], responses: {} }, slot, { producedValues: [produced], nouns }).includes(produced);
 }
 
-function guessedSourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: Pick<Knowledge, "supplies" | "nouns">): Source[] {
+function guessedSourcesOf(
+  endpoint: Endpoint,
+  slot: Slot,
+  { producedValues, nouns }: Pick<Knowledge, "producedValues" | "nouns">,
+): Source[] {
   const [word, usual] = [{ from: "word" }, { from: "usual" }] as const;
   if (listedValues(slot) !== undefined || isPassword(slot) || slotType(slot) === "object") return [usual];
   if (isIdempotencyKey(slot.name)) return [word];
   const { noun, field } = kindOfSlot(endpoint, slot);
-  const fitting = supplies
-    .map((supply) => ({ supply, score: scoreOf(endpoint, slot, supply, nouns) }))
+  const fitting = producedValues
+    .map((produced) => ({ produced, score: scoreOf(endpoint, slot, produced, nouns) }))
     .filter(({ score }) => score > 0);
   const links = fitting
     .sort((a, b) => b.score - a.score)
     .slice(0, maxGuesses)
-    .map(({ supply }) => supply);
+    .map(({ produced }) => produced);
   const words = wordsOf(slot.name);
   const isOwnField = slot.in === "body" && noun === nounOfPath(pathOf(endpoint));
   const isKey = isIdName(slot.name) || field === "sku";
@@ -207,7 +211,7 @@ export function otherTargetsOf(endpoint: Endpoint, bindings: readonly Source[], 
   const others = sourcesOf(endpoint, endpoint.slots[i]!, knowledge).filter(
     (one) =>
       isSupply(one) &&
-      one.from === "answer" &&
+      one.from === "response" &&
       one.template !== own.template &&
       !isRead(one.template) &&
       one.field === own.field &&
@@ -223,7 +227,7 @@ export interface Bindings extends RequestTemplate {
   readonly endpoint: Endpoint;
   readonly bindings: readonly Source[];
   /** The outputs of its response. */
-  offers: readonly Offer[];
+  outputs: readonly Output[];
 }
 
 export function templateOf(
@@ -232,7 +236,7 @@ export function templateOf(
   knowledge: Knowledge,
   base?: RequestTemplate,
 ): Bindings {
-  const isLinked = ({ place }: Offer): boolean =>
+  const isLinked = ({ place }: Output): boolean =>
     endpoint.outputs?.some((link) => link.from === "response" && link.place === place) === true;
   const template: Bindings = {
     ...(base && { base }),
@@ -241,11 +245,11 @@ export function templateOf(
     bindings,
     sources: bindings.flatMap((source) => (isSupply(source) && source.template !== undefined ? [source.template] : [])),
     after: [],
-    offers: [],
+    outputs: [],
     make: (buildContext) => requestOf(endpoint, valuesOf(endpoint, bindings, buildContext, knowledge), bindings),
     shows: (id) =>
-      (isRead(endpoint) ? [] : template.offers)
-        .filter((offer) => (isIdName(offer.field) || isLinked(offer)) && !offer.isForeign && !/\.[1-9]/.test(offer.place))
+      (isRead(endpoint) ? [] : template.outputs)
+        .filter((output) => (isIdName(output.field) || isLinked(output)) && !output.isForeign && !/\.[1-9]/.test(output.place))
         .flatMap(({ noun, aliases, field, place }) =>
           [noun, ...aliases].map((one) => ({ noun: one, field, value: referenceTo(id, place) })),
         ),
@@ -270,26 +274,27 @@ function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext:
       !usualKeys.test(source.field) &&
       !isIdName(source.field);
     if (buildContext.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", buildContext, knowledge);
-    // Two slots with one source, such as "from" and "to", get different things.
+    // Two slots with one source, such as "from" and "to", get different resources.
     const nth = bindings.filter(
       (other, j) => (isReversed === true ? j > i : j < i) && other === source && endpoint.slots[j]!.name !== slot.name,
     ).length;
-    return withAffixes(source, suppliedValue(source, nth, buildContext));
+    return withAffixes(source, producedValueFor(source, nth, buildContext));
   });
 }
 
 const withAffixes = (source: Source, value: unknown): unknown =>
   isSupply(source) && source.affixes !== undefined && value !== undefined ? source.affixes.join(String(value)) : value;
 
-function suppliedValue(supply: Supply, nth: number, buildContext: BuildContext): unknown {
-  if (supply.from === "answer") return referenceTo(buildContext.use(supply.template, nth + (supply.skips ?? 0)).id, supply.place);
-  if (supply.from === "request") {
-    const isWanted = ({ field, slot }: Thing): boolean =>
-      supply.slot === undefined ? field === supply.field : slot === supply.slot;
-    return buildContext.use(supply.template, nth).things.findLast(isWanted)?.value;
+function producedValueFor(produced: ProducedValue, nth: number, buildContext: BuildContext): unknown {
+  if (produced.from === "response")
+    return referenceTo(buildContext.use(produced.template, nth + (produced.skips ?? 0)).id, produced.place);
+  if (produced.from === "request") {
+    const isWanted = ({ field, slot }: Resource): boolean =>
+      produced.slot === undefined ? field === produced.field : slot === produced.slot;
+    return buildContext.use(produced.template, nth).resources.findLast(isWanted)?.value;
   }
-  const value = supply.values[(buildContext.pick + nth) % supply.values.length];
-  return supply.template === undefined ? value : referenceTo(buildContext.use(supply.template, 0).id, String(value));
+  const value = produced.values[(buildContext.pick + nth) % produced.values.length];
+  return produced.template === undefined ? value : referenceTo(buildContext.use(produced.template, 0).id, String(value));
 }
 
 /** Whether a number in this slot is an amount, which may be varied. */
@@ -324,7 +329,7 @@ function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: rea
       .map((part, i) => (i % 2 === 1 ? part : encodeURIComponent(part)))
       .join("");
   let url = pathOf(endpoint).replace(/#.*/, "");
-  const [query, things]: [string[], Thing[]] = [[], []];
+  const [query, resources]: [string[], Resource[]] = [[], []];
   const headers: Record<string, string> = {};
   const holder: { body?: unknown } = {};
   for (const [i, slot] of endpoint.slots.entries()) {
@@ -335,7 +340,7 @@ function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: rea
     else if (slot.in === "header") headers[slot.name.toLowerCase()] = String(value);
     else setAt(holder, ["body", ...slot.path], value);
     const { noun, field } = isSupply(source) && source.affixes === undefined ? source : kindOfSlot(endpoint, slot);
-    things.push({ noun, field, value }, { ...kindOfSlot(endpoint, slot), value, ...(endpoint.outputs && { slot: i }) });
+    resources.push({ noun, field, value }, { ...kindOfSlot(endpoint, slot), value, ...(endpoint.outputs && { slot: i }) });
   }
   const payload =
     typeof endpoint.body !== "string"
@@ -348,7 +353,7 @@ function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: rea
     ...(Object.keys(headers).length > 0 && { headers }),
     ...payload,
   };
-  return { call, things };
+  return { call, resources };
 }
 
 function setAt(holder: object, [step, ...rest]: Slot["path"], value: unknown): void {
@@ -369,7 +374,10 @@ function looksOf(
   builder: SequenceBuilder,
   knowledge: Knowledge,
 ): Call[] {
-  const things = [...builder.coming, ...made.flatMap((added) => (isRead(added.call) ? [] : added.things.toReversed())).reverse()];
+  const resources = [
+    ...builder.coming,
+    ...made.flatMap((added) => (isRead(added.call) ? [] : added.resources.toReversed())).reverse(),
+  ];
   let rows: unknown[][] = [[]];
   for (const [i, slot] of endpoint.slots.entries()) {
     const source = bindings[i]!;
@@ -378,8 +386,8 @@ function looksOf(
       : source.affixes
         ? [source]
         : [kindOfSlot(endpoint, slot), source];
-    const named = things.filter((thing) =>
-      kinds.some(({ noun, field }) => thing.field === field && (thing.noun === noun || !isIdName(field))),
+    const named = resources.filter((resource) =>
+      kinds.some(({ noun, field }) => resource.field === field && (resource.noun === noun || !isIdName(field))),
     );
     const own =
       source.from === "start" && source.template === undefined ? [source.values[builder.pick % source.values.length]] : [];

@@ -17,8 +17,8 @@ export interface RequestTemplate {
   /** The template from which it differs only in a value. What it creates serves wherever that one's would. */
   readonly base?: RequestTemplate;
   make(buildContext: BuildContext): Request;
-  /** The things that a successful request creates or names in its response. `id` is the request's. */
-  shows?(id: string): readonly Thing[];
+  /** The resources that a successful request creates or names in its response. `id` is the request's. */
+  shows?(id: string): readonly Resource[];
   /** For a read: the requests that look at what the sequence has touched, the latest first. `isEarly`: they do not follow its groups. */
   lookAt(builder: SequenceBuilder, user: string | undefined, isEarly: boolean): readonly Call[];
 }
@@ -26,11 +26,11 @@ export interface RequestTemplate {
 export interface Request {
   readonly call: Call;
   /** The values that it carries. */
-  readonly things: readonly Thing[];
+  readonly resources: readonly Resource[];
 }
 
 /** A value by which a request names something, or a reference to one: the id of an order is { noun: "order", field: "id" }. */
-export interface Thing {
+export interface Resource {
   readonly noun: string;
   readonly field: string;
   readonly value: unknown;
@@ -54,7 +54,7 @@ export interface Style {
 
 export interface BuildContext extends Style {
   readonly user: string | undefined;
-  /** Chooses among the things that the app has from the start. */
+  /** Chooses among the resources that the app has from the start. */
   readonly pick: number;
   /** The nth request of this template, which is added if there is none. */
   use(template: RequestTemplate, nth: number): Added;
@@ -84,7 +84,7 @@ export class SequenceBuilder {
   /** What later requests may build on. */
   current: Added[] = [];
   /** The values of a request that is made, and not added yet. */
-  coming: readonly Thing[] = [];
+  coming: readonly Resource[] = [];
   /** By user: the headers of a log-in that needs no request. */
   readonly grants = new Map<string | undefined, Readonly<Record<string, string>>>();
   pick = 0;
@@ -112,7 +112,7 @@ export class SequenceBuilder {
     return this.words++;
   }
 
-  /** Later requests make their own things in the place of those that `isUsedUp`. Log-ins stay. */
+  /** Later requests make their own resources in the place of those that `isUsedUp`. Log-ins stay. */
   forget(isUsedUp: (template: RequestTemplate) => boolean = () => true): void {
     this.current = this.current.filter((added) => this.logIns.has(added) || !isUsedUp(added.template));
   }
@@ -133,7 +133,7 @@ export class SequenceBuilder {
     for (const added of all.slice(from)) this.logIns.add(added);
   }
 
-  /** Adds the writes that must come before the template. Returns the user who owns the things that it works on. */
+  /** Adds the writes that must come before the template. Returns the user who owns the resources that it works on. */
   prepare(template: RequestTemplate, user: string | undefined): string | undefined {
     this.logIn(user);
     const owner = template.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
@@ -147,7 +147,7 @@ export class SequenceBuilder {
     return template.make({ ...style, user, pick: this.pick, use: (source, nth) => this.use(source, owner, nth, false) });
   }
 
-  add(template: RequestTemplate, user: string | undefined, { call, things }: Request): Added {
+  add(template: RequestTemplate, user: string | undefined, { call, resources }: Request): Added {
     this.logIn(user);
     const id = `o${this.all.length + 1}`;
     const headers = { ...this.grants.get(user), ...call.headers };
@@ -156,7 +156,7 @@ export class SequenceBuilder {
       template,
       user,
       call: { ...call, ...(Object.keys(headers).length > 0 && { headers }), ...(user !== undefined && { user }) },
-      things: [...(template.shows?.(id) ?? []), ...things],
+      resources: [...(template.shows?.(id) ?? []), ...resources],
     };
     this.all.push(added);
     if (call.group === undefined) this.current.push(added);

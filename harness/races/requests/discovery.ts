@@ -86,7 +86,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     notes.push(...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns)));
   }
   const loginSteps = templatesOf(logIns).map((template, i) =>
-    isSuccess(logIns.get(users[0])!.exchanges[i]!.answer) ? template : undefined,
+    isSuccess(logIns.get(users[0])!.exchanges[i]!.response) ? template : undefined,
   );
   const login = own.hasLogin || api === undefined ? undefined : yield* findLogin(api, trials, knowledge);
   trials.logIn = login?.logIn ?? recordedLogIn(loginSteps, logIns);
@@ -98,14 +98,14 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     const [first] = takes.values();
     const failed = new Set<RequestTemplate>();
     for (const [i, template] of templatesOf(takes, known, isWanted).entries()) {
-      const { request, answer } = first!.exchanges[i]!;
+      const { request, response } = first!.exchanges[i]!;
       if (i < known.length || !isWanted(template ?? request)) continue;
       const trial = template && (yield* findState(trials, template, failed));
       if (trial?.succeeded === true) successes.push(trial);
       else
         failures.set(
           (template ?? request).f,
-          trial ?? `${describeCall(request)} got ${describeResponse(answer)}, and builds on a request that is not sent`,
+          trial ?? `${describeCall(request)} got ${describeResponse(response)}, and builds on a request that is not sent`,
         );
       if (trial?.succeeded === false) failed.add(template!);
     }
@@ -175,7 +175,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     unreached: new Map([...failures].map(([f, why]) => [f, typeof why === "string" ? why : describeFailure(why)])),
     skipped,
     authentication,
-    broken: tried.filter(({ answer, execution }) => isServerError(answer) || execution.stop?.isCrash === true),
+    broken: tried.filter(({ response, execution }) => isServerError(response) || execution.stop?.isCrash === true),
     trials,
     notes,
   };
@@ -189,7 +189,7 @@ function errorsOf(logIns: Takes): string[] {
 /** A recorded request may name another user by a literal, so the second user is always there. */
 function recordedLogIn(steps: readonly (RequestTemplate | undefined)[], logIns: Takes): LogIn {
   // A step may succeed only for the first user, as the creation of an account that all of them share does.
-  const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.answer.status ?? 0) >= 400);
+  const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.response.status ?? 0) >= 400);
   for (const step of steps) if (step !== undefined) step.after = step.after.filter((one) => !shared.includes(one));
   return (builder, nth) => {
     const user = users[nth]!;

@@ -16,7 +16,7 @@ import {
 } from "./bindings.ts";
 import { dependsOn, type RequestTemplate, SequenceBuilder } from "./builder.ts";
 import type { Endpoint } from "./openapi.ts";
-import { offersOf } from "./outputs.ts";
+import { outputsOf } from "./outputs.ts";
 import { addProducer, noteStart, type OpenKnowledge } from "./producers.ts";
 import { activityOf, hasEffect, type Trial, type Trials } from "./trials.ts";
 
@@ -65,7 +65,7 @@ export function* explore(
   const templatesFor = ({ f }: Endpoint): Bindings[] => templates().filter((one) => one.f === f);
   const keep = (trial: Trial): void => {
     const template = trial.added.template as Bindings;
-    template.offers = offersOf(template.f, trial.answer!, template.endpoint.title);
+    template.outputs = outputsOf(template.f, trial.response!, template.endpoint.title);
     if (templatesFor(template.endpoint).length === 0) addProducer(knowledge, template);
     successes.push(trial);
   };
@@ -107,9 +107,9 @@ export function* explore(
       }
       const earlier = failures.get(endpoint.f);
       if (i === 0 && (earlier === undefined || !hasLiteralId(endpoint, bindings))) failures.set(endpoint.f, trial);
-      const isHopeless = trial.execution.stop !== undefined || trial.answer?.status === 405 || trial.answer?.status === 501;
+      const isHopeless = trial.execution.stop !== undefined || trial.response?.status === 405 || trial.response?.status === 501;
       if (isHopeless) return false;
-      if (trial.answer?.status === 401 && i >= 2) break;
+      if (trial.response?.status === 401 && i >= 2) break;
     }
     // After another write, a literal id may name what that write created.
     for (const bindings of triesStates ? bindingChoices.filter((one) => !hasLiteralId(endpoint, one)).slice(0, 2) : []) {
@@ -131,7 +131,7 @@ export function* explore(
       });
       const trial = yield* trials.attempt(template);
       if (trial.succeeded) keep(trial);
-      else if (!isServerError(trial.answer)) yield* learn(endpoint, [other], true, first);
+      else if (!isServerError(trial.response)) yield* learn(endpoint, [other], true, first);
     }
   }
 
@@ -163,9 +163,9 @@ export function* explore(
     const builder = new SequenceBuilder();
     builder.send(templateOf(endpoint, bindings!, knowledge), undefined);
     const open = yield* trials.send(builder);
-    if (open.succeeded) noteStart(knowledge, offersOf(endpoint.f, open.answer!, endpoint.title), open.added.template, true);
+    if (open.succeeded) noteStart(knowledge, outputsOf(endpoint.f, open.response!, endpoint.title), open.added.template, true);
     if (!isWaiting(endpoint) && (yield* learn(endpoint, [bindings!], false)) && !open.succeeded)
-      noteStart(knowledge, templates().at(-1)!.offers, templates().at(-1)!, false);
+      noteStart(knowledge, templates().at(-1)!.outputs, templates().at(-1)!, false);
   }
   const writes = endpoints.filter((one) => !isRead(one)).sort((a, b) => rankOf(a) - rankOf(b));
   const isDeletion = ({ f }: Endpoint): boolean => f.startsWith("DELETE ");

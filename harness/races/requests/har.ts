@@ -9,7 +9,7 @@ import { placeholderPattern } from "./postman-variables.ts";
 /** A recorded request and its response. The request body is not parsed yet. */
 export interface Exchange {
   readonly request: Call;
-  readonly answer: ApiResponse;
+  readonly response: ApiResponse;
   /** The URL started with a Postman variable without a value, which may include a base path. */
   readonly isRelative?: true;
 }
@@ -205,7 +205,7 @@ function exchangeOf({ method, url, request, response }: ParsedEntry, isCollectio
       headers,
       ...(text !== "" && { text: String(text) }),
     },
-    answer: {
+    response: {
       status: Number(response?.status),
       body: jsonBodyOf(response?.content ?? {}),
       headers: Object.fromEntries(responseHeaders),

@@ -38,8 +38,8 @@ function explored(document: object, accepts: (call: Call) => boolean = () => tru
       const call = filledIn(added.call, () => cart);
       const succeeded = call !== undefined && (call.f === "POST /v1/carts" || accepts(call));
       if (succeeded) sent.push(call);
-      const answer = added.call.f === "POST /v1/carts" ? cart : { status: succeeded ? 200 : 404 };
-      return { added, builder, answer, succeeded, execution: { activities: new Map() } as never };
+      const response = added.call.f === "POST /v1/carts" ? cart : { status: succeeded ? 200 : 404 };
+      return { added, builder, response, succeeded, execution: { activities: new Map() } as never };
     }
   }
   expect(explore(new Stub({ cost: 0 } as never), endpoints, knowledgeOf(endpoints), []).next().done).toBe(true);

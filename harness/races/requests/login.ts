@@ -5,7 +5,7 @@ import type { Experiment } from "../runner/runner.ts";
 import { type Bindings, bindingChoicesOf, type Knowledge, kindOfSlot, type Source, templateOf } from "./bindings.ts";
 import { type LogIn, SequenceBuilder } from "./builder.ts";
 import type { Api, Endpoint } from "./openapi.ts";
-import { offersOf } from "./outputs.ts";
+import { outputsOf } from "./outputs.ts";
 import type { Trial, Trials } from "./trials.ts";
 import { isPassword, wordOf } from "./values.ts";
 
@@ -41,13 +41,13 @@ function* firstSuccess(trials: Trials, bindingChoices: readonly Bindings[]): Exp
 }
 
 /** Where in its response a request has a token. */
-function tokenOf({ added, answer }: Trial): string | undefined {
-  const offers = offersOf(added.call.f, answer!).filter(
+function tokenOf({ added, response }: Trial): string | undefined {
+  const outputs = outputsOf(added.call.f, response!).filter(
     ({ value, place }) => typeof value === "string" && !/refresh|csrf|xsrf|type/i.test(place),
   );
-  const isToken = ({ place }: (typeof offers)[number]): boolean =>
+  const isToken = ({ place }: (typeof outputs)[number]): boolean =>
     /token|jwt|api_?key|:authorization/i.test(place.split(".").at(-1)!);
-  return (offers.find(isToken) ?? offers.find(({ place }) => /session(?:_?id)?$/i.test(place)))?.place;
+  return (outputs.find(isToken) ?? outputs.find(({ place }) => /session(?:_?id)?$/i.test(place)))?.place;
 }
 
 /** The log-in with the values that the sign-up sent. `nameAs`: the field of the sign-up that serves as the user's name. */
@@ -55,7 +55,7 @@ function asSignedUp(endpoint: Endpoint, { added }: Trial, nameAs?: string): Sour
   return endpoint.slots.map((slot): Source => {
     const wanted = kindOfSlot(endpoint, slot).field;
     const isName = /^(?:username|login|identifier|user|name)$/.test(wanted);
-    const sent = added.things.find(({ field }) => field === (isName ? (nameAs ?? wanted) : wanted));
+    const sent = added.resources.find(({ field }) => field === (isName ? (nameAs ?? wanted) : wanted));
     if (sent === undefined) return { from: slot.isRequired || isPassword(slot) ? "usual" : "nowhere" };
     return {
       from: "request",
@@ -91,7 +91,7 @@ export function* findLogin(api: Api, trials: Trials, knowledge: Knowledge): Expe
   ];
   const loggedIn = yield* firstSuccess(trials, endpoints.filter(isLogin).slice(0, 2).flatMap(loginCandidates));
   const granting = [loggedIn, signedUp].find(
-    (trial) => trial !== undefined && (tokenOf(trial) !== undefined || trial.answer!.cookies !== undefined),
+    (trial) => trial !== undefined && (tokenOf(trial) !== undefined || trial.response!.cookies !== undefined),
   );
   if (granting === undefined) return undefined;
   const grants = yield* findGrants(api, trials, knowledge, granting);
@@ -99,9 +99,9 @@ export function* findLogin(api: Api, trials: Trials, knowledge: Knowledge): Expe
   const logIn: LogIn = (builder, nth) => {
     for (const step of steps) {
       const { template } = step.added;
-      const { call, things } = builder.make(template, wordOf(nth), { word: nth });
+      const { call, resources } = builder.make(template, wordOf(nth), { word: nth });
       const more = { ...(step === granting && { grants }), ...(step === loggedIn && ({ renews: true } as const)) };
-      builder.add(template, wordOf(nth), { call: { ...call, ...more }, things });
+      builder.add(template, wordOf(nth), { call: { ...call, ...more }, resources });
     }
   };
   return { logIn, steps };
@@ -132,9 +132,9 @@ function* findGrants(
     const { id, template } = builder.send(granting.added.template, visitor);
     builder.add(template, undefined, {
       call: { ...call, headers: { ...call.headers, ...(form !== undefined && forms(id)[form]) } },
-      things: [],
+      resources: [],
     });
-    const status = (yield* trials.send(builder)).answer?.status;
+    const status = (yield* trials.send(builder)).response?.status;
     return status === 401 || status === 403;
   }
   const probes = endpoints

@@ -63,7 +63,7 @@ export interface Endpoint {
   /** The encoding of the request body: JSON, a form, text, or an unsupported media type. */
   readonly body?: "body" | "form" | "text" | { readonly unsupported: string };
   /** The schemas of the JSON responses, by status code as written in the document. */
-  readonly answers: Readonly<Record<string, Schema>>;
+  readonly responses: Readonly<Record<string, Schema>>;
   /** The schema name of the successful response. */
   readonly title?: string;
   /** The values that links take from this operation. Absent if there are none. */
@@ -312,7 +312,7 @@ function endpointOf(
     f,
     slots: withLinks(slots, sendable),
     ...(body && { body }),
-    answers: Object.fromEntries(responses),
+    responses: Object.fromEntries(responses),
     ...(title && { title }),
   };
 }

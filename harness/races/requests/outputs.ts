@@ -9,7 +9,7 @@ export interface Kind {
   readonly field: string;
 }
 
-export interface Offer extends Kind {
+export interface Output extends Kind {
   /** As in a reference: ".items.0.id". */
   readonly place: string;
   readonly value: Scalar;
@@ -29,15 +29,15 @@ export function kindOf(name: string, within: string): Kind {
   return { noun: within, field: words.join("") };
 }
 
-export function offersOf(f: string, answer: ApiResponse, title = ""): Offer[] {
+export function outputsOf(f: string, response: ApiResponse, title = ""): Output[] {
   const noun = nounOfPath(pathOf({ f }));
-  const offers: Offer[] = [];
+  const outputs: Output[] = [];
   const walk = (value: unknown, place: string, name: string, within: string, aliases: readonly string[], depth: number): void => {
     if (depth > deepest || value === null || value === undefined) return;
     if (typeof value !== "object") {
       const kind = kindOf(name, within);
       const isOwn = kind.noun === within;
-      offers.push({
+      outputs.push({
         ...kind,
         place,
         value: value as Scalar,
@@ -55,21 +55,21 @@ export function offersOf(f: string, answer: ApiResponse, title = ""): Offer[] {
       }
     }
   };
-  walk(answer.body, "", "", noun, title === "" ? [] : [nounOf(title.replace(/(?:Dto|DTO|Response|Entity|Model)+$/, ""))], 0);
+  walk(response.body, "", "", noun, title === "" ? [] : [nounOf(title.replace(/(?:Dto|DTO|Response|Entity|Model)+$/, ""))], 0);
   // A response that is only a value is taken for an id.
-  const all = offers.map((offer) => (offer.place === "" ? { ...offer, field: "id" } : offer));
-  for (const [header, value] of Object.entries(answer.headers ?? {})) {
+  const all = outputs.map((output) => (output.place === "" ? { ...output, field: "id" } : output));
+  for (const [header, value] of Object.entries(response.headers ?? {})) {
     const place = `:${header}`;
     const kind = header === "location" ? { noun: nounOfPath(value.replace(/[^/]+\/?$/, "")), field: "id" } : kindOf(header, noun);
-    const own = valueAt(answer, place);
+    const own = valueAt(response, place);
     if (own !== undefined) all.push({ ...kind, place, value: own, aliases: [], isForeign: false });
   }
   return all;
 }
 
-export const typeOfOffer = ({ value }: Offer): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
+export const typeOfOutput = ({ value }: Output): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
 
-export const hasNoun = ({ noun, aliases }: Pick<Offer, "noun" | "aliases">, wanted: string): boolean =>
+export const hasNoun = ({ noun, aliases }: Pick<Output, "noun" | "aliases">, wanted: string): boolean =>
   noun === wanted || aliases.includes(wanted);
 
 /** The nouns of the things that these paths name by a parameter. */

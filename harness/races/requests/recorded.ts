@@ -16,7 +16,7 @@ import { graphqlNameOf } from "../graphql.ts";
 import { isIdName, looksVolatile, nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Added, RequestTemplate } from "./builder.ts";
 import type { Exchange } from "./har.ts";
-import { hasNoun, kindOf, type Offer, offersOf } from "./outputs.ts";
+import { hasNoun, kindOf, type Output, outputsOf } from "./outputs.ts";
 import { placeholderPattern } from "./postman-variables.ts";
 import { wordOf } from "./values.ts";
 
@@ -56,7 +56,7 @@ export function templatesOf(
     const callOf = (user: string | undefined): Call => (isUsable(calls.get(user)?.[i]) ? calls.get(user)![i]! : defaultCall);
     const earlier = templates.slice(known.length).filter((one) => one !== undefined);
     const writes = isRead(defaultCall) ? [] : earlier.filter((one) => !isRead(one)).slice(-maxSetupWrites);
-    const setsCookie = (one: RequestTemplate): boolean => all[0]![templates.indexOf(one)]!.answer.cookies !== undefined;
+    const setsCookie = (one: RequestTemplate): boolean => all[0]![templates.indexOf(one)]!.response.cookies !== undefined;
     templates.push({
       f: defaultCall.f,
       sources: referencesIn(defaultCall).map(([id]) => sourceOf(id)!),
@@ -66,9 +66,9 @@ export function templatesOf(
           redirected(callOf(user), (id) => use(sourceOf(id)!, 0).id),
           word,
         ),
-        things: [],
+        resources: [],
       }),
-      recorded: { context: writes.filter((one) => isSuccess(all[0]![templates.indexOf(one)]!.answer)) },
+      recorded: { context: writes.filter((one) => isSuccess(all[0]![templates.indexOf(one)]!.response)) },
       lookAt: (builder, user, isEarly) => readsFor(callOf(user), sourceOf, isEarly ? builder.current : builder.all),
     });
   }
@@ -80,16 +80,18 @@ export function templatesOf(
  * gets the most recent token from an earlier response.
  */
 export function withAuthorization(exchanges: readonly Exchange[]): readonly Exchange[] {
-  if (exchanges.some(({ request, answer }) => request.headers?.["authorization"] !== undefined || answer.cookies !== undefined))
+  if (
+    exchanges.some(({ request, response }) => request.headers?.["authorization"] !== undefined || response.cookies !== undefined)
+  )
     return exchanges;
   let token: unknown;
-  return exchanges.map(({ request, answer }) => {
+  return exchanges.map(({ request, response }) => {
     const sent =
       token === undefined ? request : { ...request, headers: { ...request.headers, authorization: `Bearer ${token}` } };
-    const isToken = ({ place, value }: Offer): boolean =>
+    const isToken = ({ place, value }: Output): boolean =>
       /token|jwt/i.test(place) && !/refresh|csrf|xsrf/i.test(place) && String(value).length >= minUniqueLength;
-    token = offersOf(request.f, answer).find(isToken)?.value ?? token;
-    return { request: sent, answer };
+    token = outputsOf(request.f, response).find(isToken)?.value ?? token;
+    return { request: sent, response };
   });
 }
 
@@ -126,7 +128,7 @@ function linkExchanges(
   all: readonly (readonly Exchange[])[],
   grants: Readonly<Record<string, string>> | undefined,
 ): Call[] {
-  const responseValues: (Offer & { readonly at: number })[] = [];
+  const responseValues: (Output & { readonly at: number })[] = [];
   const nouns = new Set(
     exchanges.flatMap(({ request }) => [...pathOf(request).matchAll(/([^/]+)\/\d+(?=\/|$)/g)].map(([, part]) => nounOf(part!))),
   );
@@ -136,12 +138,12 @@ function linkExchanges(
         String(value).length >= minUniqueLength ? rest.replaceAll(String(value), referenceTo(idOf(at), place)) : rest,
       text,
     );
-  const calls = exchanges.map(({ request, answer }, i): Call => {
+  const calls = exchanges.map(({ request, response }, i): Call => {
     /** Whether every user's request contains the value from that user's own response. */
     const holdsForAllUsers = ({ at, place }: (typeof responseValues)[number], isInPath: boolean): boolean =>
       all.every((other) => {
         const value =
-          other[i]?.request.f.split(" ")[0] === request.f.split(" ")[0] ? valueAt(other[at]!.answer, place) : undefined;
+          other[i]?.request.f.split(" ")[0] === request.f.split(" ")[0] ? valueAt(other[at]!.response, place) : undefined;
         const { url = "", text = "" } = other[i]?.request ?? {};
         return (
           value === undefined ||
@@ -152,36 +154,38 @@ function linkExchanges(
       });
     const find = (value: unknown, name: string, within: string, isInPath = false): string | undefined => {
       const { noun, field } = kindOf(name, within);
-      const equal = responseValues.filter((offer) => String(offer.value) === String(value) && holdsForAllUsers(offer, isInPath));
+      const equal = responseValues.filter(
+        (output) => String(output.value) === String(value) && holdsForAllUsers(output, isInPath),
+      );
       const isLong = String(value).length >= minUniqueLength && typeof value === "string";
-      const isKey = (offer: Offer): boolean => isIdName(offer.field) || offer.field === field;
-      const isNamed = (offer: Offer): boolean =>
-        hasNoun(offer, noun) || wordsOf(name).some((word) => hasNoun(offer, nounOf(word)));
+      const isKey = (output: Output): boolean => isIdName(output.field) || output.field === field;
+      const isNamed = (output: Output): boolean =>
+        hasNoun(output, noun) || wordsOf(name).some((word) => hasNoun(output, nounOf(word)));
       const isIdentifier = isInPath || isIdName(name) || /^(?:from|to|version)$/.test(name) || nouns.has(nounOf(name));
       const found =
         (isIdentifier
-          ? (equal.find((offer) => isKey(offer) && isNamed(offer) && !offer.isForeign) ??
-            equal.find((offer) => isKey(offer) && isNamed(offer)))
+          ? (equal.find((output) => isKey(output) && isNamed(output) && !output.isForeign) ??
+            equal.find((output) => isKey(output) && isNamed(output)))
           : undefined) ??
         equal.findLast(
-          (offer) =>
+          (output) =>
             isLong ||
             (isIdentifier &&
-              isKey(offer) &&
-              (typeof offer.value === "string" || !nouns.has(offer.noun) || (!isInPath && !isIdName(name)))),
+              isKey(output) &&
+              (typeof output.value === "string" || !nouns.has(output.noun) || (!isInPath && !isIdName(name)))),
         );
       return found && referenceTo(`o${found.at + 1}`, found.place);
     };
     const call = linkPlaceholders(withReferences(request, find, linkSubstrings), linkSubstrings);
     const sent = `${request.url} ${request.text ?? ""}`;
     // A value that the app only echoes stays a literal.
-    const isEcho = ({ value }: Offer): boolean =>
+    const isEcho = ({ value }: Output): boolean =>
       typeof value === "string" && !looksVolatile(value) && sent.includes(JSON.stringify(value));
-    if (isSuccess(answer))
+    if (isSuccess(response))
       responseValues.push(
-        ...offersOf(call.f, answer)
-          .filter((offer) => !isEcho(offer))
-          .map((offer) => ({ ...offer, at: i })),
+        ...outputsOf(call.f, response)
+          .filter((output) => !isEcho(output))
+          .map((output) => ({ ...output, at: i })),
       );
     return call;
   });

@@ -9,7 +9,7 @@ const post = (url: string, ...after: RequestTemplate[]): RequestTemplate => ({
   f: `POST ${url}`,
   sources: [],
   after,
-  make: () => ({ call: { f: `POST ${url}`, url }, things: [] }),
+  make: () => ({ call: { f: `POST ${url}`, url }, resources: [] }),
   lookAt: () => [],
 });
 

@@ -11,7 +11,7 @@ export interface Trial {
   readonly added: Added;
   readonly builder: SequenceBuilder;
   readonly execution: Execution;
-  readonly answer: ApiResponse | undefined;
+  readonly response: ApiResponse | undefined;
   readonly succeeded: boolean;
 }
 
@@ -25,16 +25,16 @@ export const hasEffect = ({ steps, files }: Activity): boolean => steps.some(({ 
 export function describeFailure({ added, builder, execution }: Trial): string {
   if (execution.stop !== undefined) return `it ended the run: ${execution.stop.sentence}`;
   const failed = builder.all.find(({ id }) => !isSuccess(responseTo(execution, id))) ?? added;
-  const answer = responseTo(execution, failed.id);
+  const response = responseTo(execution, failed.id);
   const request = describeCall(failed.call).replace(/"?\{\{o\d+[^{}]*\}\}"?/g, "<id>");
   if (!execution.attempts.has(failed.id))
     return `${request} could not be sent, because an earlier response lacks a value that it needs`;
-  return `${failed === added ? "" : "in its set-up, "}${request} got ${answer === undefined ? "no response" : describeResponse(answer)}`;
+  return `${failed === added ? "" : "in its set-up, "}${request} got ${response === undefined ? "no response" : describeResponse(response)}`;
 }
 
 /** Where a response redirects to, without ids. An app with forms refuses a request by redirecting it to another page. */
-function targetOf({ answer }: Trial): string | undefined {
-  const location = answer !== undefined && answer.status >= 300 ? answer.headers?.["location"] : undefined;
+function targetOf({ response }: Trial): string | undefined {
+  const location = response !== undefined && response.status >= 300 ? response.headers?.["location"] : undefined;
   return location?.replace(/[?#].*/s, "").replace(/[^/]*\d[^/]*/g, "");
 }
 
@@ -70,8 +70,8 @@ export class Trials {
     const execution = this.made.get(key) ?? (yield* execute({ actions, last: [] }, { isTrial: true, hasGaps: true }));
     this.made.set(key, execution);
     const added = builder.all.at(-1)!;
-    const answer = responseTo(execution, added.id);
-    return { added, builder, execution, answer, succeeded: isSuccess(answer) };
+    const response = responseTo(execution, added.id);
+    return { added, builder, execution, response, succeeded: isSuccess(response) };
   }
 
   /** Sends one request with all that it needs. */

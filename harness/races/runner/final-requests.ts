@@ -36,7 +36,7 @@ export function finish(
   session: Session,
   last: readonly PlannedRequest[],
   { longerUs, mayExpire, readsTwice = false }: Ending,
-): Pick<Execution, "state" | "stateAfterReads" | "firstReads"> & { readonly unanswered: PlannedRequest | undefined } {
+): Pick<Execution, "state" | "stateAfterReads" | "firstReads"> & { readonly timedOut: PlannedRequest | undefined } {
   const { instruments } = session.driver;
   settle(session.driver, longerUs);
   const firstReads = new Map<string, ApiResponse | undefined>();
@@ -51,7 +51,7 @@ export function finish(
     state,
     stateAfterReads,
     firstReads,
-    unanswered: silentRead ?? last.filter(({ call }) => !isRead(call)).find(isSilent),
+    timedOut: silentRead ?? last.filter(({ call }) => !isRead(call)).find(isSilent),
   };
 }
 

@@ -77,15 +77,15 @@ export class RunningApp {
 
     for (const [i, action] of actions.entries()) {
       if (i < skipped) continue;
-      const answers = this.make(action);
-      if (pace !== "hasty")
-        driver.pause(pace === "patient" || answers.some((one) => one?.status === 202) ? driver.settleUs : pauseUs);
+      const responses = this.make(action);
+      if (pace !== "no-wait")
+        driver.pause(pace === "long-wait" || responses.some((one) => one?.status === 202) ? driver.settleUs : pauseUs);
       // A session in the app's memory may have ended since the state was saved.
-      if (skipped > 0 && !("group" in action) && answers[0]?.status === 401) {
+      if (skipped > 0 && !("group" in action) && responses[0]?.status === 401) {
         this.checkpoints.clear();
         return this.execute({ actions, last }, options);
       }
-      const hasFailed = !answers.every(isSuccess);
+      const hasFailed = !responses.every(isSuccess);
       if (hasFailed && options.isTrial === true) break;
       if (hasFailed) keys.length = 0;
       if (i < keys.length) this.checkpoints.set(keys[i]!, this.checkpoint(beganUs, known));
@@ -93,7 +93,7 @@ export class RunningApp {
     // Durations such as the age of a thing must vary too.
     if (driver.can.controlTime) driver.wait(variation * longerWaitUs);
     const interruptions = driver.interruptions.slice(interruptionsBefore);
-    const longerUs = pace === "patient" ? staleForUs(this.settings, driver.can) : 0;
+    const longerUs = pace === "long-wait" ? staleForUs(this.settings, driver.can) : 0;
     const mayExpire = longerUs > 0 || interruptions.length > 0 || actions.some((action) => "restart" in action);
     const ending =
       options.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
@@ -123,13 +123,13 @@ export class RunningApp {
       if (!driver.can.controlTime) driver.awaitServers("all");
       driver.pause(driver.settleUs);
     } else {
-      let answer = responseIn(session.send(action));
+      let response = responseIn(session.send(action));
       for (const waitUs of action.mayBeRefused === true ? [] : affordable(driver, shortRateLimitWaitsUs)) {
-        if (answer?.status !== 429 && answer?.status !== 503) break;
+        if (response?.status !== 429 && response?.status !== 503) break;
         driver.wait(waitUs);
-        answer = responseIn(session.send(action));
+        response = responseIn(session.send(action));
       }
-      return [answer];
+      return [response];
     }
     return [];
   }

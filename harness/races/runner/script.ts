@@ -14,8 +14,8 @@ const pauseUs = 10_000;
 const rootRequest: PlannedRequest = { id: "probe-root-0", call: { f: "GET /", url: "/", last: true } };
 
 /** `isPatient`: the app may settle for as long as a cache may be stale. */
-export function scriptOf(settings: Settings, operations: readonly PlannedOperation[], isPatient = false): Script {
-  return (driver) => (isScheduled(operations) ? playScheduled : playTimed)(driver, settings, operations, isPatient);
+export function scriptOf(settings: Settings, operations: readonly PlannedOperation[], waitsLong = false): Script {
+  return (driver) => (isScheduled(operations) ? playScheduled : playTimed)(driver, settings, operations, waitsLong);
 }
 
 /** The race finder has made the same execution, so a finding shows again. */
@@ -23,10 +23,10 @@ function playScheduled(
   driver: RunDriver,
   settings: Settings,
   operations: readonly PlannedOperation[],
-  isPatient: boolean,
+  waitsLong: boolean,
 ): Settled["unanswered"] {
   const { attempts, firstFaultUs } = new RunningApp(driver, settings, false).execute(sequenceOf(operations), {
-    pace: isPatient ? "patient" : "usual",
+    pace: waitsLong ? "long-wait" : "usual",
   })!;
   const hung = operations.find(
     (one) => attempts.get(one.id)?.timedOut === true && (callOf(one).last === true || !Number.isFinite(firstFaultUs)),
@@ -40,10 +40,10 @@ function playTimed(
   driver: RunDriver,
   settings: Settings,
   operations: readonly PlannedOperation[],
-  isPatient: boolean,
+  waitsLong: boolean,
 ): Settled["unanswered"] {
   const session = new Session(driver, settings);
-  const longerUs = isPatient ? staleForUs(settings, driver.can) : 0;
+  const longerUs = waitsLong ? staleForUs(settings, driver.can) : 0;
   if (!driver.can.controlTime) driver.pause(driver.settleUs);
   let lost: readonly Call[] = [];
   let hasHealed = false;
@@ -63,9 +63,9 @@ function playTimed(
   }
   driver.awaitHeal();
   const last = operations.filter((one) => callOf(one).last === true).map(plannedRequestOf);
-  const { unanswered } = finish(session, last, { longerUs, mayExpire: true });
+  const { timedOut } = finish(session, last, { longerUs, mayExpire: true });
   // The client has had all the time to settle before it sent the request.
-  if (unanswered !== undefined) return [{ client: unanswered.client!, asking: describeCall(unanswered.call), sinceUs: 0 }];
+  if (timedOut !== undefined) return [{ client: timedOut.client!, asking: describeCall(timedOut.call), sinceUs: 0 }];
   // Where a fault took the response that all other requests build on, any response still shows that the app has recovered.
   if (session.hasAnyResponse || operations.length === 0 || sendFinal(session, rootRequest, false) !== "silent") return [];
   return [{ client: driver.clients[0]!, asking: describeCall(rootRequest.call), sinceUs: 0 }];

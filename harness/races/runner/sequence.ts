@@ -22,10 +22,10 @@ export interface RequestSequence {
 }
 
 /**
- * How long the app is left alone after each request. "usual": half a second, and after a 202 the time to settle. "hasty": not at all.
- * "patient": the time to settle, and at the end as long as a cache may be stale.
+ * How long the app is left alone after each request. "usual": half a second, and after a 202 the time to settle. "no-wait": not at all.
+ * "long-wait": the time to settle, and at the end as long as a cache may be stale.
  */
-export type Pace = "usual" | "hasty" | "patient";
+export type Pace = "usual" | "no-wait" | "long-wait";
 
 export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly pace?: Pace;

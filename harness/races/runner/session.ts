@@ -42,7 +42,7 @@ export const plannedId = (id: string): string => /^probe-(.*)-\d+$/.exec(id)?.[1
 
 /** What the clients know at one moment. */
 export interface SessionState {
-  readonly answers: ReadonlyMap<string, ApiResponse>;
+  readonly responses: ReadonlyMap<string, ApiResponse>;
   readonly users: ReadonlyMap<string, User>;
   readonly history: readonly RecordedOperation[];
 }
@@ -55,7 +55,7 @@ export class Session {
   history: RecordedOperation[] = [];
   readonly driver: RunDriver;
   private readonly port: number | undefined;
-  private answers = new Map<string, ApiResponse>();
+  private responses = new Map<string, ApiResponse>();
   private users = new Map<string, User>();
   private readonly sent = new Map<string, number>();
   private hasBegun = false;
@@ -67,15 +67,15 @@ export class Session {
 
   /** Whether any request has had a response. */
   get hasAnyResponse(): boolean {
-    return this.answers.size > 0;
+    return this.responses.size > 0;
   }
 
   save(): SessionState {
-    return { answers: new Map(this.answers), users: copyOf(this.users), history: [...this.history] };
+    return { responses: new Map(this.responses), users: copyOf(this.users), history: [...this.history] };
   }
 
-  restore({ answers, users, history }: SessionState): void {
-    this.answers = new Map(answers);
+  restore({ responses, users, history }: SessionState): void {
+    this.responses = new Map(responses);
     this.users = copyOf(users);
     this.history = [...history];
   }
@@ -85,7 +85,7 @@ export class Session {
     const hosts = this.hosts();
     const operations = all.map(
       ({ id, call, client = this.driver.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
-        const filled = filledIn(call, (other) => this.answers.get(other));
+        const filled = filledIn(call, (other) => this.responses.get(other));
         if (filled === undefined) return undefined;
         const { grants: _, renews: __, server = 0, ...request } = filled;
         const user = this.userOf(call);
@@ -153,14 +153,14 @@ export class Session {
   }
 
   /** Cookies from a group are dropped, or one of its requests would carry those of another when they are sent in turn. */
-  private recordResponse(planned: PlannedRequest, answer: ApiResponse): void {
+  private recordResponse(planned: PlannedRequest, response: ApiResponse): void {
     const { id, call, ignoresCookies } = planned;
-    if (!this.answers.has(id) || !isSuccess(this.answers.get(id))) this.answers.set(id, answer);
+    if (!this.responses.has(id) || !isSuccess(this.responses.get(id))) this.responses.set(id, response);
     if (ignoresCookies === true || call.group !== undefined) return;
     const user = this.userOf(call);
-    storeCookies(user.cookies, answer.cookies);
-    if (!isSuccess(answer)) return;
-    const granted = filledIn({ headers: call.grants ?? {} }, (other) => (other === "o0" ? answer : this.answers.get(other)));
+    storeCookies(user.cookies, response.cookies);
+    if (!isSuccess(response)) return;
+    const granted = filledIn({ headers: call.grants ?? {} }, (other) => (other === "o0" ? response : this.responses.get(other)));
     user.headers = { ...user.headers, ...granted?.headers };
     if (call.renews === true) user.login = { id, call };
   }

@@ -98,7 +98,7 @@ export class Candidates {
       const request = builder.make(write.template, trials.user, { word: builder.word() });
       const look = (): void => {
         for (const { known: read, call } of this.readsFor(builder, [write], [trials.user]).slice(0, 2))
-          builder.add(read.template, trials.user, { call, things: [] });
+          builder.add(read.template, trials.user, { call, resources: [] });
       };
       look();
       builder.add(write.template, trials.user, request);
@@ -197,11 +197,11 @@ export class Candidates {
     if (own !== undefined) builder.forget((template) => dependsOn(template, own));
     const taken = builder.current.findIndex(({ template }) => template === variant.swaps);
     if (taken >= 0) builder.current.push(...builder.current.splice(taken, 1));
-    builder.coming = request.things;
+    builder.coming = request.resources;
     const look = (): Request | undefined => {
       builder.logIn(otherUser);
       const [call] = second.template.lookAt(builder, otherUser, true);
-      return call && { call, things: [] };
+      return call && { call, resources: [] };
     };
     const other = isRead(second.template)
       ? look()
@@ -244,7 +244,7 @@ export class Candidates {
       [...new Set(members.map(({ user }) => user))],
     );
     for (const { known, user, call } of readCalls.slice(0, maxFinalReads))
-      builder.add(known.template, user, { call: { ...call, last: true }, things: [] });
+      builder.add(known.template, user, { call: { ...call, last: true }, resources: [] });
     return this.planOf(builder);
   }
 

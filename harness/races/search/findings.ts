@@ -172,7 +172,7 @@ export class Findings {
     if (hung !== undefined) return noResponse(`${describeCall(callOf(hung), 60)} never got a response`, hung.id);
     const observed = withoutExempt(observe(plan, execution), settings);
     const verdict = yield* checker.check(observed, function* () {
-      return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "patient" })), settings);
+      return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "long-wait" })), settings);
     });
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
     if (verdict.kind === "violated" && explanation !== undefined)

@@ -12,7 +12,7 @@ import type { Findings } from "./findings.ts";
 import { type Interleaving, interleavingsOf } from "./schedules.ts";
 
 /** A plan whose requests succeed, with the interleavings that are still to be tried. */
-interface Open {
+interface OpenPlan {
   readonly plan: RacePlan;
   readonly checker: SerialChecker;
   readonly interleavings: Interleaving[];
@@ -43,8 +43,8 @@ interface Pair {
   /** The plans that have not been looked at. */
   plans: Iterator<RacePlan> | undefined;
   /** What is to be tried once those are used up, and what only after all pairs have come that far. */
-  likely: Open[];
-  readonly further: Open[];
+  likely: OpenPlan[];
+  readonly further: OpenPlan[];
   status: PairCoverage["status"];
   reason: string | undefined;
   interleavings: number;
@@ -122,7 +122,7 @@ export function* searchRaces(
   }
 
   /** The next plan of the pair whose requests succeed. */
-  function* open(pair: Pair): Experiment<Open | undefined> {
+  function* open(pair: Pair): Experiment<OpenPlan | undefined> {
     for (let tried = 0; tried < plansPerVisit && pair.plans !== undefined && runner.cost < maxCost; tried++) {
       const { value: plan, done } = pair.plans.next();
       if (done === true) pair.plans = undefined;

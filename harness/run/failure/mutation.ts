@@ -1,7 +1,7 @@
 /** The runs of mutation testing: a survey of the effects that can be mutated, and the trial of one mutation. */
 
 import type { Scenario } from "../../scenario/scenario.ts";
-import { filesOfPaths, type Mutation, MutationSiteCollector, type Way } from "../../sim/index.ts";
+import { type EffectSite, filesOfPaths, type Mutation, MutationSiteCollector } from "../../sim/index.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run } from "../run.ts";
 import { runMutated, runOnce } from "../simulate.ts";
@@ -20,7 +20,7 @@ export interface SurveyResult {
   readonly files: readonly (readonly [name: string, path: string])[];
 }
 
-export interface FoundWay extends Way {
+export interface FoundWay extends EffectSite {
   /** The seeds whose runs executed this call path. */
   readonly seeds: readonly number[];
 }
@@ -28,7 +28,7 @@ export interface FoundWay extends Way {
 /** Runs seeds without a mutation, and records the call paths of the nodes' effects. */
 export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask): SurveyResult {
   const runs: Run[] = [];
-  const seeds = new Map<string, { way: Way; seeds: number[] }>();
+  const seeds = new Map<string, { way: EffectSite; seeds: number[] }>();
   const stock = new MutationSiteCollector();
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     runs.push(runOnce(prepared, seed, { survey: stock }));

@@ -7,22 +7,22 @@ import { typeOf } from "../trace/moments.ts";
 import { type ActWord, actOf } from "./mutation.ts";
 
 /** One kind of effect, and one path of calls that led to it. Plain data. */
-export interface Way {
+export interface EffectSite {
   readonly word: ActWord | "handled";
   /** The name of the Act; for "handled" what was handled: "request", "message vote". */
   readonly name: string;
   /** The lines of the calls, the innermost first. */
   readonly path: readonly string[];
   /** Whether the same handler sent a message afterwards; for a write, with a sync between. */
-  readonly beforeTelling: boolean;
+  readonly precedesSend: boolean;
 }
 
 export class MutationSiteCollector {
   readonly effects: Effects = new SurveyedEffects(this);
-  private ways = new Map<string, Way>();
+  private ways = new Map<string, EffectSite>();
   /** Syncs and synced writes of this handler that no message has followed yet. */
-  private synced: Way[] = [];
-  private written: Way[] = [];
+  private synced: EffectSite[] = [];
+  private written: EffectSite[] = [];
   private heading: string | undefined = undefined;
 
   /** A handler begins. */
@@ -39,29 +39,29 @@ export class MutationSiteCollector {
     const path = callPath();
     if (path.length === 0) return;
     if (this.heading !== undefined) {
-      this.note({ word: "handled", name: this.heading, path: path.slice(-1), beforeTelling: false });
+      this.note({ word: "handled", name: this.heading, path: path.slice(-1), precedesSend: false });
       this.heading = undefined;
     }
-    const way: Way = { ...act, path, beforeTelling: false };
+    const way: EffectSite = { ...act, path, precedesSend: false };
     this.note(way);
     if (act.word === "write") this.written.push(way);
     else if (act.word === "sync") {
       this.synced = [way, ...this.written];
       this.written = [];
     } else if (act.word === "send" || act.word === "reply") {
-      for (const synced of this.synced) this.note({ ...synced, beforeTelling: true });
+      for (const synced of this.synced) this.note({ ...synced, precedesSend: true });
       this.synced = [];
       this.written = [];
     }
   }
 
-  note(way: Way): void {
-    const key = `${way.word}|${way.name}|${way.beforeTelling}|${way.path.join("+")}`;
+  note(way: EffectSite): void {
+    const key = `${way.word}|${way.name}|${way.precedesSend}|${way.path.join("+")}`;
     if (!this.ways.has(key)) this.ways.set(key, way);
   }
 
   /** Returns what was found since the last call. */
-  take(): readonly Way[] {
+  take(): readonly EffectSite[] {
     const found = [...this.ways.values()];
     this.ways = new Map();
     return found;

@@ -43,7 +43,7 @@ export function isMutated(proc: AppProcess, word: Act["word"], later?: () => voi
   if (line === undefined) return false;
   const { survey, mutation } = watcher;
   const act = { word, name: "" };
-  survey?.note({ ...act, path: [line], beforeTelling: later !== undefined });
+  survey?.note({ ...act, path: [line], precedesSend: later !== undefined });
   if (mutation === undefined || actOfOperator[mutation.operator] !== word || !matchesAct(mutation, act, () => [line]))
     return false;
   watcher.executed++;

@@ -14,20 +14,20 @@ export type Service = (request: Body, from: string, random: Pick<Random, "intege
 type Held = { readonly value: unknown } | undefined;
 
 /** The response to a request about a key that holds this, and what it holds afterwards if that changes. */
-function apply(request: Body, held: Held): { readonly answer: Body; readonly written?: Held } {
-  const missing = { answer: error(20, "key does not exist") };
+function apply(request: Body, held: Held): { readonly response: Body; readonly written?: Held } {
+  const missing = { response: error(20, "key does not exist") };
   switch (request.type) {
     case "read":
-      return held === undefined ? missing : { answer: { type: "read_ok", value: held.value } };
+      return held === undefined ? missing : { response: { type: "read_ok", value: held.value } };
     case "write":
-      return { answer: { type: "write_ok" }, written: { value: request["value"] ?? null } };
+      return { response: { type: "write_ok" }, written: { value: request["value"] ?? null } };
     case "cas":
       if (held === undefined && request["create_if_not_exists"] !== true) return missing;
       if (held !== undefined && fingerprint(held.value) !== fingerprint(request["from"] ?? null))
-        return { answer: error(22, `current value ${JSON.stringify(held.value)} is not ${JSON.stringify(request["from"])}`) };
-      return { answer: { type: "cas_ok" }, written: { value: request["to"] ?? null } };
+        return { response: error(22, `current value ${JSON.stringify(held.value)} is not ${JSON.stringify(request["from"])}`) };
+      return { response: { type: "cas_ok" }, written: { value: request["to"] ?? null } };
     default:
-      return { answer: error(10, `a store takes read, write and cas, not ${request.type}`) };
+      return { response: error(10, `a store takes read, write and cas, not ${request.type}`) };
   }
 }
 
@@ -36,9 +36,9 @@ const keyOf = (request: Body): unknown => fingerprint(request["key"] ?? null);
 function linearizable(): Service {
   const values = new Map<unknown, Held>();
   return (request) => {
-    const { answer, written } = apply(request, values.get(keyOf(request)));
+    const { response, written } = apply(request, values.get(keyOf(request)));
     if (written !== undefined) values.set(keyOf(request), written);
-    return answer;
+    return response;
   };
 }
 
@@ -57,13 +57,13 @@ function sequential(): Service {
       request,
       all.findLast(({ at }) => at <= then),
     );
-    const { answer, written } = past.written === undefined ? past : apply(request, all.at(-1));
+    const { response, written } = past.written === undefined ? past : apply(request, all.at(-1));
     if (written !== undefined) {
       all.push({ at: ++now, value: written.value });
       versions.set(keyOf(request), all);
     }
     seen.set(from, past.written === undefined ? then : now);
-    return answer;
+    return response;
   };
 }
 
@@ -80,11 +80,11 @@ function lastWriteWins(): Service {
     }
     const nth = random.integer(0, 1);
     const replica = replicas[nth]!;
-    const { answer, written } = apply(request, replica.values.get(keyOf(request)));
+    const { response, written } = apply(request, replica.values.get(keyOf(request)));
     // No two writes have the same stamp.
     const stamped = written && { at: 2 * ++replica.clock + nth, value: written.value };
     if (stamped !== undefined) for (const map of [replica.values, replica.unsent]) map.set(keyOf(request), stamped);
-    return answer;
+    return response;
   };
 }
 

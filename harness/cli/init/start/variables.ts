@@ -2,7 +2,7 @@
 
 import type { Codebase } from "../survey/codebase.ts";
 import { namesIn, readEnvironment } from "../survey/environment.ts";
-import { hasDefault, madeUpEmail, madeUpSecret, madeUpUrl, madeUpValue } from "../survey/made-up.ts";
+import { hasDefault, madeUpEmail, madeUpUrl, madeUpValue, placeholderSecret } from "../survey/placeholders.ts";
 import { possibleStores } from "../survey/stores.ts";
 import { type Config, environmentOf } from "./config.ts";
 import type { Evidence } from "./probe.ts";
@@ -14,8 +14,8 @@ function askedFor(message: string): string[] {
   const prefix = /start with\W+([\w-]+)/i.exec(message)?.[1];
   return [
     option,
-    prefix && prefix + madeUpSecret,
-    length > 0 && length <= 512 && madeUpSecret.repeat(16).slice(0, length),
+    prefix && prefix + placeholderSecret,
+    length > 0 && length <= 512 && placeholderSecret.repeat(16).slice(0, length),
     /\b(?:ur[li]|isUrl)\b/i.test(message) && madeUpUrl,
     /\b(?:e-?mail|isEmail)\b/i.test(message) && madeUpEmail,
     /\b(?:number|integer|nan|isInt|isNumber)\b/i.test(message) && "10",

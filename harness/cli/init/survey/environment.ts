@@ -2,7 +2,7 @@
 
 import { type Codebase, matchesIn } from "./codebase.ts";
 import { findPublished } from "./env-sources.ts";
-import { hasDefault, isHarmless, isSecretName, madeUpValue } from "./made-up.ts";
+import { hasDefault, isHarmless, isSecretName, madeUpValue } from "./placeholders.ts";
 import type { Store, Stores } from "./stores.ts";
 
 export interface Environment {

@@ -4,7 +4,7 @@ import { type Client, type Exchange, newSession } from "../client.ts";
 import { leavesOf } from "../pool.ts";
 import { grantingIndex, type Login, type SignedIn, type Step, type Token, tokenIn } from "./login.ts";
 
-export type Gate = Login["gate"];
+export type ProtectedRequest = Login["gate"];
 export type Carrier = Pick<Token, "header" | "prefix">;
 
 /** The texts that may be tokens, the likeliest first. */
@@ -36,15 +36,19 @@ export function findCredential(
   client: Client,
   steps: readonly Step[],
   { session, exchanges }: SignedIn,
-  gates: readonly Gate[],
+  gates: readonly ProtectedRequest[],
   carriers: readonly Carrier[],
 ): Login | undefined {
   const granting = exchanges[grantingIndex(steps)]!;
   if (granting.status === 0 || granting.status >= 400) return undefined;
-  const statusOf = ({ request }: Gate, own: Readonly<Record<string, string>>, cookies = new Map<string, string>()): number =>
-    client.send(request, { ...newSession(), headers: own, cookies: new Map(cookies) }).status;
+  const statusOf = (
+    { request }: ProtectedRequest,
+    own: Readonly<Record<string, string>>,
+    cookies = new Map<string, string>(),
+  ): number => client.send(request, { ...newSession(), headers: own, cookies: new Map(cookies) }).status;
   // 403 counts, as the only guarded request may be for administrators.
-  const isOpen = (gate: Gate, status: number): boolean => status !== gate.status && status !== 401 && status > 0 && status < 500;
+  const isOpen = (gate: ProtectedRequest, status: number): boolean =>
+    status !== gate.status && status !== 401 && status > 0 && status < 500;
   const styles = [...["Bearer ", "Token ", "", "JWT "].map((prefix) => ({ header: "authorization", prefix })), ...carriers];
   for (const gate of gates) {
     // A token outlasts a restart of the server more often than a session does.

@@ -5,7 +5,7 @@ import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
 import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";
 import { Pool } from "../pool.ts";
-import { type Carrier, findCredential, type Gate } from "./credentials.ts";
+import { type Carrier, findCredential, type ProtectedRequest } from "./credentials.ts";
 import { type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
 import type { Account } from "./seeded.ts";
 import { type Proposal, UsersTable } from "./users-table.ts";
@@ -35,7 +35,7 @@ const isPlainPost = (operation: Operation): boolean =>
 
 export class AccountFinder {
   private readonly resources: Resources;
-  private readonly gates: readonly Gate[];
+  private readonly gates: readonly ProtectedRequest[];
   private readonly carriers: readonly Carrier[];
 
   /** Each operation must have been tried without a session. */

@@ -34,7 +34,7 @@ interface Current {
   /** The process that has received the request. */
   proc?: AppProcess;
   /** From then on, the simulation itself parses the body, for the trace. */
-  isAnswered?: boolean;
+  hasResponded?: boolean;
 }
 
 export class Observer {
@@ -101,7 +101,7 @@ export class Observer {
   private parsed(text: unknown, value: unknown): unknown {
     const { current } = this;
     if (current?.json === undefined || current.proc === undefined || currentProcess() !== current.proc) return value;
-    if (current.isAnswered === true || String(text) !== current.json) return value;
+    if (current.hasResponded === true || String(text) !== current.json) return value;
     current.tracker.observation.isParsed = true;
     return current.isTracked ? current.tracker.track(value, ["body"]) : value;
   }
@@ -114,7 +114,7 @@ export class Observer {
     this.server = proc;
     this.surviveErrors(proc);
     before(response, "end", () => {
-      current.isAnswered = true;
+      current.hasResponded = true;
     });
     if (!current.isTracked) return;
     const { tracker } = current;

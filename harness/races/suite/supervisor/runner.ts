@@ -103,7 +103,7 @@ export class TestRunner implements AppRunner {
       if ("group" in action) sent.push(...(await this.sendAll(action.group, action.preemptions)));
       else if ("call" in action) sent.push(...(await this.sendAll([action])));
       else throw new Error("an app inside a test process cannot be restarted");
-      if (pace !== "hasty") await traffic.settle();
+      if (pace !== "no-wait") await traffic.settle();
       const { result, planned, endedMs } = sent.at(-1)!;
       if (
         endedMs === undefined ||
@@ -111,7 +111,7 @@ export class TestRunner implements AppRunner {
       )
         break;
     }
-    if (pace === "hasty") await traffic.settle();
+    if (pace === "no-wait") await traffic.settle();
     await agent.call({ kind: "end" });
     if (variation === 0) this.plainUntilMs = Date.now();
     if (agent.isGone) return stoppedExecution({ sentence: "the test process ended during an attempt", isCrash: false });

@@ -73,14 +73,14 @@ async function record(
   const all = visitors.get(proc) ?? new Map<string, Visitor>();
   const visitor = all.get(user) ?? { headers: {}, cookies: new Map<string, string>() };
   visitors.set(proc, all.set(user, visitor));
-  const exchanges: { readonly request: HttpRequest; readonly answer: ApiResponse }[] = [];
+  const exchanges: { readonly request: HttpRequest; readonly response: ApiResponse }[] = [];
   const fetch: Visit["fetch"] = async (path, init) => {
     if (init?.body instanceof FormData) throw new Error("a flow cannot send FormData; send JSON, text or URLSearchParams");
     const request = await sentOf(new Request(new URL(path, "http://app"), init));
     const headers = withCookies({ ...visitor.headers, ...request.headers }, visitor.cookies);
     const response = await ask(proc, { ...request, headers }, address);
     storeCookies(visitor.cookies, response.cookies);
-    exchanges.push({ request, answer: withoutRaw(response) });
+    exchanges.push({ request, response: withoutRaw(response) });
     const pairs = response.rawHeaders.flatMap((name, i, raw): [string, string][] => (i % 2 === 0 ? [[name, raw[i + 1]!]] : []));
     return new Response(response.raw.length === 0 ? null : new Uint8Array(response.raw), {
       status: response.status,

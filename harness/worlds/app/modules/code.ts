@@ -8,7 +8,7 @@ import { noteSource } from "../places.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import { hashOfCode } from "./outline.ts";
-import type { Way } from "./resolve.ts";
+import type { LoadKind } from "./resolve.ts";
 import { type Source, Sources } from "./sources.ts";
 
 /** Reassigns one of a module's global variables. */
@@ -36,7 +36,10 @@ export class Code {
   private readonly late = new Map<string, LateLoad>();
   private readonly written = new Map<string, Source>();
   /** What names lead to, by the importing file, including those that were computed. */
-  private readonly links: Record<Way, Map<string, Map<string, string | undefined>>> = { import: new Map(), require: new Map() };
+  private readonly links: Record<LoadKind, Map<string, Map<string, string | undefined>>> = {
+    import: new Map(),
+    require: new Map(),
+  };
 
   /** `packed`: a bundle from bundle.ts. `globals`: the names that each process has values of its own for. */
   constructor(packed: PackedProgram, globals: readonly string[]) {
@@ -46,22 +49,23 @@ export class Code {
   }
 
   /** Whether the name stands in the file's text. */
-  isWritten(name: string, from: string, way: Way): boolean {
-    return `${way} ${name}` in (this.packed.links[from] ?? {});
+  isWritten(name: string, from: string, loadKind: LoadKind): boolean {
+    return `${loadKind} ${name}` in (this.packed.links[from] ?? {});
   }
 
-  find(name: string, from: string, way: Way): string | undefined {
-    const all = this.links[way];
+  find(name: string, from: string, loadKind: LoadKind): string | undefined {
+    const all = this.links[loadKind];
     const links = all.get(from) ?? all.set(from, new Map()).get(from)!;
-    if (!links.has(name)) links.set(name, this.lookUp(name, from, way));
+    if (!links.has(name)) links.set(name, this.lookUp(name, from, loadKind));
     return links.get(name);
   }
 
-  private lookUp(name: string, from: string, way: Way): string | undefined {
+  private lookUp(name: string, from: string, loadKind: LoadKind): string | undefined {
     const { links, listed } = this.packed;
-    const linked = links[from]?.[`${way} ${name}`];
+    const linked = links[from]?.[`${loadKind} ${name}`];
     if (typeof linked === "string") return linked;
-    const found = linked === null ? undefined : this.noted(["find", name, from, way], this.sources.find(name, from, way));
+    const found =
+      linked === null ? undefined : this.noted(["find", name, from, loadKind], this.sources.find(name, from, loadKind));
     if (found !== undefined && this.sources.isInReach(found, name, from)) return found;
     return Object.hasOwn(listed, name) ? listed[name] : undefined;
   }

@@ -1,12 +1,12 @@
 /** Records what a program loads beyond its bundle, so that a later command can detect whether those files have changed. */
 
 import { createHash } from "node:crypto";
-import type { Way } from "./resolve.ts";
+import type { LoadKind } from "./resolve.ts";
 import type { Sources } from "./sources.ts";
 
 /** A method of `Sources` with its arguments. */
 export type Lookup =
-  | readonly [method: "find", name: string, from: string, way: Way]
+  | readonly [method: "find", name: string, from: string, way: LoadKind]
   | readonly [method: "read", path: string]
   | readonly [method: "pathOf", file: string];
 

@@ -15,7 +15,7 @@ import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
 import { ChangedPackageError, type Code, type Rebind } from "./code.ts";
 import { laterWayOf, wayOf } from "./outline.ts";
-import { isInPackage, isPath, splitName, type Way } from "./resolve.ts";
+import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import { isProvided, type Source } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
 
@@ -173,11 +173,11 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     },
   });
 
-  function find(name: string, from: string, way: Way): string | undefined {
+  function find(name: string, from: string, loadKind: LoadKind): string | undefined {
     if (isProvided(name)) return name;
-    const path = code.find(name, from, way);
+    const path = code.find(name, from, loadKind);
     // A JSON file with a computed name is often data, which the program may have changed.
-    const mayBeData = path?.endsWith(".json") === true && !code.isWritten(name, from, way);
+    const mayBeData = path?.endsWith(".json") === true && !code.isWritten(name, from, loadKind);
     if (!isPath(name) || (path !== undefined && !mayBeData)) return path;
     const { files } = proc.host;
     const stem = posix.resolve(posix.dirname(from), name);
@@ -273,25 +273,31 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   type Steps = Generator<readonly [name: string, isWhole: boolean], void, Linked | undefined>;
 
   /** Runs an ES module without waiting, for as long as its imports do not. */
-  function advance(steps: Steps, module: Module, way: Way, given?: Linked): Promise<void> | undefined {
+  function advance(steps: Steps, module: Module, loadKind: LoadKind, given?: Linked): Promise<void> | undefined {
     for (let step = steps.next(given); step.done !== true; ) {
-      const linked = link(step.value[0], module, way, step.value[1]);
-      if (linked instanceof Promise) return linked.then((later) => advance(steps, module, way, later));
+      const linked = link(step.value[0], module, loadKind, step.value[1]);
+      if (linked instanceof Promise) return linked.then((later) => advance(steps, module, loadKind, later));
       step = steps.next(linked);
     }
     return undefined;
   }
 
   /** `isWhole`: the importer wants the default export or all of them, and not only named ones. */
-  function link(name: string, parent: Module, way: Way, isWhole: boolean, isStatement = true): Linked | Promise<Linked> {
-    const path = findImport(name, parent.filename!, way);
+  function link(
+    name: string,
+    parent: Module,
+    loadKind: LoadKind,
+    isWhole: boolean,
+    isStatement = true,
+  ): Linked | Promise<Linked> {
+    const path = findImport(name, parent.filename!, loadKind);
     const isOurs = isProvided(path) || statelessPackages.has(name);
-    if (isOurs || (way === "require" && !path.endsWith(".json") && sourceAt(path).kind === "script")) {
-      const exports = way === "require" ? parent.require(name) : api._load(isProvided(path) ? path : name, parent);
-      return [isWhole ? namespaceOf(exports, way) : exports];
+    if (isOurs || (loadKind === "require" && !path.endsWith(".json") && sourceAt(path).kind === "script")) {
+      const exports = loadKind === "require" ? parent.require(name) : api._load(isProvided(path) ? path : name, parent);
+      return [isWhole ? namespaceOf(exports, loadKind) : exports];
     }
     const module = start(path, parent);
-    const result = (): Linked => [isWhole && !progress.has(module) ? namespaceOf(module.exports, way) : module.exports];
+    const result = (): Linked => [isWhole && !progress.has(module) ? namespaceOf(module.exports, loadKind) : module.exports];
     const pending = progress.get(module)?.pending;
     if (pending === undefined) return result();
     if (!isStatement) return pending.then(result);
@@ -301,26 +307,29 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     return pending.finally(() => waits.delete(parent)).then(result);
   }
 
-  function findImport(given: string, from: string, way: Way): string {
+  function findImport(given: string, from: string, loadKind: LoadKind): string {
     // A query makes no new instance of the module.
     const name = toPath(given).replace(/(?<=\.[cm]?[jt]s)\?.*$/, "");
-    const path = find(name, from, way);
+    const path = find(name, from, loadKind);
     if (path !== undefined) return path;
     noteUnresolved(proc, name, from);
     const what = isPath(name) ? `module '${posix.resolve(posix.dirname(from), name)}'` : `package '${name}'`;
-    throw errorWith(way === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND", `Cannot find ${what} imported from ${from}`);
+    throw errorWith(
+      loadKind === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND",
+      `Cannot find ${what} imported from ${from}`,
+    );
   }
 
-  async function importLater(given: unknown, parent: Module, way: Way): Promise<unknown> {
+  async function importLater(given: unknown, parent: Module, loadKind: LoadKind): Promise<unknown> {
     const name = String(given);
     await undefined;
-    return (await link(name, parent, way, true, false))[0];
+    return (await link(name, parent, loadKind, true, false))[0];
   }
 
   /** What an import sees of CommonJS. Compilers take `default` from a module that is marked `__esModule`; Node does not. */
-  function namespaceOf(exports: unknown, way: Way): object {
+  function namespaceOf(exports: unknown, loadKind: LoadKind): object {
     const object = Object(exports) as Record<string, unknown>;
-    if (way === "require" && object["__esModule"]) return object;
+    if (loadKind === "require" && object["__esModule"]) return object;
     const known = namespaces.get(exports);
     if (known !== undefined) return known;
     const namespace = { __proto__: Object.getPrototypeOf(object) as object, default: exports };

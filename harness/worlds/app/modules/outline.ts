@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "./cache.ts";
-import type { Way } from "./resolve.ts";
+import type { LoadKind } from "./resolve.ts";
 import type { Translation } from "./translate.ts";
 
 /** Plain data. */
@@ -17,7 +17,7 @@ export interface Outline extends Pick<Translation, "kind" | "isNative" | "import
   /** Of its translated code. */
   readonly hash: string;
   /** The modules that it names. One too many costs a little time, and one too few is found later. */
-  readonly names: readonly (readonly [name: string, way: Way])[];
+  readonly names: readonly (readonly [name: string, way: LoadKind])[];
   readonly traits: readonly Trait[];
 }
 
@@ -33,10 +33,10 @@ const signs = {
 export type Trait = keyof typeof signs;
 
 /** The way in which a module's import statements are resolved. A compiler would turn those of a CommonJS project into `require`. */
-export const wayOf = ({ isNative }: Pick<Translation, "isNative">): Way => (isNative === true ? "import" : "require");
+export const wayOf = ({ isNative }: Pick<Translation, "isNative">): LoadKind => (isNative === true ? "import" : "require");
 
 /** The way in which a file's import() is resolved. */
-export const laterWayOf = (source: Translation): Way => (source.kind === "script" ? "import" : wayOf(source));
+export const laterWayOf = (source: Translation): LoadKind => (source.kind === "script" ? "import" : wayOf(source));
 
 export const hashOfCode = (code: string): string => createHash("sha256").update(code).digest("base64");
 

@@ -6,7 +6,7 @@ import { createPathsMatcher, getTsconfig, type TsConfigResult } from "get-tsconf
 import { resolveExports, resolveImports } from "resolve-pkg-maps";
 
 /** How a module is asked for. Packages may have another file for each. */
-export type Way = "import" | "require";
+export type LoadKind = "import" | "require";
 
 type PackageMap = Parameters<typeof resolveExports>[0];
 
@@ -43,23 +43,23 @@ export class Resolver {
   private readonly configs = new Map<string, TsConfigResult | undefined>();
 
   /** The real path of the file; undefined if there is none. `importer` need not exist. */
-  find(name: string, importer: string, way: Way): string | undefined {
+  find(name: string, importer: string, loadKind: LoadKind): string | undefined {
     const tried = isTypeScript(importer) ? endingsInTypeScript : endings;
     const folder = dirname(importer);
     const found = isPath(name)
       ? this.atPath(resolve(folder, name), tried, /(?:^|\/)\.{0,2}$/.test(name))
-      : (this.byAlias(name, importer, tried) ?? this.byName(name, folder, way, tried));
+      : (this.byAlias(name, importer, tried) ?? this.byName(name, folder, loadKind, tried));
     return found === undefined ? undefined : realpathSync.native(found);
   }
 
   /** Like `find`, for the file that a process starts with. `node` runs any file of a package, also one that its `exports` hides. */
-  findEntry(name: string, importer: string, way: Way): string | undefined {
-    const found = this.find(name, importer, way);
+  findEntry(name: string, importer: string, loadKind: LoadKind): string | undefined {
+    const found = this.find(name, importer, loadKind);
     if (found !== undefined || isPath(name)) return found;
     const [pack] = splitName(name);
     for (let at = dirname(importer); ; at = dirname(at)) {
       if (this.stat(join(at, "node_modules", pack)) !== undefined)
-        return this.find(join(at, "node_modules", name), importer, way);
+        return this.find(join(at, "node_modules", name), importer, loadKind);
       if (dirname(at) === at) return undefined;
     }
   }
@@ -118,12 +118,14 @@ export class Resolver {
     return first(paths ?? [], (path) => this.atPath(path, tried));
   }
 
-  private byName(name: string, folder: string, way: Way, tried: readonly string[]): string | undefined {
+  private byName(name: string, folder: string, loadKind: LoadKind, tried: readonly string[]): string | undefined {
     // The other way is the last resort, because projects that are bundled or compiled rely on it.
     const mapped = (manifest: Manifest, targets: (conditions: string[]) => string[]): string | undefined =>
-      first([way, way === "import" ? "require" : "import"], (condition) =>
+      first([loadKind, loadKind === "import" ? "require" : "import"], (condition) =>
         first(attempt(() => targets(["node", condition])) ?? [], (target) =>
-          isPath(target) ? this.asFile(join(manifest.folder, target), tried) : this.byName(target, manifest.folder, way, tried),
+          isPath(target)
+            ? this.asFile(join(manifest.folder, target), tried)
+            : this.byName(target, manifest.folder, loadKind, tried),
         ),
       );
     const own = this.manifestAbove(folder);

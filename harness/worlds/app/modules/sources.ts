@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { hasStandIn, withStandIns } from "../add-ons/rewrites.ts";
 import { withoutAlias } from "./aliases.ts";
 import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
-import { isInPackage, isPath, Resolver, type Way } from "./resolve.ts";
+import { isInPackage, isPath, type LoadKind, Resolver } from "./resolve.ts";
 import { type Translation, translate } from "./translate.ts";
 
 export interface Source extends Translation {
@@ -50,25 +50,25 @@ export class Sources {
   }
 
   /** The path of the module that `name` means in the file at `from`; undefined if the project has none. */
-  find(name: string, from: string, way: Way): string | undefined {
+  find(name: string, from: string, loadKind: LoadKind): string | undefined {
     this.packed.links[from] ??= {};
     const links = this.packed.links[from];
-    const key = `${way} ${name}`;
+    const key = `${loadKind} ${name}`;
     if (links[key] === undefined) {
-      const file = this.findFile(name, this.fileAt(from), way);
+      const file = this.findFile(name, this.fileAt(from), loadKind);
       links[key] = file === undefined ? null : this.pathOf(file);
     }
     return links[key] ?? undefined;
   }
 
   /** Every name is resolved here, so this is the place for what replaces a module. */
-  private findFile(name: string, importer: string | undefined, way: Way): string | undefined {
+  private findFile(name: string, importer: string | undefined, loadKind: LoadKind): string | undefined {
     const { replace, root } = this.packed;
     if (name === "seedquake/app") return definitions;
     if (Object.hasOwn(replace, name) && replace[name] !== importer) return replace[name];
     if (importer === undefined && name.startsWith(".")) return undefined;
     const wanted = name.startsWith("/") ? this.fileAt(name) : name;
-    const file = wanted === undefined ? undefined : this.resolver.find(wanted, importer ?? join(root, "index.js"), way);
+    const file = wanted === undefined ? undefined : this.resolver.find(wanted, importer ?? join(root, "index.js"), loadKind);
     return file !== undefined && Object.hasOwn(replace, file) && replace[file] !== importer ? replace[file] : file;
   }
 

@@ -13,7 +13,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 import type { Hold, HoldState, Schedule } from "../../schedule.ts";
-import type { Interleaver } from "../../stage.ts";
+import type { Interleaver } from "../../scripted-run.ts";
 import { type AppProcess, currentProcess, type ProbeHooks, type Tap } from "../app-process.ts";
 import type { Connection } from "../kernel/tcp.ts";
 import type { Task } from "../loop.ts";

@@ -11,7 +11,7 @@ import {
 import type { NodeId } from "../../../protocol.ts";
 import { type Contents, mergeContents, type Store } from "../../app/probe/store.ts";
 import type { HoldState, Schedule } from "../../schedule.ts";
-import type { Interleaver } from "../../stage.ts";
+import type { Interleaver } from "../../scripted-run.ts";
 import type { LiveCluster } from "../cluster.ts";
 import { liveDatabases } from "../databases/index.ts";
 import type { News } from "../orders.ts";

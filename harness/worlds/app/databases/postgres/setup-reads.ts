@@ -5,12 +5,12 @@ import { decodeFiles, type Image, makeImage } from "../../image.ts";
 import { usualFolders } from "../../machine.ts";
 import type { PackedProgram } from "../../modules/bundle.ts";
 import { Code } from "../../modules/code.ts";
-import type { Way } from "../../modules/resolve.ts";
+import type { LoadKind } from "../../modules/resolve.ts";
 import { ownGlobals, type Program, programOf } from "../../program.ts";
 import type { BundledRole } from "../service.ts";
 
 type Question =
-  | readonly ["resolve", name: string, from: string, way: Way]
+  | readonly ["resolve", name: string, from: string, way: LoadKind]
   | readonly ["module" | "file" | "listing", path: string]
   | readonly ["entry", folder: string, name: string];
 
@@ -55,7 +55,7 @@ export function recordingReads(bundled: BundledRole): { readonly program: Progra
   const asked = new Set<string>();
   const note = (...question: Question): void => void asked.add(JSON.stringify(question));
   const code = new (class extends Code {
-    override find(name: string, from: string, way: Way) {
+    override find(name: string, from: string, way: LoadKind) {
       note("resolve", name, from, way);
       return super.find(name, from, way);
     }

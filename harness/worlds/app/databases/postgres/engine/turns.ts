@@ -28,7 +28,7 @@ interface Turn {
   readonly work: () => void;
   /** Absent if it goes on from the turn before. */
   readonly from: Saved | undefined;
-  readonly answers: CallResult[];
+  readonly responses: CallResult[];
 }
 
 /** Turns that followed each other, and the shared memory before them. That is absent if the first turn makes it. */
@@ -84,7 +84,7 @@ export class Turns {
   recorded<Result>(name: string, call: () => Result): Result {
     const { turn } = this;
     if (turn === undefined) return call();
-    const known = turn.answers[this.next++];
+    const known = turn.responses[this.next++];
     if (known === undefined) {
       const gave: [number, Uint8Array][] = [];
       this.gave = gave;
@@ -92,7 +92,7 @@ export class Turns {
       this.turn = undefined;
       try {
         const result = call();
-        turn.answers.push({ name, result, gave });
+        turn.responses.push({ name, result, gave });
         return result;
       } finally {
         this.turn = turn;
@@ -112,7 +112,7 @@ export class Turns {
   /** The first time, this calls `note` and unwinds the process. In a replay it returns, with the shared memory of the moment of waking. */
   wait(note: () => void): void {
     const { turn } = this;
-    const known = turn!.answers[this.next++];
+    const known = turn!.responses[this.next++];
     if (known === undefined) {
       this.turn = undefined;
       note();
@@ -124,7 +124,7 @@ export class Turns {
 
   /** The responses that the running turn has had so far. */
   prefix(): Prefix {
-    return this.turn!.answers.slice();
+    return this.turn!.responses.slice();
   }
 
   /** Puts a group's shared memory in place. */
@@ -147,13 +147,13 @@ export class Turns {
   /** Runs the first process of a group, which makes the shared memory. It cannot wait. */
   begin(process: Process, from: Saved, work: () => void): void {
     this.saveLoaded();
-    if (!this.play(process, { shared: undefined, turns: [{ work, from, answers: [] }] }, 0))
+    if (!this.play(process, { shared: undefined, turns: [{ work, from, responses: [] }] }, 0))
       throw new Error("PostgreSQL waits for another process while it starts");
   }
 
   /** Makes a process by a replay of `work`, which must wait at the end of `prefix`. False if it waits again. */
   fork(process: Process, from: Saved, prefix: Prefix, work: () => void): boolean {
-    process.stopped = { shared: undefined, turns: [{ work, from, answers: prefix.slice() }] };
+    process.stopped = { shared: undefined, turns: [{ work, from, responses: prefix.slice() }] };
     return this.resume(process);
   }
 
@@ -168,7 +168,7 @@ export class Turns {
     const isInPlace = this.loaded === process;
     if (!goesOn) this.saveLoaded();
     const chain = old ?? { shared: this.copyShared(), turns: [] };
-    chain.turns.push({ work, from: goesOn ? undefined : process.saved, answers: [] });
+    chain.turns.push({ work, from: goesOn ? undefined : process.saved, responses: [] });
     const hasEnded = this.play(process, chain, chain.turns.length - 1, isInPlace);
     if (hasEnded) this.chain = chain;
     return hasEnded;
@@ -178,7 +178,7 @@ export class Turns {
   resume(process: Process): boolean {
     const chain = process.stopped!;
     this.saveLoaded();
-    chain.turns.at(-1)!.answers.push({ name: "the end of a wait", shared: this.copyShared() });
+    chain.turns.at(-1)!.responses.push({ name: "the end of a wait", shared: this.copyShared() });
     if (chain.shared !== undefined) this.memory.put(chain.shared);
     return this.play(process, chain, 0);
   }
@@ -245,7 +245,7 @@ export class Turns {
     const addChain = (chain: Chain | undefined): void => {
       if (chain === undefined) return;
       found.push(chain.shared, ...chain.turns.map(({ from }) => from));
-      for (const { shared } of chain.turns.at(-1)?.answers ?? []) if (shared !== undefined) found.push(shared);
+      for (const { shared } of chain.turns.at(-1)?.responses ?? []) if (shared !== undefined) found.push(shared);
     };
     addChain(this.chain);
     for (const { parked, processes } of this.groups) {

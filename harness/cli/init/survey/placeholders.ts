@@ -3,7 +3,7 @@
 import type { Codebase } from "./codebase.ts";
 
 /** 32 characters, which suits the usual demands on keys. */
-export const madeUpSecret = "0123456789abcdef0123456789abcdef";
+export const placeholderSecret = "0123456789abcdef0123456789abcdef";
 export const [madeUpUrl, madeUpEmail] = ["http://localhost:3000", "app@example.com"];
 
 export const isSecretName = (name: string): boolean => /SECRET|(?:^|_)(?:KEY|TOKEN|PASSWORD|SALT|PEPPER)$/.test(name);
@@ -50,8 +50,8 @@ export function madeUpValue(base: Codebase, name: string): string {
     /(?:(?:Number|parseInt)\(\s*|[(:=,]\s*\+)[\w.<>(["']*NAME|NAME["'\])!]* \*|NAME:.*\bnumber\(/,
   );
   if (isNumber && cost.test(upper)) return "10";
-  if (isSecretName(upper)) return madeUpSecret;
+  if (isSecretName(upper)) return placeholderSecret;
   const usual = byName.find(([pattern]) => pattern.test(upper))?.[1];
-  if (!isNumber || /^\d+$/.test(usual ?? "")) return usual ?? madeUpSecret;
+  if (!isNumber || /^\d+$/.test(usual ?? "")) return usual ?? placeholderSecret;
   return lifetime.test(upper) ? "86400" : "10";
 }
