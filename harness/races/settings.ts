@@ -5,6 +5,7 @@ import type { Capabilities } from "../check/checkers/instruments.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
 import { nameOf } from "./call.ts";
+import { testKindNames } from "./test-kinds.ts";
 
 const texts = (what: string, example: string) =>
   z.array(z.string({ error: `expected ${what}, such as "${example}"` }), { error: `expected a list, such as ["${example}"]` });
@@ -59,6 +60,13 @@ export const settingsSchema = z.strictObject({
     .describe(
       "how many tries the search for races may make; a start of the app, and a try with many steps, count as several (default: 800, and 20 for each write)",
     )
+    .optional(),
+  also: z
+    .array(z.enum(testKindNames, { error: `expected one of ${testKindNames.join(", ")}` }), {
+      error: "expected a list, such as [background, retries]",
+    })
+    .describe("the kinds of test that run in addition to request against request (default: none; `init` lists all)")
+    .meta({ examples: [["background", "retries"]] })
     .optional(),
   "side-effects": z
     .enum(["best-effort", "exactly-once"], { error: "expected best-effort or exactly-once" })
