@@ -1,9 +1,9 @@
 /** The texts of the app file, the scenario and the small programs that `init` writes for a server. */
 
-import type { Learned } from "../../races/learn/learn.ts";
 import { type Config, environmentOf, migrationsOf, roleNames, type Service } from "./start/config.ts";
 import type { Codebase } from "./survey/codebase.ts";
 import type { ProjectSurvey } from "./survey/survey.ts";
+import { type Requests, workloadText } from "./workload-text.ts";
 
 /** A server for which files can be written. */
 export interface Server {
@@ -155,14 +155,9 @@ const killsInWrites = "kills-in-writes: { faults: [{ kill: api, after: { sql: an
 
 export function scenarioText(
   name: string,
-  requests: Pick<Learned, "openapi" | "skip"> | undefined,
+  requests: Requests | undefined,
   { hasSql, links, hasReplicas, hasTwoNodes }: Cases,
 ): string {
-  const { openapi, skip = [] } = requests ?? {};
-  const settings = object([
-    openapi !== undefined && `openapi: ${/^[\w./-]+$/.test(openapi) ? openapi : quoted(openapi)}`,
-    listed("skip", skip.map(quoted)),
-  ]);
   const disconnects = links.map((role) => `{ disconnect: api <-> ${role}, every: 100ms..600ms }`);
   const outages = links.map((role) => `{ terminate: ${role}, at: 300ms, back-after: 500ms..1500ms }`);
   const failOvers = links.map((role) => `{ fail-over: ${role}, old-primary: read-only }`);
@@ -180,7 +175,7 @@ export function scenarioText(
 description: requests to ${name} that overlap or meet a fault act as if it took them one at a time
 app: ./${name}.app.ts
 clients: 3
-workload: { api: ${settings || "{}"} }
+${workloadText(requests)}
 check: [as-if-serial, responses]
 runs: 50
 cases:

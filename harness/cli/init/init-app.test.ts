@@ -5,6 +5,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { testKindNames } from "../../races/test-kinds.ts";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
 import { namedServer } from "./init-app.ts";
 
@@ -46,7 +48,11 @@ describe("seedquake init --app", () => {
     );
     expect(readdirSync(join(project, "scenarios")).sort()).toEqual(["server.app.ts", "server.yaml"]);
     expect(text("server.app.ts")).toContain('entry: "../src/server.ts"');
-    expect(text("server.yaml")).toContain("api: { openapi: /openapi.json }");
+    expect(parse(text("server.yaml")).workload.api).toEqual({
+      openapi: "/openapi.json",
+      also: testKindNames,
+      allow: ["server-errors", "extra-rows", "status-differences"],
+    });
     expect(said).toContain("server: src/server.ts, on port 8080");
     expect(said).toMatch(/answered with success: .*POST \/items .*POST \/admin .*401/);
     expect(said).toContain("next: npx seedquake run scenarios/server.yaml");

@@ -3,6 +3,7 @@
 import { list, quoted, type Server } from "../app-text.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { findMigrations, type Migrations } from "../survey/migrations.ts";
+import { workloadText } from "../workload-text.ts";
 import { type Command, migrationCommand } from "./command.ts";
 import type { Database, Variables } from "./databases.ts";
 
@@ -161,7 +162,7 @@ export function liveScenarioText(name: string, openapi: string | undefined): str
   return `description: requests to ${name} that overlap act as if it took them one at a time
 app: ./${name}.app.ts
 clients: 3
-workload: { api: ${openapi === undefined ? "{}" : `{ openapi: ${/^[\w./-]+$/.test(openapi) ? openapi : quoted(openapi)} }`} }
+${workloadText({ openapi })}
 check: [as-if-serial]
 runs: 1
 `;
