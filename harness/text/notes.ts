@@ -1,0 +1,30 @@
+/**
+ * The three levels of a campaign's notes: warnings, what was not tested, and routine notes. The level is a prefix of the text, so it
+ * survives the search cache, journals and summary.json, where notes are plain strings.
+ */
+
+const warningPrefix = "warning: ";
+const notTestedPrefix = "not tested: ";
+
+/** A note about a possible bug that does not fail the scenario. Reports show it first, and never fold it. */
+export const warning = (text: string): string => `${warningPrefix}${text}`;
+
+/** A note about a gap in the test: what was left out, why, and how to include it. Reports show it beside what was tested. */
+export const notTested = (text: string): string => `${notTestedPrefix}${text}`;
+
+/** The texts, without their prefixes. */
+export interface NotesByLevel {
+  readonly warnings: readonly string[];
+  readonly notTested: readonly string[];
+  readonly routine: readonly string[];
+}
+
+export function groupNotes(notes: readonly string[] = []): NotesByLevel {
+  const withPrefix = (prefix: string): string[] =>
+    notes.flatMap((note) => (note.startsWith(prefix) ? note.slice(prefix.length) : []));
+  return {
+    warnings: withPrefix(warningPrefix),
+    notTested: withPrefix(notTestedPrefix),
+    routine: notes.filter((note) => !note.startsWith(warningPrefix) && !note.startsWith(notTestedPrefix)),
+  };
+}
