@@ -25,6 +25,12 @@ export interface Call extends HttpRequest, Op {
   readonly grants?: Readonly<Record<string, string>>;
   /** It is a log-in, and is sent again when its session has ended. */
   readonly renews?: true;
+  /** The id of the request that its client retries with it. */
+  readonly retryOf?: string;
+  /** It delivers a webhook: the position of its event in the provider's order, from 1. */
+  readonly event?: number;
+  /** It is meant to be refused, as a log-in with a wrong password is. */
+  readonly expectsRefusal?: true;
 }
 
 export type { ApiResponse };
@@ -131,6 +137,7 @@ export function describeCall(call: Call, width = 90): string {
     ...(payload === undefined ? [] : [cut(formatData(payload), width)]),
     ...(key === undefined ? [] : [`with the key ${formatData(key)}`]),
     ...(call.user === undefined ? [] : [`as ${visible(call.user)}`]),
+    ...(call.copies === undefined ? [] : [`(${Number(call.copies)} at once)`]),
   ].join(" ");
 }
 

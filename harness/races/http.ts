@@ -9,12 +9,23 @@ export interface HttpRequest {
   readonly body?: unknown;
   readonly form?: Readonly<Record<string, unknown>>;
   readonly text?: string;
+  /** It is sent this many times at once. The response is the one with the highest status, once all have arrived. */
+  readonly copies?: number;
+  /** The app handles it, and the client never sees the response. */
+  readonly losesResponse?: true;
 }
 
 /** What a client can do besides sending a request. An operation has it in its field `command`. Without `flow`, the log-in is run. */
 export type Command =
   | { readonly kind: "list-flows" }
+  | { readonly kind: "start"; readonly node: string }
   | { readonly kind: "run-flow"; readonly user: string; readonly flow?: string };
+
+/** The node that an operation starts, if it is such a command. */
+export function startedNodeOf(op: object): string | undefined {
+  const { command } = op as { readonly command?: Command };
+  return command?.kind === "start" ? command.node : undefined;
+}
 
 export interface ApiResponse {
   readonly status: number;

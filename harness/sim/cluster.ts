@@ -617,6 +617,11 @@ export class Cluster implements FaultTarget {
     else this.clockFaults.jump(id, this.find(node), byUs);
   }
 
+  /** What the node's wall clock shows, in microseconds. It does not count as a reading by the node. */
+  wallClockUs(node: NodeId): number {
+    return this.find(node).clock.wallUs(this.nowUs);
+  }
+
   drift(id: FaultId, node: NodeId, ppm: number): void {
     this.clockFaults.drift(id, this.find(node), ppm);
   }

@@ -1,6 +1,6 @@
 /** The simulator under the direction of a script, in the place of operations at fixed times. */
 
-import { type Instruments, inSimulation, type Step } from "../check/checkers/instruments.ts";
+import { type Instruments, inSimulation, type Step, type StepFault } from "../check/checkers/instruments.ts";
 import type { RecordedOperation, Settled } from "../check/checkers/recording.ts";
 import type { Interruption, RunDriver, Script } from "../check/checkers/reruns.ts";
 import type { NodeId } from "../protocol.ts";
@@ -32,6 +32,8 @@ const longestWaitUs = 30_000_000;
 const lookEveryUs = 1_000;
 /** How long a process stays down when a preemption kills it. */
 const downUs = 100_000;
+/** A call whose response is withheld is reset after this long, so that it also fails in an app with a longer timeout or none. */
+const maxSilenceUs = 15_000_000;
 
 /** Thrown through the script when the run has ended early. */
 const stopped = Symbol("stopped");
@@ -60,14 +62,24 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     cluster.goOn();
     if (cluster.stop !== undefined) throw stopped;
   };
-  const interrupt = (kind: "kill" | "disconnect", { from, to }: Step): void => {
+  const interrupt = (kind: StepFault, { from, to, text }: Step): void => {
     const id = `${kind}-at-step`;
     const atUs = cluster.nowUs;
-    cluster.faultRecord(id, "begin", kind, kind === "kill" ? `kill ${from}` : `disconnect ${from} <-> ${to}`);
+    const descriptions = {
+      kill: `kill ${from}`,
+      disconnect: `disconnect ${from} <-> ${to}`,
+      timeout: `${text} took effect, but its response does not reach ${from}`,
+    };
+    cluster.faultRecord(id, "begin", kind, descriptions[kind]);
     if (kind === "kill") {
       cluster.crash(id, from, "process");
       for (const untilUs = atUs + downUs; cluster.nowUs < untilUs; ) runUntil(untilUs);
       cluster.restart(id, from, "process");
+    } else if (kind === "timeout") {
+      const interrupted = schedule;
+      cluster.at(atUs + maxSilenceUs, () => {
+        if (schedule === interrupted) cluster.disconnect("disconnect-at-step", from, to, "both");
+      });
     } else cluster.disconnect(id, from, to, "both");
     interruptions.push({ node: from, atUs, ...(kind === "kill" && { restartedAtUs: cluster.nowUs }) });
   };

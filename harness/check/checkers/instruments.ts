@@ -43,6 +43,10 @@ export interface Activity {
   readonly waits: number;
   /** The files that it read or wrote, apart from those of a database. */
   readonly files: { readonly reads: readonly string[]; readonly writes: readonly string[] };
+  /** The SQL connections that it used, by the sender and the database, as in "api db". */
+  readonly connections?: Readonly<Record<string, readonly number[]>>;
+  /** It used one of them while it had a transaction open on another. */
+  readonly nestsConnections?: boolean;
   /** On real processes: the databases to which another request sent a statement between two of its own, or during one. */
   readonly overlappedIn?: readonly NodeId[];
   /** On real processes: the app or its database gave up on a statement or a transaction of this request while it was held. */
@@ -51,12 +55,15 @@ export interface Activity {
 
 /**
  * A point at which a request is held while the others run: `after` its nth step has been executed, `before` its nth step is sent, or at
- * its nth `wait`. All count from 1. With `fault`, the request is not held: its process is killed, or its connection is broken.
+ * its nth `wait`. All count from 1. With `fault`, the request is not held: its process is killed, its connection is broken,
+ * or ("timeout") the response to its outgoing call never arrives.
  */
 export type Preemption =
-  | { readonly after: number; readonly fault?: "kill" | "disconnect" }
+  | { readonly after: number; readonly fault?: StepFault }
   | { readonly before: number }
   | { readonly wait: number };
+
+export type StepFault = "kill" | "disconnect" | "timeout";
 
 /** An SQL table, the Redis keys of one pattern, or the outgoing calls to one endpoint. */
 export interface Table {
@@ -65,6 +72,8 @@ export interface Table {
   readonly rows: readonly string[];
   /** The column of the primary key, if it has only one. */
   readonly key?: string | undefined;
+  /** For outgoing calls: the idempotency keys of those that have one in a header. */
+  readonly idempotencyKeys?: readonly string[];
 }
 
 /** The state of all databases, and the outgoing calls that have succeeded so far. */

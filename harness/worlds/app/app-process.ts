@@ -1,6 +1,7 @@
 /** One process on a simulated machine, from start to exit. The simulated builtins are built on it. */
 
 import { AsyncResource } from "node:async_hooks";
+import type { ApiResponse } from "../../races/http.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import { drain } from "./drain.ts";
 import type { Files } from "./kernel/files.ts";
@@ -8,6 +9,7 @@ import type { Connection, TcpStack } from "./kernel/tcp.ts";
 import type { EventLoop, Task } from "./loop.ts";
 import { lineToKeep } from "./places.ts";
 import type { Store } from "./probe/store.ts";
+import type { DirectedStart, StartWatcher } from "./startup/directed-starts.ts";
 
 /** Stands between a socket that a program has opened and its connection. It calls `run` at once or later, and keeps the order. */
 export interface Tap {
@@ -20,6 +22,11 @@ export interface Tap {
 
 /** What machines report to the instruments of a run of the workload `api`: see probe/probe.ts. */
 export interface ProbeHooks {
+  /** The nodes that an operation starts, instead of the beginning of the run. */
+  readonly directedStarts: ReadonlyMap<string, DirectedStart>;
+  /** Starts one of them for the client's current operation, and waits until it is up or has failed. */
+  startNode(client: string, node: string, watcher: Omit<StartWatcher, "stepCount">): Promise<ApiResponse>;
+  wallClockUs(node: string): number;
   started(proc: AppProcess): void;
   /** A client begins a request. Returns whether that may take much longer than usual. */
   began(client: string): boolean;

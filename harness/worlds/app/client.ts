@@ -1,6 +1,7 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
 import type { ClientContext, ClientPolicy, Request } from "../../protocol.ts";
+import { startedNodeOf } from "../../races/http.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "./api-client/operate.ts";
@@ -16,7 +17,7 @@ import { getReady, type Readiness } from "./startup/readiness.ts";
 const pauseMs = 50;
 
 /** What a client needs for the workload `api`. */
-export type ForApi = Pick<Surroundings, "portOf"> & Pick<ProbeHooks, "began">;
+export type ForApi = Pick<Surroundings, "portOf" | "clockOf"> & Pick<ProbeHooks, "began" | "startNode">;
 
 export class ClientMachine extends Machine {
   override readonly isClient = true;
@@ -115,8 +116,14 @@ export class ClientMachine extends Machine {
     let result: unknown;
     try {
       const op = request.op as Operation;
-      result =
-        forApi === undefined ? app.operate!(op, asked) : operateApi(op, { ...forApi, proc, app, signal: controller.signal });
+      const node = startedNodeOf(op);
+      if (forApi === undefined) result = app.operate!(op, asked);
+      else if (node === undefined) result = operateApi(op, { ...forApi, proc, app, signal: controller.signal });
+      else
+        result = forApi.startNode(this.id, node, {
+          isListening: () => forApi.portOf(node) !== undefined,
+          sleep: (ms) => new Promise((done) => proc.after(ms, done)),
+        });
     } catch (error) {
       failed(error);
       return;

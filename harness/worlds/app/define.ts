@@ -148,6 +148,21 @@ export interface Visit {
   fetch(path: string, init?: RequestInit): Promise<Response>;
 }
 
+/** A request as `sign` gets it. */
+export interface UnsignedRequest {
+  readonly method: string;
+  /** The path, with its query. */
+  readonly url: string;
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** Exactly what is sent; empty if the request has no body. */
+  readonly body: string;
+  /** The time on the server's clock, in ms since 1970. A search sets that clock ahead, so `Date.now()` would give expired signatures. */
+  readonly nowMs: number;
+}
+
+type SignatureHeaders = Readonly<Record<string, string>> | undefined;
+
 /** Maps fact names to patterns. A matching line states that fact, with the named groups as its data. */
 export type Facts = Readonly<Record<string, RegExp>>;
 
@@ -179,6 +194,11 @@ export interface App<Op = Operation, Session = unknown> {
    * without that. It is run once for each user, and the requests that it made are sent in every run.
    */
   login?(visit: Visit): Promise<Readonly<Record<string, string>> | undefined> | Promise<void>;
+  /**
+   * For the workload `api`: returns headers that are added to a request, such as the HMAC of a webhook, or nothing. It is called each time
+   * that any request is sent. If it throws, the request is not sent.
+   */
+  sign?(request: UnsignedRequest): SignatureHeaders | Promise<SignatureHeaders>;
   /**
    * For the workload `api`: things that a user does, each a few requests. A flow is run alone and without faults, and the requests that it
    * made are then sent in other combinations, with the ids and tokens of each run.

@@ -21,7 +21,7 @@ import { learnUsualHeaders } from "./fetch/plain-request.ts";
 import { leadGlobals } from "./globals.ts";
 import { decodeFiles, type Image, makeImage } from "./image.ts";
 import type { Segment } from "./kernel/tcp.ts";
-import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
+import { epochMs, home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
 import { type BundledProgram, loadProgram } from "./program.ts";
 import { starts } from "./restart-invariant.ts";
 import { cacheOfApp } from "./results/inputs.ts";
@@ -93,7 +93,8 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     mask,
     createMonitor: (ctx, monitored) => discovery.createMonitor(ctx, monitored),
     begin({ scenario }, onBoot, probe) {
-      run = { readiness: new Readiness(scenario.clients), waits: isAwaited(definition!), probe, onBoot };
+      const waits = isAwaited(definition!) && (probe?.directedStarts.size ?? 0) === 0;
+      run = { readiness: new Readiness(scenario.clients), waits, probe, onBoot };
       return run;
     },
   });
@@ -148,6 +149,8 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   };
   const forApi: ForApi = {
     portOf: (host) => run?.readiness.ports.get(host)?.(),
+    startNode: (client, node, watcher) => run!.probe!.startNode(client, node, watcher),
+    clockOf: (host) => epochMs + Math.floor(run!.probe!.wallClockUs(host) / 1_000),
     began: (client) => run?.probe?.began(client) === true,
   };
   return programsIn(

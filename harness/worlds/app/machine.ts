@@ -20,10 +20,12 @@ import { type Mark, Progress } from "./kernel/progress.ts";
 import { type Segment, TcpStack } from "./kernel/tcp.ts";
 import { EventLoop, running } from "./loop.ts";
 import { lineOfError } from "./places.ts";
+import { asRequest } from "./probe/context.ts";
 import type { Program } from "./program.ts";
 import { cannotStart, failedStart } from "./restart-invariant.ts";
 import { type ClusterPart, makeScope } from "./scope.ts";
 import type { Discovery } from "./scraper/discovery.ts";
+import type { DirectedStart } from "./startup/directed-starts.ts";
 import type { Mask } from "./startup/env-files.ts";
 import { forwardedPorts, type HostName, isLoopback, roleOfHost } from "./startup/hosts.ts";
 
@@ -191,7 +193,10 @@ export class Machine implements Node<Segment>, Host {
     // The source line is kept out of the fact, because a run must not depend on the project's location.
     const line = lineOfError(error);
     proc.origin = line;
-    this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
+    const ending = error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`;
+    this.state(ending);
+    const start = this.probe?.directedStarts.get(this.id);
+    if (start !== undefined && (code !== 0 || error !== undefined)) start.failure ??= ending;
     if (error === undefined && code !== 0) (this.ctx as MachineContext).exitedWithError(code);
     if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };
     if (
@@ -236,8 +241,17 @@ export class Machine implements Node<Segment>, Host {
         drive.write("(started)", true);
         drive.sync("(started)");
       }
-      this.boot();
+      const start = this.probe?.directedStarts.get(this.id);
+      if (start === undefined) this.boot();
+      else this.bootWhenDirected(start);
     });
+  }
+
+  private bootWhenDirected(start: DirectedStart): void {
+    // A failure may now come from the other replica, so it is the operation's result and does not end the run.
+    this.isNew = false;
+    if (start.operation === undefined) this.kernel.after(10, () => this.bootWhenDirected(start));
+    else asRequest(start.operation, () => this.boot());
   }
 
   onMessage(from: NodeId, segment: Segment): void {

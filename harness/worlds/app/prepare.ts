@@ -220,6 +220,7 @@ const appFields = [
   "setup",
   "operate",
   "login",
+  "sign",
   "flows",
   "facts",
   "timeoutMs",
@@ -240,7 +241,11 @@ const roleFields = [
 ] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
-function checkFields(name: string, { roles, facts = {}, ready, setup, login, flows = {} }: App): void {
+function checkFields(name: string, { roles, facts = {}, ready, setup, login, sign, flows = {} }: App): void {
+  if (sign !== undefined && typeof sign !== "function")
+    throw new BundleError(
+      `${name}: expected a function as \`sign\` of the app, found a ${typeof sign}; write sign({ url, body }) { return { "x-signature": ... }; }`,
+    );
   for (const [flow, run] of Object.entries({ ...flows, login })) {
     if (run === undefined || typeof run === "function") continue;
     throw new BundleError(

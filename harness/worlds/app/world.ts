@@ -15,6 +15,7 @@ import { withTranscript } from "./diagnostics/transcript.ts";
 import { afterRun } from "./leftovers.ts";
 import { followRequests } from "./probe/context.ts";
 import { Probe } from "./probe/probe.ts";
+import { directedStartsOf } from "./startup/directed-starts.ts";
 import { type Mask, masked } from "./startup/env-files.ts";
 import { longestStartMs, type Readiness } from "./startup/readiness.ts";
 
@@ -69,6 +70,7 @@ export function worldOfApp(hosting?: Hosting): World {
         afterRun(watchRequests(cluster));
         if (setup.workload.usesInstruments === true) {
           probe = new Probe(cluster);
+          probe.directedStarts = directedStartsOf(plan.operations, setup.scenario.servers);
           afterRun(followRequests());
         }
         app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe);
@@ -93,7 +95,8 @@ export function worldOfApp(hosting?: Hosting): World {
           finalReads: true,
           instruments: () => probe,
           createMonitor: hosting?.createMonitor,
-          listens: (node) => app?.readiness.ports.get(node)?.() !== undefined,
+          // A script must not wait for a node that it has to start itself.
+          listens: (node) => probe?.directedStarts.has(node) === true || app?.readiness.ports.get(node)?.() !== undefined,
         },
       );
       const told = {

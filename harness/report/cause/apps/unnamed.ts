@@ -8,7 +8,7 @@ export const isSearchFault = (record: TraceRecord): boolean => record.kind === "
 
 /** The ids of the faults that reports do not show. */
 export const hiddenFaultIds = ({ world, unnamedFaults = [] }: TracedRun): readonly string[] =>
-  world === "app" ? [...unnamedFaults, "kill-at-step", "disconnect-at-step"] : [];
+  world === "app" ? [...unnamedFaults, "kill-at-step", "disconnect-at-step", "timeout-at-step"] : [];
 
 /** The records, by default those of the run, with the hidden ids left empty. */
 export function withoutFaultIds(run: TracedRun, records = run.trace): readonly TraceRecord[] {

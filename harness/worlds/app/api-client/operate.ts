@@ -1,51 +1,89 @@
 /** What a client does for an operation of the workload `api`: it sends a request, or runs a flow and records what that sends. */
 
+import { setMaxListeners } from "node:events";
 import { storeCookies } from "../../../races/cookies.ts";
 import { hasGraphqlErrors } from "../../../races/graphql.ts";
 import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../../../races/http.ts";
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
-import { lastNotice } from "../diagnostics/notices.ts";
+import { lastNotice, notice } from "../diagnostics/notices.ts";
 import { lastInvented } from "../stubs/invented.ts";
 import type { ClientProcess } from "./client-process.ts";
-import { type Address, dataOf, type Exchange, exchange, withoutRaw } from "./send.ts";
+import { type Address, dataOf, type Exchange, exchange, payloadOf, withoutRaw } from "./send.ts";
 
 export interface Surroundings {
   readonly proc: ClientProcess;
   readonly app: App;
   readonly signal: AbortSignal;
   portOf(host: string): number | undefined;
+  /** The time on a server's clock, in ms since 1970. Default: the real time. */
+  clockOf?(host: string): number;
   /** Wraps each request, including those of flows. */
   readonly around?: Around | undefined;
 }
 
 export type Around = (request: HttpRequest, send: () => Promise<Exchange>) => Promise<Exchange>;
-type Target = Address & Pick<Surroundings, "around">;
+type Target = Address & Pick<Surroundings, "around"> & { sign?(request: HttpRequest): Promise<HttpRequest> };
 
 /** How long a command, or a request that is held, may take, in ms. */
 export const longTimeoutMs = 25_000;
+const maxCopies = 1_000;
 
-export async function operateApi(op: Operation, { proc, app, signal, portOf, around }: Surroundings): Promise<unknown> {
+export async function operateApi(op: Operation, { proc, app, signal, portOf, clockOf, around }: Surroundings): Promise<unknown> {
   const { command } = op as { readonly command?: Command };
   if (command?.kind === "list-flows") {
     // Each recording begins with this command, and the app may have been rewound since the last.
     visitors.delete(proc);
     return { flows: Object.keys(app.flows ?? {}), hasLogin: app.login !== undefined };
   }
+  if (command?.kind === "start") throw new NotDone("a plan can start nodes only in the simulation");
   const host = String(op["host"]);
   const port = (op["port"] as number | undefined) ?? portOf(host);
   if (port === undefined) throw new NotDone(`${host} listens on no port`);
-  if (command !== undefined) return record(proc, app, command, { host, port, signal, around });
-  return withoutRaw(await ask(proc, op as unknown as HttpRequest, { host, port, signal, around }));
+  const sign = (request: HttpRequest) => signed(app, request, clockOf?.(host) ?? Date.now());
+  const target = { host, port, signal, around, ...(app.sign !== undefined && { sign }) };
+  if (command !== undefined) return record(proc, app, command, target);
+  const request = op as unknown as HttpRequest;
+  const response = await ask(proc, request, target);
+  if (request.losesResponse === true) throw new Error(`its response, ${response.status}, is lost`);
+  return withoutRaw(response);
+}
+
+/** The request with the headers that the app file's `sign` returns. */
+async function signed(app: App, request: HttpRequest, nowMs: number): Promise<HttpRequest> {
+  const { f, url, headers = {} } = request;
+  try {
+    const added = await app.sign!({ method: f.split(" ")[0]!, url, headers, body: payloadOf(request)[1] ?? "", nowMs });
+    if (added && typeof added !== "object")
+      throw new Error(`expected headers such as { "x-signature": ... }, found a ${typeof added}`);
+    return { ...request, headers: { ...headers, ...Object.fromEntries(new Headers(added || {})) } };
+  } catch (error) {
+    const problem = `\`sign\` of the app file failed for ${f}: ${explain(error)}`;
+    notice(problem);
+    throw new NotDone(problem);
+  }
+}
+
+function sendCopies(proc: ClientProcess, request: HttpRequest, address: Address): Promise<Exchange> {
+  const { copies = 1 } = request;
+  if (copies === 1) return exchange(proc, request, address);
+  if (!Number.isInteger(copies) || copies < 1 || copies > maxCopies)
+    throw new NotDone(`expected a count from 1 to ${maxCopies} as \`copies\`, found ${JSON.stringify(copies)}`);
+  // Each copy listens to the signal.
+  setMaxListeners(0, address.signal);
+  return Promise.all(Array.from({ length: copies }, () => exchange(proc, request, address))).then((all) =>
+    all.reduce((worst, one) => (one.status > worst.status ? one : worst)),
+  );
 }
 
 async function ask(
   proc: ClientProcess,
   request: HttpRequest,
-  { around = (_, send) => send(), ...address }: Target,
+  { around = (_, send) => send(), sign, ...address }: Target,
 ): Promise<Exchange> {
   const [before, inventedBefore] = [lastNotice(), lastInvented()];
-  const received = await around(request, () => exchange(proc, request, address));
+  const sent = sign === undefined ? request : await sign(request);
+  const received = await around(request, () => sendCopies(proc, sent, address));
   const response: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
     ? { ...received, hasErrors: true }
     : received;

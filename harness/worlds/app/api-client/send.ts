@@ -60,7 +60,7 @@ export function withoutRaw({ raw: _, rawHeaders: __, ...received }: Exchange): A
   return received;
 }
 
-function payloadOf({ body, form, text }: HttpRequest): [type?: string | undefined, payload?: string | undefined] {
+export function payloadOf({ body, form, text }: HttpRequest): [type?: string | undefined, payload?: string | undefined] {
   if (body !== undefined) return ["application/json", JSON.stringify(body)];
   if (form === undefined) return [undefined, text];
   const pairs = Object.entries(form).flatMap(([name, value]) =>

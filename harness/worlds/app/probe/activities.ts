@@ -10,6 +10,8 @@ interface Recorded extends Activity {
   waits: number;
   readonly files: { readonly reads: string[]; readonly writes: string[] };
   turn: number;
+  connections?: Record<string, readonly number[]>;
+  nestsConnections?: boolean;
   overlappedIn?: readonly NodeId[];
   hasTimedOut?: boolean;
 }
@@ -26,6 +28,16 @@ export class Activities {
       this.all.set(request, activity);
     }
     return activity;
+  }
+
+  /** Records which connection a request has used for a statement. `to`: the node that executed it. */
+  noteConnection(request: string | undefined, { language, from, connection }: Statement, to: NodeId): void {
+    if (request === undefined || language !== "sql" || from === to) return;
+    const activity = this.of(request);
+    const pool = `${from} ${to}`;
+    const used = activity.connections?.[pool] ?? [];
+    if (used.some((other) => other !== connection && this.transactions.has(`${pool} ${other}`))) activity.nestsConnections = true;
+    if (!used.includes(connection)) activity.connections = { ...activity.connections, [pool]: [...used, connection] };
   }
 
   /** The step that a finished statement is; undefined if it touches no data. `to`: the node that executed it. */

@@ -10,6 +10,7 @@ import {
   type Variation,
 } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
+import type { ApiResponse } from "../../../races/http.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 import type { Hold, HoldState, Schedule } from "../../schedule.ts";
@@ -17,6 +18,7 @@ import type { Interleaver } from "../../scripted-run.ts";
 import { type AppProcess, currentProcess, type ProbeHooks, type Tap } from "../app-process.ts";
 import type { Connection } from "../kernel/tcp.ts";
 import type { Task } from "../loop.ts";
+import { awaitStart, type DirectedStart, type StartWatcher } from "../startup/directed-starts.ts";
 import { Activities } from "./activities.ts";
 import { asRequest, currentRequest } from "./context.ts";
 import { type Lane, RequestGate } from "./gate.ts";
@@ -44,6 +46,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
   readonly can = inSimulation;
   readonly snapshots: Snapshot[] = [];
   readonly activities = new Activities();
+  directedStarts: ReadonlyMap<NodeId, DirectedStart> = new Map();
   randomCalls = 0;
   firstInterruptionUs: number | undefined;
   private readonly cluster: Cluster;
@@ -86,6 +89,18 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     return this.gate.schedule !== undefined || this.variation.delayMs !== undefined;
   }
 
+  startNode(client: NodeId, node: NodeId, watcher: Omit<StartWatcher, "stepCount">): Promise<ApiResponse> {
+    const start = this.directedStarts.get(node);
+    if (start === undefined) throw new Error(`there is no node "${node}" to start`);
+    const operation = this.requestsOfClients.get(client)!;
+    start.operation = operation;
+    return awaitStart(start, { ...watcher, stepCount: () => this.activities.of(operation).steps.length });
+  }
+
+  wallClockUs(node: NodeId): number {
+    return this.cluster.wallClockUs(node);
+  }
+
   asSender(connection: Connection, work: () => void): void {
     asRequest(
       this.requestsOfClients.get(connection.peer) ?? this.writers.get(Math.abs(connection.number))?.at(-1)?.request,
@@ -115,6 +130,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const lastWriter = (): string | undefined => (writers.length === 0 ? opener : writers.at(-1)!.request);
     const outgoing: Lane = { proc, items: [] };
     const incoming: Lane = { proc, items: [] };
+    let isMuted = false;
     const reader = new CallReader({
       sent: (call) => this.calls.push(Object.assign(call, { to: connection.peer })),
       answered: (call) => this.stepped(lastWriter(), stepOfCall(call, proc.host.id, connection.peer)),
@@ -133,6 +149,8 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
       receive: (bytes, run) => {
         const request = lastWriter();
         reader.received(bytes);
+        isMuted ||= this.gate.schedule?.fault?.kind === "timeout" && this.gate.schedule.fault.step.to === connection.peer;
+        if (isMuted && bytes.length > 0) return;
         const deliver = (): void => this.pass(incoming, request, { kind: "receive" }, () => run(request));
         if (this.variation.delayMs === undefined) deliver();
         else proc.loop.after(this.variation.delayMs, deliver);
@@ -152,6 +170,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
       }
       return request;
     }
+    this.activities.noteConnection(request, statement, node);
     const step = this.activities.stepOf(statement, node);
     for (const { proc, store } of this.stores.values())
       if (proc.host.id === node) store.changed?.(dataVerbs.test(statement.verb) ? (step?.writes ?? []) : undefined);
@@ -291,7 +310,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
 
   /** Calls with one idempotency key count once. One without a response counts, as it has reached the other side. */
   private tablesOfCalls(): Record<string, Table> {
-    const tables: Record<string, { kind: "call"; rows: string[] }> = {};
+    const tables: Record<string, { kind: "call"; rows: string[]; idempotencyKeys: string[] }> = {};
     const keys = new Set<string>();
     for (const { verb, endpoint, row, idempotencyKey, succeeded, to } of this.calls) {
       if (isSafeMethod(verb) || succeeded === false || this.databaseUsers.has(to)) continue;
@@ -300,8 +319,9 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
       const name = `${verb} ${endpoint}`;
       if (idempotencyKey !== undefined && keys.has(`${name} ${idempotencyKey}`)) continue;
       keys.add(`${name} ${idempotencyKey}`);
-      tables[name] ??= { kind: "call", rows: [] };
+      tables[name] ??= { kind: "call", rows: [], idempotencyKeys: [] };
       tables[name].rows.push(row);
+      if (idempotencyKey !== undefined) tables[name].idempotencyKeys.push(idempotencyKey);
     }
     return tables;
   }

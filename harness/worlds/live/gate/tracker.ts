@@ -45,6 +45,7 @@ export class RequestTracker {
       if (request !== undefined) this.schedule?.blocked(request);
       return;
     }
+    this.activities.noteConnection(request, statement, node);
     const made = this.activities.stepOf(statement, node);
     if (made === undefined || request === undefined) return;
     const { steps } = this.activities.of(request);
