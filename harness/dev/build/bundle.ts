@@ -55,6 +55,7 @@ export async function bundleProgram(): Promise<readonly string[]> {
     preload: "worlds/live/inside/preload",
     client: "worlds/live/inside/client",
     stub: "worlds/live/inside/stub",
+    observer: "races/learn/live/agent",
     "race-supervisor": "races/suite/supervisor/main",
     "race-agent": "races/suite/agents/node/main",
   };

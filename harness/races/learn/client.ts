@@ -1,4 +1,4 @@
-/** Sends requests to the hosted app one at a time, and reports the response, what the app read, and which stores it changed. */
+/** Sends requests to the app one at a time, and reports the response, what the app read, and which stores it changed. */
 
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
@@ -11,14 +11,16 @@ import { record } from "../../run/simulate.ts";
 import type { Statement, TraceRecord } from "../../sim/model/trace.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
 import { tableOfKey } from "../../worlds/app/probe/activities.ts";
+import type { LiveWorld } from "../../worlds/live/host.ts";
 import { isRecord } from "../call.ts";
 import { storeCookies } from "../cookies.ts";
 import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../http.ts";
 import { wordOf } from "../requests/values.ts";
 import { rateLimitWaitsUs } from "../retries.ts";
+import { RemoteObserver } from "./live/remote-observer.ts";
 import { fieldsNamedIn, messagesOf } from "./messages.ts";
 import type { RawRoute } from "./observe/adapter.ts";
-import { Observer } from "./observe/observer.ts";
+import { HostedObserver } from "./observe/hosted.ts";
 import { emptyObservation, type Observation } from "./observe/tracking.ts";
 
 /** What a user's requests carry. */
@@ -52,19 +54,20 @@ const maxEventsOfWait = 50_000;
 
 /** Starts the app as often as needed. What it learns about the app's stores outlasts a run. */
 export class Host {
-  readonly observer = new Observer();
+  readonly observer = new HostedObserver();
   /** Writes that happen whatever is requested, such as those to a table of sessions. */
   readonly incidental = new Set<string>();
   /** Whether the app has sent a statement to a database. */
   hasDatabase = false;
   requests = 0;
-  /** Without it, the app's SQL database is SQLite, if it has one. */
-  readonly postgresRole: string | undefined;
+  /** The server of the role `db`. Without that role, the app's database is SQLite, if it has one. */
+  readonly databaseKind: string;
   private readonly prepared: Prepared;
 
   constructor(prepared: Prepared) {
     this.prepared = prepared;
-    this.postgresRole = prepared.protocol.roles?.find(({ name }) => name === "db")?.name;
+    const hasRole = prepared.protocol.roles?.some(({ name }) => name === "db") === true;
+    this.databaseKind = (prepared.world as Partial<LiveWorld>).services?.["db"] ?? (hasRole ? "postgres" : "sqlite");
   }
 
   /** Starts the app anew without faults, and lets `work` use it. Returns why the run ended early, if it did. */
@@ -103,25 +106,37 @@ export class Client {
   readonly host: Host;
   private readonly driver: RunDriver;
   private readonly trace: () => readonly TraceRecord[];
+  private readonly observer: HostedObserver | RemoteObserver;
   private position = 0;
+  private canResetRateLimit = true;
 
   /** Waits until the app listens and its start-up statements have ended. */
   constructor(host: Host, driver: RunDriver, trace: () => readonly TraceRecord[]) {
     this.host = host;
     this.driver = driver;
     this.trace = trace;
+    this.observer = driver.can.seeInside ? host.observer : new RemoteObserver((request) => this.perform({ ...request }));
     driver.awaitServers("all");
-    for (let waits = 0; waits < 10 && (waits === 0 || statementsIn(this.newRecords()).length > 0); waits++) driver.wait(quietUs);
+    for (let waits = 0; waits < 10 && (waits === 0 || statementsIn(this.newRecords()).length > 0); waits++) driver.pause(quietUs);
   }
 
   routes(): RawRoute[] {
-    return this.host.observer.routes();
+    return this.observer.routes();
   }
 
   /** Waits out rate limits. `isTracked`: whether the app gets proxies, which show what it reads but may disturb it. */
   send(request: HttpRequest, session: Session = newSession(), isTracked = false): Exchange {
     let exchange = this.sendOnce(request, session, isTracked);
-    for (const waitUs of rateLimitWaitsUs) {
+    const { driver } = this;
+    if (exchange.status === 429 && !driver.can.controlTime && this.canResetRateLimit) {
+      // A real window takes too long to wait for, and most limiters count in memory.
+      for (const node of driver.awaitServers("all")) driver.restart(node);
+      driver.awaitServers("all");
+      driver.pause(quietUs);
+      exchange = this.sendOnce(request, session, isTracked);
+      this.canResetRateLimit = exchange.status !== 429;
+    }
+    for (const waitUs of driver.can.controlTime ? rateLimitWaitsUs : []) {
       if (exchange.status !== 429) break;
       this.wait(waitUs);
       exchange = this.sendOnce(request, session, isTracked);
@@ -184,9 +199,9 @@ export class Client {
     const headers = withCookies({ ...session.headers, ...request.headers }, session.cookies);
     this.newRecords();
     const json = request.body === undefined ? undefined : JSON.stringify(request.body);
-    const [response, observation] = host.observer.request(json, isTracked, () => {
+    const [response, observation] = this.observer.request(json, isTracked, () => {
       const response = this.perform({ ...request, headers }) as ApiResponse | undefined;
-      driver.wait(response?.status === 202 ? 2 * quietUs : pauseUs);
+      driver.pause(response?.status === 202 ? 2 * quietUs : pauseUs);
       return response;
     });
     storeCookies(session.cookies, response?.cookies);

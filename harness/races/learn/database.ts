@@ -18,22 +18,25 @@ export class Database {
   /** The path that takes a statement. */
   readonly url: string;
   private readonly client: Client;
+  private readonly kind: string;
   private readonly isPostgres: boolean;
 
   constructor(client: Client) {
-    const { postgresRole } = client.host;
     this.client = client;
-    this.isPostgres = postgresRole !== undefined;
-    this.url = postgresRole === undefined ? sqlPath : `/.seedquake/${postgresRole}/sql`;
+    this.kind = client.host.databaseKind;
+    this.isPostgres = this.kind === "postgres";
+    this.url = this.kind === "sqlite" ? sqlPath : "/.seedquake/db/sql";
   }
 
-  /** No rows if the statement fails. */
+  /** No rows if the statement fails, or if the database has no SQL. */
   query(sql: string): Rows {
+    if (this.kind === "mongodb") return [];
     const exchange = this.client.send({ f: `POST ${this.url}`, url: this.url, text: sql });
     return isOk(exchange) ? (Object(exchange.response?.body).rows ?? []) : [];
   }
 
   tables(): string[] {
+    if (this.kind === "mysql") return this.values("SHOW TABLES");
     return this.values(
       this.isPostgres
         ? "SELECT tablename FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1"
@@ -45,12 +48,15 @@ export class Database {
     return this.query(
       this.isPostgres
         ? `SELECT column_name, udt_name FROM information_schema.columns WHERE table_name = ${literal(table)} AND table_schema = current_schema() ORDER BY ordinal_position`
-        : `SELECT name, type FROM pragma_table_info(${literal(table)})`,
+        : this.kind === "mysql"
+          ? `SHOW COLUMNS FROM ${identifier(table)}`
+          : `SELECT name, type FROM pragma_table_info(${literal(table)})`,
     ).map(([name, type]) => ({ name: name!, type: type ?? "" }));
   }
 
   /** The values that a column's enum type or a CHECK constraint lists. Empty if it takes any. */
   allowedIn(table: string, { name, type }: Column): string[] {
+    if (this.kind === "mysql") return [...type.matchAll(/'([^']*)'/g)].map(([, value]) => value!);
     if (this.isPostgres && !/^(?:text|varchar|bpchar)$/.test(type))
       return this.values(
         `SELECT enumlabel FROM pg_enum JOIN pg_type t ON t.oid = enumtypid WHERE typname = ${literal(type.replace(/^_/, ""))} ORDER BY enumsortorder`,

@@ -1,6 +1,7 @@
 /** An app on real processes as a system under test: what scenarios, runs, shrinking and reports see of it. */
 
 import { fileURLToPath } from "node:url";
+import { collectObservations, isObserving } from "../app/diagnostics/observations.ts";
 import { selectorOf } from "../app/facts.ts";
 import { masked, maskOf, readEnvFile } from "../app/startup/env-files.ts";
 import { appCapabilities, programsIn, type System, type World } from "../world.ts";
@@ -23,6 +24,10 @@ export interface LiveApp extends Omit<AppFiles, "kept"> {
   /** The files whose values reports must not show. */
   readonly envFiles: readonly string[];
   readonly facts: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
+}
+
+export interface LiveWorld extends World {
+  readonly services: LiveApp["services"];
 }
 
 /** What signals and proxies can do. */
@@ -73,18 +78,20 @@ export function hostLive(app: LiveApp, folder: string): System {
   const secrets = app.envFiles.map((file) => readEnvFile(file));
   const mask = maskOf(secrets);
   const inspection = { services: app.services, timings: { pausesMs: {}, lagsMs: {} } };
-  const world: World = {
+  const world: LiveWorld = {
     ...appCapabilities,
     repeats: false,
     isLive: true,
+    services: app.services,
     settleUs: 10_000_000,
     secrets,
     refuses,
     whyNoScripts: () => whyNoScripts(app),
     moments: ["fact"],
     run(setup, plan, seed, options) {
+      const observations = isObserving() ? `${kept}observations.jsonl` : undefined;
       const recording = runLive(setup, plan, seed, options, {
-        what: { bundle, from, root, kept, entries, isolation },
+        what: { bundle, from, root, kept, entries, isolation, observations },
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, probe) => ({
           create: (ctx) => new ProcessNode(ctx, remote, facts, probe()),
@@ -92,6 +99,7 @@ export function hostLive(app: LiveApp, folder: string): System {
         }),
         cluster: (given, remote) => new ProxiedCluster(given, remote),
       });
+      if (observations !== undefined) collectObservations(observations);
       return mask === undefined ? recording : masked(recording, mask);
     },
   };

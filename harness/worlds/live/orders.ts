@@ -11,6 +11,8 @@ export interface Entry {
   readonly main: string;
   /** The files of the project that each node gets a copy of. */
   readonly files: readonly string[];
+  /** What is created empty in that copy. A folder ends with a slash. */
+  readonly empty?: readonly string[];
   /** The file with the text of `main`, if that had to be translated. */
   readonly translated?: string;
 }
@@ -25,6 +27,8 @@ export interface AppFiles {
   readonly kept: string;
   /** By role. A role's `setup` is under "<role> setup". */
   readonly entries: Readonly<Record<string, Entry>>;
+  /** Given while `init` observes the programs under Node: the file in `kept` to which they append what they need. */
+  readonly observations?: string | undefined;
   /** Given if the app's file asks for isolation. The paths count from the folder of that file. */
   readonly isolation?: { readonly project: string; readonly readable: readonly string[] } | undefined;
 }

@@ -3,7 +3,7 @@
 import type { App, AppRole, PostgresOptions } from "../app/define.ts";
 
 export interface RoleOutline
-  extends Partial<Pick<AppRole, "entry" | "nodes" | "files" | "modules" | "replace" | "setup" | "envFile">> {
+  extends Partial<Pick<AppRole, "entry" | "nodes" | "files" | "empty" | "modules" | "replace" | "setup" | "envFile">> {
   readonly command?: unknown;
   readonly cwd?: unknown;
   readonly ports?: unknown;

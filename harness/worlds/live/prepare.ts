@@ -14,7 +14,7 @@ import type { App } from "../app/define.ts";
 import { defaultClientMs } from "../app/host.ts";
 import { type Bundle, BundleError, rootOf } from "../app/modules/bundle.ts";
 import { Resolver } from "../app/modules/resolve.ts";
-import { withDecoratorMetadata } from "../app/modules/translate.ts";
+import { compileWithTypeScript } from "../app/modules/translate.ts";
 import type { PreparedApp } from "../app/prepare.ts";
 import { listRoleFiles } from "../app/startup/role-files.ts";
 import { checkResponses } from "../app/stubs/http-stub.ts";
@@ -60,7 +60,7 @@ export async function prepareLive(name: string, path: string, definition?: App):
     for (const [key, program] of [[role, fields] as const, [`${role} setup`, first] as const]) {
       if (program?.entry === undefined) continue;
       const { entry, translated } = await findEntry(whose, program, path, root);
-      entries[key] = entry;
+      entries[key] = { ...entry, empty: emptyPathsOf(program, from, root) };
       if (translated !== undefined) programs.set(translated.name, translated);
     }
   }
@@ -178,7 +178,11 @@ async function findEntry(
   const swapped = findReplacements(whose, replace, path);
   const manifest = join(rootOf(main), "package.json");
   const isModule = /\.m[jt]s$/.test(main) || (!/\.c[jt]s$/.test(main) && /"type"\s*:\s*"module"/.test(textOf(manifest)));
-  const { text, inputs } = isOwn ? await bundle(main, { format: isModule ? "esm" : "cjs" }, swapped) : { text: "", inputs: [] };
+  // With the source map, `init` shows the user's own lines in the stack of a failed start.
+  const map = { sourcemap: "inline", sourcesContent: false, outfile: `${main}.js` } as const;
+  const { text, inputs } = isOwn
+    ? await bundle(main, { format: isModule ? "esm" : "cjs", ...map }, swapped)
+    : { text: "", inputs: [] };
   const all = [...new Set([...listed, ...inputs, join(root, "package.json"), ...(isOwn ? [manifest] : [])])].filter(existsSync);
   const near = all.map((file) => relative(root, file));
   const needsBundle = near.some((file) => /\.(?:[cm]?ts|[jt]sx)$/.test(file) || file.startsWith("..")) || replace !== undefined;
@@ -188,6 +192,13 @@ async function findEntry(
   const translated = named(text);
   const beside = `${relative(root, main).replace(/^(?:\.\.\/)+/, "")}.${isModule ? "mjs" : "cjs"}`;
   return { entry: { main: beside, files: inside, translated: translated.name }, translated };
+}
+
+/** From the project's folder. Paths outside it, and those in its packages, would lead out of the copy and are left out. */
+function emptyPathsOf({ empty = [] }: RoleOutline, from: string, root: string): string[] {
+  return empty
+    .map((path) => relative(root, resolve(from, path)) + (path.endsWith("/") ? "/" : ""))
+    .filter((path) => !/^$|^\.\.|(?:^|\/)node_modules(?:\/|$)/.test(path));
 }
 
 function resolveEntry(whose: string, entry: string, path: string): string {
@@ -251,7 +262,7 @@ function leavePackages(swapped: Readonly<Record<string, string>>, isModule: bool
     name: "leave-packages",
     setup(build) {
       build.onLoad({ filter: /\.[cm]?ts$/ }, ({ path }) => {
-        const contents = withDecoratorMetadata(readFileSync(path, "utf8"), path, isModule);
+        const contents = compileWithTypeScript(readFileSync(path, "utf8"), path, isModule);
         return contents === undefined ? undefined : { contents, loader: "js" };
       });
       build.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir, pluginData }) => {

@@ -29,7 +29,13 @@ const budgets = { ...defaultBudgets, effects: 1_000_000 };
 const overload = { load: 2, lateMs: 1_000 };
 const withoutDelays = { latency: { kind: "constant", us: 0 }, lossPpm: 0, duplicatePpm: 0 } as const;
 
-export function runLive(setup: Setup, plan: Plan, seed: number, { beat, script }: WorldOptions, staging: Staging): Recording {
+export function runLive(
+  setup: Setup,
+  plan: Plan,
+  seed: number,
+  { beat, script, step }: WorldOptions,
+  staging: Staging,
+): Recording {
   const { servers, clients, policy, options } = setup.scenario;
   if (process.platform === "win32") {
     const sentence = "real processes need signals and named pipes, which Windows lacks; run this under WSL";
@@ -58,7 +64,7 @@ export function runLive(setup: Setup, plan: Plan, seed: number, { beat, script }
       cluster.onNews = (news) => probe!.hear(news);
       return cluster;
     };
-    const how = { trace: true, sites: false, budgets, ...(beat && { beat }), ...(script && { script }) };
+    const how = { trace: true, sites: false, budgets, ...(beat && { beat }), ...(script && { script }), ...(step && { step }) };
     const recording = simulate({ ...setup, protocol }, plan, seed, how, {
       finalReads: true,
       cluster: create,

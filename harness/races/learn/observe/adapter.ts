@@ -16,6 +16,8 @@ export interface Reporter {
   routes(list: () => readonly RawRoute[]): void;
   /** Reports that a validator checks `data`. `describe` is called only if that is a part of the current request. */
   validates(data: unknown, describe: () => Schema | undefined): void;
+  /** Reports that a model gets `values`, which may be a part of the current request, or have some of its fields. */
+  stores(values: unknown, describe: () => Schema): void;
   /** Reports that `copy` was made from `original`, which may be a part of the current request. */
   copied(original: unknown, copy: unknown): void;
   /** One of the process's built-in modules. */

@@ -1,6 +1,5 @@
 /** Records which parts of one request the app reads and validates, by handing it proxies of the parsed body, query and headers. */
 
-import { callingFile } from "../../../worlds/app/places.ts";
 import { isRecord } from "../../call.ts";
 import type { Schema } from "../../requests/openapi.ts";
 
@@ -39,7 +38,7 @@ const noise =
   /^(?:then|toJSON|inspect|nodeType|prototype|window|to[A-Z]\w*|\$.*|_(?!id$).*|@@.*|is[A-Z]\w*(?:Model|Method|Object|Instance|Builder|Error)|isJoi)$/;
 /** These inspect every value that is passed to them. */
 const inspecting =
-  /\/node_modules\/(?:knex|sequelize|pg[\w-]*|postgres|[\w-]*sqlite[\w-]*|typeorm|drizzle-orm|kysely|objection|\.?@?prisma|pino|winston|handlebars)\//;
+  /\/node_modules\/(?:knex|mongoose|mongodb|bson|mysql2?|sqlstring|sql-escaper|sequelize|pg[\w-]*|postgres|[\w-]*sqlite[\w-]*|typeorm|drizzle-orm|kysely|objection|\.?@?prisma|pino|winston|handlebars)\//;
 const inPrisma = /\/[.@]prisma\/|\/runtime\/(?:library|client)\.m?js$/;
 /** Members of strings and lists that are also usual names of fields. */
 const alsoFields =
@@ -56,6 +55,14 @@ export class Tracker {
   private readonly copies = new WeakMap<object, Place>();
   /** True while an adapter works, whose reads are not the app's. */
   private isPaused = false;
+  /** The fields of the body, as the app got them. */
+  private body: Readonly<Record<string, unknown>> = {};
+  private readonly callingFile: () => string | undefined;
+
+  /** `callingFile` returns the innermost file of the program on the stack. */
+  constructor(callingFile: () => string | undefined) {
+    this.callingFile = callingFile;
+  }
 
   /** Returns the value with a proxy in place of each object. */
   track(value: unknown, place: Place): unknown {
@@ -65,6 +72,7 @@ export class Tracker {
     const sent = new Set(Object.keys(target));
     for (const key of sent) target[key] = this.track(target[key], [...place, key]);
     if (place[0] !== "header") target[placeKey] = place;
+    if (String(place) === "body") this.body = { ...target };
     const note = (key: string | symbol): void => {
       if (this.isPaused) return;
       if (key === Symbol.iterator && place.length > 1 && !this.isInPackage())
@@ -90,12 +98,12 @@ export class Tracker {
   }
 
   private isInPackage(): boolean {
-    return callingFile()?.includes("node_modules") !== false;
+    return this.callingFile()?.includes("node_modules") !== false;
   }
 
   private noteMissing(place: Place, key: string): void {
     const type = place.length > 1 ? typeWith(key) : undefined;
-    const file = callingFile()?.replaceAll("\\", "/") ?? "";
+    const file = this.callingFile()?.replaceAll("\\", "/") ?? "";
     // Other ORMs look for their columns in a body. Prisma only asks whether it is one of its own types.
     if ((place.length > 1 && inspecting.test(file)) || inPrisma.test(file)) return;
     if (type !== undefined) this.observation.types.push({ place, type });
@@ -111,6 +119,21 @@ export class Tracker {
   copied(original: unknown, copy: unknown): void {
     const place = this.placeOf(original);
     if (place !== undefined && typeof copy === "object" && copy !== null) this.copies.set(copy, place);
+  }
+
+  /** A model describes the fields of the body that it gets unchanged and under their own names. */
+  stores(values: unknown, describe: () => Schema): void {
+    if (!isRecord(values) || this.placeOf(values) !== undefined) {
+      this.validates(values, describe);
+      return;
+    }
+    const passed = Object.keys(this.body).filter((name) => Object.hasOwn(values, name) && values[name] === this.body[name]);
+    this.validates(this.body, () => {
+      const { properties = {}, required = [] } = describe();
+      const own = Object.entries(properties).filter(([name]) => passed.includes(name));
+      if (own.length === 0) return undefined;
+      return { type: "object", properties: Object.fromEntries(own), required: required.filter((name) => passed.includes(name)) };
+    });
   }
 
   validates(data: unknown, describe: () => Schema | undefined): void {

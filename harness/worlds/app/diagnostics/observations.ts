@@ -3,7 +3,7 @@
  * one file, because a run that fails often leaves no trace. Observing changes nothing in a run.
  */
 
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
 export type Observation =
@@ -22,6 +22,9 @@ export type Observation =
   | { readonly kind: "unset-variable"; readonly name: string; readonly isOwn: boolean }
   /** A package that was loaded, or one that needs a native add-on. */
   | { readonly kind: "package" | "add-on"; readonly name: string }
+  /** These two come only from real processes. The trace of a simulated run has the same facts. */
+  | { readonly kind: "listens"; readonly node: string; readonly port: number }
+  | { readonly kind: "creates-table"; readonly isListening: boolean }
   /** A warning that would have been printed, or the error of an SQL statement. */
   | { readonly kind: "warning" | "sql-error"; readonly text: string };
 
@@ -37,6 +40,13 @@ export function observeInto(file: string | undefined): void {
 }
 
 export const isObserving = (): boolean => getEnvironmentData(key) !== undefined;
+
+/** Takes over the observations that other processes have written to this file, and removes it. */
+export function collectObservations(file: string): void {
+  if (!existsSync(file)) return;
+  for (const line of readFileSync(file, "utf8").split("\n").slice(0, -1)) observe(() => JSON.parse(line) as Observation);
+  rmSync(file);
+}
 
 /** `make` is called only while somebody observes. Each thread reports an observation once. */
 export function observe(make: () => Observation): void {

@@ -209,7 +209,8 @@ function withDecoratorMetadataCached(
   compilerOptions?: object,
 ): string | undefined {
   const version = isDecorated(text, path) && compilerOptions !== undefined ? typeScriptVersionAt(path) : undefined;
-  const compile = (): string | undefined => withDecoratorMetadata(text, path, isNative);
+  const compile = (): string | undefined =>
+    isDecorated(text, path) ? compileWithTypeScript(text, path, isNative, false) : undefined;
   if (version === undefined) return compile();
   const inputs = ["typescript", version, compilerOptions, path, isNative, text];
   return cached(join(ourCacheFolder(), "translations"), inputs, () => compile() ?? null) ?? undefined;
@@ -225,10 +226,12 @@ function typeScriptVersionAt(path: string): string | undefined {
 
 /**
  * NestJS and TypeORM need the types of decorated members at run time (`emitDecoratorMetadata`), which esbuild does not write. The project's own
- * TypeScript compiles such a file. Returns undefined for all others, and where the project has no TypeScript with an API.
+ * TypeScript compiles such a file. With `forImports`, it also compiles a file with `import * as` where `esModuleInterop` is off, since that
+ * import must then be the package's own function. Returns undefined for all others, and where the project has no TypeScript with an API.
  */
-export function withDecoratorMetadata(text: string, path: string, isNative: boolean): string | undefined {
-  if (!isDecorated(text, path)) return undefined;
+export function compileWithTypeScript(text: string, path: string, isNative: boolean, forImports = true): string | undefined {
+  const importsNamespace = forImports && /\bimport\s*\*\s*as\b/.test(text);
+  if (!isDecorated(text, path) && !importsNamespace) return undefined;
   let ts: Compiler;
   try {
     ts = createRequire(path)("typescript") as Compiler;
@@ -239,12 +242,14 @@ export function withDecoratorMetadata(text: string, path: string, isNative: bool
   const config = ts.findConfigFile(dirname(path), ts.sys.fileExists);
   const host = { ...ts.sys, readDirectory: () => [], onUnRecoverableConfigFileDiagnostic() {} };
   const options = config === undefined ? undefined : ts.getParsedCommandLineOfConfigFile(config, {}, host)?.options;
-  if (options?.["emitDecoratorMetadata"] !== true) return undefined;
+  if (options === undefined) return undefined;
   const { target, useDefineForClassFields, strict, strictNullChecks, experimentalDecorators, emitDecoratorMetadata } = options;
   const kept = { target, useDefineForClassFields, strict, strictNullChecks, experimentalDecorators, emitDecoratorMetadata };
   // Entities import each other in a circle. In CommonJS the type of a member is then undefined, whereas an ES module throws.
   const { module, esModuleInterop = Number(module) >= firstOfNode } = options;
   const isCommonJs = !isNative && (module === commonJs || (Number(module) >= firstOfNode && module !== preserve));
+  const needsMetadata = emitDecoratorMetadata === true && isDecorated(text, path);
+  if (!needsMetadata && !(importsNamespace && isCommonJs && !esModuleInterop)) return undefined;
   const modules = isCommonJs ? { module: "commonjs", esModuleInterop } : { module: "esnext" };
   return ts.transpileModule(text, { fileName: path, compilerOptions: { ...kept, ...modules, inlineSourceMap: true } }).outputText;
 }

@@ -11,6 +11,7 @@ import type { App, Operation } from "../../app/define.ts";
 import { causes, explain } from "../../app/diagnostics/errors.ts";
 import type { Cast, ClientResponse, Question } from "../orders.ts";
 import { blamingStubs } from "../stubs.ts";
+import { handleDatabaseRequest } from "./database-requests.ts";
 import { writesKey } from "./guard.ts";
 import type { Routes } from "./routes.ts";
 
@@ -35,7 +36,10 @@ const channel = new Socket({ fd: 3 }).on("close", () => process.exit(0));
 const writes = (): number => Reflect.get(globalThis, writesKey) as number;
 const permits = guardsWrites ? new Permits((news) => channel.write(`${JSON.stringify(news)}\n`)) : undefined;
 permits?.guardFetch();
-const around = blamingStubs(routes, (request, send) => permits?.send(request, send) ?? send());
+const around = blamingStubs(
+  routes,
+  async (request, send) => handleDatabaseRequest(request, await loaded, proxyPortOf) ?? permits?.send(request, send) ?? send(),
+);
 const loaded = import(pathToFileURL(bundle).href).then((module: { readonly default: App }) => module.default);
 let prepared: Promise<unknown> = loaded;
 let controller = new AbortController();
@@ -75,6 +79,10 @@ function portOf(app: App, host: string): number | undefined {
   const role = app.roles[servers.find(({ id }) => id === host)?.role ?? ""];
   if (role !== undefined && "command" in role) return Object.values(role.ports ?? {})[0];
   return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
+}
+
+function proxyPortOf(role: string): number | undefined {
+  return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[nodes(role)[0] ?? ""]?.[0]?.[1];
 }
 
 async function operate({ id, op, only }: Question & { readonly ask: "operate" }): Promise<void> {

@@ -70,7 +70,7 @@ interface Target {
 }
 
 /** The arguments of `connect` and `listen`, in any of their forms. */
-function readArguments(given: readonly unknown[]): { readonly options: Target; readonly callback: Callback | undefined } {
+export function readArguments(given: readonly unknown[]): { readonly options: Target; readonly callback: Callback | undefined } {
   const args: readonly unknown[] = Array.isArray(given[0]) ? given[0] : given;
   const [first, second] = args;
   const callback = args.find((one) => typeof one === "function") as Callback | undefined;

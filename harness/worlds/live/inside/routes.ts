@@ -19,6 +19,8 @@ export interface Whereabouts {
   readonly routes: string;
   /** The port on which the supervisor hears where a program listens. */
   readonly control: number;
+  /** As in `AppFiles`. */
+  readonly observations?: string | undefined;
 }
 
 export const noRoutes: Routes = { names: {}, hosts: [], open: {}, addresses: {} };

@@ -17,7 +17,7 @@ import { dial, serve } from "../inside/guard.ts";
 import type { Whereabouts } from "../inside/routes.ts";
 import { IsolatedNetwork, serviceNodesOf } from "../isolation/network.ts";
 import type { AppFiles, Cast, ClientResponse, NodeNews, Question } from "../orders.ts";
-import { withStubPrograms } from "../stubs.ts";
+import { isStub, withStubPrograms } from "../stubs.ts";
 import type { Child, Launch } from "./child.ts";
 import { DatabaseUse } from "./database-use.ts";
 import { diallerAmong } from "./family.ts";
@@ -279,7 +279,8 @@ export class AppRun {
       text.replace(/^(file:|sqlite:)?(?=\/(?:data|app|tmp)(?:\/|$))/, (scheme) => scheme + folder);
     const env = Object.entries({ ...more, ...this.envOf(node, fields) }).map(([name, value]) => [name, value && moved(value)]);
     const args = key === node.role || "DATABASE_URL" in more ? (fields.args ?? []) : [];
-    const own = this.underNode(node.id, folder, { NODE_ENV: "production", ...Object.fromEntries(env) });
+    const observations = isStub(Object(fields).entry) ? undefined : this.files.observations;
+    const own = this.underNode(node.id, folder, { NODE_ENV: "production", ...Object.fromEntries(env) }, observations);
     return { command: [process.execPath, main, ...args.map(moved)], cwd: join(folder, "app"), env: own };
   }
 
@@ -302,12 +303,14 @@ export class AppRun {
     return { PATH: process.env["PATH"], HOME: folder, TMPDIR: join(folder, "tmp"), TZ: "UTC", HOSTNAME: id, ...go };
   }
 
-  private underNode(id: string, folder: string, env: Environment): Environment {
+  private underNode(id: string, folder: string, env: Environment, observations?: string): Environment {
     for (const name of ["app", "data"]) mkdirSync(join(folder, name), { recursive: true });
-    const where: Whereabouts = { id, folder, routes: this.guarded.get(id)!, control: this.control };
+    const where: Whereabouts = { id, folder, routes: this.guarded.get(id)!, control: this.control, observations };
     // Simulated programs have the global WebSocket, which Node 20 has only with this flag.
     const flags = "WebSocket" in globalThis ? "" : "--experimental-websocket";
-    const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))} ${flags} ${env["NODE_OPTIONS"] ?? ""}`;
+    const preloads = ["live-preload.cjs", ...(observations === undefined ? [] : ["live-observer.cjs"])];
+    const required = preloads.map((file) => `--require ${JSON.stringify(join(__dirname, file))}`).join(" ");
+    const NODE_OPTIONS = `${required} ${flags} ${env["NODE_OPTIONS"] ?? ""}`;
     return { ...this.plainEnv(id, folder), ...env, NODE_OPTIONS, SEEDQUAKE_NODE: JSON.stringify(where) };
   }
 

@@ -115,7 +115,9 @@ export function encode(document: object): Buffer {
 
 function encodeValue(value: unknown): [type: number, bytes: Buffer] {
   if (typeof value === "string") return [2, Buffer.concat([int32(Buffer.byteLength(value) + 1), Buffer.from(`${value}\0`)])];
-  if (typeof value === "number") return [16, int32(value)];
+  if (value === null) return [10, Buffer.alloc(0)];
+  if (typeof value === "number")
+    return (value | 0) === value ? [16, int32(value)] : [1, Buffer.from(Float64Array.of(value).buffer)];
   if (typeof value === "boolean") return [8, Buffer.from([Number(value)])];
   if (typeof value !== "bigint") return [Array.isArray(value) ? 4 : 3, encode(value as object)];
   const bytes = Buffer.alloc(8);
