@@ -21,6 +21,8 @@ export function hasIndependentRuns(scenario: Scenario): boolean {
  * depends on how many rare bugs there are.
  */
 export function thoroughnessOf(scenario: Scenario, quietRuns: number): Campaign["thoroughness"] {
+  // These runs only repeat the requests that the search chose, so they say nothing about a bug that needs others.
+  if (scenario.workload.name === "api") return undefined;
   if (!hasIndependentRuns(scenario) || scenario.expect.kind !== "valid" || quietRuns < fewestRuns) return undefined;
   return { oneIn: Math.floor(quietRuns / 3), certaintyPercent: 95 };
 }
