@@ -92,6 +92,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "races/graphql.ts",
     "races/harm.ts",
     "check/checkers/instruments.ts",
+    "check/checkers/code-events.ts",
     "alerts/monitoring",
     "sim",
     "text",

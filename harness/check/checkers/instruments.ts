@@ -1,6 +1,7 @@
 /** What a script can see and control inside a running system: the steps of each request, and the contents of its databases. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { CodeEvent } from "./code-events.ts";
 
 /** What seedquake can do with a running app, apart from sending and holding requests and restoring databases. */
 export interface Capabilities {
@@ -126,6 +127,8 @@ export interface Instruments {
   vary(variation: Variation): void;
   /** By the id of the operation in the history. */
   activityOf(id: string): Activity;
+  /** What the project's code has done since the last call, in a run with `measuresCode`. */
+  takeCodeEvents?(): readonly CodeEvent[] | undefined;
 }
 
 /** What the instruments saw during a run. */

@@ -3,6 +3,7 @@
  * another request gives back its connection. These additions only observe, and leave the drivers' lines where they are.
  */
 
+import { bindToOrigin, originOf } from "../coverage/origin.ts";
 import { followLines, keptLine, withLine } from "../places.ts";
 import { asRequest, ownerOf } from "../probe/context.ts";
 
@@ -13,11 +14,13 @@ export function makeLineKeeper() {
     note(subject: unknown): void {
       keptLine(subject);
       ownerOf(subject);
+      originOf(subject);
     },
     /** Does `work` for the line and the request at which `subject` was first seen. */
     within<Result>(subject: unknown, work: () => Result): Result {
       const request = ownerOf(subject);
-      return withLine(keptLine(subject), request === undefined ? work : () => asRequest(request, work));
+      const attributed = bindToOrigin(subject, work);
+      return withLine(keptLine(subject), request === undefined ? attributed : () => asRequest(request, attributed));
     },
   };
 }

@@ -134,7 +134,7 @@ export class Code {
     if (known !== undefined) return known;
     const { file, kind, code, isNative, map } = source;
     const names = [...new Set(code.match(this.globals))];
-    const own = ["__import", "__importMeta", "__link", "__module", "require", "__filename", "__dirname"];
+    const own = ["__import", "__importMeta", "__link", "__mark", "__module", "require", "__filename", "__dirname"];
     if (isNative !== true) own.push("module", "exports");
     const rebind = names.map((name) => `if (name === "${name}") ${name} = value;`).join(" ");
     const text = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}\n${code}\n}, (name, value) => { ${rebind} }];`;

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
+import { coverageRecorder } from "../coverage/recorder.ts";
 import { noteUnresolved } from "../diagnostics/missing-package.ts";
 import { notice } from "../diagnostics/notices.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
@@ -246,7 +247,9 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     }
     runtime.proc.modules++;
     const [folder, require] = [posix.dirname(path), requireOf(module)];
-    const [run, rebind] = code.compile(source)(runtime.variables, {
+    const measured = proc.host.probe && coverageRecorder?.load(source, code.packed.root);
+    const [run, rebind] = code.compile(measured?.source ?? source)(runtime.variables, {
+      __mark: measured?.mark,
       __import: (name: unknown) => importLater(name, module, laterWayOf(source)),
       __importMeta: source.map === undefined ? undefined : metaOf(path),
       __link: (name: string, isWhole: boolean) => link(name, module, wayOf(source), isWhole),

@@ -1,5 +1,6 @@
 /** The instruments of one run of a hosted app. Processes report to it, and a script uses it to look at and control them. */
 
+import type { CodeEvent } from "../../../check/checkers/code-events.ts";
 import {
   type Activity,
   type Instruments,
@@ -16,6 +17,7 @@ import type { Statement } from "../../../sim/model/trace.ts";
 import type { Hold, HoldState, Schedule } from "../../schedule.ts";
 import type { Interleaver } from "../../scripted-run.ts";
 import { type AppProcess, currentProcess, type ProbeHooks, type Tap } from "../app-process.ts";
+import { coverageRecorder } from "../coverage/recorder.ts";
 import type { Connection } from "../kernel/tcp.ts";
 import type { Task } from "../loop.ts";
 import { awaitStart, type DirectedStart, type StartWatcher } from "../startup/directed-starts.ts";
@@ -85,6 +87,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
 
   /** Returns whether the request may take much longer than usual, because it is held or delayed. */
   began(client: NodeId): boolean {
+    coverageRecorder?.requestBegan();
     this.requestsOfClients.set(client, this.cluster.operations.findLast((operation) => operation.client.id === client)!.id);
     return this.gate.schedule !== undefined || this.variation.delayMs !== undefined;
   }
@@ -135,7 +138,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
       sent: (call) => this.calls.push(Object.assign(call, { to: connection.peer })),
       answered: (call) => this.stepped(lastWriter(), stepOfCall(call, proc.host.id, connection.peer)),
     });
-    return {
+    const tap: Tap = {
       send: (bytes, run) => {
         const request = currentRequest();
         this.pass(outgoing, request, { kind: "send" }, () => {
@@ -157,6 +160,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
       },
       flush: () => this.gate.flush(outgoing),
     };
+    return coverageRecorder?.tap(connection, tap) ?? tap;
   }
 
   /** Returns the request that made the statement. Called in the process that executed it. */
@@ -172,6 +176,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     }
     this.activities.noteConnection(request, statement, node);
     const step = this.activities.stepOf(statement, node);
+    if (step !== undefined) coverageRecorder?.executed(statement, step, request);
     for (const { proc, store } of this.stores.values())
       if (proc.host.id === node) store.changed?.(dataVerbs.test(statement.verb) ? (step?.writes ?? []) : undefined);
     if (step !== undefined) this.stepped(request, step);
@@ -182,6 +187,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const request = currentRequest();
     if (request === undefined || [...this.stores.keys()].some((name) => path.startsWith(name.slice(name.indexOf(" ") + 1))))
       return;
+    if (how === "writes") coverageRecorder?.wroteOutside("files", request);
     const paths = this.activities.of(request).files[how];
     if (!paths.includes(path)) paths.push(path);
   }
@@ -217,12 +223,14 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     };
     this.saved.set(snapshot, { states, calls: [...this.calls] });
     this.snapshots.push(snapshot);
+    coverageRecorder?.tookSnapshot(snapshot);
     // A search takes thousands, and only those of a single try are judged from the recording.
     if (this.snapshots.length > 8) this.snapshots.shift();
     return snapshot;
   }
 
   restore(snapshot: Snapshot): boolean {
+    coverageRecorder?.restored(snapshot);
     const { states, calls } = this.saved.get(snapshot)!;
     this.calls = [...calls];
     this.activities.all.clear();
@@ -244,10 +252,15 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     return this.activities.of(id);
   }
 
+  takeCodeEvents(): readonly CodeEvent[] | undefined {
+    return coverageRecorder?.take();
+  }
+
   // Interleaver
 
   follow(schedule: Schedule | undefined): void {
     this.gate.schedule = schedule;
+    coverageRecorder?.setInterleaving(schedule !== undefined);
   }
 
   stateOf(request: string): HoldState {
