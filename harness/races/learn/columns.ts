@@ -4,6 +4,7 @@ import { nounOf, wordsOf } from "../names.ts";
 import type { Exchange } from "./client.ts";
 import type { Column, Database } from "./database.ts";
 import {
+  allowedValuesOf,
   type Choice,
   childOf,
   constant,
@@ -15,6 +16,7 @@ import {
   isServerOwned,
   object,
   omit,
+  oneOf,
 } from "./fields.ts";
 import { fieldsOf, nounOfOperation, type Operation } from "./operation.ts";
 import { choose } from "./repair.ts";
@@ -45,14 +47,32 @@ function tableOf(operation: Operation, { statements }: Exchange, database: Datab
   );
 }
 
+/** The fields that a working request omits or sends with one fixed value, each with the values that its column allows. */
+export function enumeratedColumns(operation: Operation, { changed }: Exchange, database: Database): Map<Field, string[]> {
+  const fields = fieldsOf(operation).filter(
+    (field) =>
+      field.place[0] === "body" &&
+      (field.choice === omit || field.choice.kind === "constant") &&
+      allowedValuesOf(field).length === 0,
+  );
+  const found = new Map<Field, string[]>();
+  for (const table of fields.length === 0 ? [] : changed)
+    for (const column of database.columnsOf(table)) {
+      const field = fields.find(({ name }) => joined(name) === joined(column.name));
+      if (field === undefined || found.has(field)) continue;
+      const allowed = database.allowedIn(table, column);
+      if (allowed.length > 1) found.set(field, allowed);
+    }
+  return found;
+}
+
 /** Gives fields the types of their columns. If the handler has read none by name, adds the columns. Returns whether the next request will differ. */
 export function applyColumns(operation: Operation, exchange: Exchange, database: Database): boolean {
   const table = tableOf(operation, exchange, database);
   if (table === undefined) return false;
   const choiceFor = (column: Column): Choice | undefined => {
     const typed = byType.find(([pattern]) => pattern.test(column.type))?.[1];
-    const [allowed] = typed === undefined ? database.allowedIn(table, column) : [];
-    return allowed === undefined ? typed : constant(allowed);
+    return typed ?? oneOf(database.allowedIn(table, column))[0];
   };
   const known = fieldsOf(operation).filter((field) => field.place[0] === "body");
   const columns = database.columnsOf(table);

@@ -75,7 +75,10 @@ function schemaOf(field: Field, attempt: Attempt | undefined): Schema {
   const schema = { type, ...keywordsOf(field.stated), ...(choice.kind === "generated" && keywordsOf(choice.schema)) };
   if (schema.const !== undefined) return { const: schema.const };
   if (Array.isArray(value)) return { const: value };
-  if (choice.kind === "constant") return { ...schema, example: value };
+  if (choice.kind === "constant") {
+    const { allowed = [] } = choice;
+    return { ...(allowed.length > 1 && { type, enum: allowed }), ...schema, example: value };
+  }
   if (value === undefined || typeof value === "object" || isSecret(field) || (choice.kind === "link" && looksVolatile(value)))
     return schema;
   const isFreeText = choice.kind === "generated" && type === "string" && !isVaried(field);

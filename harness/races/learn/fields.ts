@@ -16,7 +16,8 @@ export type Choice =
   | { readonly kind: "probe" }
   /** Generated from the schema. A text differs from request to request. */
   | { readonly kind: "generated"; readonly schema: Schema }
-  | { readonly kind: "constant"; readonly value: unknown }
+  /** `allowed`: all values of the list that it comes from. */
+  | { readonly kind: "constant"; readonly value: unknown; readonly allowed?: readonly unknown[] }
   /** A value from an earlier response. `rank` counts the fitting ones from 0. */
   | { readonly kind: "link"; readonly rank: number; readonly isExact: boolean };
 
@@ -42,6 +43,11 @@ export const array: Choice = { kind: "array" };
 const probe: Choice = { kind: "probe" };
 export const generated = (schema: Schema): Choice => ({ kind: "generated", schema });
 export const constant = (value: unknown): Choice => ({ kind: "constant", value });
+/** Learning needs only one value that works, so it tries the first few. The document gets the whole list. */
+export const oneOf = (allowed: readonly unknown[]): Choice[] =>
+  allowed.slice(0, 8).map((value) => ({ kind: "constant", value, allowed }));
+/** The list from which the field's current value comes. */
+export const allowedValuesOf = ({ choice }: Field): readonly unknown[] => (choice.kind === "constant" && choice.allowed) || [];
 const links = (count: number, isExact: boolean): Choice[] =>
   Array.from({ length: count }, (_, rank) => ({ kind: "link", rank, isExact }));
 
@@ -109,7 +115,7 @@ function choicesBySchema(field: Field, schema: Schema): Choice[] {
   const type = typeOf(schema, example);
   const listed =
     schema.const !== undefined || schema.enum !== undefined ? listedValues({ ...slotOf(field, schema), example }) : undefined;
-  if (listed !== undefined) return listed.slice(0, 4).map(constant);
+  if (listed !== undefined) return oneOf(listed);
   if (type === "object") return [object];
   if (type === "array") return [array, constant([])];
   const given = example === undefined || example === "string" ? [] : [constant(example)];

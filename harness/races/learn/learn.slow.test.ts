@@ -82,7 +82,24 @@ describe("bodies", () => {
     expect(lesson.bodyOf("POST /products")).toEqual({
       type: "object",
       required: ["unitPrice", "kind"],
-      properties: { unitPrice: expect.objectContaining({ type: "integer" }), kind: { type: "string", example: "book" } },
+      properties: {
+        unitPrice: expect.objectContaining({ type: "integer" }),
+        kind: { type: "string", enum: ["book", "toy"], example: "book" },
+      },
+    });
+  });
+
+  it("keeps the allowed values of an optional column, and of a message whose first value changes nothing", async () => {
+    const handlers = {
+      "POST /teams": `return [201, (await query("INSERT INTO teams (name, size) VALUES ($1, $2) RETURNING id", body.name, body.size))[0]];`,
+      "PUT /teams/{id}": `if (!["v1.free", "v1.pro"].includes(body.plan)) return [400, { error: "plan must be one of: v1.free, v1.pro" }];
+        return [200, await query("UPDATE teams SET plan = $1 WHERE id = $2 AND plan <> $3", body.plan, id, body.plan)];`,
+    };
+    const table = `CREATE TABLE teams (id INTEGER PRIMARY KEY, name TEXT NOT NULL, size TEXT CHECK (size IN ('s', 'm')), plan TEXT DEFAULT 'v1.free')`;
+    const lesson = await learnFrom(serverFiles(handlers, table));
+    expect(lesson.bodyOf("POST /teams")).toMatchObject({ properties: { size: { enum: ["s", "m"] } } });
+    expect(lesson.bodyOf("PUT /teams/{id}")).toMatchObject({
+      properties: { plan: { enum: ["v1.free", "v1.pro"], example: "v1.pro" } },
     });
   });
 

@@ -2,9 +2,21 @@
 
 import { withoutVolatile, wordsOf } from "../names.ts";
 import { type Client, type Exchange, isDenied, isOk, newSession, type Session } from "./client.ts";
-import { applyColumns } from "./columns.ts";
+import { applyColumns, enumeratedColumns } from "./columns.ts";
 import { Database } from "./database.ts";
-import { type Field, isAmount, isIdentity, isLeaf, isPassword, isReference, isServerOwned, omit, unlinked } from "./fields.ts";
+import {
+  allowedValuesOf,
+  type Field,
+  isAmount,
+  isIdentity,
+  isLeaf,
+  isPassword,
+  isReference,
+  isServerOwned,
+  omit,
+  oneOf,
+  unlinked,
+} from "./fields.ts";
 import { fieldsNamedIn, messagesOf } from "./messages.ts";
 import {
   type Attempt,
@@ -263,9 +275,27 @@ export class Learner {
     return needed.length > 0;
   }
 
+  /** Gives fields the values that their columns allow, if the request still works with one of them. */
+  private addColumnValues(operation: Operation): void {
+    for (const [field, allowed] of enumeratedColumns(operation, operation.last!, new Database(this.client))) {
+      const before = field.choice;
+      const works = oneOf(allowed).some((choice) => {
+        field.choice = choice;
+        this.prepare(operation, operation.last, 0);
+        const attempt = this.send(operation);
+        if (this.outcomeOf(operation, attempt) === "works") operation.last = attempt;
+        return operation.last === attempt;
+      });
+      if (!works) field.choice = before;
+    }
+  }
+
   /** Leaves out each field without which the request changes the same stores, unless the field is likely to matter in a race. */
   minimize(operation: Operation): void {
     if (isRead(operation) || operation.isEdited === true) return;
+    // An optional role must not change the rights of the test users.
+    const keepsLists = !fieldsOf(operation).some(isPassword);
+    if (keepsLists) this.addColumnValues(operation);
     const full = operation.last!;
     const spellings = sentFieldsOf(operation).map(({ place }) => wordsOf(place.join(" ")).join());
     const isSpelledTwice = ({ place, stated }: Field): boolean =>
@@ -280,6 +310,7 @@ export class Learner {
         !isIdentity(field) && !isPassword(field) && !isReference(field) && !isServerOwned(field) && !full.linked.has(field),
     );
     const isUseful = (field: Field): boolean =>
+      (keepsLists && allowedValuesOf(field).length > 1) ||
       (isAmount(field) && !isServerOwned(field)) ||
       (isUpdate
         ? plain.slice(0, 2).includes(field)

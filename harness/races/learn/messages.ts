@@ -2,13 +2,23 @@
 
 import { type ApiResponse, isRecord } from "../call.ts";
 import { wordsOf, wordsOfPage } from "../names.ts";
-import { array, type Choice, constant, generated, hostName, object, omit } from "./fields.ts";
+import { allowedValuesIn } from "./allowed-values.ts";
+import { array, type Choice, generated, hostName, object, omit, oneOf } from "./fields.ts";
 
 const generic =
   /^(?:errors?|messages?|msg|data|details?|issues|info|body|fieldErrors|constraints|extensions|title|reason|description|\d+)$/;
 const ignored =
   /^(?:stack(?:trace)?|status(?:Code)?|timestamp|success|code|name|className|locations|sql|parent|original|instance|value|input|method|url)$/;
 const fieldKeys = ["path", "instancePath", "dataPath", "param", "field", "property"];
+
+/** The values that an error lists as data, as in `{ error: "unknown plan", allowed: ["free", "team"] }`. */
+function allowedListOf(error: Readonly<Record<string, unknown>>): readonly unknown[] | undefined {
+  return Object.entries({ ...Object(error["params"]), ...error })
+    .filter(([name]) => /^(?:allowed|valids?|accepted|supported|expected)$/.test(wordsOf(name)[0] ?? ""))
+    .map(([, list]) => list)
+    .filter((list) => Array.isArray(list))
+    .find((list) => list.length > 1 && list.every((value) => typeof value !== "object" && !String(value).includes(" must ")));
+}
 
 /** Each message in the data as one line, which begins with the field that it is filed under. */
 function linesOf(data: unknown, key = "", depth = 0): string[] {
@@ -34,6 +44,12 @@ function linesOf(data: unknown, key = "", depth = 0): string[] {
     )
     .find((one) => one !== "");
   const message = data["message"] ?? data["msg"];
+  const allowed = allowedListOf(data);
+  if (allowed !== undefined) {
+    const text = String(message ?? data["error"] ?? "");
+    const subject = field ?? (key || (allowedValuesIn(text)?.subject ?? text));
+    return [`${subject}: one of ${allowed.map((value) => JSON.stringify(value)).join(", ")}`];
+  }
   if (field !== undefined && typeof message === "string" && !("statusCode" in data) && !("locations" in data))
     return [`${field.replace(/^[/.]/, "").replaceAll("/", ".")}: ${message}`];
   // Under `errors`, even "name" is a field.
@@ -99,15 +115,11 @@ const hints: readonly (readonly [RegExp, Choice])[] = [
   [/\bstring\b/i, generated({ type: "string" })],
 ];
 
-/** The values that a message asks for. */
+/** The values that would satisfy a message. */
 export function choicesAskedIn(whole: string): Choice[] {
+  const allowed = allowedValuesIn(whole);
+  if (allowed !== undefined) return oneOf(allowed.values);
   const message = whole.replace(/(?:,? but |,? received |\(was |, got ).*/i, "");
-  const list =
-    /(?:one of(?: the following)?(?: values)?|either|allowed values(?: are)?|expected(?= ["'(])|must be(?= ["']))[: [(]+(.*)/i.exec(
-      message,
-    )?.[1];
-  const values = (list ?? "").split(/,? or |[,|]/).flatMap((item) => /[\w-]+/.exec(item)?.[0] ?? []);
-  if (values.length > 0) return values.slice(0, 3).map((value) => constant(/^\d+$/.test(value) ? Number(value) : value));
   const least = /(?:at least|minimum(?: length)?(?: of| is)?|longer than(?: or equal to)?|between|>=?|exactly) ?(\d+)/i.exec(
     message,
   )?.[1];

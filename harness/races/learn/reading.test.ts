@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { secretsIn } from "../../worlds/app/api-client/role-requests.ts";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
-import { constant, generated, omit } from "./fields.ts";
+import { generated, omit, oneOf } from "./fields.ts";
 import { choicesAskedIn, fieldsNamedIn, messagesOf } from "./messages.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
 import { pathsOf } from "./operation.ts";
@@ -32,12 +32,24 @@ it.each([
 });
 
 it.each([
-  ["kind must be one of [desk, wall]", [constant("desk"), constant("wall")]],
+  ["kind must be one of [desk, wall]", oneOf(["desk", "wall"])],
+  ["type must be one of: checkout.completed, invoice.paid.", oneOf(["checkout.completed", "invoice.paid"])],
+  ["Expected 'a, b' | '7' | 'text/csv', received 'ann'", oneOf(["a, b", "7", "text/csv"])],
+  ["Invalid state. Valid states are: new, in progress, done, re:opened", oneOf(["new", "in progress", "done", "re:opened"])],
+  ["rate must be one of the following values: 0.5, -1, 007, name is required", oneOf([0.5, -1, "007"])],
+  ["vote must be up or down", oneOf(["up", "down"])],
+  ["seats must be 1 or more", []],
   ["Expected boolean, received number", [generated({ type: "boolean" })]],
   ["label needs at least 12 characters", [generated({ type: "string", minLength: 12 })]],
   ["property role should not exist", [omit]],
 ])("finds what %j asks for", (message, choices) => {
   expect(choicesAskedIn(message)).toEqual(choices);
+});
+
+it("finds the allowed values that an error lists as data", () => {
+  const body = { error: "unknown plan", allowedPlans: ["v1.free", "v1.team"] };
+  const messages = messagesOf({ response: { status: 400, body }, errors: [] });
+  expect(messages.flatMap(choicesAskedIn)).toEqual(oneOf(["v1.free", "v1.team"]));
 });
 
 it("finds a mail's link among its other addresses, and its code", () => {

@@ -1,7 +1,20 @@
 /** Decides what to change in a request after a response: by what the app was seen to do, then by its messages, and last by trial. */
 
+import { allowedValuesIn } from "./allowed-values.ts";
 import type { Exchange } from "./client.ts";
-import { array, type Choice, childOf, type Field, isCredential, isLeaf, isPassword, object, omit, state } from "./fields.ts";
+import {
+  array,
+  type Choice,
+  childOf,
+  type Field,
+  isCredential,
+  isLeaf,
+  isPassword,
+  object,
+  omit,
+  oneOf,
+  state,
+} from "./fields.ts";
 import { choicesAskedIn, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
 import { fieldAt, fieldsOf, isGraphql, type Operation, sentFieldsOf } from "./operation.ts";
 
@@ -9,7 +22,11 @@ const maxFields = 60;
 const deepest = 5;
 
 export function choose(field: Field, choice: Choice): void {
-  if (!field.choices.includes(choice)) field.choices.unshift(choice);
+  if (!field.choices.includes(choice)) {
+    // The other allowed values are tried next, in case the row has this one already.
+    const others = choice.kind === "constant" ? oneOf(choice.allowed ?? []) : [];
+    field.choices.unshift(choice, ...others);
+  }
   field.choice = choice;
 }
 
@@ -68,7 +85,7 @@ export class Repair {
   blamed(exchange: Exchange): Field[] {
     const messages = messagesOf(exchange);
     const named = fieldsOf(this.operation).filter(
-      (field) => field.place[0] !== "path" && messages.some((message) => mentions(message, field.name)),
+      (field) => field.place[0] !== "path" && messages.some((message) => this.isAbout(message, field)),
     );
     return named.filter(
       (field) => isLeaf(field) || !named.some((other) => other !== field && other.place.join().startsWith(field.place.join())),
@@ -94,7 +111,7 @@ export class Repair {
       return true;
     }
     for (const field of this.blamed(exchange)) {
-      const asked = messages.filter((message) => mentions(message, field.name)).flatMap((message) => this.asked(field, message));
+      const asked = messages.filter((message) => this.isAbout(message, field)).flatMap((message) => this.asked(field, message));
       // An object that is named is usually named for something inside it.
       const others = isLeaf(field) || field.children.size === 0 ? field.choices : [];
       const next = [...asked, ...others].find(
@@ -141,7 +158,7 @@ export class Repair {
     const hinted = sent.flatMap((field) =>
       single(
         field,
-        messages.flatMap((message) => this.asked(field, message)).filter((choice) => this.isUntried(field, choice)),
+        messages.flatMap((message) => this.asked(field, message).slice(0, 1)).filter((choice) => this.isUntried(field, choice)),
       ),
     );
     const omitted = fieldsOf(operation).filter((field) => field.choice === omit && !isCredential(field));
@@ -174,6 +191,13 @@ export class Repair {
       if (isPassword(field) && choice !== omit)
         for (const other of sentFieldsOf(this.operation).filter(isPassword)) choose(other, choice);
     }
+  }
+
+  /** "type must be one of: invoice.paid" is not about the field `invoice`. */
+  private isAbout(message: string, field: Field): boolean {
+    const subject = allowedValuesIn(message)?.subject ?? "";
+    const hasSubject = subject !== "" && fieldsOf(this.operation).some(({ name }) => mentions(subject, name));
+    return mentions(hasSubject ? subject : message, field.name);
   }
 
   private asked(field: Field, message: string): Choice[] {
