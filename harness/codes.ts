@@ -19,6 +19,7 @@ export const codes = [
   "limit-exceeded",
   "not-answered",
   "not-exercised",
+  "search-cut-short",
   "no-effect",
   "nothing-checked",
   "goal-not-reached",

@@ -5,8 +5,9 @@
 
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import type { Run } from "../run/run.ts";
+import type { Searched } from "../run/timed-search.ts";
 import type { Tally } from "./executors/executor.ts";
-import type { BatchTask } from "./executors/task-runner.ts";
+import type { BatchTask, SearchTask } from "./executors/task-runner.ts";
 
 /** Gives a task's result when the loop needs it: at once under the synchronous driver, else as a promise. */
 export type Pending<T> = () => T | Promise<T>;
@@ -20,6 +21,8 @@ export interface Dispatch {
   batch(task: BatchTask): Pending<Run[] | undefined>;
   /** Where runs are made on other machines. */
   readonly tally?: ((task: BatchTask) => Pending<Tally | undefined>) | undefined;
+  /** Where there can be a time limit. */
+  search?(task: SearchTask): Pending<Searched | undefined>;
   failure(task: FailureTask): Pending<FoundFailure>;
   /** The batches that are still pending are no longer needed. The result comes when the workers are free of them. */
   dropBatches?(): Pending<unknown>;

@@ -10,6 +10,7 @@ import type { Campaign } from "./campaign.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import type { ShrinkProgress, Tally } from "./executors/executor.ts";
 import { runRemainingFindings } from "./findings/remaining.ts";
+import { searchFirst, withSearch } from "./findings/timed-search.ts";
 import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
 import { type Entry, lastOf, owns, type Shard, type Stretch, selectCountedEntries, stretches } from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";
@@ -23,7 +24,7 @@ export interface CampaignOptions extends ShrinkOptions {
   readonly baseSeed: number;
   /** Instead of the scenario's own number of runs. */
   readonly runs?: number | undefined;
-  /** Start no further seeds after this long. */
+  /** End the workload's search, and start no further seeds, after this long. */
   readonly timeMs?: number | undefined;
   readonly bail?: boolean | undefined;
   readonly twice?: boolean;
@@ -76,16 +77,34 @@ function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail }: CampaignO
   return { baseSeed: named ?? baseSeed, count: named === undefined ? asked : own.runs, bail: own.bail || bail === true };
 }
 
-export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
+export function* campaignLoop(given: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
   const startedAt = performance.now();
   const seeds = seedsOf(prepared.scenario, options);
   const totals = emptyTotals(prepared);
   const recorded = options.journal?.entries ?? [];
-  const end = options.gather === true ? undefined : yield* runBatches(dispatch, prepared, seeds, totals, options);
+  const { timeMs } = options;
+  // Runs from other shards or from a journal rest on the whole search.
+  const limitsSearch = timeMs !== undefined && options.shard === undefined && options.gather !== true && recorded.length === 0;
+  const searched = limitsSearch
+    ? yield* searchFirst(given, prepared, seeds.baseSeed, performance.timeOrigin + startedAt + timeMs)
+    : undefined;
+  const dispatch = searched === undefined ? given : withSearch(given, searched);
+  const isSearchCutShort = searched?.coverage.cutShort === true;
+  if (isSearchCutShort) {
+    totals.coverage = searched.coverage;
+    for (const note of searched.notes) totals.notes.add(note);
+  }
+  // After such a search only its findings are run. Their seeds will name other runs once it is complete, so no journal keeps them.
+  const hasRuns = options.gather !== true && !(isSearchCutShort && searched.coverage.findings === 0);
+  const remaining = {
+    ...options,
+    timeMs: timeMs && Math.max(0.001, startedAt + timeMs - performance.now()),
+    ...(isSearchCutShort && { journal: undefined }),
+  };
+  const end = hasRuns ? yield* runBatches(dispatch, prepared, seeds, totals, remaining) : undefined;
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
   if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
-  const { timeMs } = options;
   const { live, expect } = prepared.scenario;
   const shrinkMs = timeMs === undefined ? live && liveShrinkMs[expect.kind] : Math.max(timeMs, minShrinkMs);
   const untilMs = shrinkMs === undefined ? undefined : performance.timeOrigin + performance.now() + shrinkMs;
@@ -100,7 +119,7 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const timing = { wallMs: workers === 0 ? 0 : Math.round(ownMs), workers };
   const planned = asked ?? prepared.scenario.runs;
   const isCutShort = timeMs !== undefined && !endedEarly && options.shard === undefined && totals.runs < planned;
-  const cutShortOf = isCutShort ? planned : undefined;
+  const cutShortOf = isCutShort && !isSearchCutShort ? planned : undefined;
   const campaign = judgeCampaign(prepared, totals, {
     baseSeed: seeds.baseSeed,
     failures,

@@ -11,7 +11,7 @@ import type { Dispatch, Pending } from "./dispatch.ts";
 import type { Executor } from "./executors/executor.ts";
 import { withUnconfirmed } from "./findings/unconfirmed.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
-import { runBatch, shrinkFailure } from "./unfinished-runs.ts";
+import { runBatch, shrinkFailure, unlessHung } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */
 export const pollMs = 100;
@@ -39,6 +39,7 @@ export async function runCampaign(
     },
     tally: executor.tally && ((task) => track(executor.tally!(task))),
     batch: (task) => track(runBatch(executor, task)),
+    search: (task) => track(unlessHung(executor.submit(task))),
     failure: (task) => {
       failures++;
       return track(shrinkFailure(executor, task, catalogue));

@@ -101,7 +101,7 @@ export class CampaignTotals {
   private readonly silentRuns = new Map<string, SilentRuns>();
   /** Names of facts that were stated in runs with a silent monitor. */
   readonly facts = new Set<string>();
-  private readonly notes = new Set<string>();
+  readonly notes = new Set<string>();
   private high = 0;
   private low = 0;
 

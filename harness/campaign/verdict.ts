@@ -136,6 +136,10 @@ function verdictOf(
     const reason = `interrupted after ${asked === undefined ? countOf(runs, "run") : `${runs} of ${asked} runs`}, without a violation until then`;
     return { verdict: "interrupted", code: "interrupted", reason };
   }
+  if (totals.coverage?.cutShort === true && totals.coverage.findings === 0) {
+    const reason = "--time ended the search before it was complete, with no finding so far";
+    return { verdict: "inconclusive", code: "search-cut-short", reason };
+  }
   if (expect.kind === "violation") {
     const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${countOf(runs, "run")} found none`;
     return { verdict: "not found", code: "violation-not-found", reason };

@@ -32,6 +32,8 @@ export interface Coverage {
   readonly faultPoints: number;
   /** How many distinct findings there are. Successive seeds run them in turn. */
   readonly findings: number;
+  /** The time limit ended the search. */
+  readonly cutShort?: true | undefined;
 }
 
 /** The share that a scenario requires unless it says otherwise, in ppm. */

@@ -1,6 +1,6 @@
 /** Keeps across commands what is computed from further runs of a scenario: its search, its start-up time and its dry runs. */
 
-import type { Turns } from "../worlds/world.ts";
+import type { ResultCache, Turns } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
 import { runWatchers, watchingRuns } from "./watchers.ts";
 
@@ -11,7 +11,7 @@ const eventsPerSign = 100;
 const turns: Turns = {
   keepsWaiting() {
     for (const watcher of runWatchers()) watcher.beat?.(0, 0, 0);
-    return !runWatchers().some((watcher) => watcher.interrupted?.() === true);
+    return !runWatchers().some((watcher) => watcher.interrupted?.() === true || watcher.isOutOfTime?.() === true);
   },
 };
 
@@ -20,14 +20,28 @@ const turns: Turns = {
  * on the scenario's explicit plan. `isLong`: other workers that need it wait for the first, instead of computing it too.
  */
 export function keptOnDisk<Value>(prepared: Prepared, name: string, compute: () => Value, isLong = false): Value {
-  // A result may contain the credentials of a HAR file.
-  const cache = Object(prepared.scenario.workload.settings).har === undefined ? prepared.world.cache?.() : undefined;
+  const cache = cacheOf(prepared);
   if (cache === undefined) return compute();
   const key = JSON.stringify([name, inputsOf(prepared)]);
   if (!isLong) return cache(key, compute);
   const withProgress = (show: () => void): Value =>
     watchingRuns({ begins: show, beat: (event) => void (event % eventsPerSign === 0 && show()) }, compute);
   return cache(key, withProgress, turns);
+}
+
+/** Like `keptOnDisk`, but a new value is saved only during a search with a time limit. Other searches save their whole result. */
+export function keptStage<Value>(prepared: Prepared, name: string, compute: () => Value): Value {
+  // Replaying stages makes no runs, and the watchdog must see that the thread is alive.
+  for (const watcher of runWatchers()) watcher.beat?.(0, 0, 0);
+  const isReadOnly = runWatchers().every(({ isOutOfTime }) => isOutOfTime === undefined);
+  const cache = cacheOf(prepared);
+  return cache === undefined ? compute() : cache(JSON.stringify([name, inputsOf(prepared)]), compute, undefined, isReadOnly);
+}
+
+/** Undefined where nothing may be saved. */
+export function cacheOf({ scenario, world }: Prepared): ResultCache | undefined {
+  // A result may contain the credentials of a HAR file.
+  return Object(scenario.workload.settings).har === undefined ? world.cache?.() : undefined;
 }
 
 /** All of the scenario but the fields that are known to change no run, so that a new field is part of the key. */

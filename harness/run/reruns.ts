@@ -5,7 +5,7 @@ import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Latency } from "../sim/index.ts";
 import type { WorldOptions } from "../worlds/world.ts";
-import { keptOnDisk } from "./on-disk.ts";
+import { cacheOf, keptOnDisk, keptStage } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
 import { runWatchers } from "./watchers.ts";
@@ -38,6 +38,11 @@ export function rerunsOf(
     duplicatePpm: 0,
   } as const;
   let cluster: string | undefined;
+  const keyOf = (own: string): string => {
+    const { servers, clients, options, policy, workload, settleUs } = scenario;
+    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, planted]);
+    return `${cluster}${own}`;
+  };
   const reruns: Reruns = {
     settings: scenario.workload.settings,
     clients: scenario.clients,
@@ -55,11 +60,9 @@ export function rerunsOf(
     },
     again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),
     keep<T>(own: string, compute: () => T): T {
-      const { servers, clients, options, policy, workload, settleUs } = scenario;
-      cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, planted]);
       const results = kept.get(protocol) ?? new Map<string, unknown>();
       kept.set(protocol, results);
-      const key = `${cluster}${own}`;
+      const key = keyOf(own);
       const result = results.has(key) ? (results.get(key) as T) : compute();
       results.delete(key);
       results.set(key, result);
@@ -68,6 +71,15 @@ export function rerunsOf(
     },
     keepOnDisk: (key, compute) =>
       reruns.keep(key, () => keptOnDisk({ ...prepared, scenario, mutation: planted }, key, compute, true)),
+    keepStage: (key, compute) => keptStage({ ...prepared, scenario, mutation: planted }, key, compute),
+    hasDiskCache: () => cacheOf(prepared) !== undefined,
+    share<T>(own: string, compute: () => T): T {
+      const shared = runWatchers().findLast((watcher) => watcher.shared !== undefined)?.shared;
+      if (shared === undefined) return compute();
+      if (!shared.has(keyOf(own))) shared.set(keyOf(own), compute());
+      return shared.get(keyOf(own)) as T;
+    },
+    isOutOfTime: () => runWatchers().some((watcher) => watcher.isOutOfTime?.() === true),
     hasFault: (word, nodes) =>
       scenario.faults.some(
         ({ fault, item }) =>

@@ -10,8 +10,12 @@ export interface RunWatcher {
   begins?(prepared: Prepared, seed: number, plan: Plan): void;
   readonly beat?: Heartbeat | undefined;
   ends?(): void;
-  /** A search has seen a violation in this plan, and has not confirmed it yet. */
+  /** A search has confirmed a violation in this plan. */
   suspects?(violation: Violation, plan: Plan): void;
+  /** Present during a search with a time limit. */
+  readonly isOutOfTime?: () => boolean;
+  /** The values of `Reruns.share`. */
+  readonly shared?: Map<string, unknown> | undefined;
   /** Whether `begins` would throw. A long run asks, so that it can end early. */
   readonly interrupted?: (() => boolean) | undefined;
 }

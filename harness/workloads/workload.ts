@@ -5,6 +5,7 @@ import type { z } from "zod";
 import type { Checker } from "../check/checkers/checker.ts";
 import type { Op } from "../check/checkers/recording.ts";
 import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.ts";
+import type { Coverage } from "../check/coverage.ts";
 import type { Model } from "../check/model.ts";
 import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
@@ -43,6 +44,8 @@ export interface Workload<Settings = unknown> {
   ): readonly PlannedOperation[];
   /** For a workload that searches by itself: the operations of each failing plan that it has found. If there are any, seeds run them in turn. */
   findings?(reruns: Reruns): readonly (readonly PlannedOperation[])[];
+  /** Makes that search, until `reruns.isOutOfTime()` at the latest, and returns what it tested. */
+  search?(reruns: Reruns): { readonly coverage: Coverage; readonly notes: readonly string[] };
   /** Whether a failing plan needs no shrinking, as such a search has made it. */
   isMinimal?(operations: readonly PlannedOperation[]): boolean;
   /** Whether its script uses the instruments of the stage. They slow a run down, so other workloads do without. */

@@ -65,8 +65,14 @@ export interface World {
 /**
  * Returns what `compute` returned for this key before, or else calls it. The value must be plain data, which may include maps. With `turns`,
  * threads and processes that need the same result wait for the first, as long as it calls `showProgress` every few seconds.
+ * With `isReadOnly`, a new value is not saved.
  */
-export type ResultCache = <Value>(key: string, compute: (showProgress: () => void) => Value, turns?: Turns) => Value;
+export type ResultCache = <Value>(
+  key: string,
+  compute: (showProgress: () => void) => Value,
+  turns?: Turns,
+  isReadOnly?: boolean,
+) => Value;
 
 export interface Turns {
   /** Called many times a second while another computes the result. False ends the wait. */

@@ -287,7 +287,7 @@ export class Pool implements Executor {
     const now = readClocks();
     for (const slot of [...this.slots]) {
       // A search stops between two tries, but a single start of a large app may take much longer.
-      const isPlanning = slot.job?.task.kind === "batch" && slot.beats[beatAt.planning] === 1;
+      const isPlanning = ["batch", "search"].includes(slot.job?.task.kind ?? "") && slot.beats[beatAt.planning] === 1;
       if (isPlanning && now.wallMs - this.hurriedAtMs >= this.options.hurriedMs / 4) {
         this.retire(slot, new TaskDroppedError("it was still planning after it was asked to stop"));
         continue;

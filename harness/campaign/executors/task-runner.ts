@@ -18,6 +18,7 @@ import type { Run, TracedRun, Violation } from "../../run/run.ts";
 import { secretsOf, withoutSecrets } from "../../run/secrets.ts";
 import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
 import { stoppable } from "../../run/stoppable.ts";
+import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
@@ -38,6 +39,16 @@ export interface BatchTask {
   readonly once?: boolean;
   /** After this time, in ms since 1970, the batch does not begin, and repeats no seed. */
   readonly untilMs?: number | undefined;
+  /** From the campaign's search, if that had a time limit. */
+  readonly shared?: Searched["shared"];
+}
+
+/** The search of a workload, which ends at `untilMs`, in ms since 1970. */
+export interface SearchTask {
+  readonly kind: "search";
+  readonly scenario: Scenario;
+  readonly seed: number;
+  readonly untilMs: number;
 }
 
 /** The traced run of a seed, or its plan: drawing a plan may take dry runs, which are the protocol's code. */
@@ -94,6 +105,7 @@ export interface TaskObserver extends Watch {
 export type Task =
   | SeedTask<"plan">
   | FindTask
+  | SearchTask
   | WhyTask
   | BatchTask
   | FailureTask
@@ -106,6 +118,7 @@ export type Task =
 interface Results {
   readonly batch: Run[];
   readonly find: Finding;
+  readonly search: Searched | undefined;
   readonly plan: Plan;
   readonly trace: TracedRun;
   readonly failure: FoundFailure;
@@ -133,7 +146,13 @@ export class TaskRunner {
     const found = (run: Run): void => outside.found?.(withoutSecrets(run, secrets));
     const suspects = (suspicion: Suspicion): void => outside.suspects?.(withoutSecrets(suspicion, secrets));
     try {
-      const result = watchingRuns(outside.watcher ?? {}, () => this.resultOf(task, { ...outside, found, suspects }));
+      const watcher = { ...outside.watcher, shared: "shared" in task ? task.shared : undefined };
+      const result = watchingRuns(watcher, () => this.resultOf(task, { ...outside, found, suspects }));
+      if (task.kind === "search" && result !== undefined) {
+        // Later tasks send the requests in `shared`, so those keep their secrets.
+        const { shared, ...reported } = result as Searched;
+        return { ...withoutSecrets(reported, secrets), shared } as ResultOf<T>;
+      }
       return withoutSecrets(result, secrets) as ResultOf<T>;
     } catch (error) {
       if (error instanceof Error && !secrets.isEmpty)
@@ -146,6 +165,8 @@ export class TaskRunner {
     switch (task.kind) {
       case "batch":
         return this.batch(task, outside);
+      case "search":
+        return this.search(task, outside);
       case "failure":
         return this.failure(task, outside);
       case "unfinished":
@@ -178,12 +199,18 @@ export class TaskRunner {
       isPlanning = false;
       return planned;
     };
-    watchingRuns({ suspects: (violation, plan) => outside.suspects?.({ violation, plan }) }, () =>
-      stoppable(outside.interrupted, () => batch({ ...prepared, plan }, task, outside, runs)),
-    );
+    // A seed whose cluster has another size needs a search of its own.
+    const interrupted = (): boolean =>
+      outside.interrupted?.() === true || (isPlanning && task.shared !== undefined && isLate(task, outside));
+    announcing({ ...outside, interrupted }, () => batch({ ...prepared, plan }, task, outside, runs));
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
     if (isPlanning) this.kept = undefined;
     return runs;
+  }
+
+  private search(task: SearchTask, outside: TaskObserver): Searched | undefined {
+    outside.plans?.(true);
+    return announcing(outside, () => searchUntil(this.prepared(task.scenario), task.seed, () => isLate(task, outside)));
   }
 
   private failure(task: FailureTask, outside: TaskObserver): FoundFailure {
@@ -207,7 +234,12 @@ export class TaskRunner {
   }
 }
 
-function isLate({ untilMs }: BatchTask | FailureTask, { nowMs }: TaskObserver): boolean {
+/** Does work that may include a search, and passes on its findings at once. Undefined after an interrupt. */
+function announcing<Result>({ suspects, interrupted }: TaskObserver, work: () => Result): Result | undefined {
+  return watchingRuns({ suspects: (violation, plan) => suspects?.({ violation, plan }) }, () => stoppable(interrupted, work));
+}
+
+function isLate({ untilMs }: BatchTask | SearchTask | FailureTask, { nowMs }: TaskObserver): boolean {
   return untilMs !== undefined && nowMs !== undefined && nowMs() >= untilMs;
 }
 

@@ -78,9 +78,17 @@ export interface Reruns {
   keep<T>(key: string, compute: () => T): T;
   /** Like `keep`, for plain data that takes long to compute. A later command gets it from disk, unless something that the system reads has changed. */
   keepOnDisk<T>(key: string, compute: () => T): T;
+  /** Like `keepOnDisk`, for one stage of a search. It is saved only under a time limit, and is not kept in memory. */
+  keepStage<T>(key: string, compute: () => T): T;
+  /** Whether those two can save anything for this scenario. */
+  hasDiskCache(): boolean;
+  /** For plain data that depends on `isOutOfTime`: all tasks of a campaign get what `compute` returned during its search. */
+  share<T>(key: string, compute: () => T): T;
+  /** Whether the time limit of the search has been reached. Always false outside `Workload.search`. */
+  isOutOfTime(): boolean;
   /** Whether the scenario has a fault of this word that can hit these nodes. */
   hasFault(word: string, nodes: readonly NodeId[]): boolean;
-  /** Tells the user at once of a violation that is not confirmed yet, and of the operations that showed it. */
+  /** Tells the user at once of a violation that a search has confirmed, and of the operations that showed it. */
   announce(violation: Violation, operations: readonly PlannedOperation[]): void;
   /** Whether the user has interrupted the command. The next run then does not begin. */
   isInterrupted(): boolean;

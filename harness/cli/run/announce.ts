@@ -10,14 +10,14 @@ const longest = 300;
 
 type Listeners = Pick<ExecutorOptions, "onViolation" | "onSuspicion">;
 
-/** Prints each unconfirmed finding of a search and, if failures are shrunk, one line for each check that a scenario violates unexpectedly. */
+/** Prints each confirmed finding of a search and, if failures are shrunk, one line for each check that a scenario violates unexpectedly. */
 export function announcer(print: (line: string) => void, shrinks: boolean): Listeners {
   const said = new Set<string>();
   return {
     onSuspicion(scenario, { violation }) {
       if (isExpected(scenario, violation)) return;
       const text = visible(`${fullName(scenario)}: ${violation.check} is violated: ${cut(violation.sentence, longest)}`);
-      for (const line of wrapped(text, "unconfirmed: ", "  ", usualWidth)) print(line);
+      for (const line of wrapped(text, "confirmed: ", "  ", usualWidth)) print(line);
     },
     onViolation(scenario, { seed, violation, coverage }) {
       // What a search has found is not shrunk, and its report follows at once.

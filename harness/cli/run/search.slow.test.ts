@@ -62,14 +62,14 @@ describe("a search from the command line", { timeout: 300_000 }, () => {
   it("reports each finding once, and keeps its result until a file that the app loads is changed", async () => {
     const folder = project(["a", "b"], ["a", "b"]);
     const cold = await seedquake(folder, "run s.yaml --workers 2 --runs 2 --seed 2");
-    expect(cold.text.match(/^unconfirmed: /gm), cold.text).toHaveLength(2);
+    expect(cold.text.match(/^confirmed: /gm), cold.text).toHaveLength(2);
     expect(cold.text).toMatch(/\(server\.js:3\).*\(server\.js:4\)/s);
     const { failures, digest } = campaignOf(folder);
     expect(failures.map(({ seed }) => seed)).toEqual([3, 2]);
     const entries = entriesOf(folder);
 
     const warm = await seedquake(folder, "run s.yaml --workers 1 --seed 2");
-    expect(warm.text).not.toContain("unconfirmed");
+    expect(warm.text).not.toContain("confirmed: ");
     expect([campaignOf(folder).digest, entriesOf(folder)]).toEqual([digest, entries]);
     expect((await seedquake(folder, "replay reports/s-3/counterexample.yaml")).text).toContain("the digest matches");
 
@@ -80,7 +80,7 @@ describe("a search from the command line", { timeout: 300_000 }, () => {
 
   it("keeps an unconfirmed finding through Ctrl-C, with a counterexample that shows it", async () => {
     const folder = project(["a", ...Array.from({ length: 10 }, (_, i) => `c${i}`)], ["a"]);
-    const { status, text } = await seedquake(folder, "run s.yaml --workers 1", "unconfirmed: ");
+    const { status, text } = await seedquake(folder, "run s.yaml --workers 1", "confirmed: ");
     expect(status, text).toBe(130);
     expect(campaignOf(folder)).toMatchObject({ verdict: "interrupted", failures: [{ unconfirmed: true }] });
     const replayed = await seedquake(folder, "replay reports/s-1/counterexample.yaml");

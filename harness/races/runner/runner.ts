@@ -24,6 +24,8 @@ export interface AppRunner {
   readonly can: Capabilities;
   /** Whether restoring the databases restores the app's state. Set to false once the app is known to keep state elsewhere. */
   rewinds: boolean;
+  /** Set while a finding is being confirmed, which a time limit does not interrupt. */
+  isConfirming?: boolean;
   /** The work so far. The unit is one attempt on a small app. */
   readonly cost: number;
   /** Without `can.seeInside`: each operation and database in which another request has overlapped it, as in "POST /orders db". */

@@ -6,9 +6,10 @@
 import { type Capabilities, inSimulation } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Settings } from "../settings.ts";
-import { type AppRunner, type Experiment, overlapsIn, stoppedExecution } from "./runner.ts";
+import { type AppRunner, type Experiment, type Job, overlapsIn, stoppedExecution } from "./runner.ts";
 import { RunningApp } from "./running-app.ts";
 import { type Execution, responseOf } from "./sequence.ts";
+import { keyOfJob, mayBeginStage, OutOfTimeError, type Stage, StageMismatchError, stageCostOf } from "./stages.ts";
 
 /** A run keeps its history and its disks in memory, so the app is started again after this many events. */
 const maxEventsPerStart = 300_000;
@@ -17,15 +18,23 @@ const eventsPerTry = 150;
 /** On real processes this much work of the app counts as one attempt, and a start counts as this many. */
 const realTime = { workMsPerTry: 50, startCost: 50 } as const;
 
+/** An experiment in progress. `job` is what it waits for; undefined once it has ended. */
+interface Cursor {
+  job(): Job | undefined;
+  advance(execution: Execution): void;
+}
+
 export class ScriptedRunner implements AppRunner {
   rewinds: boolean;
   cost = 0;
+  isConfirming = false;
   can: Capabilities = inSimulation;
   readonly overlaps = new Set<string>();
   readonly settings: Settings;
   private readonly reruns: Reruns;
   /** Operations that got 429 after a start too, so that a rate limiter in memory is not the reason. */
   private readonly limited = new Set<string>();
+  private startCost = 0;
 
   constructor(reruns: Reruns, rewinds = true) {
     this.reruns = reruns;
@@ -33,46 +42,107 @@ export class ScriptedRunner implements AppRunner {
     this.rewinds = rewinds;
   }
 
-  run<Result>(experiment: Experiment<Result>): Result {
+  /**
+   * `cached` returns the stage with this index from an earlier command, or else calls `execute`.
+   * @throws OutOfTimeError at the time limit of a search, and StageMismatchError if a cached stage does not fit the experiment
+   */
+  run<Result>(experiment: Experiment<Result>, cached?: (index: number, execute: () => Stage) => Stage): Result {
     let next = experiment.next();
-    while (next.done !== true) {
-      const first = next.value;
-      if (typeof first === "function") {
-        next = experiment.next(first());
-        continue;
-      }
-      let isExecuting = true;
-      const { stop } = this.reruns.calm(
-        (driver) => {
-          this.can = driver.can;
-          const app = new RunningApp(driver, this.settings, this.rewinds);
-          this.cost += !driver.can.controlTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
-          for (let job = first; ; ) {
-            const { events, instruments } = driver;
-            const workMs = instruments?.workMs ?? 0;
-            isExecuting = true;
-            const execution = app.execute(job.sequence, job.options);
-            isExecuting = false;
-            this.cost += !driver.can.controlTime
-              ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
-              : 0.5 + (driver.events - events) / (2 * eventsPerTry);
-            for (const overlap of execution === undefined ? [] : overlapsIn(execution)) this.overlaps.add(overlap);
-            if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
-            next = experiment.next(execution);
-            if (next.done === true || typeof next.value === "function") return [];
-            job = next.value;
-            const needsStart =
-              !this.rewinds || !app.canRewind || job.options.bootSeed !== undefined || driver.events > maxEventsPerStart;
-            if (needsStart || this.reruns.isInterrupted()) return [];
-          }
-        },
-        { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0) },
-      );
-      if (!isExecuting) continue;
-      const isCrash = stop !== undefined && stop.family !== "budget";
-      next = experiment.next(stoppedExecution({ sentence: stop?.sentence ?? "the run ended early", isCrash }));
+    const cursor: Cursor = {
+      job: () => (next.done === true ? undefined : next.value),
+      // Every execution passes through here, whether it is new or from the cache.
+      advance: (execution) => {
+        for (const overlap of overlapsIn(execution)) this.overlaps.add(overlap);
+        next = experiment.next(execution);
+      },
+    };
+    for (let index = 0; next.done !== true; index++) {
+      const before = next;
+      const stage = cached?.(index, () => this.executeStage(cursor));
+      if (stage === undefined) this.startAndExecute(cursor, false);
+      else if (next === before) this.replay(stage, cursor);
     }
     return next.value;
+  }
+
+  private executeStage(cursor: Cursor): Stage {
+    const executions: Stage["executions"][number][] = [];
+    const costBefore = this.cost;
+    const advance = (execution: Execution): void => {
+      executions.push({ job: keyOfJob(cursor.job()!), execution, cost: this.cost });
+      cursor.advance(execution);
+    };
+    // An interrupt stops the app at an arbitrary point, where no stage may end. The next start then throws.
+    const isComplete = (): boolean => this.cost - costBefore >= stageCostOf(this.startCost) / 2 && !this.reruns.isInterrupted();
+    while (cursor.job() !== undefined && !isComplete()) this.startAndExecute({ ...cursor, advance }, true);
+    return { executions, cost: this.cost, can: this.can, limited: [...this.limited] };
+  }
+
+  private replay(stage: Stage, cursor: Cursor): void {
+    this.can = stage.can;
+    for (const { job, execution, cost } of stage.executions) {
+      const wanted = cursor.job();
+      if (wanted === undefined || keyOfJob(wanted) !== job) throw new StageMismatchError();
+      this.cost = cost;
+      cursor.advance(execution);
+    }
+    this.cost = stage.cost;
+    for (const f of stage.limited) this.limited.add(f);
+  }
+
+  private isOutOfTime(): boolean {
+    return !this.isConfirming && this.reruns.isOutOfTime();
+  }
+
+  /** Starts the app, and executes jobs until one needs another start. */
+  private startAndExecute(cursor: Cursor, hasStages: boolean): void {
+    if (this.isOutOfTime()) throw new OutOfTimeError();
+    const first = cursor.job()!;
+    if (typeof first === "function") {
+      cursor.advance(first());
+      return;
+    }
+    let isExecuting = true;
+    let isCutShort = false;
+    const { stop } = this.reruns.calm(
+      (driver) => {
+        this.can = driver.can;
+        const app = new RunningApp(driver, this.settings, this.rewinds);
+        this.startCost = !driver.can.controlTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
+        this.cost += this.startCost;
+        const maxCost =
+          hasStages && driver.can.repeatExactly ? this.cost + stageCostOf(this.startCost) : Number.POSITIVE_INFINITY;
+        for (let job = first; ; ) {
+          const { events, instruments } = driver;
+          const workMs = instruments?.workMs ?? 0;
+          isExecuting = true;
+          const execution = app.execute(job.sequence, job.options);
+          isExecuting = false;
+          this.cost += !driver.can.controlTime
+            ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
+            : 0.5 + (driver.events - events) / (2 * eventsPerTry);
+          if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
+          cursor.advance(execution);
+          const next = cursor.job();
+          if (typeof next !== "object") return [];
+          job = next;
+          const needsStart =
+            !this.rewinds || !app.canRewind || job.options.bootSeed !== undefined || driver.events > maxEventsPerStart;
+          if (needsStart || this.reruns.isInterrupted()) return [];
+          if (this.cost >= maxCost && !this.isConfirming && mayBeginStage(job)) {
+            // The search does not need the next start, so its budget does not pay for it.
+            this.cost -= this.startCost;
+            return [];
+          }
+          isCutShort = this.isOutOfTime();
+          if (isCutShort) return [];
+        }
+      },
+      { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0) },
+    );
+    if (isCutShort) throw new OutOfTimeError();
+    const isCrash = stop !== undefined && stop.family !== "budget";
+    if (isExecuting) cursor.advance(stoppedExecution({ sentence: stop?.sentence ?? "the run ended early", isCrash }));
   }
 
   /** Whether the execution must be made again after a start, because earlier ones may have used up a rate limit. */

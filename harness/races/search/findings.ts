@@ -28,7 +28,7 @@ export interface Finding {
 export interface FindingsContext {
   /** The tables that are known to be logs, for `severityOf`. */
   readonly logTables: readonly string[];
-  /** Called as soon as an attempt fails, before the finding is confirmed. */
+  /** Called as soon as a finding that the user should see at once is confirmed. */
   announce?(violation: Violation, plan: RacePlan): void;
   /** Called for each finding of an overlap, with the execution that confirmed it. */
   confirmed?(finding: Finding, violation: Violation, execution: Execution): void;
@@ -52,6 +52,8 @@ export class Findings {
   readonly writtenByReads = new Set<string>();
   /** The operations that never succeed, by their response and steps. Only the first of each list has a finding. */
   readonly alwaysFailing = new Map<string, string[]>();
+  /** How many attempts have been checked. */
+  attempts = 0;
   private readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
   private readonly context: FindingsContext;
@@ -73,16 +75,25 @@ export class Findings {
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     if (execution.stop === undefined && members.some(({ id }) => !execution.attempts.has(id))) return { status: "void" };
     const found = yield* this.examine(plan, execution, checker);
+    this.attempts++;
     if (found === undefined || typeof found === "string")
       return found === undefined ? { status: "held" } : { status: "unknown", reason: found };
-    // The search goes on after an accepted finding, since other values or another schedule may do more harm.
-    const statusOf = (one: Suspicion): Result => ({
-      status: this.listOf(one) === this.accepted ? "held" : one.kind === "server-error" ? "server-error" : "failed",
-    });
-    if (this.has(found)) return statusOf(found);
+    if (this.has(found)) return this.statusOf(found);
+    this.runner.isConfirming = true;
+    const result = yield* this.confirm(found, plan, execution, checker);
+    this.runner.isConfirming = false;
+    return result;
+  }
+
+  /** The search goes on after an accepted finding, since other values or another schedule may do more harm. */
+  private statusOf(one: Suspicion): Result {
+    return { status: this.listOf(one) === this.accepted ? "held" : one.kind === "server-error" ? "server-error" : "failed" };
+  }
+
+  /** Repeats a failed attempt from a fresh start, and keeps the finding if it fails again. */
+  private *confirm(found: Suspicion, plan: RacePlan, execution: Execution, checker: SerialChecker): Experiment<Result> {
     // A search on real processes takes minutes, so there a 5xx is announced like wrong data.
     const isUrgent = found.kind === "wrong-data" || (found.kind === "server-error" && !this.runner.can.controlTime);
-    if (isUrgent && this.listOf(found) === this.all) this.context.announce?.(found.violation, plan);
     let unknownReason: string | undefined;
     const thorough = checker.thorough();
     for (const one of new Map([withoutBystanders(plan, found.witness), plan].map((some) => [some.length, some])).values()) {
@@ -96,9 +107,10 @@ export class Findings {
       const finding = { kind: again.kind, f: found.f, sentence: again.sentence, plan: one, impact: again.impact };
       if (!this.has(finding)) {
         this.listOf(finding).push(finding);
+        if (isUrgent && this.listOf(finding) === this.all) this.context.announce?.(again.violation, one);
         this.context.confirmed?.(finding, again.violation, fresh);
       }
-      return statusOf(again);
+      return this.statusOf(again);
     }
     if (unknownReason !== undefined && this.listOf(found) === this.all) return { status: "unknown", reason: unknownReason };
     // A value that follows a real clock in whole seconds differs only sometimes, and the thorough checker learns that it is generated.

@@ -6,9 +6,10 @@ import type { AppRunner } from "../runner/runner.ts";
 import { isListed } from "../settings.ts";
 import type { Candidates } from "./candidates.ts";
 import { affinityOf } from "./conflicts.ts";
+import { suspicionOf } from "./priority.ts";
 import type { OperationPair } from "./races.ts";
 
-/** The likeliest to race come first. */
+/** Those that conflict most come first. */
 export function pairsOf({ known }: Discovery, candidates: Candidates, runner: AppRunner): OperationPair[] {
   const byOperation = new Map<string, WorkingRequest[]>();
   for (const one of known)
@@ -35,6 +36,11 @@ export function pairsOf({ known }: Discovery, candidates: Candidates, runner: Ap
     .map(({ firsts, seconds }) => ({
       first: firsts[0]!.template.f,
       second: seconds[0]!.template.f,
+      suspicion: Math.max(
+        ...firsts.flatMap(({ activity: one }) =>
+          seconds.flatMap(({ activity: other }) => [suspicionOf(one, other), suspicionOf(other, one)]),
+        ),
+      ),
       plans: (withThird) => candidates.ofPair(firsts, seconds, withThird),
       isGuessed: (plan) => candidates.guessed.has(plan),
     }));

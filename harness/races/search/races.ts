@@ -9,6 +9,7 @@ import type { AppRunner, Experiment } from "../runner/runner.ts";
 import { callOf, plannedRequestOf, preemptionsOf, responseTo } from "../runner/sequence.ts";
 import type { RacePlan } from "./candidates.ts";
 import type { Findings } from "./findings.ts";
+import { bySuspicion } from "./priority.ts";
 import { type Interleaving, interleavingsOf } from "./schedules.ts";
 
 /** A plan whose requests succeed, with the interleavings that are still to be tried. */
@@ -22,6 +23,8 @@ interface OpenPlan {
 export interface OperationPair {
   readonly first: string;
   readonly second: string;
+  /** Pairs with a higher value are tried first: see `suspicionOf`. */
+  readonly suspicion?: number;
   /** The plans in which they overlap, the likeliest to fail first. `withThird`: a third request overlaps them too. */
   plans(withThird: boolean): Iterator<RacePlan>;
   /** Whether the plan has values that are not known to be valid, so that a 5xx without an overlap is no finding. */
@@ -52,6 +55,8 @@ interface Pair {
   isClosed: boolean;
   /** One of its requests was refused after a set-up that succeeded. */
   wasRefused: boolean;
+  /** The visits before the first that found a plan whose requests succeed. */
+  emptyVisits: number;
 }
 
 export interface Races {
@@ -59,7 +64,7 @@ export interface Races {
   /** Some plans of each pair whose requests succeed. */
   readonly plans: readonly (readonly RacePlan[])[];
   /** Why the search ended before it had tried every schedule with one preemption. */
-  readonly cutShortBy: "budget" | "findings" | undefined;
+  readonly cutShortBy: "budget" | "findings" | "time" | undefined;
 }
 
 const interleavingsPerVisit = 8;
@@ -67,6 +72,11 @@ const plansPerVisit = 6;
 /** Once there is wrong data to fix and every pair has been tried, the search goes on only for this much work. */
 const costAfterFinding = 150;
 const maxKeptPlans = 6;
+const endings = {
+  budget: "the budget ended",
+  findings: "the search ended early because of its findings",
+  time: "the time ran out",
+};
 
 /** The plan with its group in the order of this interleaving, and with its preemptions. */
 export function scheduled(plan: RacePlan, interleaving: Interleaving): RacePlan {
@@ -75,11 +85,13 @@ export function scheduled(plan: RacePlan, interleaving: Interleaving): RacePlan 
   return plan.map((one) => group[members.indexOf(one)] ?? one);
 }
 
+/** `onStart` receives a function that returns the result so far, for when the time runs out. */
 export function* searchRaces(
   runner: AppRunner,
   operationPairs: readonly OperationPair[],
   findings: Findings,
   { budget, maxMembers, goesDeeper }: SearchLimits,
+  onStart?: (resultSoFar: () => Races) => void,
 ): Experiment<Races> {
   const maxCost = runner.cost + budget;
   const pairs = operationPairs.map(
@@ -93,8 +105,10 @@ export function* searchRaces(
       interleavings: 0,
       isClosed: false,
       wasRefused: false,
+      emptyVisits: 0,
     }),
   );
+  const inSearchOrder = bySuspicion(operationPairs).map((one) => pairs[operationPairs.indexOf(one)]!);
   const kept = new Map<Pair, RacePlan[]>();
   let foundAtCost: number | undefined;
 
@@ -147,6 +161,7 @@ export function* searchRaces(
     const isResuming =
       pair.likely.length > 0 && (pair.plans === undefined || pair.interleavings % (2 * interleavingsPerVisit) === 0);
     const work = isResuming ? pair.likely.shift() : yield* open(pair);
+    if (!kept.has(pair)) pair.emptyVisits++;
     for (const interleaving of work?.interleavings.splice(0, interleavingsPerVisit) ?? []) {
       const result = yield* findings.attempt(scheduled(work!.plan, interleaving), work!.checker);
       if (result.status === "void") continue;
@@ -163,7 +178,7 @@ export function* searchRaces(
   function* visitAll(): Experiment<Races["cutShortBy"]> {
     const isOpen = ({ plans, likely, isClosed }: Pair): boolean => !isClosed && (plans !== undefined || likely.length > 0);
     for (let round = 0; pairs.some(isOpen); round++) {
-      for (const pair of pairs.filter(isOpen)) {
+      for (const pair of inSearchOrder.filter(isOpen)) {
         if (runner.cost >= maxCost) return "budget";
         if (findings.all.some(({ kind }) => kind === "wrong-data")) foundAtCost ??= runner.cost;
         if (round > 0 && runner.cost >= (foundAtCost ?? Number.POSITIVE_INFINITY) + costAfterFinding) return "findings";
@@ -173,11 +188,42 @@ export function* searchRaces(
     return undefined;
   }
 
-  for (const pair of maxMembers < 2 ? [] : pairs) pair.plans = pair.operations.plans(false);
-  const cutShortBy = yield* visitAll();
   // Two operations that never both succeed from one state cannot race.
   const isImpossible = (pair: Pair): boolean =>
     pair.wasRefused && pair.plans === undefined && !kept.has(pair) && pair.operations.first !== pair.operations.second;
+
+  function resultOf(cutShortBy: Races["cutShortBy"]): Races {
+    const whyNotTried = (pair: Pair): string =>
+      maxMembers < 2
+        ? "the scenario has only one client"
+        : pair.plans === undefined
+          ? "its requests did not succeed again"
+          : endings[cutShortBy ?? "budget"];
+    return {
+      pairs: pairs
+        .filter((pair) => !isImpossible(pair))
+        .map((pair) => {
+          const { operations, status, interleavings, reason = status === "not-tried" ? whyNotTried(pair) : undefined } = pair;
+          return {
+            first: operations.first,
+            second: operations.second,
+            status,
+            interleavings,
+            ...(reason !== undefined && { reason }),
+          };
+        }),
+      // Runs with random timing choose from this list, so it does not depend on the order of the search.
+      plans: pairs
+        .filter((pair) => kept.has(pair))
+        .sort((a, b) => a.emptyVisits - b.emptyVisits)
+        .map((pair) => kept.get(pair)!),
+      cutShortBy,
+    };
+  }
+
+  onStart?.(() => resultOf("time"));
+  for (const pair of maxMembers < 2 ? [] : pairs) pair.plans = pair.operations.plans(false);
+  const cutShortBy = yield* visitAll();
   const possible = pairs.filter((pair) => !isImpossible(pair));
   if (goesDeeper && cutShortBy === undefined && !findings.all.some(({ kind }) => kind === "wrong-data")) {
     for (const pair of possible) {
@@ -186,26 +232,5 @@ export function* searchRaces(
     }
     yield* visitAll();
   }
-  const whyNotTried = (pair: Pair): string =>
-    maxMembers < 2
-      ? "the scenario has only one client"
-      : pair.plans === undefined
-        ? "its requests did not succeed again"
-        : cutShortBy === "findings"
-          ? "the search ended early because of its findings"
-          : "the budget ended";
-  return {
-    pairs: possible.map((pair) => {
-      const { operations, status, interleavings, reason = status === "not-tried" ? whyNotTried(pair) : undefined } = pair;
-      return {
-        first: operations.first,
-        second: operations.second,
-        status,
-        interleavings,
-        ...(reason !== undefined && { reason }),
-      };
-    }),
-    plans: [...kept.values()],
-    cutShortBy,
-  };
+  return resultOf(cutShortBy);
 }

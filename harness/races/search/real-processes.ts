@@ -76,6 +76,20 @@ export function* withoutEmptyPasses(
   return { ...races, pairs };
 }
 
+/** Like `withoutEmptyPasses`, when there is no time to find out why the requests of a pair did not overlap. */
+export function withoutUnprovenPasses(races: Races, { overlaps }: AppRunner, { known }: Discovery): Races {
+  const wasOverlapped = (own: WorkingRequest, other: WorkingRequest): boolean =>
+    [...databasesOfRaces(own, other)].every((database) => overlaps.has(`${own.template.f} ${database}`));
+  const requestOf = (f: string): WorkingRequest => known.find(({ template }) => template.f === f)!;
+  const pairs = races.pairs.map((pair): PairCoverage => {
+    const [first, second] = [requestOf(pair.first), requestOf(pair.second)];
+    const hasSteps = first.activity.steps.length + second.activity.steps.length > 0;
+    if (pair.status !== "held" || (hasSteps && wasOverlapped(first, second) && wasOverlapped(second, first))) return pair;
+    return { ...pair, status: "not-tried", interleavings: 0, reason: hasSteps ? "the time ran out" : reasons.noStatement };
+  });
+  return { ...races, pairs };
+}
+
 /** The databases in which two steps of `own` conflict with `other`, so that it matters whether a request can come between them. */
 export function databasesOfRaces(own: Pick<WorkingRequest, "activity">, other: Pick<WorkingRequest, "activity">): Set<NodeId> {
   const footprint = footprintOf(other.activity);

@@ -1,8 +1,9 @@
-/** The race finder as a whole. It runs once for a scenario, before the first seed, and its result depends on the scenario alone. */
+/** The race finder as a whole. It runs once for a scenario, before the first seed, and its result depends on the scenario alone, unless a time limit cuts it short. */
 
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Coverage, OperationCoverage, PairCoverage } from "../../check/coverage.ts";
 import { countOf } from "../../text/count.ts";
+import { notTested } from "../../text/notes.ts";
 import { isRead } from "../call.ts";
 import { describeAccepted } from "../checks/accepted.ts";
 import { checkRewinding } from "../checks/rewinding.ts";
@@ -12,7 +13,6 @@ import type { Rule } from "../compare/rules.ts";
 import { type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { hasEffect } from "../requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
-import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { sequenceOf } from "../runner/sequence.ts";
 import { isListed, type Settings } from "../settings.ts";
 import { Candidates, planOf, type RacePlan } from "./candidates.ts";
@@ -20,7 +20,8 @@ import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
 import { pairsOf } from "./pairs.ts";
 import { type Races, searchRaces } from "./races.ts";
-import { notesOnRealProcesses, withoutEmptyPasses } from "./real-processes.ts";
+import { notesOnRealProcesses, withoutEmptyPasses, withoutUnprovenPasses } from "./real-processes.ts";
+import { TimedSearch } from "./time-limit.ts";
 import { searchTornReads } from "./torn-reads.ts";
 
 /** Plain data. */
@@ -44,18 +45,30 @@ function budgetOf({ budget }: Settings, writes: number): number {
   return budget ?? 800 + 20 * writes;
 }
 
+const nothingTested: SearchResult = {
+  findings: [],
+  coverage: { operations: [], pairs: [], faultPoints: 0, findings: 0 },
+  notes: [],
+  plans: [],
+  singles: [],
+  rules: [],
+  rewinds: true,
+  logTables: [],
+};
+
 export function searchOf(reruns: Reruns): SearchResult {
-  const races = reruns.keepOnDisk("races", () => {
-    const runner = new ScriptedRunner(reruns);
-    return runner.run(search(runner, reruns));
-  });
-  const points = races.singles.map((single) => faultPointsOf(single, reruns));
-  return points.flat().length === 0
-    ? races
-    : reruns.keepOnDisk(`faults ${JSON.stringify(points)}`, () => withFaults(races, reruns));
+  const timed = new TimedSearch<SearchResult>(reruns);
+  const searchAll = (): SearchResult => {
+    const races = timed.part("races", true, (runner) => search(runner, reruns, timed));
+    const points = races.singles.map((single) => faultPointsOf(single, reruns));
+    if (points.flat().length === 0) return races;
+    return timed.part(`faults ${JSON.stringify(points)}`, races.rewinds, (runner) => withFaults(races, runner, reruns, timed));
+  };
+  return reruns.share("search", () => timed.resultOf(searchAll));
 }
 
-function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
+function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchResult>): Experiment<SearchResult> {
+  timed.ifCutShort("all operations (their requests were still being discovered)", () => nothingTested);
   const { settings } = runner;
   const discovery = yield* discoverRequests(runner, reruns);
   const candidates = new Candidates(discovery, settings, reruns.clients);
@@ -65,6 +78,11 @@ function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
   const notes: string[] = [];
   const writes = discovery.known.filter(({ template }) => !isRead(template));
   const { seeInside } = runner.can;
+  let racesSoFar = (): Races => ({ pairs: [], plans: [], cutShortBy: "time" });
+  timed.ifCutShort("the remaining interleavings and all later tests", () => {
+    addBroken();
+    return resultOf(seeInside ? racesSoFar() : withoutUnprovenPasses(racesSoFar(), runner, discovery));
+  });
   if (writes.length > 0) {
     const tour = sequenceOf(candidates.tour());
     const afterStart = yield* execute(tour, { bootSeed: 1 });
@@ -80,50 +98,61 @@ function* search(runner: AppRunner, reruns: Reruns): Experiment<SearchResult> {
       notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
   }
   const limits = { budget: budgetOf(settings, writes.length), maxMembers: reruns.clients.length, goesDeeper: true };
-  const searched = yield* searchRaces(runner, pairsOf(discovery, candidates, runner), findings, limits);
+  const searched = yield* searchRaces(runner, pairsOf(discovery, candidates, runner), findings, limits, (soFar) => {
+    racesSoFar = soFar;
+  });
   const races = seeInside ? searched : yield* withoutEmptyPasses(searched, runner, discovery, candidates);
-  for (const { builder, execution } of discovery.broken)
-    findings.addSerialError(planOf(builder, reruns.clients), execution, true);
+  addBroken();
+  timed.ifCutShort("the tests that follow the search for races", () => resultOf(races));
   if (reruns.clients.length > 1 && findings.all.length === 0)
     notes.push(...(yield* searchTornReads(runner, discovery, candidates, budgetOf(settings, writes.length) / 5)));
-  const idle = runner.rewinds && seeInside ? idleWritesOf(discovery) : [];
-  if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
-  // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
-  const operations = operationsOf(discovery, races.pairs, settings).map(
-    (one): OperationCoverage =>
-      one.status === "exercised" && idle.includes(one.name)
-        ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
-        : one,
-  );
-  const unreached = [...discovery.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
-  return {
-    findings: bySeriousness(findings.all, logTables),
-    coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
-    notes: [
-      ...describeAccepted(findings.accepted),
-      ...unreached.map(([f, why]) => `${f} never succeeded: ${why}`),
-      ...[...findings.alwaysFailing.values()]
-        .filter((names) => names.length > 1)
-        .map(
-          ([first, ...others]) =>
-            `reported with ${first}, because they fail with the same response after the same steps: ${others.join(", ")}`,
-        ),
-      ...discovery.notes,
-      ...notesOnPairs(races),
-      ...notes,
-      ...notesOf(findings),
-    ],
-    plans: races.plans,
-    singles: discovery.known
-      .filter(({ template }) => template.base === undefined)
-      .map((known) => ({
-        plan: candidates.alone(known),
-        steps: isRead(known.template) || isListed(settings.exempt, known.template.f) ? [] : known.activity.steps,
-      })),
-    rules: [...evidence.rules],
-    rewinds: runner.rewinds,
-    logTables,
-  };
+  return resultOf(races);
+
+  function addBroken(): void {
+    for (const { builder, execution } of discovery.broken)
+      findings.addSerialError(planOf(builder, reruns.clients), execution, true);
+  }
+
+  function resultOf(races: Races): SearchResult {
+    const idle = runner.rewinds && seeInside ? idleWritesOf(discovery) : [];
+    if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
+    // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
+    const operations = operationsOf(discovery, races.pairs, settings).map(
+      (one): OperationCoverage =>
+        one.status === "exercised" && idle.includes(one.name)
+          ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
+          : one,
+    );
+    const unreached = [...discovery.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
+    return {
+      findings: bySeriousness(findings.all, logTables),
+      coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
+      notes: [
+        ...describeAccepted(findings.accepted),
+        ...unreached.map(([f, why]) => `${f} never succeeded: ${why}`),
+        ...[...findings.alwaysFailing.values()]
+          .filter((names) => names.length > 1)
+          .map(
+            ([first, ...others]) =>
+              `reported with ${first}, because they fail with the same response after the same steps: ${others.join(", ")}`,
+          ),
+        ...discovery.notes,
+        ...notesOnPairs(races),
+        ...notes,
+        ...notesOf(findings),
+      ],
+      plans: races.plans,
+      singles: discovery.known
+        .filter(({ template }) => template.base === undefined)
+        .map((known) => ({
+          plan: candidates.alone(known),
+          steps: isRead(known.template) || isListed(settings.exempt, known.template.f) ? [] : known.activity.steps,
+        })),
+      rules: [...evidence.rules],
+      rewinds: runner.rewinds,
+      logTables,
+    };
+  }
 }
 
 /** The write operations, other than those of the log-in, of which no request stored anything. */
@@ -133,21 +162,34 @@ function idleWritesOf({ known, authentication }: Discovery): string[] {
   return [...names];
 }
 
-function withFaults(races: SearchResult, reruns: Reruns): SearchResult {
-  const runner = new ScriptedRunner(reruns, races.rewinds);
+function* withFaults(
+  races: SearchResult,
+  runner: AppRunner,
+  reruns: Reruns,
+  timed: TimedSearch<SearchResult>,
+): Experiment<SearchResult> {
   const evidence = new GeneratedValues(races.rules);
   const findings = new Findings(runner, evidence, { logTables: races.logTables, announce: reruns.announce });
-  const { tried, notes } = runner.run(
-    searchFaults(runner, races.singles, findings, reruns, budgetOf(runner.settings, races.singles.length)),
+  timed.ifCutShort("the remaining faults at steps", () => resultOf(findings.attempts, []));
+  const { tried, notes } = yield* searchFaults(
+    runner,
+    races.singles,
+    findings,
+    reruns,
+    budgetOf(runner.settings, races.singles.length),
   );
-  const all = bySeriousness([...findings.all, ...races.findings], races.logTables);
-  return {
-    ...races,
-    findings: all,
-    coverage: { ...races.coverage, faultPoints: tried, findings: all.length },
-    notes: [...races.notes, ...notes, ...findings.warnings],
-    rules: [...evidence.rules],
-  };
+  return resultOf(tried, notes);
+
+  function resultOf(tried: number, notes: readonly string[]): SearchResult {
+    const all = bySeriousness([...findings.all, ...races.findings], races.logTables);
+    return {
+      ...races,
+      findings: all,
+      coverage: { ...races.coverage, faultPoints: tried, findings: all.length },
+      notes: [...races.notes, ...notes, ...findings.warnings],
+      rules: [...evidence.rules],
+    };
+  }
 }
 
 function bySeriousness(findings: readonly Finding[], logTables: readonly string[]): Finding[] {
@@ -181,8 +223,8 @@ function notesOnPairs({ pairs, cutShortBy }: Races): string[] {
   };
   return [
     ...[...byReason].map(([why, names]) => `${listed(names)}: ${why}`),
-    ...(cutShortBy === undefined ? [] : [ends[cutShortBy]]),
-  ];
+    ...(cutShortBy === undefined || cutShortBy === "time" ? [] : [ends[cutShortBy]]),
+  ].map(notTested);
 }
 
 function operationsOf(

@@ -199,6 +199,7 @@ const campaign = z.looseObject({
         .describe("The pairs of operations whose requests conflict"),
       faultPoints: count.describe("At how many steps a process was killed or a connection was broken"),
       findings: count,
+      cutShort: z.literal(true).describe("--time ended the search").optional(),
     })
     .describe("With the workload `api`: what its search tested")
     .optional(),

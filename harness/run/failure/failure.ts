@@ -61,6 +61,8 @@ export interface FailureTask {
   readonly analyses?: boolean | undefined;
   /** Shrinking ends at this time, in ms since 1970. */
   readonly untilMs?: number | undefined;
+  /** From the campaign's search, if that had a time limit. */
+  readonly shared?: Map<string, unknown>;
 }
 
 export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;

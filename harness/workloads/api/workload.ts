@@ -38,6 +38,7 @@ export const api: Workload<Settings> = {
   draw: (settings, clients, reruns) => new Requests(settings, clients, reruns),
   aim: aimAtFaults,
   findings: (reruns) => searchOf(reruns).findings.map(({ plan }) => plan),
+  search: searchOf,
   isMinimal: isScheduled,
   usesInstruments: true,
   script: scriptOf,

@@ -19,6 +19,7 @@ export interface Inputs<Late> {
 
 /** Every edit of an app leaves entries behind, so only the newest are kept. */
 const maxEntries = 300;
+const maxBytes = 512 * 2 ** 20;
 const pollMs = 50;
 /** A lock that has not grown for this many polls is taken over. At worst the work is then done twice. */
 const maxIdlePolls = 600;
@@ -27,7 +28,7 @@ const checksumBytes = 32;
 const checksumOf = (name: string, bytes: Uint8Array): Buffer => createHash("sha256").update(name).update(bytes).digest();
 
 export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultCache {
-  return <Value>(key: string, compute: (showProgress: () => void) => Value, turns?: Turns): Value => {
+  return <Value>(key: string, compute: (showProgress: () => void) => Value, turns?: Turns, isReadOnly = false): Value => {
     const name = createHash("sha256").update(`${inputs.hash}${key}`).digest("hex");
     const file = join(folder, name);
     const read = (): { readonly value: Value } | undefined => {
@@ -36,6 +37,7 @@ export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultC
     };
     const known = read();
     if (known !== undefined) return known.value;
+    if (isReadOnly) return compute(() => {});
     ifPossible(() => mkdirSync(folder, { recursive: true }));
     const lock = `${file}.lock`;
     const isLocked = turns !== undefined && acquire(lock, turns);
@@ -110,7 +112,14 @@ function removeOldest(folder: string): void {
   const paths = readdirSync(folder)
     .filter((name) => /^[\da-f]{64}/.test(name))
     .map((name) => join(folder, name));
-  if (paths.length <= maxEntries) return;
-  const dated = paths.map((path) => ({ path, ms: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }));
-  for (const { path } of dated.sort((a, b) => b.ms - a.ms).slice(maxEntries / 2)) rmSync(path, { force: true });
+  const entries = paths.map((path) => {
+    const { mtimeMs = 0, size = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
+    return { path, mtimeMs, size };
+  });
+  if (entries.length <= maxEntries && entries.reduce((sum, { size }) => sum + size, 0) <= maxBytes) return;
+  let bytes = 0;
+  for (const [i, { path, size }] of entries.sort((a, b) => b.mtimeMs - a.mtimeMs).entries()) {
+    bytes += size;
+    if (i >= maxEntries / 2 || bytes > maxBytes / 2) rmSync(path, { force: true });
+  }
 }

@@ -1,0 +1,33 @@
+/**
+ * The record from which a search continues in a later command. A search is a function of the executions that it receives, so replaying
+ * them restores its state. A running app cannot be saved, so executions are recorded in stages, each of which begins with a start of the app.
+ */
+
+import type { Capabilities } from "../../check/checkers/instruments.ts";
+import type { Job } from "./runner.ts";
+import type { Execution } from "./sequence.ts";
+
+/** Plain data. `cost` is the runner's total: after each execution, and at the end of the stage. */
+export interface Stage {
+  readonly executions: readonly { readonly job: string; readonly execution: Execution; readonly cost: number }[];
+  readonly cost: number;
+  readonly can: Capabilities;
+  /** The operations that got 429 right after a start. */
+  readonly limited: readonly string[];
+}
+
+/** The time limit was reached before an execution. */
+export class OutOfTimeError extends Error {}
+
+/** The search has requested another execution than the one that was recorded. */
+export class StageMismatchError extends Error {}
+
+export const keyOfJob = (job: Job): string => (typeof job === "function" ? "" : JSON.stringify(job));
+
+/** After this much work the app is restarted to end a stage, with or without a time limit. Those starts add at most a tenth. */
+export const stageCostOf = (startCost: number): number => Math.max(300, 10 * startCost);
+
+/** The others are compared with an earlier execution of the same process. */
+export function mayBeginStage({ options }: Exclude<Job, () => Execution>): boolean {
+  return options.repeatsSetUp === undefined && options.variation === undefined && options.random === undefined;
+}

@@ -1,0 +1,73 @@
+/** Ends a search at the time limit with what it has so far. The runner stops between two executions, so no phase needs to check the clock. */
+
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import type { Coverage } from "../../check/coverage.ts";
+import { notTested } from "../../text/notes.ts";
+import type { Experiment } from "../runner/runner.ts";
+import { ScriptedRunner } from "../runner/scripted-runner.ts";
+import { OutOfTimeError, StageMismatchError } from "../runner/stages.ts";
+
+interface Reported {
+  readonly coverage: Coverage;
+  readonly notes: readonly string[];
+}
+
+export class TimedSearch<Result extends Reported> {
+  private readonly reruns: Reruns;
+  private remaining = "";
+  private resultSoFar: (() => Result) | undefined;
+  private hasSavedStages = false;
+
+  constructor(reruns: Reruns) {
+    this.reruns = reruns;
+  }
+
+  /** Sets what is reported if the time runs out from now on. `remaining`: what is then not tested, as in "the remaining faults". */
+  ifCutShort(remaining: string, resultSoFar: () => Result): void {
+    this.remaining = remaining;
+    this.resultSoFar = resultSoFar;
+  }
+
+  /** Runs one part of the search, or takes its result or its first stages from the cache. `key` identifies the part there. */
+  part(key: string, rewinds: boolean, experiment: (runner: ScriptedRunner) => Experiment<Result>): Result {
+    const run = (usesCache: boolean): Result => {
+      const runner = new ScriptedRunner(this.reruns, rewinds);
+      return runner.run(experiment(runner), (index, execute) => {
+        if (!usesCache) return execute();
+        return this.reruns.keepStage(`${key}, stage ${index}`, () => {
+          const stage = execute();
+          this.hasSavedStages = true;
+          return stage;
+        });
+      });
+    };
+    return this.reruns.keepOnDisk(key, () => {
+      try {
+        return run(true);
+      } catch (error) {
+        if (!(error instanceof StageMismatchError)) throw error;
+        return run(false);
+      }
+    });
+  }
+
+  /** The result of `search`, which calls `part`, or what it had when the time ran out. */
+  resultOf(search: () => Result): Result {
+    try {
+      return search();
+    } catch (error) {
+      if (!(error instanceof OutOfTimeError) || this.resultSoFar === undefined) throw error;
+      const result = this.resultSoFar();
+      const advice = !this.reruns.hasDiskCache()
+        ? "allow more time, since the search of this scenario is not cached"
+        : this.hasSavedStages
+          ? "run the command again to continue the search"
+          : "allow more time, since this was too short to save any progress";
+      return {
+        ...result,
+        coverage: { ...result.coverage, cutShort: true },
+        notes: [notTested(`${this.remaining}, because --time ended the search; ${advice}`), ...result.notes],
+      };
+    }
+  }
+}
