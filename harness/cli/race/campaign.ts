@@ -5,6 +5,7 @@ import { codeOf } from "../../campaign/verdict.ts";
 import { describeCoverage } from "../../check/coverage.ts";
 import { nameOf } from "../../races/call.ts";
 import type { SuiteFinding, SuiteResult } from "../../races/suite/result.ts";
+import { type ReportedRun, reportedFailures } from "../../report/reported-run.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import { MetricsTotals } from "../../run/metrics/metrics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -125,4 +126,15 @@ export function campaignOf(invocation: Invocation, result: SuiteResult, wallMs: 
     digest: digestOf(failures.map(({ foundDigest }) => foundDigest)),
     timing: { wallMs: Math.round(wallMs), workers: 1 },
   };
+}
+
+export interface ReportedFinding {
+  readonly finding: SuiteFinding;
+  readonly reported: ReportedRun;
+}
+
+/** Each failing finding with its report. `campaign`: what `campaignOf` has returned for this result. */
+export function reportedFindings(invocation: Invocation, result: SuiteResult, campaign: Campaign): ReportedFinding[] {
+  const reports = reportedFailures([campaign]);
+  return failingFindings(invocation, result).map((finding, i) => ({ finding, reported: reports.get(campaign.failures[i]!)! }));
 }

@@ -1,22 +1,24 @@
 /** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
 
 import type { Failure } from "../../campaign/campaign.ts";
+import { causeOf, groupByCause } from "../../races/suite/causes.ts";
 import type { SuiteResult } from "../../races/suite/result.ts";
 import { headlineFor } from "../../report/cause/index.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import { missingLines } from "../../report/missing.ts";
-import { type ReportedRun, replayOf } from "../../report/reported-run.ts";
+import { replayOf } from "../../report/reported-run.ts";
 import type { Setting, Style } from "../../report/reporter.ts";
 import { inFolder } from "../../report/words/names.ts";
 import { count, visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
+import type { ReportedFinding } from "./campaign.ts";
 import { coverageSentence, type Summary } from "./summary.ts";
 
 export interface RaceReport {
   readonly result: SuiteResult;
   readonly summary: Summary;
   /** The findings that fail the command, and those that the baseline lists. */
-  readonly failing: readonly ReportedRun[];
+  readonly failing: readonly ReportedFinding[];
   readonly known: readonly Failure[];
   /** The file with the output of the tests. */
   readonly log: string;
@@ -27,7 +29,9 @@ export interface RaceReport {
 const maxItems = 10;
 const indent = "    ";
 
-function findingLines(reported: ReportedRun, setting: Setting): string[] {
+/** Findings with one cause share the story of the first. */
+function findingLines([first, ...others]: readonly ReportedFinding[], setting: Setting): string[] {
+  const { finding, reported } = first!;
   const { paint, out, width = usualWidth } = setting;
   const { violation, fromTest } = reported.failure!;
   const inner = width - indent.length;
@@ -38,13 +42,15 @@ function findingLines(reported: ReportedRun, setting: Setting): string[] {
     `test      ${visible(fromTest!.test)}`,
     `replay    ${paint("cyan", replayOf(reported, out))}`,
     `report    ${inFolder(out, reported.folder, "report.html")}`,
+    ...(others.length === 0 ? [] : ["", `the same write (${visible(causeOf(finding)!)}) also causes a race in:`]),
+    ...others.map((other) => `  ${visible(other.reported.failure!.fromTest!.routes)}: ${replayOf(other.reported, out)}`),
   ];
   const title = paint("red", `\u2717 ${visible(fromTest!.routes)}: ${visible(violation.check)} is violated`);
   return [title, "", ...lines.map((line) => line && indent + line), ""];
 }
 
-function verdictOf({ result: { isInterrupted, problem }, failing, known }: RaceReport): readonly [Style, string] {
-  if (failing.length > 0) return ["red", `\u2717 ${count(failing.length, "race")} found${isInterrupted ? "; interrupted" : ""}`];
+function verdictOf({ result: { isInterrupted, problem }, known }: RaceReport, races: number): readonly [Style, string] {
+  if (races > 0) return ["red", `\u2717 ${count(races, "race")} found${isInterrupted ? "; interrupted" : ""}`];
   if (isInterrupted) return ["yellow", "! interrupted"];
   if (problem !== undefined) return ["yellow", problem.kind === "set-up" ? "? the tests could not be run" : "? inconclusive"];
   return ["green", `\u2713 no ${known.length > 0 ? "new" : "failing"} race found`];
@@ -59,7 +65,8 @@ export function consoleText(report: RaceReport, setting: Setting): string {
     const left = items.length - shown.length;
     return [...shown.flatMap((item) => wrap(item, head)), ...(left > 0 ? [`  and ${left} more: --verbose lists them`] : [])];
   };
-  const [style, verdict] = verdictOf(report);
+  const groups = groupByCause(failing, ({ finding }) => finding);
+  const [style, verdict] = verdictOf(report, groups.length);
   const sections = [
     summary.warnings.flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
     [
@@ -83,7 +90,7 @@ export function consoleText(report: RaceReport, setting: Setting): string {
   ];
   return [
     "",
-    ...failing.flatMap((reported) => findingLines(reported, setting)),
+    ...groups.flatMap((group) => findingLines(group, setting)),
     ...sections.filter((lines) => lines.length > 0).flatMap((lines) => [...lines, ""]),
   ].join("\n");
 }

@@ -126,6 +126,19 @@ afterEach(() => {
 });
 
 describe("race", () => {
+  it("tells one story for routes that fail at the same write, and one each for different writes", async () => {
+    const shared = await race({ findings: [findingOf(pay), findingOf(refund)] });
+    expect(shared.out).toContain(
+      `(INSERT payments at orders.py:3) also causes a race in:\n      ${refund}: npx seedquake replay`,
+    );
+    expect(shared.out).toContain("1 race found");
+    expect(JSON.parse(read("reports/summary.json")).campaigns[0].failures).toHaveLength(2);
+    for (const site of ["refunds.py:3", undefined]) {
+      const statements = findingOf(refund).statements.map((one) => ({ ...one, site }));
+      expect((await race({ findings: [findingOf(pay), findingOf(refund, { statements })] })).out).toContain("2 races found");
+    }
+  });
+
   it("shows a finding with its test, both requests, the rows and the remedy", async () => {
     const { status, out, err } = await race({ findings: [findingOf(pay)] });
     expect([status, err]).toEqual([1, "what this means: seedquake explain as-if-serial\n"]);

@@ -6,7 +6,7 @@ import { InvalidArgumentError, Option } from "commander";
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { SuiteResult } from "../../races/suite/result.ts";
 import type { BaselineEntry } from "../../report/baseline.ts";
-import { inFolder, noPaint, type Reporter, reportedFailures, type Setting } from "../../report/index.ts";
+import { inFolder, noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
 import { didYouMean } from "../../text/suggest.ts";
@@ -17,7 +17,7 @@ import { summarize } from "../run/ci.ts";
 import { destinations, reporterDoc } from "../run/destinations.ts";
 import { complain, out, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { campaignName, campaignOf, commandLineOf, fileNameOf } from "./campaign.ts";
+import { campaignName, campaignOf, commandLineOf, fileNameOf, reportedFindings } from "./campaign.ts";
 import { consoleText } from "./console.ts";
 import { hostProblem, type Invocation, type LesserSeverity, lesserSeverities, variableProblem } from "./flags.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
@@ -152,7 +152,7 @@ async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   const setting = { ...common, ...baselineOf(gate, campaign, result) };
   writeReports(flags.out, suite, setting);
 
-  const failing = [...reportedFailures([campaign]).values()].filter(({ failure }) => !isKnown(failure!));
+  const failing = reportedFindings(invocation, result, campaign).filter(({ reported }) => !isKnown(reported.failure!));
   const report = {
     result,
     summary: summaryOf(invocation, result),
@@ -175,6 +175,6 @@ async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   if (flags.updateBaseline === true && !isComplete) complain("the baseline was not updated, because the run was incomplete");
   return exitStatusOf(
     result,
-    failing.map(({ failure }) => failure!),
+    failing.map(({ reported }) => reported.failure!),
   );
 }

@@ -1,11 +1,11 @@
 /** seedquake replay for a race file: runs only the tests that are involved, and tries the race again. */
 
-import { inFolder, reportedFailures } from "../../report/index.ts";
+import { inFolder } from "../../report/index.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import { out, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { campaignOf, commandLineOf } from "./campaign.ts";
+import { campaignOf, commandLineOf, reportedFindings } from "./campaign.ts";
 import { consoleText } from "./console.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
 import { readRaceFile, saveRace } from "./race-file.ts";
@@ -36,11 +36,11 @@ export async function replayRace(file: string, flags: { readonly out: string; re
   const result = { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } };
   const campaign = campaignOf(invocation, result, wallMs);
   // Folders of their own keep the reports of `race` as they are.
-  const failing = [...reportedFailures([campaign]).values()].map(({ links: _, ...one }) => ({
-    ...one,
-    folder: `${one.folder}.replay`,
+  const failing = reportedFindings(invocation, result, campaign).map(({ finding, reported: { links: _, ...one } }) => ({
+    finding,
+    reported: { ...one, folder: `${one.folder}.replay` },
   }));
-  for (const reported of failing) writeRun(folder, reported, setting);
+  for (const { reported } of failing) writeRun(folder, reported, setting);
   write(consoleText({ result, summary: summaryOf(invocation, result), failing, known: [], log, wallMs }, setting));
   const [found] = failingFindings(invocation, result);
   if (save !== undefined) out(found ? saveRace(save, { ...invocation, race: found.race }) : "nothing was saved");

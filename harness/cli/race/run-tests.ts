@@ -1,6 +1,7 @@
 /** Runs the tests for `race` and for `replay`: chooses the isolation, shows the progress, and keeps the tests' output in a log. */
 
 import { appendFileSync, readFileSync } from "node:fs";
+import { causeOf } from "../../races/suite/causes.ts";
 import { raceTests, SandboxError } from "../../races/suite/race-tests.ts";
 import type { SuiteListener, SuiteOptions, SuiteResult } from "../../races/suite/result.ts";
 import { writePage } from "../../report/write.ts";
@@ -54,6 +55,7 @@ export async function runTests(
   const [status, abort, beganMs] = [new Status(), new AbortController(), performance.now()];
   let latest = "waiting for the first test";
   let hasLog = true;
+  const announced = new Set<unknown>();
   const listener: SuiteListener = {
     output(text) {
       try {
@@ -68,7 +70,9 @@ export async function runTests(
       status.show("", raced, Math.max(1, routes), undefined, () => latest);
     },
     finding(finding) {
-      if (search.isReplay || !fails(invocation, finding)) return;
+      const cause = causeOf(finding) ?? finding;
+      if (search.isReplay || !fails(invocation, finding) || announced.has(cause)) return;
+      announced.add(cause);
       status.clear();
       complain(`found: ${cut(visible(finding.violation.sentence), maxSentenceLength)}`);
     },

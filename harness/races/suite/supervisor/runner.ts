@@ -14,6 +14,7 @@ import type { TimedStatement } from "../result.ts";
 import { apiResponseOf, requestOfCall } from "../search/captured.ts";
 import type { Agent, MessageOf } from "./agents.ts";
 import type { Databases, States } from "./databases.ts";
+import { SerialExecutions } from "./serial-executions.ts";
 import { monotonicMs, type Traffic } from "./traffic.ts";
 
 /** A test that waits for the response to its request. */
@@ -75,11 +76,16 @@ export class TestRunner implements AppRunner {
 
   /** @throws `stopped` if `mustStop` ends the experiment */
   async run<Result>(experiment: Experiment<Result>): Promise<Result> {
+    const serial = new SerialExecutions();
     let next = experiment.next();
     while (next.done !== true) {
       if (this.mustStop()) throw stopped;
       const job = next.value;
-      next = experiment.next(typeof job === "function" ? job() : await this.execute(job.sequence, job.options));
+      next = experiment.next(
+        typeof job === "function"
+          ? job()
+          : await serial.get(job.sequence, job.options, () => this.execute(job.sequence, job.options)),
+      );
     }
     return next.value;
   }
@@ -199,7 +205,7 @@ export class TestRunner implements AppRunner {
         atUs: Math.round(1_000 * (atMs - beganMs)),
         database: node.replace(/^copy /, "").split(" ")[0]!,
         statement: { ...statement, operation: request.planned.id },
-        site: request.result?.sites.findLast(([sentMs]) => sentMs <= atMs)?.[1],
+        site: request.result?.sites.findLast(([sentMs]) => sentMs <= atMs)?.[1] || undefined,
       };
     });
   }

@@ -3,7 +3,7 @@
 import { DatabaseGate } from "../../../worlds/live/gate/gate.ts";
 import type { GateNews, Quiet, StatementNews } from "../../../worlds/live/gate/messages.ts";
 import { RequestTracker } from "../../../worlds/live/gate/tracker.ts";
-import { cpuMsOf, familyOf, isRunnable } from "../../../worlds/live/supervisor/family.ts";
+import { cpuMsOf, familyOf, watchThreads } from "../../../worlds/live/supervisor/family.ts";
 
 /** An app that is never quiet is given this long. */
 const maxSettleMs = 2_000;
@@ -31,7 +31,7 @@ export class Traffic {
       timings: { pausesMs: {}, lagsMs: {} },
       tell: (event) => this.handle(event),
       processes: {
-        isRunnable: () => this.pid !== undefined && familyOf(this.pid).some((pid) => isRunnable(pid)),
+        isRunnable: watchThreads(() => (this.pid === undefined ? [] : familyOf(this.pid))),
         cpuMs: () => (this.pid === undefined ? 0 : cpuMsOf(this.pid)),
       },
       reportsAll: true,

@@ -20,9 +20,22 @@ export function familyOf(pid: number): number[] {
   return [pid, ...children.flatMap((child) => familyOf(Number(child)))];
 }
 
-/** Whether one of these threads of the process is running, is ready to run, or waits for the disk. Default: all of its threads. */
-export function isRunnable(pid: number, threads: readonly (string | number)[] = list(`/proc/${pid}/task`)): boolean {
-  return threads.some((thread) => /\) [RD] [^)]*$/.test(text(`/proc/${pid}/task/${thread}/stat`)));
+/** Whether the thread is running, is ready to run, or waits for the disk. */
+export function isRunnable(pid: number, thread: string | number): boolean {
+  return /\) [RD] [^)]*$/.test(text(`/proc/${pid}/task/${thread}/stat`));
+}
+
+/** Returns a function that tells whether any thread of these processes is runnable. It is polled, so it first tries the one that last was. */
+export function watchThreads(pidsOf: () => readonly number[]): () => boolean {
+  let last: readonly [pid: number, thread: string] | undefined;
+  return () => {
+    if (last !== undefined && isRunnable(...last)) return true;
+    return pidsOf().some((pid) => {
+      const thread = list(`/proc/${pid}/task`).find((one) => isRunnable(pid, one));
+      last = thread === undefined ? undefined : [pid, thread];
+      return thread !== undefined;
+    });
+  };
 }
 
 /** The CPU time of the process and of its children that have ended, in ms. */

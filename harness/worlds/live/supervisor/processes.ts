@@ -1,7 +1,7 @@
 /** Detects whether the processes of an app and its clients are busy, and how much work they have done. */
 
 import type { Child } from "./child.ts";
-import { cpuMsOf, familyOf, isRunnable } from "./family.ts";
+import { cpuMsOf, familyOf, isRunnable, watchThreads } from "./family.ts";
 
 /** Finding the descendants of a process costs more than looking at them, so they are remembered for this long. */
 const maxAgeMs = 50;
@@ -12,6 +12,7 @@ export class Processes {
   private readonly programs: () => readonly Child[];
   private readonly clients: () => readonly Child[];
   private family = { pids: [] as number[], foundAtMs: Number.NEGATIVE_INFINITY };
+  private readonly isProgramRunnable = watchThreads(() => this.programPids());
 
   constructor(programs: () => readonly Child[], clients: () => readonly Child[]) {
     this.programs = programs;
@@ -25,7 +26,7 @@ export class Processes {
 
   isRunnable(): boolean {
     // A client does all its work in its main thread.
-    return this.programPids().some((pid) => isRunnable(pid)) || pidsOf(this.clients()).some((pid) => isRunnable(pid, [pid]));
+    return this.isProgramRunnable() || pidsOf(this.clients()).some((pid) => isRunnable(pid, pid));
   }
 
   private programPids(): readonly number[] {

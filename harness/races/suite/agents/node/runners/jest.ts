@@ -2,6 +2,7 @@
 
 import { useSandbox } from "../fake-timers.ts";
 import { onRequire, wrap } from "../hooks.ts";
+import { followJasmine } from "./jasmine.ts";
 import { fileLoading, isFileSelected, isSelected, reportFile, testBegan, testEnded, testOf } from "./tests.ts";
 
 interface Block {
@@ -25,6 +26,7 @@ interface Environment {
 type Class = { readonly prototype?: object } | undefined;
 
 const patched = new WeakSet<object>();
+let usesJasmine = false;
 
 /** The root block has no name of the user's. */
 const titlesOf = ({ name, parent }: Block): string[] => (parent === undefined ? [] : [...titlesOf(parent), name]);
@@ -35,6 +37,7 @@ function follow(environment: Environment): void {
   let path: string | undefined;
   fileLoading();
   useSandbox(environment.global);
+  if (usesJasmine) followJasmine(environment.global);
   environment.handleTestEvent = (event, state) => {
     const { name, test } = event;
     if (name === "setup") globals = event.runtimeGlobals;
@@ -59,6 +62,9 @@ function newPrototypeWith(method: string, exports: unknown): object | undefined 
 }
 
 export function followJest(): void {
+  onRequire(/jest-jasmine2/, () => {
+    usesJasmine = true;
+  });
   onRequire(/jest-environment-/, (exports) => {
     const prototype = newPrototypeWith("getVmContext", exports);
     if (prototype === undefined) return;

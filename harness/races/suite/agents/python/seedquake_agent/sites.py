@@ -45,10 +45,19 @@ def _profile(frame, event, argument):
     if name not in _senders:
         return
     sites = sent.current().sites
+    site = _site_of(frame)
+    if len(sites) < _max_sites and (not sites or sites[-1][1] != site):
+        sites.append((1000 * _now(), site))
+
+
+def _site_of(frame):
+    """Empty if only library code has led to the statement, as in a generic view."""
     for caller in _frames(frame):
-        file = _project_file(caller.f_code.co_filename)
+        path = caller.f_code.co_filename
+        # Beyond this frame are only middlewares that have passed the request on.
+        if "/django/core/handlers/" in path:
+            break
+        file = _project_file(path)
         if file is not None:
-            site = f"{file}:{caller.f_lineno}"
-            if len(sites) < _max_sites and (not sites or sites[-1][1] != site):
-                sites.append((1000 * _now(), site))
-            return
+            return f"{file}:{caller.f_lineno}"
+    return ""
