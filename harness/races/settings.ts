@@ -80,6 +80,10 @@ export const settingsSchema = z.strictObject({
     "operations that are not meant to be atomic: they overlap nothing, and what follows an interrupted one is not judged",
     "POST /imports",
   ),
+  webhooks: operations(
+    "operations that a provider may call twice, late or out of order; the final state must be that of one delivery each, in order",
+    "POST /webhooks/*",
+  ),
   ignore: fields(
     "fields of responses, columns and tables that are not compared, by their name or the end of their path",
     "stats.score",

@@ -46,16 +46,17 @@ export function rerunsOf(
   const reruns: Reruns = {
     settings: scenario.workload.settings,
     clients: scenario.clients,
+    servers: scenario.servers.filter(({ spare }) => spare !== true),
     operations: plan.operations,
     firstFaultUs: ({ firstEffectsUs }) =>
       Math.min(
         ...plan.faults.flatMap(({ id, fault }) => (faults.get(fault)?.ordinary === true ? [] : (firstEffectsUs?.get(id) ?? []))),
       ),
     isDrawn: scenario.explicit === undefined && planted === undefined,
-    calm(script, { seed, trace = false }) {
+    calm(script, { seed, trace = false, operations = [] }) {
       const { from: _, fewest: __, ...own } = scenario;
       const calm: Scenario = { ...own, weather: conditions, explicit: { seed, plan: noPlan } };
-      const options = { plan: noPlan, script, mutation: planted, trace, sites: false, states: false };
+      const options = { plan: { ...noPlan, operations }, script, mutation: planted, trace, sites: false, states: false };
       return record({ ...prepared, scenario: calm, invariants: [] }, seed, options);
     },
     again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),

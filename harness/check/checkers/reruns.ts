@@ -64,14 +64,18 @@ export interface Reruns {
   /** The settings of the scenario's workload. */
   readonly settings: unknown;
   readonly clients: readonly NodeId[];
+  readonly servers?: readonly { readonly id: NodeId; readonly role: string }[];
   /** The operations of the plan that is judged; none while plans are drawn. */
   readonly operations: readonly PlannedOperation[];
   /** Whether the plan is as the workload drew it, and not from a file or from shrinking. */
   readonly isDrawn: boolean;
   /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
   firstFaultUs(recording: Recording): number;
-  /** Runs a script on the same cluster without faults, on a network with constant delays. */
-  calm(script: Script, options: { readonly seed: number; readonly trace?: boolean }): Recording;
+  /** Runs a script on the same cluster without faults, on a network with constant delays. Nodes that `operations` start wait for the script. */
+  calm(
+    script: Script,
+    options: { readonly seed: number; readonly trace?: boolean; readonly operations?: readonly PlannedOperation[] },
+  ): Recording;
   /** Runs a script with the faults, the network and the seed of the run that is judged. */
   again(script: Script): Recording;
   /** What `compute` returns, kept for this cluster and these settings. It may depend on `key` and on calm runs only. */

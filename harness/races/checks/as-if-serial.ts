@@ -7,6 +7,7 @@ import type { Checker, Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { GeneratedValues } from "../compare/generated-values.ts";
+import { judgeHazard } from "../hazards/replay.ts";
 import { scriptOf } from "../runner/script.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { executionOf, isScheduled } from "../runner/sequence.ts";
@@ -40,6 +41,8 @@ export const asIfSerial: Checker = {
         notes,
       };
     }
+    const hazard = judgeHazard(recording, reruns);
+    if (hazard !== undefined) return { ...about, ...hazard, notes: [...about.notes, ...(hazard.notes ?? [])] };
     // Other checkers report unfinished runs.
     if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
     const key = JSON.stringify(["verdict", recording.digest, reruns.operations, reruns.isDrawn]);

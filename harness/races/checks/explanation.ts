@@ -2,8 +2,10 @@
 
 import { countOf } from "../../text/count.ts";
 import { cut, formatData } from "../../text/data.ts";
+import { warning } from "../../text/notes.ts";
 import { type Call, describeCall, isRecord, isSuccess, nameOf } from "../call.ts";
 import { type Difference, placeOf } from "../compare/generated-values.ts";
+import { awaitsRetry } from "./match.ts";
 import { hasFault, type Observed, type ObservedRequest, overlaps } from "./observed.ts";
 import { type Pattern, patternOf, remedies, remedyForRedis } from "./patterns.ts";
 import type { Attempt } from "./serial-checker.ts";
@@ -63,7 +65,7 @@ function describeOverlap(group: readonly ObservedRequest[]): string {
 }
 
 /** The row as it was found and as it should be. */
-function rowLines({ execution }: Observed, difference: Difference): string[] {
+function rowLines({ execution }: Pick<Observed, "execution">, difference: Difference): string[] {
   const { source, field } = difference;
   if (difference.store === undefined) return [];
   if (difference.kind === "length" && field === "")
@@ -77,6 +79,29 @@ function rowLines({ execution }: Observed, difference: Difference): string[] {
   // It refers to a row that differs, which has a line of its own.
   if (difference.found === difference.expected) return [];
   return [`${source}${row}: ${valueText(difference, "found")}, expected ${valueText(difference, "expected", false)}`];
+}
+
+/** "the table a has 2 rows". */
+function describeFound(difference: Difference): string {
+  const { source, store = "read" } = difference;
+  const subject = { sql: `the table ${source} has`, command: `${source} has`, call: `${source} got`, read: `${source} gives` }[
+    store
+  ];
+  return `${subject} ${valueText(difference, "found")}`;
+}
+
+/** The first difference as two clauses, "the table a has 2 rows" and "it has 1 row", and the rows of all. */
+export function describeDifference(
+  execution: Observed["execution"],
+  differences: readonly Difference[],
+): { readonly found: string; readonly instead: string; readonly rows: readonly string[] } {
+  const first = differences[0]!;
+  const verb = first.store === undefined ? "gives" : first.store === "call" ? "gets" : "has";
+  return {
+    found: describeFound(first),
+    instead: `it ${verb} ${valueText(first, "expected", false)}`,
+    rows: differences.flatMap((one) => rowLines({ execution }, one)).slice(0, maxRows),
+  };
 }
 
 /** The requests that are to blame: a group that overlapped, or else one that a fault met. Among several, those that touched what differs. */
@@ -133,8 +158,7 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
     const request = requestOf(one);
     if (request !== undefined)
       return `${describeRequest(request)} ${one.kind === "status" ? "gets" : "gives"} ${valueText(one, "found")}`;
-    const subject = { sql: `the table ${one.source} has`, command: `${one.source} has`, call: `${one.source} got` }[one.store!];
-    return `${subject} ${valueText(one, "found")}`;
+    return describeFound(one);
   };
   const values = attempts.flatMap((attempt) =>
     attempt.differences
@@ -208,10 +232,15 @@ export function describeUnsteady(difference: Difference): string {
 }
 
 /** The warning about a difference that a correct app may have too. */
-export function describeTolerated(observed: Observed, { source, store, kind, found, expected }: Difference): string {
+export function describeTolerated(observed: Observed, difference: Difference): string {
+  const { source, store, kind, found, expected } = difference;
   if (store !== "call") return `a request that was refused because of a conflict left data in ${source}; that is not judged`;
   const how = kind !== "length" ? "had other contents" : found > expected ? "was made more often" : "was made less often";
   if (!hasFault(observed))
     return `the call ${source} ${how} than in any serial ordering, apparently as part of a compensation; that is not judged`;
-  return `after a fault, the call ${source} ${how} than without it; write side-effects: exactly-once to make that a violation`;
+  if (awaitsRetry(observed, difference))
+    return `an interrupted request had already made the call ${source}, with an idempotency key; the client must retry to complete it`;
+  return warning(
+    `after a fault, the call ${source} ${how} than without it; write side-effects: exactly-once to make that a violation`,
+  );
 }

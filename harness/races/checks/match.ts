@@ -1,12 +1,13 @@
 /** Whether a serial execution explains the observed one: the outcomes of its writes, its final responses, and what it left behind. */
 
 import type { Activity } from "../../check/checkers/instruments.ts";
-import { type ApiResponse, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
+import { type ApiResponse, isRecord, isRepetition, isSuccess, outcomeClassOf } from "../call.ts";
 import type { Comparer } from "../compare/comparer.ts";
 import type { Difference } from "../compare/generated-values.ts";
 import { scalarsOf } from "../compare/values.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
+import { isEnabled } from "../test-kinds.ts";
 import { hasFault, isRequest, type Observed, type ObservedRequest, overlaps, type Step } from "./observed.ts";
 
 export interface Mismatch {
@@ -87,6 +88,19 @@ function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: Obs
   );
 }
 
+/** Whether the difference is at most one extra call for each request that a fault interrupted, and all such calls have idempotency keys. */
+export function awaitsRetry(observed: Observed, difference: Difference): boolean {
+  const table = observed.execution.state?.tables[difference.source];
+  if (!hasFault(observed) || table === undefined || difference.kind !== "length" || difference.field !== "") return false;
+  const extra = difference.found - difference.expected;
+  const interrupted = observed.requests.filter(({ category }) => category === "lost");
+  // A request that was retried has had its chance.
+  const open = interrupted.filter(
+    (one) => !observed.requests.some((other) => isSuccess(other.response) && isRepetition(one.call, other.call)),
+  );
+  return extra > 0 && extra <= open.length && table.idempotencyKeys?.length === table.rows.length;
+}
+
 /** The exceptions from "what is left behind must be the same". None applies to a response. */
 function toleranceOf(
   observed: Observed,
@@ -111,6 +125,8 @@ function toleranceOf(
     if (one.store === "call")
       return (
         (hasFault(observed) && settings["side-effects"] !== "exactly-once") ||
+        // The test of retries checks that the key stays the same.
+        (isEnabled(settings, "retries") && awaitsRetry(observed, one)) ||
         (isCompensated && differences.filter(({ store }) => store === "call").length > 1)
       );
     return writtenByRefused.has(one.source) && (one.store === "command" || isAddedRow(one));

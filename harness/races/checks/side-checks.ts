@@ -24,7 +24,9 @@ import type { Settings } from "../settings.ts";
 import { asIfSerial, observedIn } from "./as-if-serial.ts";
 import { type ObservedRequest, overlaps, serialSequence } from "./observed.ts";
 
-type Found = { readonly sentence: string; readonly operations: readonly RecordedOperation[] } | undefined;
+type Found =
+  | { readonly sentence: string; readonly operations: readonly RecordedOperation[]; readonly remedy?: string }
+  | undefined;
 
 /** The last of the operations that `find` returns is the one whose response is wrong. */
 export function sideCheck(
@@ -42,7 +44,14 @@ export function sideCheck(
     const core = found.operations.map((operation) => recording.history.indexOf(operation));
     return {
       verdict: "invalid",
-      violation: { family: "checker", check: name, sentence: found.sentence, code: input.f, atUs: returnedAtUs },
+      violation: {
+        family: "checker",
+        check: name,
+        sentence: found.sentence,
+        code: input.f,
+        atUs: returnedAtUs,
+        ...(found.remedy !== undefined && { data: { remedy: found.remedy } }),
+      },
       evidence: () => ({ core, culprit: core.at(-1)! }),
     };
   };
@@ -80,6 +89,12 @@ export const noServerErrors = sideCheck(
     const partner = beside.reduce((best, one) => (likeness(one) > likeness(best) ? one : best));
     const name =
       describeRequest(partner.operation) === describeRequest(failed) ? "the same request" : describeRequest(partner.operation);
+    if (execution.activities.get(observedRequest!.id)?.steps.some(({ error }) => /\bdeadlock\b/i.test(error ?? "")) === true)
+      return {
+        sentence: `${what} while ${name} was in progress, because the two deadlocked`,
+        operations: [partner.operation, failed],
+        remedy: "lock rows in the same order in every transaction, for example by id, or retry the transaction after a deadlock",
+      };
     const how = failsAfter([partner])
       ? `after ${name}, also when they are sent one at a time`
       : `while ${name} was in progress, although there was no fault`;

@@ -15,7 +15,7 @@ import { type Limit, limitOf } from "./limits.ts";
 import { findLogin, isLogin } from "./login.ts";
 import { knowledgeOf } from "./producers.ts";
 import { type Takes, templatesOf, withAuthorization } from "./recorded.ts";
-import { activityOf, describeFailure, type Trial, Trials } from "./trials.ts";
+import { activityOf, describeFailure, hasEffect, type Trial, Trials } from "./trials.ts";
 
 /** A template that has succeeded. */
 export interface WorkingRequest {
@@ -34,6 +34,8 @@ export interface Discovery {
   readonly authentication: ReadonlySet<string>;
   /** The trials of operations that only ever met with a 5xx or a crash. */
   readonly broken: readonly Trial[];
+  /** The templates of operations that never succeeded, and still stored something. */
+  readonly refused: readonly RequestTemplate[];
   readonly trials: Trials;
   readonly notes: readonly string[];
 }
@@ -65,7 +67,8 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     { isTrial: true },
   );
   // The run of each seed says why an app does not start.
-  if (listed.stop !== undefined) return { known: [], unreached: new Map(), skipped, authentication, broken: [], trials, notes };
+  if (listed.stop !== undefined)
+    return { known: [], unreached: new Map(), skipped, authentication, broken: [], refused: [], trials, notes };
   const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
     readonly flows: readonly string[];
     readonly hasLogin: boolean;
@@ -176,6 +179,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     skipped,
     authentication,
     broken: tried.filter(({ response, execution }) => isServerError(response) || execution.stop?.isCrash === true),
+    refused: tried.filter((trial) => hasEffect(activityOf(trial))).map(({ added }) => added.template),
     trials,
     notes,
   };

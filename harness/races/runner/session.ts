@@ -6,7 +6,7 @@ import type { PlannedOperation, RunDriver } from "../../check/checkers/reruns.ts
 import type { NodeId } from "../../protocol.ts";
 import { type ApiResponse, type Call, filledIn, isSuccess } from "../call.ts";
 import { storeCookies } from "../cookies.ts";
-import { type Command, withCookies } from "../http.ts";
+import { type Command, startedNodeOf, withCookies } from "../http.ts";
 import type { Settings } from "../settings.ts";
 
 export interface PlannedRequest {
@@ -99,7 +99,9 @@ export class Session {
       },
     );
     const sendable = operations.filter((operation) => operation !== undefined);
-    const held = preemptions?.filter((_, i) => operations[i] !== undefined);
+    // Nodes that are held nowhere start in lockstep, and not one after the other.
+    const isLockstep = preemptions?.flat().length === 0 && all.every(({ call }) => startedNodeOf(call) !== undefined);
+    const held = isLockstep ? undefined : preemptions?.filter((_, i) => operations[i] !== undefined);
     const ended = [...(held === undefined ? this.driver.perform(sendable) : this.driver.interleave(sendable, held))];
     this.history.push(...ended.filter((operation) => operation !== undefined));
     return all.map((planned, i) => {

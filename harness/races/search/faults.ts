@@ -3,8 +3,10 @@
 import type { Preemption, Step } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { idempotencyKeyOf } from "../call.ts";
+import { faultsAtCalls, searchRetries } from "../hazards/client-retries.ts";
 import type { AppRunner, Experiment } from "../runner/runner.ts";
 import { callOf, preemptionsOf } from "../runner/sequence.ts";
+import { isEnabled } from "../test-kinds.ts";
 import type { RacePlan } from "./candidates.ts";
 import type { Findings } from "./findings.ts";
 
@@ -50,6 +52,9 @@ export function* searchFaults(
     checker: findings.newChecker(),
   }));
   let tried = 0;
+  for (const { plan, steps } of isEnabled(runner.settings, "retries") ? singles : [])
+    if (steps.some(({ from }) => reruns.hasFault("kill", [from])))
+      yield* searchRetries(runner, findings, plan, faultsAtCalls(steps, "kill"));
   for (
     open = open.filter(({ points }) => points.length > 0);
     open.length > 0;

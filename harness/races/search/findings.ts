@@ -93,7 +93,9 @@ export class Findings {
   /** Repeats a failed attempt from a fresh start, and keeps the finding if it fails again. */
   private *confirm(found: Suspicion, plan: RacePlan, execution: Execution, checker: SerialChecker): Experiment<Result> {
     // A search on real processes takes minutes, so there a 5xx is announced like wrong data.
-    const isUrgent = found.kind === "wrong-data" || (found.kind === "server-error" && !this.runner.can.controlTime);
+    const isUrgent =
+      found.kind === "wrong-data" ||
+      (found.kind === "server-error" && (!this.runner.can.controlTime || found.impact === wrongData));
     let unknownReason: string | undefined;
     const thorough = checker.thorough();
     for (const one of new Map([withoutBystanders(plan, found.witness), plan].map((some) => [some.length, some])).values()) {
@@ -121,6 +123,14 @@ export class Findings {
       return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
     this.warnings.add(`a try of ${found.f} that failed after a rewind passed after a fresh start, and is not reported`);
     return { status: "held" };
+  }
+
+  /** Keeps a finding that the caller has judged and confirmed, unless its operation has one of this kind. */
+  add(finding: Finding, violation: Violation, execution: Execution): void {
+    if (this.has(finding)) return;
+    this.listOf(finding).push(finding);
+    if (this.listOf(finding) === this.all) this.context.announce?.(violation, finding.plan);
+    this.context.confirmed?.(finding, violation, execution);
   }
 
   /** Notes a 5xx or a crash that needs no overlap. The plan's requests are sent one at a time. */

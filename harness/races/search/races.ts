@@ -110,6 +110,8 @@ export function* searchRaces(
   );
   const inSearchOrder = bySuspicion(operationPairs).map((one) => pairs[operationPairs.indexOf(one)]!);
   const kept = new Map<Pair, RacePlan[]>();
+  // A deadlock or an exhausted pool that was found before this search shortens it, as wrong data does.
+  const hasEarlierFinding = goesDeeper && findings.all.some(({ impact }) => impact.severity === "wrong-data");
   let foundAtCost: number | undefined;
 
   /** Sends the requests one at a time, each of them first once. Undefined unless each succeeds in one of these orderings. */
@@ -125,8 +127,10 @@ export function* searchRaces(
       });
       if (!pair.operations.isGuessed(plan)) findings.addSerialError([...setUp, ...order, ...last], serial);
       if (!setUp.every(({ id }) => isSuccess(responseTo(serial, id)))) return undefined;
-      for (const [i, { id }] of members.entries()) {
-        if (isSuccess(responseTo(serial, id)) && (activities[i] === undefined || order[0]!.id === id))
+      for (const [i, { id, op }] of members.entries()) {
+        const response = responseTo(serial, id);
+        const isAsPlanned = op["expectsRefusal"] === true ? (response?.status ?? 500) < 500 : isSuccess(response);
+        if (isAsPlanned && (activities[i] === undefined || order[0]!.id === id))
           activities[i] = serial.activities.get(id) ?? noActivity;
       }
     }
@@ -180,7 +184,7 @@ export function* searchRaces(
     for (let round = 0; pairs.some(isOpen); round++) {
       for (const pair of inSearchOrder.filter(isOpen)) {
         if (runner.cost >= maxCost) return "budget";
-        if (findings.all.some(({ kind }) => kind === "wrong-data")) foundAtCost ??= runner.cost;
+        if (findings.all.some(({ kind }) => kind === "wrong-data") || hasEarlierFinding) foundAtCost ??= runner.cost;
         if (round > 0 && runner.cost >= (foundAtCost ?? Number.POSITIVE_INFINITY) + costAfterFinding) return "findings";
         yield* visit(pair);
       }

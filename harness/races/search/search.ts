@@ -10,6 +10,7 @@ import { checkRewinding } from "../checks/rewinding.ts";
 import { logTablesOf, severities, severityOf } from "../checks/severity.ts";
 import { GeneratedValues, listPlaces, placeOf } from "../compare/generated-values.ts";
 import type { Rule } from "../compare/rules.ts";
+import { searchHazards } from "../hazards/search.ts";
 import { type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { hasEffect } from "../requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -39,6 +40,9 @@ export interface SearchResult {
   /** The tables that many operations append to and none reads. */
   readonly logTables: readonly string[];
 }
+
+/** Enough for a start of the app and a few operations. */
+const minHazardBudget = 40;
 
 /** In attempts of a small app. A start of the app, and an attempt with many steps, count as several. */
 function budgetOf({ budget }: Settings, writes: number): number {
@@ -98,6 +102,15 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
       notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
   }
   const limits = { budget: budgetOf(settings, writes.length), maxMembers: reruns.clients.length, goesDeeper: true };
+  yield* searchHazards({
+    runner,
+    reruns,
+    discovery,
+    candidates,
+    findings,
+    logTables,
+    budget: Math.max(minHazardBudget, limits.budget / 8),
+  });
   const searched = yield* searchRaces(runner, pairsOf(discovery, candidates, runner), findings, limits, (soFar) => {
     racesSoFar = soFar;
   });
