@@ -1,5 +1,6 @@
 /** A request in a plan, its response, and the references by which it uses values from earlier responses. */
 
+import { describeJob, type PlannedJob } from "../check/checkers/background.ts";
 import type { Preemption } from "../check/checkers/instruments.ts";
 import type { Op } from "../check/checkers/recording.ts";
 import { cut, formatData, visible } from "../text/data.ts";
@@ -17,6 +18,10 @@ export interface Call extends HttpRequest, Op {
   readonly group?: number;
   /** In a group whose interleaving is planned: where this request is held. The first request of the group runs first. */
   readonly preempt?: readonly Preemption[];
+  /** It is no request, but one run of the background job that `f` names. */
+  readonly job?: PlannedJob;
+  /** It comes before the jobs that the earlier requests of this operation have caused. */
+  readonly pending?: string;
   /** It is sent after settling. */
   readonly last?: true;
   /** Which of the first role's nodes gets it, from 0. */
@@ -129,6 +134,7 @@ export function isRepetition(one: Call, other: Call): boolean {
 
 /** "POST /orders/7/pay {amount: 5} as ann". */
 export function describeCall(call: Call, width = 90): string {
+  if (call.job !== undefined) return visible(`${describeJob(call.f)}${call["host"] === undefined ? "" : ` on ${call["host"]}`}`);
   const isGraphql = call.f.includes("#");
   const payload = isGraphql && isRecord(call.body) ? call.body["variables"] : (call.body ?? call.form ?? call.text);
   const key = idempotencyKeyOf({ ...call, body: undefined });

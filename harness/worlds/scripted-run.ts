@@ -14,6 +14,8 @@ export interface Interleaver {
   stateOf(request: string): HoldState;
   /** Lets go whatever the schedule admits now. */
   release(): void;
+  /** Where background work is tested: the planned jobs that have run. */
+  readonly jobs?: RecordedOperation[];
   /** Only on real processes: returns when the system has nothing left to do, or after `maxUs`. */
   awaitQuiet?(maxUs: number): void;
 }
@@ -121,13 +123,25 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
         can.seeInside,
       );
       instruments.follow(schedule);
+      const { background } = instruments;
+      const beganUs = cluster.nowUs;
+      /** The planned jobs that have had their turn, each with its node if it was there to start. */
+      const jobs = new Map<string, NodeId | undefined>();
       for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs; ) {
         const { fault } = schedule;
         schedule.fault = undefined;
         if (fault !== undefined) interrupt(fault.kind, fault.step);
+        for (const id of jobs.keys()) {
+          if (background?.isRunning(id) === true) schedule.sleeps(id, 0, cluster.nowUs);
+          else if (instruments.stateOf(id) === "none") schedule.ended(id);
+        }
         const turn = schedule.next(cluster.nowUs);
         if (schedule.isOver) break;
         const operation = operations.find(({ id }) => id === turn?.id);
+        if (turn?.action === "start" && operation!.op["job"] !== undefined) {
+          jobs.set(turn.id, background?.startJob?.(turn.id, operation!.op));
+          continue;
+        }
         if (turn?.action === "start") cluster.offer(cluster.nowUs, operation!.client, operation!.id, operation!.op);
         if (turn?.action === "release") instruments.release();
         // After a release the schedule may have to choose again at once.
@@ -136,7 +150,16 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       schedule = undefined;
       instruments.follow(undefined);
       instruments.release();
-      return operations.map(({ id }) => (ended.has(id) ? direction.recorded(ended.get(id)!) : undefined));
+      return operations.map(({ id, client, op }) => {
+        if (!jobs.has(id)) return ended.has(id) ? direction.recorded(ended.get(id)!) : undefined;
+        // A job overlaps its whole group. Its status says whether it ran.
+        const host = jobs.get(id);
+        const times = { invoked: -1, returned: -1, invokedAtUs: beganUs, returnedAtUs: cluster.nowUs };
+        const output = { status: host === undefined ? 404 : 200 };
+        const job = { id, client, process: -1, input: { ...op, host }, output, outcome: "ok", ...times } as const;
+        instruments.jobs?.push(job);
+        return job;
+      });
     },
     wait: (forUs) => runUntil(cluster.nowUs + Math.max(0, forUs)),
     pause(forUs) {

@@ -1,6 +1,7 @@
 /** What a script can see and control inside a running system: the steps of each request, and the contents of its databases. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { BackgroundControl } from "./background.ts";
 import type { CodeEvent } from "./code-events.ts";
 
 /** What seedquake can do with a running app, apart from sending and holding requests and restoring databases. */
@@ -31,6 +32,8 @@ export interface Step {
   readonly writes: readonly string[];
   /** Whether it made a change permanent. */
   readonly commits: boolean;
+  /** It touches only what a queue library keeps for itself. */
+  readonly isQueue?: true;
   /** The code and message of the database's error, if it failed. */
   readonly error?: string;
   /** Steps with the same number were made without a pause, so no other request of the process can come between them. */
@@ -40,6 +43,8 @@ export interface Step {
 /** What one request did. */
 export interface Activity {
   readonly steps: readonly Step[];
+  /** How many of them it had made when it responded. Known where background work is tested. */
+  readonly stepsBeforeResponse?: number;
   /** How often it waited for a timer or for the thread pool. */
   readonly waits: number;
   /** The files that it read or wrote, apart from those of a database. */
@@ -91,6 +96,8 @@ export interface Snapshot {
   /** Those of the instruments that took it. */
   readonly can: Capabilities;
   readonly background?: BackgroundJobs;
+  /** The tables that background work updates and requests only append to, as with an outbox. */
+  readonly outboxes?: readonly string[];
 }
 
 /** What an app on real processes repeats while it is idle. Such statements are never held, and are no steps. */
@@ -112,6 +119,8 @@ export interface Variation {
 
 export interface Instruments {
   readonly can: Capabilities;
+  /** Only in the simulation, and only if the scenario tests background work. */
+  readonly background?: BackgroundControl | undefined;
   /** What one start of the system costs, counted in tries of a small app. */
   readonly startCost: number;
   /** On real processes: how long the programs have computed or slept, in ms. Unlike real time, it does not grow with the machine's load. */
@@ -136,6 +145,8 @@ export interface Observations {
   readonly snapshots: readonly Snapshot[];
   /** By the id of the operation in the history. */
   readonly activities: ReadonlyMap<string, Activity>;
+  /** Where background work is tested. `names`: those of the jobs that have run. */
+  readonly jobs?: { readonly names: readonly string[] } & Pick<BackgroundControl, "hasEscaped" | "advancedMs">;
   /** When a fault at a step first happened. */
   readonly firstInterruptionUs?: number | undefined;
 }

@@ -121,6 +121,8 @@ export interface HungRequest {
 
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
+  /** The background jobs that the plan has started. No client performs them, so they are not in the history. */
+  readonly jobs?: readonly RecordedOperation[];
   /** Only for simulated apps. */
   readonly hungRequests?: readonly HungRequest[];
   /** The kind of world that made it. Set by `record`, so a world may omit it. */

@@ -3,14 +3,17 @@
  * app takes its requests one at a time.
  */
 
+import { describeJob } from "../../check/checkers/background.ts";
 import type { Checker, Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
+import { notTested } from "../../text/notes.ts";
 import { GeneratedValues } from "../compare/generated-values.ts";
 import { judgeHazard } from "../hazards/replay.ts";
+import { isJobOf } from "../runner/background.ts";
 import { scriptOf } from "../runner/script.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
-import { executionOf, isScheduled } from "../runner/sequence.ts";
+import { callOf, executionOf, isScheduled } from "../runner/sequence.ts";
 import { type SearchResult, searchOf } from "../search/search.ts";
 import { ranksFindings, type Settings } from "../settings.ts";
 import { describeTolerated, explanationOf } from "./explanation.ts";
@@ -45,9 +48,17 @@ export const asIfSerial: Checker = {
     if (hazard !== undefined) return { ...about, ...hazard, notes: [...about.notes, ...(hazard.notes ?? [])] };
     // Other checkers report unfinished runs.
     if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
+    const ran = recording.observations?.jobs?.names ?? [];
+    const absent = reruns.operations
+      .map(callOf)
+      .find((call) => call.job !== undefined && !ran.some((name) => isJobOf(call, name)));
+    if (absent !== undefined) {
+      const sentence = `the plan starts ${describeJob(absent.f)}, which never ran; it needs \`also: [background]\`, and if its code has moved, the new line in \`f\``;
+      return { ...about, verdict: "unknown", code: "not-answered", sentence };
+    }
     const key = JSON.stringify(["verdict", recording.digest, reruns.operations, reruns.isDrawn]);
     const { finding, core } = reruns.keep(key, () => judgeRun(recording, reruns, search));
-    const places = core.map((id) => recording.history.findIndex((one) => one.id === id));
+    const places = core.map((id) => recording.history.findIndex((one) => one.id === id)).filter((place) => place >= 0);
     return {
       ...about,
       ...finding,
@@ -91,6 +102,11 @@ function judgeRun(
       finding: { verdict: "valid", notes: [...notes, ...verdict.by.tolerated.map((one) => describeTolerated(observed, one))] },
       core: [],
     };
+  // Jobs run freely here, and the serial orderings do not put them at every place where they may have run.
+  if (verdict.kind === "violated" && verdict.dependsOnJobs === true && !isScheduled(operations)) {
+    const note = notTested("the outcome of some runs with random timing, because it depends on when background work runs");
+    return { finding: { verdict: "valid", notes: [...notes, note] }, core: [] };
+  }
   const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
   if (explanation === undefined) {
     const code = verdict.kind === "too-many-orderings" ? "too-hard-to-check" : "differs-from-itself";

@@ -55,6 +55,10 @@ function valueText(difference: Difference, side: "found" | "expected", isNamed =
 /** "both requests POST /users {name: ann} got 201", "PUT /a got 200 and DELETE /a got 204 at the same time". */
 function describeOverlap(group: readonly ObservedRequest[]): string {
   const [first] = group as [ObservedRequest];
+  const jobs = group.filter(({ call }) => call.job !== undefined);
+  if (jobs.length === group.length) return `${listed(jobs.map(describeRequest))} ran at the same time`;
+  if (jobs.length > 0)
+    return `${describeOverlap(group.filter((one) => !jobs.includes(one)))} while ${listed(jobs.map(describeRequest))} ran`;
   if (group.length === 1) return `${describeRequest(first)} got ${describeStatus(first)}`;
   if (!group.every((one) => describeStatus(one) === describeStatus(first)))
     return `${listed(group.map((one) => `${describeRequest(one)} got ${describeStatus(one)}`))} at the same time`;
@@ -234,6 +238,8 @@ export function describeUnsteady(difference: Difference): string {
 /** The warning about a difference that a correct app may have too. */
 export function describeTolerated(observed: Observed, difference: Difference): string {
   const { source, store, kind, found, expected } = difference;
+  if (kind === "value" && observed.execution.state?.outboxes?.includes(source) === true)
+    return `after a fault, ${source} recorded further attempts; it is judged by the effects of the work that it queues`;
   if (store !== "call") return `a request that was refused because of a conflict left data in ${source}; that is not judged`;
   const how = kind !== "length" ? "had other contents" : found > expected ? "was made more often" : "was made less often";
   if (!hasFault(observed))

@@ -48,7 +48,7 @@ function differencesOfOutcome(observed: Observed, observedRequest: ObservedReque
   const status: Difference[] = [
     { id, source: call.f, kind: "status", field: "", found: found?.status, expected: expected?.status },
   ];
-  if (category === "read") return [];
+  if (category === "read" || call.job !== undefined) return [];
   if (category === "lost" || (category === "refused" && !isSuccess(expected))) return serial.attempts.has(id) ? [] : status;
   // To delete what another request has just deleted does no harm, and many apps say that they did.
   const isDeletedTwice =
@@ -129,6 +129,13 @@ function toleranceOf(
         (isEnabled(settings, "retries") && awaitsRetry(observed, one)) ||
         (isCompensated && differences.filter(({ store }) => store === "call").length > 1)
       );
+    if (hasFault(observed) && isTraceOfRetry(one, observed.execution)) return true;
     return writtenByRefused.has(one.source) && (one.store === "command" || isAddedRow(one));
   };
+}
+
+/** A poller that was interrupted takes its row again, which leaves a higher count of attempts or the text of an error in its outbox. */
+function isTraceOfRetry({ kind, source, found, expected }: Difference, { state }: Execution): boolean {
+  if (kind !== "value" || state?.outboxes?.includes(source) !== true) return false;
+  return expected === null ? typeof found === "string" : Number.isInteger(found) && Number(found) > Number(expected);
 }

@@ -19,6 +19,9 @@ export interface ObservedRequest extends Event {
    * something up. "lost": it was applied completely, at any later time, or not at all. "last": it was sent after settling.
    */
   readonly category: "answered" | "read" | "refused" | "lost" | "last";
+  /** In a serial ordering, for background work: the next of its group runs after this step, or it skips its round. */
+  readonly pausesAfter?: number;
+  readonly isSkipped?: true;
 }
 
 export interface Restart extends Event {
@@ -149,15 +152,25 @@ export function withoutExempt(observed: Observed, { exempt }: Settings): Observe
 
 /** The sequence in which the app takes these requests one at a time. */
 export function serialSequence(order: readonly Step[], last: readonly ObservedRequest[]): RequestSequence {
-  const plannedRequestOf = ({ id, call, operation, category }: ObservedRequest) => ({
+  const plannedRequestOf = ({ id, call, operation, category, isSkipped }: ObservedRequest) => ({
     id,
     call,
     host: String(operation.input["host"]),
     ...(category === "lost" && { ignoresCookies: true }),
     ...(category === "refused" && { mayBeRefused: true }),
+    ...(isSkipped && { isSkipped }),
   });
+  const actions = order.map((step): Action => (isRequest(step) ? plannedRequestOf(step) : { restart: step.node }));
+  const paused = order.findIndex((step) => isRequest(step) && step.pausesAfter !== undefined);
+  if (paused >= 0) {
+    const members = order.slice(paused).filter(isRequest);
+    actions.splice(paused, members.length, {
+      group: members.map((one) => ({ ...plannedRequestOf(one), client: one.operation.client })),
+      preemptions: members.map(({ pausesAfter }) => (pausesAfter === undefined ? [] : [{ after: pausesAfter }])),
+    });
+  }
   return {
-    actions: order.map((step): Action => (isRequest(step) ? plannedRequestOf(step) : { restart: step.node })),
+    actions,
     last: last.map(plannedRequestOf),
   };
 }

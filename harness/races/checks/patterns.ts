@@ -11,6 +11,7 @@ export const remedies = {
   "check then update": "put the condition into the UPDATE and check how many rows it changed, or lock the row when it is read",
   "check then insert": "add a unique constraint or a foreign key and handle its error, or lock the parent row before the check",
   "write skew": "lock a row that both requests depend on, or use a serializable transaction with retries",
+  "job started too early": "enqueue the job after the commit, or store it in the same transaction as its data",
   "partial write": "make the writes in one transaction",
   "repeated side effect": "claim the work with a conditional write before the call, or send an idempotency key",
   "stale cache": "invalidate after the commit, and fill the cache only if nothing has changed since the read",
@@ -23,13 +24,19 @@ export const remedyForRedis = "use one atomic command, a Lua script, or WATCH wi
 
 /** `causes`: the requests that overlapped, or the one that was interrupted. Undefined where the steps show no pattern. */
 export function patternOf(
-  { execution }: Observed,
+  { execution, requests }: Observed,
   causes: readonly ObservedRequest[],
   differences: readonly Difference[],
 ): Pattern | undefined {
   const stepsOf = ({ id }: ObservedRequest): readonly Step[] => execution.activities.get(id)?.steps ?? [];
   const inTables = differences.filter(({ store }) => store === "sql" || store === "command");
   const hasExtra = (one: Difference): boolean => one.kind === "length" && one.found > one.expected;
+  // No earlier request has enqueued the job, so the one that it overlapped has.
+  const isEarly = ({ call }: ObservedRequest): boolean =>
+    call.job?.source === "queue" &&
+    causes.some((one) => one.call.f === call.pending) &&
+    requests.filter((one) => one.call.f === call.pending).length === 1;
+  if (causes.some(isEarly)) return "job started too early";
   if (differences.some((one) => one.store === "call" && hasExtra(one))) return "repeated side effect";
   if (causes.length === 1) {
     const commits = stepsOf(causes[0]!).filter((step) => step.commits);

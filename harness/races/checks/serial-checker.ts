@@ -9,6 +9,7 @@ import { type Difference, type GeneratedValues, placeOf, rawDifferences } from "
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { type Execution, type ExecutionOptions, type Pace, type RequestSequence, responseTo } from "../runner/sequence.ts";
 import { staleForUs } from "../settings.ts";
+import { variantsOf } from "./job-orderings.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
 import { isRequest, type Observed, overlaps, type Step, serialSequence } from "./observed.ts";
 import { orderingsOfEvents } from "./orderings.ts";
@@ -23,8 +24,8 @@ export interface Attempt extends Mismatch {
 
 export type Verdict =
   | { readonly kind: "explained"; readonly by: Attempt }
-  /** `attempts`: the closest first. */
-  | { readonly kind: "violated"; readonly attempts: readonly Attempt[] }
+  /** `attempts`: the closest first. `dependsOnJobs`: its outcome changes with the times at which background work runs. */
+  | { readonly kind: "violated"; readonly attempts: readonly Attempt[]; readonly dependsOnJobs?: boolean }
   | { readonly kind: "too-many-orderings" }
   | { readonly kind: "disturbed"; readonly reason: string }
   | { readonly kind: "unsteady"; readonly difference: Difference }
@@ -34,6 +35,8 @@ export type Verdict =
 export const budget = { executions: 100, prefixes: 300_000 } as const;
 /** Orderings without restarts are cheaper, so this many of them come first. */
 const maxWithoutRestarts = 6;
+const escapedJob =
+  "the job cannot be held before its first step: it uses SQLite, shares a connection with a request, or a request waits for it";
 
 interface Search {
   readonly explanation?: Attempt | undefined;
@@ -102,6 +105,11 @@ export class SerialChecker {
     if (early !== undefined) return { kind: "disturbed", reason: early };
     const verdict = yield* this.compare(observed, withLongWait);
     const serial = verdict.kind === "explained" ? [verdict.by] : verdict.kind === "violated" ? verdict.attempts : [];
+    const hasEscapedJob = [observed.execution, ...serial.map((attempt) => attempt.serial)].some(
+      (one) => one.hasEscapedJob === true,
+    );
+    if (verdict.kind === "violated" && hasEscapedJob && observed.requests.some(({ call }) => call.job !== undefined))
+      return { kind: "disturbed", reason: escapedJob };
     const reason = [observed.execution, ...serial.map((attempt) => attempt.serial)]
       .map((execution) => whyNoVerdict(execution, verdict.kind === "explained", settings))
       .find((one) => one !== undefined);
@@ -130,8 +138,20 @@ export class SerialChecker {
     if (difference !== undefined) return { kind: "unsteady", difference };
     const final = yield* this.search(observed, "usual");
     return final.explanation === undefined
-      ? { kind: "violated", attempts: final.attempts }
+      ? { kind: "violated", attempts: final.attempts, dependsOnJobs: yield* this.dependsOnJobs(observed, closest) }
       : { kind: "explained", by: final.explanation };
+  }
+
+  /** Compares the ordering in which jobs run after each request with that in which all run at the end. */
+  private *dependsOnJobs({ last }: Observed, { order, serial }: Attempt): Experiment<boolean> {
+    if (serial.background?.some(({ activity }) => activity.steps.some(({ commits }) => commits)) !== true) return false;
+    const early = yield* this.execution(serialSequence(order, last), { pace: "long-wait" });
+    const late = yield* this.execution(serialSequence(order, last), { pace: "no-wait" });
+    const calls = new Map(last.map(({ id, call }) => [id, call]));
+    return (
+      rawDifferences(early, late).some(({ kind }) => kind === "status") ||
+      this.comparer.differences(early, late, calls, false).length > 0
+    );
   }
 
   /** Tries all orderings at one pace, the likeliest first. */
@@ -149,7 +169,13 @@ export class SerialChecker {
       serial,
       ...mismatchOf(observed, order, serial, this.comparer, this.runner.settings),
     });
-    for (const order of orderingsOf(observed, isRuledOut)) {
+    function* allOrderings(): Generator<readonly Step[]> {
+      yield* orderingsOf(observed, isRuledOut);
+      // `tried` grows meanwhile, so that variants are varied in turn.
+      for (const { order, serial } of tried)
+        for (const variant of variantsOf(observed, order, serial)) if (!isOver()) yield variant;
+    }
+    for (const order of allOrderings()) {
       const sequence = serialSequence(order, observed.last);
       const serial = yield* this.execution(sequence, { pace });
       let attempt = attemptOf({ order, serial });

@@ -87,6 +87,8 @@ export class SequenceBuilder {
   coming: readonly Resource[] = [];
   /** By user: the headers of a log-in that needs no request. */
   readonly grants = new Map<string | undefined, Readonly<Record<string, string>>>();
+  /** By operation: the one whose jobs must still be pending for it to succeed. */
+  pending: ReadonlyMap<string, string> = new Map();
   pick = 0;
   /** The style of the requests that are added because another needs them. */
   style: Omit<Style, "word"> = {};
@@ -155,7 +157,12 @@ export class SequenceBuilder {
       id,
       template,
       user,
-      call: { ...call, ...(Object.keys(headers).length > 0 && { headers }), ...(user !== undefined && { user }) },
+      call: {
+        ...call,
+        ...(Object.keys(headers).length > 0 && { headers }),
+        ...(user !== undefined && { user }),
+        ...(this.pending.has(call.f) && { pending: this.pending.get(call.f)! }),
+      },
       resources: [...(template.shows?.(id) ?? []), ...resources],
     };
     this.all.push(added);

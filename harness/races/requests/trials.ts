@@ -1,7 +1,7 @@
 /** Tries requests out. Each trial begins at the state of the start, so no request succeeds because of an earlier trial. */
 
 import type { Activity } from "../../check/checkers/instruments.ts";
-import { type ApiResponse, describeCall, describeResponse, isSuccess } from "../call.ts";
+import { type ApiResponse, describeCall, describeResponse, isRead, isSuccess } from "../call.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { type Added, type LogIn, type RequestTemplate, SequenceBuilder, type Style } from "./builder.ts";
@@ -44,6 +44,8 @@ export class Trials {
   logIn: LogIn | undefined;
   private readonly runner: AppRunner;
   private readonly made = new Map<string, Execution>();
+  private readonly pending = new Map<string, string>();
+  private readonly succeeded = new Set<string>();
   private maxCost = Number.POSITIVE_INFINITY;
 
   constructor(runner: AppRunner) {
@@ -60,11 +62,29 @@ export class Trials {
   }
 
   newBuilder(): SequenceBuilder {
-    return new SequenceBuilder(this.logIn);
+    return Object.assign(new SequenceBuilder(this.logIn), { pending: this.pending });
   }
 
-  /** Sends the requests of the sequence until one fails. */
+  /** Sends the requests of the sequence until one fails. A write that may have come too late for a job, as a cancellation can, is tried before it. */
   *send(builder: SequenceBuilder): Experiment<Trial> {
+    const trial = yield* this.sendOnce(builder);
+    const { added, execution, succeeded } = trial;
+    const { f, pending } = added.call;
+    if (succeeded) this.succeeded.add(f);
+    const used = activityOf(trial).steps.flatMap(({ reads, writes }) => [...reads, ...writes]);
+    const { after } =
+      execution.background?.findLast(({ activity }) =>
+        activity.steps.some(({ commits, writes }) => commits && writes.some((table) => used.includes(table))),
+      ) ?? {};
+    if (this.succeeded.has(f) || after === undefined || after === f || pending !== undefined || isRead(added.call)) return trial;
+    builder.all.splice(-1, 1, { ...added, call: { ...added.call, pending: after } });
+    const early = yield* this.sendOnce(builder);
+    if (early.succeeded) this.pending.set(f, after);
+    else builder.all.splice(-1, 1, added);
+    return early.succeeded ? early : trial;
+  }
+
+  private *sendOnce(builder: SequenceBuilder): Experiment<Trial> {
     const actions = builder.all.map(({ id, call }) => ({ id, call }));
     const key = JSON.stringify(actions);
     const execution = this.made.get(key) ?? (yield* execute({ actions, last: [] }, { isTrial: true, hasGaps: true }));

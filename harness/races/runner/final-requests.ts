@@ -3,6 +3,7 @@
 import type { RunDriver } from "../../check/checkers/reruns.ts";
 import { type ApiResponse, isRead } from "../call.ts";
 import { finalWaitsUs } from "../retries.ts";
+import { BackgroundDirector } from "./background.ts";
 import type { Execution } from "./sequence.ts";
 import { type Outcome, type PlannedRequest, responseIn, type Session } from "./session.ts";
 
@@ -29,6 +30,8 @@ export function settle(driver: RunDriver, longerUs: number): void {
   const untilUs = driver.nowUs + longerUs;
   const lastEvent = driver.events + maxEventsOfWait;
   while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1_000_000, untilUs - driver.nowUs));
+  const control = driver.instruments?.background;
+  if (control !== undefined) new BackgroundDirector(driver, control).drain();
 }
 
 /** `unanswered`: the request that got no response, after which no other was sent. */

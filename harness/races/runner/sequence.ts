@@ -4,13 +4,14 @@ import type { Activity, Preemption, Snapshot, Variation } from "../../check/chec
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
-import type { ApiResponse, Call } from "../call.ts";
+import { type ApiResponse, type Call, isSuccess } from "../call.ts";
 import type { Command } from "../http.ts";
+import type { ObservedJob, Survey } from "./job-survey.ts";
 import { type PlannedRequest, plannedId } from "./session.ts";
 
 /** One request, several that are interleaved by their preemptions, the restart of a node, or a command to the client. */
 export type Action =
-  | (PlannedRequest & { readonly mayBeRefused?: boolean })
+  | (PlannedRequest & { readonly mayBeRefused?: boolean; readonly isSkipped?: boolean })
   | { readonly group: readonly PlannedRequest[]; readonly preemptions: readonly (readonly Preemption[])[] }
   | { readonly restart: NodeId }
   | { readonly id: string; readonly command: Command };
@@ -41,6 +42,8 @@ export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly keeps?: number;
   /** It ends with the first request that fails, and neither settles nor reads the databases. */
   readonly isTrial?: true;
+  /** After the requests, time passes, so that slow timers and delayed jobs run. */
+  readonly survey?: Survey;
 }
 
 /** Operations are named by their id in the plan. */
@@ -48,6 +51,11 @@ export interface Execution {
   /** The last time that each operation was sent. One that could not be sent is missing. */
   readonly attempts: ReadonlyMap<string, RecordedOperation>;
   readonly activities: ReadonlyMap<string, Activity>;
+  /** Where background work is tested: the jobs that ran, and after a survey the tables that belong to queue libraries. */
+  readonly background?: readonly ObservedJob[];
+  readonly queues?: readonly string[];
+  /** A job that should have been held has changed something. */
+  readonly hasEscapedJob?: boolean | undefined;
   /** In a variation: what each final read got the first time. */
   readonly firstReads?: ReadonlyMap<string, ApiResponse | undefined>;
   /** The databases before the final reads, and after them. */
@@ -107,22 +115,26 @@ export function sequenceOf(operations: readonly PlannedOperation[]): RequestSequ
   return { actions, last: operations.filter((one) => callOf(one).last === true).map(plannedRequestOf) };
 }
 
-/** A log-in that is sent again among the final requests counts the first time. */
+/** A log-in that is sent again among the final requests, or after it has succeeded, counts the first time. */
 export function attemptsIn(history: readonly RecordedOperation[]): Map<string, RecordedOperation> {
   const attempts = new Map<string, RecordedOperation>();
   let isLate = false;
   for (const operation of history) {
     const id = plannedId(operation.id);
     const isFinal = operation.input["last"] === true;
-    if (!attempts.has(id) || isFinal || !isLate) attempts.set(id, operation);
+    const isRenewal = isSuccess(responseOf(attempts.get(id)));
+    if (!attempts.has(id) || isFinal || !(isLate || isRenewal)) attempts.set(id, operation);
     isLate ||= isFinal;
   }
   return attempts;
 }
 
 /** What a whole run showed. `firstFaultUs`: of the plan's faults; those at a step are found in the recording. */
-export function executionOf({ history, observations, restarts = [], endUs }: Recording, firstFaultUs: number): Execution {
-  const attempts = attemptsIn(history);
+export function executionOf(
+  { history, jobs = [], observations, restarts = [], endUs }: Recording,
+  firstFaultUs: number,
+): Execution {
+  const attempts = attemptsIn([...history, ...jobs]);
   const [state, stateAfterReads] = observations?.snapshots.slice(-2) ?? [];
   const activities = [...attempts].flatMap(([id, { id: sentId }]) => {
     const activity = observations?.activities.get(sentId);
@@ -133,7 +145,9 @@ export function executionOf({ history, observations, restarts = [], endUs }: Rec
     activities: new Map(activities),
     state,
     stateAfterReads,
-    tookMs: endUs / 1_000,
+    // The clocks may have been set ahead for a job.
+    tookMs: endUs / 1_000 + (observations?.jobs?.advancedMs ?? 0),
+    hasEscapedJob: observations?.jobs?.hasEscaped,
     restarts,
     firstFaultUs: Math.min(firstFaultUs, observations?.firstInterruptionUs ?? Number.POSITIVE_INFINITY),
   };

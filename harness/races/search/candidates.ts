@@ -249,7 +249,7 @@ export class Candidates {
   }
 
   /** The reads that may show what these writes did, the closest first. */
-  private readsFor(
+  readsFor(
     builder: SequenceBuilder,
     writes: readonly WorkingRequest[],
     readers: readonly (string | undefined)[],

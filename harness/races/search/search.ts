@@ -16,6 +16,7 @@ import { hasEffect } from "../requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { sequenceOf } from "../runner/sequence.ts";
 import { isListed, type Settings } from "../settings.ts";
+import { backgroundPairsOf, withoutJobs } from "./background.ts";
 import { Candidates, planOf, type RacePlan } from "./candidates.ts";
 import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
@@ -82,6 +83,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
   const notes: string[] = [];
   const writes = discovery.known.filter(({ template }) => !isRead(template));
   const { seeInside } = runner.can;
+  let jobNotesOf = (_: Races["pairs"]): string[] => [];
   let racesSoFar = (): Races => ({ pairs: [], plans: [], cutShortBy: "time" });
   timed.ifCutShort("the remaining interleavings and all later tests", () => {
     addBroken();
@@ -111,9 +113,17 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     logTables,
     budget: Math.max(minHazardBudget, limits.budget / 8),
   });
-  const searched = yield* searchRaces(runner, pairsOf(discovery, candidates, runner), findings, limits, (soFar) => {
-    racesSoFar = soFar;
-  });
+  const jobs = yield* backgroundPairsOf(runner, discovery, candidates, reruns.clients);
+  jobNotesOf = jobs.notes;
+  const searched = yield* searchRaces(
+    runner,
+    [...jobs.pairs, ...pairsOf(discovery, candidates, runner)],
+    findings,
+    limits,
+    (soFar) => {
+      racesSoFar = soFar;
+    },
+  );
   const races = seeInside ? searched : yield* withoutEmptyPasses(searched, runner, discovery, candidates);
   addBroken();
   timed.ifCutShort("the tests that follow the search for races", () => resultOf(races));
@@ -151,10 +161,11 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
           ),
         ...discovery.notes,
         ...notesOnPairs(races),
+        ...jobNotesOf(races.pairs),
         ...notes,
         ...notesOf(findings),
       ],
-      plans: races.plans,
+      plans: withoutJobs(races.plans),
       singles: discovery.known
         .filter(({ template }) => template.base === undefined)
         .map((known) => ({

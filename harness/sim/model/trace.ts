@@ -49,6 +49,10 @@ export interface Statement {
   readonly connection: number;
   /** The id of the client operation that caused it. Known in runs of the workload `api`. */
   readonly operation?: string;
+  /** The name of the background job that made it. `operation` is then the id of that run of the job. */
+  readonly job?: string;
+  /** A queue library made it by itself, on these tables or key prefixes. */
+  readonly queues?: readonly string[];
   /** A summary of the response, for display only: "UPDATE 1", "2 rows". Logic reads the fields below instead. */
   readonly result?: string;
   /** The rows that it changed or returned, if the database counts them. For Redis, the values in the reply: 0 for nil or an empty list. */

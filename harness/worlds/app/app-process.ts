@@ -34,8 +34,10 @@ export interface ProbeHooks {
   asSender(connection: Connection, work: () => void): void;
   timer(proc: AppProcess, ms: number, run: () => void): Task;
   tap(proc: AppProcess, connection: Connection): Tap;
-  /** Returns the request that made the statement. */
-  statement(node: string, statement: Statement): string | undefined;
+  /** Returns the statement with the request or job that made it. */
+  statement(node: string, statement: Statement): Statement;
+  /** The running process ends an HTTP response. */
+  responded(): void;
   touchedFile(path: string, how: "reads" | "writes"): void;
   addStore(proc: AppProcess, name: string, store: Store): void;
   /** What the instruments want done inside a handler of this node. */

@@ -8,7 +8,7 @@ export const running = { record: 0 };
 /** A scheduled callback. */
 export class Task {
   readonly scheduledBy = running.record;
-  readonly dueMs: number;
+  dueMs: number;
   readonly order: number;
   run: (() => void) | undefined;
   occasion: Segment | undefined = undefined;
@@ -19,6 +19,11 @@ export class Task {
     this.dueMs = dueMs;
     this.order = order;
     this.run = run;
+  }
+
+  /** Whether it is still to run, and keeps its process alive. */
+  get isReferenced(): boolean {
+    return this.referenced.has(this);
   }
 
   cancel(): void {
@@ -58,6 +63,13 @@ export class EventLoop {
     task.occasion = this.occasion;
     this.push(task);
     return task;
+  }
+
+  /** Makes a task due in `ms` milliseconds, whether it is waiting or has just been taken. */
+  move(task: Task, ms: number): void {
+    const others = this.heap.splice(0).filter((other) => other !== task && other.run !== undefined);
+    task.dueMs = this.now() + ms;
+    for (const one of [...others, task]) this.push(one);
   }
 
   /** When the next task is due, in ms of the stopwatch; undefined when there is none. */

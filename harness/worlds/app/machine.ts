@@ -159,11 +159,11 @@ export class Machine implements Node<Segment>, Host {
     this.ctx.fact(what, data);
   }
   answered(request: string, status: number, body?: object): void {
+    this.probe?.responded();
     (this.ctx as MachineContext).answered(request, status, body);
   }
   statement(statement: Statement): void {
-    const operation = this.probe?.statement(this.id, statement);
-    (this.ctx as MachineContext).statement(operation === undefined ? statement : { ...statement, operation });
+    (this.ctx as MachineContext).statement(this.probe?.statement(this.id, statement) ?? statement);
   }
   continues(record: number): void {
     (this.ctx as MachineContext).continues(record);

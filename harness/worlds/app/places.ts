@@ -47,6 +47,25 @@ export function packagesNow(): string[] {
   return names.includes("") ? names.slice(0, names.indexOf("")) : names;
 }
 
+export interface ProgramFrame {
+  /** "worker.js:11". It has no folder, which could be that of the project. */
+  readonly line: string;
+  readonly isPackage: boolean;
+  /** It is the function that was passed to `new Promise`. */
+  readonly isExecutor: boolean;
+}
+
+/** The frames of programs among the innermost `depth` of the synchronous stack, from the innermost outwards. */
+export function framesNow(depth: number): ProgramFrame[] {
+  const frames = captureStack(framesNow as () => unknown, depth, (_error, all) => all);
+  return frames.flatMap((frame, i) => {
+    const place = frame.isAsync() ? undefined : placeOf(frame);
+    if (place === undefined) return [];
+    const isExecutor = frames[i + 1]?.isConstructor() === true && frames[i + 1]!.getFunctionName() === "Promise";
+    return [{ line: place.text.slice(place.text.lastIndexOf("/") + 1), isPackage: place.isPackage, isExecutor }];
+  });
+}
+
 /** The real path of the innermost file of a program on the stack. */
 export function callingFile(): string | undefined {
   const frames = captureStack(callingFile, deepest, (_error, all) => all);

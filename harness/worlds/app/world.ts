@@ -2,6 +2,8 @@
 
 import { epochMs } from "../../alerts/monitoring/settings.ts";
 import type { NodeId } from "../../protocol.ts";
+import type { Settings } from "../../races/settings.ts";
+import { isEnabled } from "../../races/test-kinds.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import type { CreateMonitor } from "../monitored.ts";
@@ -13,7 +15,7 @@ import { watchRequests, withHungRequests } from "./diagnostics/no-response.ts";
 import { withRequestLines } from "./diagnostics/request-lines.ts";
 import { withTranscript } from "./diagnostics/transcript.ts";
 import { afterRun } from "./leftovers.ts";
-import { followRequests } from "./probe/context.ts";
+import { followJobs, followRequests } from "./probe/context.ts";
 import { Probe } from "./probe/probe.ts";
 import { directedStartsOf } from "./startup/directed-starts.ts";
 import { type Mask, masked } from "./startup/env-files.ts";
@@ -69,9 +71,11 @@ export function worldOfApp(hosting?: Hosting): World {
         seen = watchActs(survey, mutation);
         afterRun(watchRequests(cluster));
         if (setup.workload.usesInstruments === true) {
-          probe = new Probe(cluster);
+          probe = new Probe(cluster, isEnabled(setup.scenario.workload.settings as Settings, "background"));
           probe.directedStarts = directedStartsOf(plan.operations, setup.scenario.servers);
           afterRun(followRequests());
+          const { background } = probe;
+          if (background !== undefined) afterRun(followJobs(() => background.enter()));
         }
         app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe);
       };
@@ -106,10 +110,18 @@ export function worldOfApp(hosting?: Hosting): World {
         trace: options.trace === true ? withSenders(withRequestLines(withTranscript(recording.trace))) : [],
         mutationSeen: seen?.(),
         ...(probe && {
+          jobs: probe.jobs,
           observations: {
             snapshots: probe.snapshots,
             activities: probe.activities.all,
             firstInterruptionUs: probe.firstInterruptionUs,
+            ...(probe.background && {
+              jobs: {
+                names: probe.background.runs.map(({ name }) => name),
+                hasEscaped: probe.background.hasEscaped,
+                advancedMs: probe.background.advancedMs,
+              },
+            }),
           },
         }),
       };

@@ -7,6 +7,7 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type RecordOf, sentText } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { cut, formatData, visible } from "../../words/text.ts";
+import { libraryWords } from "./jobs.ts";
 import { findLostResponses } from "./lost-responses.ts";
 import { connectionOf, ownersOf } from "./owners.ts";
 
@@ -37,27 +38,36 @@ const greetings = new Set(["INFO", "CLIENT", "HELLO", "AUTH", "PING", "PRAGMA", 
 const random = /\b[\da-f]{8}-[\da-f-]{8,}|\b[\da-f]{16,}|\d{4}-\d\d-\d\d[T ][\d:.+]*Z?|\b1\d{12}\b/gi;
 const noOperations = { asked: (op: string) => op, outcome: () => "" };
 
+/** Whether an act is background work that is no operation of the plan. */
+export const isUnplanned = (owner: string | undefined): boolean => owner === undefined || owner.startsWith("job-");
+
 export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   const owners = ownersOf(trace);
   const isLost = findLostResponses(trace);
+  const inWords = libraryWords(trace);
   const clients = new Set(history.map(({ client }) => client));
   const acts = trace.flatMap((record): Omit<Act, "key">[] => {
     const common = { owner: owners.get(record.n), site: record.site, who: record.node };
     if (record.kind === "statement") {
       const { verb, writes, reads, rowCount, blocked, error, waitsFor, from } = record;
+      const words = inWords(record);
+      if (words === "") return [];
       const isEmpty = rowCount === 0 || blocked === true || error !== undefined;
       const changes = (writes !== undefined && !isEmpty) || verb === "COMMIT" || verb === "END";
       const isOdd = waitsFor !== undefined || error !== undefined || (changes && isLost(record));
       const isGreeting =
         greetings.has(verb) || ((verb === "SELECT" || verb === "SET") && (reads ?? writes) === undefined && !isOdd);
-      const isRoutine = isGreeting || (common.owner === undefined && !isOdd && !changes && (isEmpty || reads === undefined));
+      const isRoutine = isGreeting || (isUnplanned(common.owner) && !isOdd && !changes && (isEmpty || reads === undefined));
       return [
         {
           ...common,
           record,
           kind: "statement",
           who: from,
-          text: sentText(record, isLost(record)),
+          text:
+            words === undefined
+              ? sentText(record, isLost(record))
+              : `${words}${isLost(record) ? ", and the response is lost" : ""}`,
           writes: changes,
           isOdd,
           isRoutine,
@@ -90,7 +100,7 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   const keyed = acts.map((act) => ({ ...act, key: keyOf(act, trace) }));
   const times = countKeys(keyed);
   const isPoll = ({ owner, key, kind, isOdd }: Act): boolean =>
-    owner === undefined && kind !== "stated" && !isOdd && times.get(key)! >= minPolls;
+    isUnplanned(owner) && kind !== "stated" && !isOdd && times.get(key)! >= minPolls;
   // Migrations and the clients' setup come before the first operation and the first fault.
   const beginsAt = trace.find(({ kind }) => kind === "invoke" || kind === "fault")?.n ?? 0;
   const isStart = ({ record, kind, isOdd }: Act): boolean =>

@@ -7,8 +7,9 @@ import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { findKeyFacts, findLastFacts, mentionedValues, seriesOf } from "../relevance.ts";
 import { handlerOf } from "../slice.ts";
-import type { Act } from "./acts.ts";
+import { type Act, isUnplanned } from "./acts.ts";
 import type { Difference } from "./difference.ts";
+import { raceWithJob } from "./jobs.ts";
 import { ownersOf } from "./owners.ts";
 import { findRace } from "./race.ts";
 
@@ -43,7 +44,7 @@ export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues)
   const { trace, history, plan } = run;
   const violation = trace.find(({ kind }) => kind === "violation");
   const handler = violation && trace[handlerOf(trace, violation.cause) - 1];
-  const race = findRace(run, acts, idsOf(clues.named));
+  const race = raceWithJob(run) ?? findRace(run, acts, idsOf(clues.named));
   const mentioned = findMentionedActs(run, acts);
 
   const needed = idsOf(plan.operations.length <= fewOperations ? plan.operations : []);
@@ -85,10 +86,10 @@ function rankActs(
     // Writes that the server confirmed although the client saw no success, and reads that the passing run does not have.
     [
       ...responses.filter(({ writes, owner }) => writes && unsuccessful.has(owner)),
-      ...differing.filter(({ owner }) => owner === undefined || (owner !== culprit?.id && shown.has(owner))),
+      ...differing.filter(({ owner }) => isUnplanned(owner) || (owner !== culprit?.id && shown.has(owner))),
     ],
     // Without a passing run to compare with: the writes of the finding's operations and of background work.
-    work.filter(({ writes, owner }) => difference === undefined && writes && (owner === undefined || used.has(owner))),
+    work.filter(({ writes, owner }) => difference === undefined && writes && (isUnplanned(owner) || used.has(owner))),
   ];
   return [...new Set(groups.flatMap((group) => group.toSorted((a, b) => b.record.n - a.record.n)))];
 }

@@ -14,6 +14,7 @@ import { type Act, actsOf } from "./acts.ts";
 import { chooseEvents } from "./choose-events.ts";
 import { crossedClose, sentAgain } from "./connections.ts";
 import { type Difference, differenceOf } from "./difference.ts";
+import { jobStartsIn } from "./jobs.ts";
 import { ownersOf } from "./owners.ts";
 import { isSearchFault, withoutFaultIds } from "./unnamed.ts";
 
@@ -45,7 +46,17 @@ export function appStory(
   const resent = sentAgain(run.trace, ownersOf(run.trace), clients).filter(({ atUs }) => atUs <= endUs);
   const operations = operationWords(run, words);
   const violation = run.trace.find(({ kind }) => kind === "violation");
+  const jobs = jobStartsIn(run.trace);
+  const jobSteps = [...new Set(chosen.acts.map(({ owner }) => owner))].flatMap((id): CauseStep[] => {
+    const job = jobs.get(id);
+    if (job === undefined) return [];
+    const side = sideOf(id);
+    // A job has no record of its own, so it takes the one before its first statement.
+    const place = { ...at(job.first), n: job.first.n - 1, who: job.first.from };
+    return [{ ...place, text: `${job.name} starts`, weight: "operation", ...(side >= 0 && { side }) }];
+  });
   const steps = [
+    ...jobSteps,
     ...faults,
     ...chosen.operations.flatMap((one) => operationSteps(run, words, one, sideOf(one.id), chosen.disturbed.has(one.id))),
     ...chosen.acts.map((act) => actStep(act, sideOf(act.owner))),
@@ -55,7 +66,7 @@ export function appStory(
   if (violation !== undefined)
     steps.push({ ...at(violation), who: "", text: eventWords(violation, operations).text, weight: "violation" });
   const heading = ({ id, client }: RecordedOperation): string =>
-    `${client}: ${cut(withShortIds(operations.asked(id)), longestOperation)}`;
+    `${client}: ${cut(jobs.get(id)?.name ?? withShortIds(operations.asked(id)), longestOperation)}`;
   return {
     // Each record is shown once. Its last step wins.
     steps: [...new Map(steps.map((step) => [step.n, { ...step, text: withShortIds(step.text) }])).values()],

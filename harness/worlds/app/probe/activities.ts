@@ -10,6 +10,7 @@ interface Recorded extends Activity {
   waits: number;
   readonly files: { readonly reads: string[]; readonly writes: string[] };
   turn: number;
+  stepsBeforeResponse?: number;
   connections?: Record<string, readonly number[]>;
   nestsConnections?: boolean;
   overlappedIn?: readonly NodeId[];

@@ -1,6 +1,6 @@
-/** Follows each client request through the asynchronous work that it causes in the hosted processes. */
+/** Follows each client request, and each background job, through the asynchronous work that it causes in the hosted processes. */
 
-import { AsyncLocalStorage } from "node:async_hooks";
+import { AsyncLocalStorage, createHook, executionAsyncResource } from "node:async_hooks";
 
 const storage = new AsyncLocalStorage<string | undefined>();
 const owners = new WeakMap<object, string | undefined>();
@@ -15,13 +15,48 @@ export function followRequests(): () => void {
   };
 }
 
-/** The id of the operation for which the running code works; undefined for background work. */
+/** The contexts of jobs, by async resource. A job begins in the middle of a library's function, which `AsyncLocalStorage` cannot express. */
+const jobContexts = new WeakMap<object, string>();
+let enterJob: (() => string | undefined) | undefined;
+/** The resource of a socket that delivers data for nobody, although a job may have opened it. */
+let disowned: object | undefined;
+
+/** Until the returned function is called, code without a context gets the one that `enter` returns, and passes it on to all that it starts. */
+export function followJobs(enter: () => string | undefined): () => void {
+  enterJob = enter;
+  const hook = createHook({
+    init(_id, _type, _trigger, resource) {
+      const context = storage.getStore() === undefined ? currentJob() : undefined;
+      if (context !== undefined) jobContexts.set(resource, context);
+    },
+  }).enable();
+  return () => {
+    enterJob = undefined;
+    hook.disable();
+  };
+}
+
+function currentJob(): string | undefined {
+  if (enterJob === undefined) return undefined;
+  const resource = executionAsyncResource();
+  return (resource === disowned ? undefined : jobContexts.get(resource)) ?? enterJob();
+}
+
+/** The id of the operation for which the running code works, or the context of a job that is followed. Otherwise undefined. */
 export function currentRequest(): string | undefined {
-  return storage.getStore();
+  return storage.getStore() ?? currentJob();
 }
 
 export function asRequest<Result>(id: string | undefined, work: () => Result): Result {
-  return isFollowing ? storage.run(id, work) : work();
+  if (!isFollowing) return work();
+  if (id !== undefined || enterJob === undefined) return storage.run(id, work);
+  const before = disowned;
+  disowned = executionAsyncResource();
+  try {
+    return storage.run(id, work);
+  } finally {
+    disowned = before;
+  }
 }
 
 /** The request that was current when `subject` was first passed here. A driver's queue or pool would lose it otherwise. */

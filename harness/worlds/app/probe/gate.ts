@@ -4,6 +4,7 @@ import type { Hold, HoldState, Schedule } from "../../schedule.ts";
 import type { AppProcess } from "../app-process.ts";
 import { running } from "../loop.ts";
 import { forLineOfNow, lineToKeep } from "../places.ts";
+import type { Background } from "./background.ts";
 
 interface Item {
   readonly request: string | undefined;
@@ -30,25 +31,30 @@ export class RequestGate {
   private readonly lanes = new Set<Lane>();
   private readonly site: GateSite;
 
-  constructor(site: GateSite) {
+  private readonly background: Background | undefined;
+
+  constructor(site: GateSite, background: Background | undefined) {
+    this.background = background;
     this.site = site;
   }
 
   /** Calls `run` now, or when the request is released. `request` is undefined for background work, which only waits for its lane. */
   pass(lane: Lane, request: string | undefined, hold: Hold, run: () => void): void {
-    if (lane.items.length === 0 && this.admits(request, hold)) {
+    if (lane.items.length === 0 && this.admits(lane.proc, request, hold)) {
       run();
       return;
     }
     lane.items.push({ request, hold, run: withOrigin(lane.proc, forLineOfNow(run)) });
     this.lanes.add(lane);
-    this.site.interrupt();
+    const blockers = lane.items.slice(0, -1).filter((item) => this.background?.makeWay(item.request, request) === true);
+    if (blockers.length > 0) lane.proc.loop.after(0, () => this.release(lane.proc));
+    if (this.schedule !== undefined || this.background === undefined) this.site.interrupt();
   }
 
   stateOf(request: string): HoldState {
     const lanes = [...this.lanes].filter(({ proc }) => !proc.dead);
-    if (lanes.some(({ items }) => items[0]!.request === request)) return "ready";
-    return lanes.some(({ items }) => items.some((item) => item.request === request)) ? "queued" : "none";
+    if (lanes.some(({ items }) => this.actorOf(items[0]!.request) === request)) return "ready";
+    return lanes.some(({ items }) => items.some((item) => this.actorOf(item.request) === request)) ? "queued" : "none";
   }
 
   /** The processes in which something is held. */
@@ -63,7 +69,7 @@ export class RequestGate {
       else if (lane.proc === proc)
         this.drain(
           lane,
-          ({ request, hold }) => this.admits(request, hold),
+          ({ request, hold }) => this.admits(proc, request, hold),
           (run) => proc.act(run),
         );
     }
@@ -86,8 +92,15 @@ export class RequestGate {
     }
   }
 
-  private admits(request: string | undefined, hold: Hold): boolean {
-    return request === undefined || (this.schedule?.admit(request, hold, this.site.nowUs()) ?? true);
+  /** The id under which a schedule and the activities know the work of an async context. */
+  actorOf<Context extends string | undefined>(context: Context): string | Context {
+    return context === undefined ? context : (this.background?.actorOf(context) ?? context);
+  }
+
+  private admits(proc: AppProcess, request: string | undefined, hold: Hold): boolean {
+    if (request === undefined) return true;
+    if (this.background?.admits(request, proc, hold) === false) return false;
+    return this.schedule?.admit(this.actorOf(request), hold, this.site.nowUs()) ?? true;
   }
 }
 

@@ -10,6 +10,7 @@ import {
   type Table,
   type Variation,
 } from "../../../check/checkers/instruments.ts";
+import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ApiResponse } from "../../../races/http.ts";
 import type { Cluster } from "../../../sim/index.ts";
@@ -22,9 +23,11 @@ import type { Connection } from "../kernel/tcp.ts";
 import type { Task } from "../loop.ts";
 import { awaitStart, type DirectedStart, type StartWatcher } from "../startup/directed-starts.ts";
 import { Activities } from "./activities.ts";
+import { Background } from "./background.ts";
 import { asRequest, currentRequest } from "./context.ts";
 import { type Lane, RequestGate } from "./gate.ts";
 import { CallReader, isSafeMethod, type OutgoingCall } from "./outgoing.ts";
+import { Outboxes } from "./queues.ts";
 import { type Contents, mergeContents, type Store } from "./store.ts";
 
 /** Statements that cannot change the schema. */
@@ -32,6 +35,8 @@ const dataVerbs =
   /^(?:SELECT|INSERT|UPDATE|DELETE|WITH|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|SHOW|DEALLOCATE|LOCK|LISTEN|NOTIFY|)$/;
 /** Loading this many modules takes about as long as one try of a small app. */
 const modulesPerTry = 30;
+/** A request that has taken this long may be waiting for a job. One that a schedule holds gets longer. */
+const stalledUs = { alone: 1_000_000, scheduled: 5_000_000 } as const;
 
 type SentCall = OutgoingCall & { readonly to: NodeId };
 
@@ -49,6 +54,8 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
   readonly snapshots: Snapshot[] = [];
   readonly activities = new Activities();
   directedStarts: ReadonlyMap<NodeId, DirectedStart> = new Map();
+  readonly background: Background | undefined;
+  readonly jobs: RecordedOperation[] = [];
   randomCalls = 0;
   firstInterruptionUs: number | undefined;
   private readonly cluster: Cluster;
@@ -61,12 +68,28 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
   private readonly writers = new Map<number, Writers>();
   /** Nodes that use a database. They are parts of the app, so calls to them are not outgoing. */
   private readonly databaseUsers = new Set<NodeId>();
+  private readonly outboxes = new Outboxes();
   private calls: SentCall[] = [];
   private variation: Variation = {};
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, followsJobs: boolean) {
     this.cluster = cluster;
-    this.gate = new RequestGate({ nowUs: () => cluster.nowUs, interrupt: () => cluster.finish() });
+    const isRequestStalled = (): boolean => {
+      const sinceUs = cluster.nowUs - stalledUs[this.gate.schedule === undefined ? "alone" : "scheduled"];
+      return cluster.operations
+        .slice(-cluster.clients.length)
+        .some((one) => one.outcome === "open" && one.invokedAtUs <= sinceUs);
+    };
+    this.background = followsJobs
+      ? new Background({
+          nowUs: () => cluster.nowUs,
+          clockMs: () => this.clockMs(),
+          inside: (proc, work) => this.inside(proc, work),
+          release: (proc) => this.gate.release(proc),
+          isRequestStalled,
+        })
+      : undefined;
+    this.gate = new RequestGate({ nowUs: () => cluster.nowUs, interrupt: () => cluster.finish() }, this.background);
   }
 
   // What processes report
@@ -75,6 +98,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     this.processes.set(proc.host.id, proc);
     this.activities.forgetTransactionsOf(proc.host.id);
     proc.hasContexts = true;
+    this.background?.started(proc);
     // One draw in 16 stays as it is, so that a loop which waits for another value ends.
     proc.bend = (randomValue) => {
       this.randomCalls++;
@@ -88,8 +112,11 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
   /** Returns whether the request may take much longer than usual, because it is held or delayed. */
   began(client: NodeId): boolean {
     coverageRecorder?.requestBegan();
-    this.requestsOfClients.set(client, this.cluster.operations.findLast((operation) => operation.client.id === client)!.id);
-    return this.gate.schedule !== undefined || this.variation.delayMs !== undefined;
+    const { id, op } = this.cluster.operations.findLast((operation) => operation.client.id === client)!;
+    this.requestsOfClients.set(client, id);
+    return (
+      this.background?.began(id, Object(op)) === true || this.gate.schedule !== undefined || this.variation.delayMs !== undefined
+    );
   }
 
   startNode(client: NodeId, node: NodeId, watcher: Omit<StartWatcher, "stepCount">): Promise<ApiResponse> {
@@ -104,6 +131,17 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     return this.cluster.wallClockUs(node);
   }
 
+  responded(): void {
+    const request = this.background && currentRequest();
+    if (request === undefined || this.background!.isJob(request)) return;
+    const activity = this.activities.of(request);
+    const proc = currentProcess()!;
+    // A service that the request has called responds in its context too.
+    if (Object(this.cluster.operations.findLast(({ id }) => id === request)?.op).host !== proc.host.id) return;
+    activity.stepsBeforeResponse = activity.steps.length;
+    this.background!.responded(request, proc);
+  }
+
   asSender(connection: Connection, work: () => void): void {
     asRequest(
       this.requestsOfClients.get(connection.peer) ?? this.writers.get(Math.abs(connection.number))?.at(-1)?.request,
@@ -113,13 +151,18 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
 
   timer(proc: AppProcess, ms: number, run: () => void): Task {
     const request = currentRequest();
+    const sleep = (): Task => this.sleep(request, proc, ms, run);
+    return this.background?.timer(request, proc, ms, run, sleep) ?? sleep();
+  }
+
+  private sleep(request: string | undefined, proc: AppProcess, ms: number, run: () => void): Task {
     if (request === undefined) return proc.loop.after(ms, run);
-    this.gate.schedule?.sleeps(request, ms, this.cluster.nowUs);
+    this.gate.schedule?.sleeps(this.gate.actorOf(request), ms, this.cluster.nowUs);
     const task: Task = proc.loop.after(ms + (ms > 0 ? (this.variation.delayMs ?? 0) : 0), () =>
       this.pass({ proc, items: [] }, request, { kind: "wait", ms }, () => {
         // The program may have cleared the timer while it was held.
         if (task.run === undefined) return;
-        this.activities.of(request).waits++;
+        this.activities.of(this.gate.actorOf(request)).waits++;
         run();
       }),
     );
@@ -130,6 +173,8 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const writers: Writers = [];
     this.writers.set(Math.abs(connection.number), writers);
     const opener = currentRequest();
+    const number = Math.abs(connection.number);
+    this.background?.sent(opener, proc, number);
     const lastWriter = (): string | undefined => (writers.length === 0 ? opener : writers.at(-1)!.request);
     const outgoing: Lane = { proc, items: [] };
     const incoming: Lane = { proc, items: [] };
@@ -145,6 +190,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
           if (writers.at(-1)?.request !== request || writers.length === 0)
             writers.push({ request, segment: connection.nextSegment });
           if (writers.length > 8) writers.shift();
+          this.background?.sent(request, proc, number);
           reader.sent(bytes);
           run();
         });
@@ -154,33 +200,47 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
         reader.received(bytes);
         isMuted ||= this.gate.schedule?.fault?.kind === "timeout" && this.gate.schedule.fault.step.to === connection.peer;
         if (isMuted && bytes.length > 0) return;
-        const deliver = (): void => this.pass(incoming, request, { kind: "receive" }, () => run(request));
+        const deliver = (): void =>
+          this.pass(incoming, request, { kind: "receive" }, () => {
+            this.background?.received(number);
+            run(request);
+          });
         if (this.variation.delayMs === undefined) deliver();
         else proc.loop.after(this.variation.delayMs, deliver);
       },
-      flush: () => this.gate.flush(outgoing),
+      flush: () => {
+        this.gate.flush(outgoing);
+        this.background?.received(number);
+      },
     };
     return coverageRecorder?.tap(connection, tap) ?? tap;
   }
 
-  /** Returns the request that made the statement. Called in the process that executed it. */
-  statement(node: NodeId, statement: Statement): string | undefined {
-    const request = statement.from === node ? currentRequest() : this.writerOf(statement.connection);
+  /** Called in the process that executed the statement. */
+  statement(node: NodeId, statement: Statement): Statement {
+    const context = statement.from === node ? currentRequest() : this.writerOf(statement.connection);
+    const request = this.gate.actorOf(context);
+    const stated = {
+      ...statement,
+      ...(request !== undefined && { operation: request }),
+      ...this.background?.statement(context, statement, node),
+    };
     this.databaseUsers.add(statement.from);
     if (statement.blocked === true) {
       if (request !== undefined && this.gate.schedule !== undefined) {
         this.gate.schedule.blocked(request);
         this.cluster.finish();
       }
-      return request;
+      return stated;
     }
     this.activities.noteConnection(request, statement, node);
     const step = this.activities.stepOf(statement, node);
     if (step !== undefined) coverageRecorder?.executed(statement, step, request);
     for (const { proc, store } of this.stores.values())
       if (proc.host.id === node) store.changed?.(dataVerbs.test(statement.verb) ? (step?.writes ?? []) : undefined);
-    if (step !== undefined) this.stepped(request, step);
-    return request;
+    if (step !== undefined) this.outboxes.note(step, context !== undefined && request === context);
+    if (step !== undefined) this.stepped(context, step);
+    return stated;
   }
 
   touchedFile(path: string, how: "reads" | "writes"): void {
@@ -188,7 +248,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     if (request === undefined || [...this.stores.keys()].some((name) => path.startsWith(name.slice(name.indexOf(" ") + 1))))
       return;
     if (how === "writes") coverageRecorder?.wroteOutside("files", request);
-    const paths = this.activities.of(request).files[how];
+    const paths = this.activities.of(this.gate.actorOf(request)).files[how];
     if (!paths.includes(path)) paths.push(path);
   }
 
@@ -211,10 +271,15 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const calls: Contents = { tables: this.tablesOfCalls(), omitted: {} };
     const states = new Map([...this.stores].map(([key, { proc, store }]) => [key, this.inside(proc, () => store.read())]));
     const { tables, omitted } = mergeContents([["", calls], ...states]);
-    const server = [...this.processes.values()].find(({ dead }) => !dead);
-    const clockMs = (server && this.inside(server, () => server.host.now())) ?? 0;
+    for (const name of [...Object.keys(tables), ...Object.keys(omitted)].filter(
+      (one) => this.background?.isQueue(one) === true,
+    )) {
+      delete tables[name];
+      omitted[name] = "it belongs to a queue, which is judged by the effects of its jobs";
+    }
     const snapshot = {
-      clockMs,
+      clockMs: this.clockMs(),
+      outboxes: this.outboxes.tables,
       tables,
       omitted,
       hasDatabase: this.stores.size > 0,
@@ -271,17 +336,27 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     for (const proc of this.gate.processes) this.inside(proc, () => this.gate.release(proc));
   }
 
+  private clockMs(): number {
+    const server = [...this.processes.values()].find(({ dead }) => !dead);
+    return (server && this.inside(server, () => server.host.now())) ?? 0;
+  }
+
   private pass(lane: Lane, request: string | undefined, hold: Hold, run: () => void): void {
     this.gate.pass(lane, request, hold, () => {
-      if (request !== undefined) this.activities.of(request).turn++;
+      if (request !== undefined) this.activities.of(this.gate.actorOf(request)).turn++;
       run();
     });
   }
 
-  private stepped(request: string | undefined, made: Omit<Step, "turn">): void {
-    if (request === undefined) return;
+  private stepped(context: string | undefined, made: Omit<Step, "turn">): void {
+    if (context === undefined) return;
+    const request = this.gate.actorOf(context);
     const activity = this.activities.of(request);
-    const step = { ...made, turn: activity.turn };
+    const tables = made.writes.length > 0 ? made.writes : made.reads;
+    const isQueue =
+      tables.some((table) => this.background?.isQueue(table) === true) && (made.kind === "command" || tables.length === 1);
+    const step = { ...made, turn: activity.turn, ...(isQueue && ({ isQueue } as const)) };
+    if (this.background?.stepped(context, step) === false) return;
     activity.steps.push(step);
     const { schedule } = this.gate;
     schedule?.stepped(request, step);

@@ -1,0 +1,45 @@
+/**
+ * The further serial orderings that background work has. A job, or a request that goes on after its response, is atomic only between its own
+ * commits, so the others of its group may come after any of those.
+ */
+
+import type { Activity } from "../../check/checkers/instruments.ts";
+import type { Execution } from "../runner/sequence.ts";
+import { isRequest, type Observed, type ObservedRequest, type Step } from "./observed.ts";
+
+/**
+ * The numbers of the steps after which others may run. An outgoing call is not among them, since it stores nothing that they could see.
+ * `isAgainstItself`: the other is the same job. Two workers must not both act on what they read before either marks it as done.
+ */
+export function pausesOf({ steps, stepsBeforeResponse = 0 }: Activity, isAgainstItself: boolean): number[] {
+  const commits = steps.flatMap(({ commits, kind, isQueue }, i) => (commits && kind !== "call" && !isQueue ? [i + 1] : []));
+  const first = commits.findLast((nth) => nth <= stepsBeforeResponse) ?? 0;
+  const hasUnmarkedRead = (nth: number): boolean => {
+    const writes = (some: typeof steps, table: string): boolean => some.some((step) => step.writes.includes(table));
+    const earlier = steps.slice(0, nth);
+    return earlier.flatMap(({ reads }) => reads).some((table) => !writes(earlier, table) && writes(steps.slice(nth), table));
+  };
+  return commits.filter((nth) => nth >= first && nth < steps.length && !(isAgainstItself && hasUnmarkedRead(nth)));
+}
+
+/** The orderings that differ from one that was executed by one more pause, or by a round that a job skips. */
+export function variantsOf({ execution }: Observed, order: readonly Step[], serial: Execution): (readonly Step[])[] {
+  const group = order.filter(isRequest).at(-1)?.call.group;
+  const members = order.filter(isRequest).filter(({ call }) => group !== undefined && call.group === group);
+  const next = members.find(({ pausesAfter }) => pausesAfter === undefined);
+  const isAtEnd = order.at(-members.length) === members[0];
+  if (next === undefined || members.length < 2 || !isAtEnd || members.some(({ isSkipped }) => isSkipped)) return [];
+  const activity = serial.activities.get(next.id);
+  const isJob = next.call.job !== undefined;
+  if (activity === undefined || !(isJob || (activity.stepsBeforeResponse ?? Number.POSITIVE_INFINITY) < activity.steps.length))
+    return [];
+  const changed = (change: Partial<ObservedRequest>): Step[] => order.map((one) => (one === next ? { ...next, ...change } : one));
+  // A job that finds its lock taken does nothing, and a lock in the database needs no commit.
+  const wasIdle =
+    isJob && next === members[0] && execution.activities.get(next.id)?.steps.some(({ commits }) => commits) !== true;
+  const isAgainstItself = isJob && next.call.job!.node !== undefined && members.every(({ call }) => call.f === next.call.f);
+  return [
+    ...(wasIdle ? [changed({ isSkipped: true })] : []),
+    ...pausesOf(activity, isAgainstItself).map((pausesAfter) => changed({ pausesAfter })),
+  ];
+}

@@ -1,0 +1,57 @@
+/** Recognizes the tables and Redis keys that hold queues. */
+
+import type { Step } from "../../../check/checkers/instruments.ts";
+import type { Statement } from "../../../sim/model/trace.ts";
+import { tableOfKey } from "./activities.ts";
+
+/** "bull:mail:", if a script works on several keys that all begin so. */
+function commonPrefixOf({ verb, reads = [], writes = [] }: Statement): string | undefined {
+  const keys = [...reads, ...writes].filter((key) => key.includes(":"));
+  if (!/^(?:EVAL|FCALL)/.test(verb) || keys.length < 3) return undefined;
+  let prefix = keys[0]!.replace(/[^:]*$/, "");
+  while (!keys.every((key) => key.startsWith(prefix))) prefix = prefix.replace(/[^:]*:$/, "");
+  return prefix === "" ? undefined : prefix;
+}
+
+/** Those of libraries, from the statements that packages make without being called by the project. */
+export class Queues {
+  private readonly tables = new Set<string>();
+  private readonly prefixes = new Set<string>();
+
+  /** Returns the tables or key prefixes that the statement shows to be queues. `isPoll`: a frequent timer of the library has caused it. */
+  learn(statement: Statement, isPoll: boolean): readonly string[] {
+    if (statement.language === "command") {
+      const prefix = commonPrefixOf(statement);
+      if (prefix !== undefined) this.prefixes.add(tableOfKey(prefix));
+      return prefix === undefined ? [] : [prefix];
+    }
+    // A store of sessions or rate limits deletes its expired rows, whereas a queue claims rows.
+    const claimed = isPoll && statement.verb !== "DELETE" ? (statement.writes ?? []) : [];
+    for (const table of claimed) this.tables.add(table);
+    return claimed;
+  }
+
+  /** `table`: as a snapshot names it. */
+  has(table: string): boolean {
+    return this.tables.has(table) || [...this.prefixes].some((prefix) => table.startsWith(prefix));
+  }
+}
+
+/** Recognizes hand-written queues in SQL: tables that background work updates, and that requests only append to. */
+export class Outboxes {
+  private readonly updated = new Set<string>();
+  private readonly appended = new Set<string>();
+  private readonly used = new Set<string>();
+
+  note({ kind, verb, reads, writes }: Omit<Step, "turn">, isRequest: boolean): void {
+    if (kind !== "sql" || verb === "COMMIT") return;
+    if (isRequest)
+      for (const table of [...reads, ...writes])
+        (verb === "INSERT" && writes.includes(table) ? this.appended : this.used).add(table);
+    else if (verb !== "INSERT") for (const table of writes) this.updated.add(table);
+  }
+
+  get tables(): string[] {
+    return [...this.updated].filter((table) => this.appended.has(table) && !this.used.has(table));
+  }
+}
