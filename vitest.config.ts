@@ -1,9 +1,25 @@
-/** The groups of tests, one project each. `npm test` runs the fast ones, `npm run test:all` all of them. */
+/** The groups of tests, one project each. `npm test` runs the fast ones, `npm run test:all` all of them. `.ci/run` must name each. */
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { constantImports } from "./harness/dev/testing/ci/constant-imports.ts";
+import { LongestFirst } from "./harness/dev/testing/ci/sequencer.ts";
 
 const named = (ending: string): string[] => ["harness", "protocols", "scenarios"].map((folder) => `${folder}/**/*${ending}`);
+
+/** Slow tests of real processes. They wait much of the time and depend on timeouts, so CI runs them beside the others, at a higher priority. */
+const realTime = [
+  "worlds/live",
+  "worlds/maelstrom",
+  "races/suite",
+  "campaign/queue",
+  "alerts",
+  "cli/init/live",
+  "cli/record",
+  "cli/replay",
+]
+  .map((folder) => `harness/${folder}/**/*.slow.test.ts`)
+  .concat("harness/worlds/app/databases/*/real.slow.test.ts");
 
 const groups = [
   // Needs nothing but Node, and no test takes many seconds.
@@ -15,7 +31,8 @@ const groups = [
   // vi.mock does not replace a module that an earlier file has loaded, and its mocks would reach later files.
   { name: "fast-mocked", include: named(".mocked.test.ts"), isolate: true },
   // Takes many seconds, or needs a program such as a database server.
-  { name: "slow", include: named(".slow.test.ts"), testTimeout: 600_000 },
+  { name: "slow", include: named(".slow.test.ts"), exclude: ["**/node_modules/**", ...realTime] },
+  { name: "slow-live", include: realTime },
   { name: "browser", include: ["harness/dev/testing/browser.ts"] },
   // These three install from npm.
   { name: "package", include: ["harness/dev/testing/installed.ts"] },
@@ -28,20 +45,25 @@ const groups = [
       "harness/dev/testing/npm-learn.ts",
     ],
   },
-  { name: "nodes", include: ["harness/dev/testing/nodes.ts"], testTimeout: 600_000, hookTimeout: 600_000 },
+  { name: "nodes", include: ["harness/dev/testing/nodes.ts"] },
 ];
+
+const plugins = [constantImports(import.meta.dirname)];
 
 export default defineConfig({
   test: {
-    projects: groups.map((test) => ({ extends: true, test })),
+    projects: groups.map((test) => ({ extends: true, test, plugins: test.isolate ? [] : plugins })),
     // Most of a small file's time would go into loading everything anew; nothing here keeps state in modules.
     isolate: false,
     // Transformed sources are kept between runs: a single test file starts in half the time.
-    experimental: { fsModuleCache: process.env["CI"] === undefined },
+    experimental: { fsModuleCache: true },
+    sequence: { sequencer: LongestFirst },
     maxWorkers: availableParallelism(),
     // As a user's node loads it.
     server: { deps: { external: [/\/dist\/(?:harness|protocols)\//] } },
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    // These only end a test that hangs. A slow and busy machine must stay far below them.
+    testTimeout: 900_000,
+    hookTimeout: 900_000,
+    expect: { poll: { timeout: 60_000 } },
   },
 });

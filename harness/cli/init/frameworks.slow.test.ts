@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { catalogueFor, readCases } from "../../campaign/project/load.ts";
+import { installSet, packageSets } from "../../dev/testing/packages.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce, runTraced } from "../../run/simulate.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
@@ -21,10 +22,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 beforeAll(() => {
   cpSync(join(import.meta.dirname, "../../dev/testing/fixtures/frameworks"), root, { recursive: true });
-  execFileSync("npm", ["install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline"], {
-    cwd: root,
-    stdio: "pipe",
-  });
+  installSet(packageSets.frameworks, root);
 }, 600_000);
 
 /** `tool`: the command that builds the app. `fields`: how it serves the workload `counter`. Returns a traced run of the corrected app. */

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { AppRole } from "../../worlds/app/define.ts";
 import { statelessPackages } from "../../worlds/app/modules/stateless.ts";
 import { printedBy, writeFiles } from "../../worlds/app/testing/project.ts";
-import { installNode } from "./install-node.ts";
+import { installNode, installSet, packageSets } from "./packages.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const apps = join(root, "harness/dev/testing/fixtures/packages/apps");
@@ -34,16 +34,7 @@ const installMs = 300_000;
 
 beforeAll(() => {
   cpSync(apps, project, { recursive: true });
-  const { status, out } = type(
-    "npm",
-    "install",
-    "--no-audit",
-    "--no-fund",
-    "--ignore-scripts",
-    "--omit=optional",
-    "--legacy-peer-deps",
-  );
-  expect(status, out).toBe(0);
+  installSet(packageSets.apps, project);
   symlinkSync(root, join(project, "node_modules/seedquake"), "junction");
 }, installMs);
 

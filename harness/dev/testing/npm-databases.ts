@@ -9,16 +9,14 @@ import { runOnce, runTraced } from "../../run/simulate.ts";
 import { isThere, replay, startRedis, trafficOf } from "../../worlds/app/databases/redis/testing/real.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
 import { prepareFile, writeFiles } from "../../worlds/app/testing/project.ts";
+import { installSet, packageSets } from "./packages.ts";
 
-const scratch = mkdtempSync(join(tmpdir(), "seedquake-clients-"));
-/** A folder that keeps the packages for the next time. */
-const project = process.env["SEEDQUAKE_CLIENTS"] ?? scratch;
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const project = mkdtempSync(join(tmpdir(), "seedquake-clients-"));
+afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 beforeAll(() => {
   cpSync(join(import.meta.dirname, "../../worlds/app/databases/testing/clients"), project, { recursive: true });
-  const flags = ["--no-audit", "--no-fund", "--ignore-scripts", "--omit=optional", "--legacy-peer-deps", "--prefer-offline"];
-  execFileSync("npm", ["install", ...flags], { cwd: project, stdio: "pipe" });
+  installSet(packageSets.databaseClients, project);
   // Prisma would ask for news, and download an engine that only its migrations need.
   const env = { ...process.env, CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.execPath };
   const generate = ["node_modules/prisma/build/index.js", "generate", "--schema", "postgres/prisma/schema.prisma"];

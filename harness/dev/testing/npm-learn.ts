@@ -1,22 +1,15 @@
-/** Each adapter of `init` against its real package from npm: routers, validators and GraphQL. `npm run test:apps`. */
-
-import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Lesson, learn } from "../../races/learn/testing/learning.ts";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
+import { installSet, packageSets } from "./packages.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-learn-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-beforeAll(() => {
-  cpSync(join(import.meta.dirname, "../../races/learn/testing/package.json"), join(project, "package.json"));
-  const args = ["install", "--no-audit", "--no-fund", "--ignore-scripts", "--omit=optional", "--legacy-peer-deps"];
-  const { status, stderr } = spawnSync("npm", args, { cwd: project, encoding: "utf8" });
-  expect(status, stderr).toBe(0);
-}, 300_000);
+beforeAll(() => installSet(packageSets.learning, project), 300_000);
 
 let servers = 0;
 function learnFrom(text: string, extension = "js"): Promise<Lesson> {

@@ -8,18 +8,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
 import { processOf } from "./command.ts";
+import { installSet, packageSets } from "./packages.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-telemetry-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
-
-const dependencies = {
-  "@opentelemetry/api": "1.9.0",
-  "@opentelemetry/exporter-trace-otlp-http": "0.202.0",
-  "@opentelemetry/exporter-trace-otlp-proto": "0.202.0",
-  "@opentelemetry/otlp-transformer": "0.202.0",
-  "@opentelemetry/sdk-trace-node": "2.0.1",
-  "prom-client": "15.1.3",
-};
 
 const tracing = (format: string): string => `import { context, propagation, trace } from "@opentelemetry/api";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-${format}";
@@ -29,7 +21,6 @@ new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new OTLPTraceEx
 const tracer = trace.getTracer("shop");`;
 
 const files = {
-  "package.json": JSON.stringify({ type: "module", dependencies }),
   "queue.js": `export async function send(headers) {
   if ((await fetch("http://worker:4000/jobs", { method: "POST", headers })).ok) return;
   await new Promise((done) => setTimeout(done, 100));
@@ -71,8 +62,7 @@ let said = "";
 
 beforeAll(() => {
   writeFiles(project, files);
-  const npm = spawnSync("npm", ["install", "--no-audit", "--no-fund", "--ignore-scripts"], { cwd: project, encoding: "utf8" });
-  expect(npm.status, npm.stderr).toBe(0);
+  installSet(packageSets.telemetry, project);
   symlinkSync(join(import.meta.dirname, "../../.."), join(project, "node_modules/seedquake"), "junction");
   const replay = processOf(project, ["replay", "shop.yaml", "--seed", "1"]);
   said = JSON.stringify(replay);

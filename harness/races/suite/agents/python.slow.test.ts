@@ -6,22 +6,11 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { installSet, packageSets } from "../../../dev/testing/packages.ts";
 import { lacks } from "../../../worlds/live/databases/testing/servers.ts";
 import type { SavedRace, SuiteResult } from "../result.ts";
 
 const root = join(import.meta.dirname, "../../../..");
-const packages = [
-  "django==5.2.*",
-  "psycopg[binary]==3.3.*",
-  "pytest==9.2.*",
-  "pytest-django==4.14.*",
-  "pytest-xdist==3.9.*",
-  "flask==3.1.*",
-  "fastapi==0.168.*",
-  "starlette==1.11.*",
-  "httpx==0.29.*",
-  "sqlalchemy==2.1.*",
-];
 
 /** The routes that fail against a copy of their own request. */
 const racyRoutes = ({ findings }: SuiteResult): string[] =>
@@ -43,8 +32,7 @@ describe.skipIf(lacks("python3") || lacks("postgres"))("the Python agent", () =>
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "seedquake-python-"));
     cpSync(join(root, "harness/dev/testing/fixtures/python"), folder, { recursive: true });
-    execFileSync("python3", ["-m", "venv", join(folder, "venv")], { stdio: "pipe" });
-    execFileSync(join(folder, "venv/bin/pip"), ["install", "--quiet", "--no-compile", ...packages], { stdio: "pipe" });
+    installSet(packageSets.python, folder);
     await new Promise<void>((done) => index.listen(0, "127.0.0.1", done));
   }, 300_000);
 

@@ -1,10 +1,10 @@
 /** The Node.js agent in real test suites, with each runner, client and router installed from npm. */
 
-import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { installSet, packageSets } from "../../../../dev/testing/packages.ts";
 import { lacks, lacksIsolation } from "../../../../worlds/live/databases/testing/servers.ts";
 import { raceTests } from "../../race-tests.ts";
 import type { SuiteOptions, SuiteResult } from "../../result.ts";
@@ -16,9 +16,7 @@ beforeAll(() => {
   cpSync(join(import.meta.dirname, "../../../../dev/testing/fixtures/race-shop"), folder, { recursive: true });
   mkdirSync(join(folder, "bin"));
   writeFileSync(join(folder, "bin/docker"), "#!/bin/sh\n", { mode: 0o755 });
-  const flags = ["--no-audit", "--no-fund", "--ignore-scripts", "--legacy-peer-deps", "--prefer-offline"];
-  const { status, stderr } = spawnSync("npm", ["install", ...flags], { cwd: folder, encoding: "utf8" });
-  expect(status, stderr).toBe(0);
+  installSet(packageSets.raceShop, folder);
 }, 300_000);
 
 type Run = SuiteResult & { readonly output: string };

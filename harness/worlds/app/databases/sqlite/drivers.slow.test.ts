@@ -3,11 +3,12 @@
  * is only run, and not compared. To compare all, prepare a folder as docs/internals/measurements.md says, and name it in SEEDQUAKE_DRIVERS.
  */
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { installSet, packageSets } from "../../../../dev/testing/packages.ts";
 import { runOnce } from "../../../../run/simulate.ts";
 import { inMacrotask } from "../../drain.ts";
 import { prepareFile, printedBy, writeIdleScenario } from "../../testing/project.ts";
@@ -19,8 +20,7 @@ const project = given ?? scratch;
 
 beforeAll(() => {
   cpSync(join(import.meta.dirname, "testing"), project, { recursive: true });
-  const install = ["install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline", "--legacy-peer-deps"];
-  if (given === undefined) execFileSync("npm", install, { cwd: project, stdio: "ignore" });
+  if (given === undefined) installSet(packageSets.sqliteDrivers, project);
 }, 600_000);
 afterAll(() => rmSync(scratch, { recursive: true }));
 

@@ -1,13 +1,14 @@
 /** For tests against real servers: the drivers from npm, a server in a temporary folder, and a proxy that uses a `Conversation`. */
 
-import { execFile, execFileSync, spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { installSet, packageSets } from "../../../../dev/testing/packages.ts";
 import { dial, serve } from "../../inside/guard.ts";
 import { checkIsolation } from "../../isolation/availability.ts";
 import { findProgram } from "../../supervisor/programs.ts";
@@ -31,9 +32,7 @@ export function lacksIsolation(): boolean {
 }
 
 export function installDrivers(folder: string): NodeJS.Require {
-  copyFileSync(join(import.meta.dirname, "package.json"), join(folder, "package.json"));
-  const flags = ["--no-audit", "--no-fund", "--ignore-scripts", "--omit=optional", "--prefer-offline"];
-  execFileSync("npm", ["install", ...flags], { cwd: folder, stdio: "pipe" });
+  installSet(packageSets.liveDrivers, folder);
   return createRequire(join(folder, "package.json"));
 }
 

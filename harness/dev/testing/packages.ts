@@ -1,0 +1,139 @@
+/**
+ * The packages that tests need from npm and PyPI. If SEEDQUAKE_PACKAGES names a folder, each set is installed there once, and tests get
+ * hard links to its files. So a test may add and delete files of packages, but must not edit them.
+ */
+
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  copyFileSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+
+/** Manifests are not compiled, so a script in dist/ takes them from the sources. */
+const harness = join(import.meta.dirname.replace(/dist[\\/](?=harness[\\/]dev)/, ""), "../..");
+
+/** Packages that are installed together. */
+export interface PackageSet {
+  /** The name and the text of the file that lists them. */
+  readonly manifest: readonly [name: string, text: string];
+  /** Run in the folder of the manifest. */
+  readonly commands: readonly (readonly [program: string, ...args: string[]])[];
+}
+
+const manifestIn = (folder: string, name: string): PackageSet["manifest"] => [
+  name,
+  readFileSync(join(harness, folder, name), "utf8"),
+];
+const npmInstall = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"] as const;
+const requiredOnly = ["--omit=optional", "--legacy-peer-deps"];
+
+function fromNpm(folder: string, ...flags: string[]): PackageSet {
+  return { manifest: manifestIn(folder, "package.json"), commands: [[...npmInstall, "--ignore-scripts", ...flags]] };
+}
+
+function nodeOf(version: string): PackageSet {
+  return { manifest: ["package.json", JSON.stringify({ dependencies: { node: version } })], commands: [npmInstall] };
+}
+
+/** The sets stay apart because what an app bundles, and what `init` writes, depend on the packages that are installed. */
+export const packageSets = {
+  apps: fromNpm("dev/testing/fixtures/packages/apps", ...requiredOnly),
+  buggyApps: fromNpm("dev/testing/fixtures/buggy-apps", ...requiredOnly),
+  databaseClients: fromNpm("worlds/app/databases/testing/clients", ...requiredOnly),
+  frameworks: fromNpm("dev/testing/fixtures/frameworks"),
+  learning: fromNpm("races/learn/testing", ...requiredOnly),
+  liveDrivers: fromNpm("worlds/live/databases/testing", "--omit=optional"),
+  raceShop: fromNpm("dev/testing/fixtures/race-shop", "--legacy-peer-deps"),
+  sqliteDrivers: fromNpm("worlds/app/databases/sqlite/testing", "--legacy-peer-deps"),
+  telemetry: fromNpm("dev/testing/fixtures/telemetry"),
+  // Start its tools with `venv/bin/python -m`: the other scripts there name the folder in which they were installed.
+  python: {
+    manifest: manifestIn("dev/testing/fixtures/python", "requirements.txt"),
+    commands: [
+      ["python3", "-m", "venv", "venv"],
+      ["venv/bin/pip", "install", "--quiet", "--no-compile", "-r", "requirements.txt"],
+    ],
+  },
+} satisfies Record<string, PackageSet>;
+
+/** The major versions of Node that seedquake supports. */
+export const nodeVersions = ["20", "22", "24"] as const;
+/** Whether this process runs that major version of Node. */
+export const isRunningNode = (version: string): boolean => process.versions.node.startsWith(`${version}.`);
+
+/** Everything that the tests install. */
+export function allPackageSets(): readonly PackageSet[] {
+  return [...Object.values(packageSets), ...nodeVersions.filter((version) => !isRunningNode(version)).map(nodeOf)];
+}
+
+/** Puts the set's manifest and packages into `folder`. @throws Error with the installer's output if it fails */
+export function installSet(set: PackageSet, folder: string): void {
+  const store = process.env["SEEDQUAKE_PACKAGES"];
+  mkdirSync(folder, { recursive: true });
+  if (!store) {
+    runInstaller(set, folder);
+    return;
+  }
+  const stored = storeSet(set, store);
+  // The manifest and the lock file are copied, because tests rewrite them.
+  for (const entry of readdirSync(stored, { withFileTypes: true }))
+    (entry.isDirectory() ? linkTree : copyFileSync)(join(stored, entry.name), join(folder, entry.name));
+}
+
+/** The path of Node's binary in this major version, which is installed below `folder` unless it is the running one. */
+export function installNode(version: string, folder: string): string {
+  if (isRunningNode(version)) return process.execPath;
+  installSet(nodeOf(version), join(folder, version));
+  return join(folder, version, "node_modules/node/bin/node");
+}
+
+/** Returns the set's folder in `store`, after installing it if it is missing. Several processes may do so at once. */
+export function storeSet(set: PackageSet, store: string): string {
+  const stored = join(store, createHash("sha256").update(JSON.stringify(set)).digest("hex").slice(0, 16));
+  if (existsSync(stored)) return stored;
+  mkdirSync(store, { recursive: true });
+  const draft = mkdtempSync(`${stored}-`);
+  try {
+    runInstaller(set, draft);
+    renameSync(draft, stored);
+  } catch (error) {
+    rmSync(draft, { recursive: true, force: true });
+    // Another process may have finished first.
+    if (!existsSync(stored)) throw error;
+  }
+  return stored;
+}
+
+function runInstaller({ manifest: [name, text], commands }: PackageSet, folder: string): void {
+  writeFileSync(join(folder, name), text);
+  for (const [program, ...args] of commands) execFileSync(program, args, { cwd: folder, stdio: "pipe" });
+}
+
+/** A symbolic link to the folder would not do: the real paths of packages would lie outside the project, and outside its sandbox. */
+function linkTree(from: string, to: string): void {
+  mkdirSync(to, { recursive: true });
+  for (const entry of readdirSync(from, { withFileTypes: true })) {
+    const [source, target] = [join(from, entry.name), join(to, entry.name)];
+    try {
+      if (entry.isDirectory()) linkTree(source, target);
+      else if (entry.isSymbolicLink()) symlinkSync(readlinkSync(source), target);
+      else linkSync(source, target);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === "EXDEV") copyFileSync(source, target);
+      else if (code !== "EEXIST") throw error;
+    }
+  }
+}
