@@ -14,7 +14,7 @@ const root = mkdtempSync(join(tmpdir(), "api-"));
 symlinkSync(join(import.meta.dirname, "../../node_modules"), join(root, "node_modules"), "junction");
 afterAll(() => rmSync(root, { recursive: true }));
 
-it.each(Object.entries({ ...correct, ...usual }))("an app with %s holds", { timeout: 600_000 }, async (_name, app) => {
+it.each(Object.entries({ ...correct, ...usual }))("an app with %s holds", async (_name, app) => {
   const prepared = await prepareFile(writeApp(mkdtempSync(join(root, "app-")), app));
   let answered = 0;
   for (let seed = 1; seed <= 3; seed++) {

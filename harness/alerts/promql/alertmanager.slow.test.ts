@@ -183,7 +183,7 @@ function differences(notifications: readonly Notification[]): readonly string[] 
   });
 }
 
-it.runIf(program)("pages when the real one does", { timeout: 300_000 }, async () => {
+it.runIf(program)("pages when the real one does", async () => {
   const obstacles = ourPages().map(({ pagedMs, obstacle }) => (pagedMs === undefined ? obstacle : "pages"));
   for (const what of ["pages", "inhibited", "nobody", "group_wait", "next notification"])
     expect(obstacles.join()).toContain(what);

@@ -19,7 +19,7 @@ const findings: readonly (readonly RegExp[])[] = [
   [/on-workers alerts violated/, /0 of \d+ operations failed/, /WorkerDown is a false alarm/],
 ];
 
-it("finds each bug that it announces, passes the correct code, and writes the reports", { timeout: 600_000 }, () => {
+it("finds each bug that it announces, passes the correct code, and writes the reports", () => {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-tour-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { status, out, err } = processOf(root, ["tour", "--out", folder]);

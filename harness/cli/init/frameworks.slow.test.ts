@@ -23,7 +23,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 beforeAll(() => {
   cpSync(join(import.meta.dirname, "../../dev/testing/fixtures/frameworks"), root, { recursive: true });
   installSet(packageSets.frameworks, root);
-}, 600_000);
+});
 
 /** `tool`: the command that builds the app. `fields`: how it serves the workload `counter`. Returns a traced run of the corrected app. */
 async function expectLostUpdate(name: string, tool: readonly string[], fields: string, smtp: readonly string[] = []) {

@@ -28,7 +28,7 @@ describe("the replay of a failing seed", () => {
   let replay: Said;
   beforeAll(async () => {
     replay = await type(folder, "replay", "stale.yaml", "--seed", "1");
-  }, 60_000);
+  });
 
   it("prints the violation, its story and the report on one screen", () => {
     const lines = replay.out.trimEnd().split("\n");
@@ -53,7 +53,7 @@ describe("the replay of a failing seed", () => {
     for (const file of ["stale-1/story.txt", "junit.xml", "summary.md"])
       expect(steps(readFileSync(join(folder, "reports", file), "utf8")), file).toEqual(steps(out));
     expect((await type(folder, "replay", "reports/stale-1/counterexample.yaml")).out).not.toMatch(/^shrink/m);
-  }, 60_000);
+  });
 });
 
 describe("the replay of a passing seed", () => {

@@ -16,4 +16,4 @@ it("says in the result line and in the summary that --time cut a scenario short"
   expect(out).toMatch(/as expected +a +(\d+) runs?, cut short by --time \(\1 of 1000000 planned\)/);
   expect(readFileSync(join(folder, "reports/summary.json"), "utf8")).toContain("cut short by --time");
   expect((await type(folder, "run", "a.yaml", "--workers", "1", "--time", "1h", "--runs", "2")).out).not.toContain("cut short");
-}, 60_000);
+});

@@ -58,7 +58,7 @@ const campaignOf = (folder: string) => readSummary(readFileSync(join(folder, "re
 const entriesOf = (folder: string): string[] =>
   readdirSync(join(folder, "cache/results")).map((name) => `${name} ${statSync(join(folder, "cache/results", name)).mtimeMs}`);
 
-describe("a search from the command line", { timeout: 300_000 }, () => {
+describe("a search from the command line", () => {
   it("reports each finding once, and keeps its result until a file that the app loads is changed", async () => {
     const folder = project(["a", "b"], ["a", "b"]);
     const cold = await seedquake(folder, "run s.yaml --workers 2 --runs 2 --seed 2");

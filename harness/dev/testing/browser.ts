@@ -337,7 +337,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     mkdirSync(shots, { recursive: true });
     write();
     browser = await chromium.launch({ executablePath: executable, args: ["--no-sandbox"] });
-  }, 300_000);
+  });
   afterAll(async () => {
     await browser?.close();
     rmSync(folder, { recursive: true, force: true });

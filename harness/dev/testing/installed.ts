@@ -116,7 +116,7 @@ describe("the package", () => {
     expect(readFileSync(join(shop, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");
     expect(readFileSync(join(shop, "scenarios/shop.yaml"), "utf8")).toContain("openapi: /api/v1/openapi.json");
     expect(readdirSync(shop).sort()).toEqual(["public", "requirements.txt", "scenarios", "serve.py"]);
-  }, 600_000);
+  });
 
   describe("installed by init in an empty folder", () => {
     let missing: string | undefined;
@@ -129,7 +129,7 @@ describe("the package", () => {
       missing = install.status === 0 ? undefined : unreachable.exec(install.out)?.[0];
       if (missing !== undefined) console.warn(`skipped: ${why()}`);
       else expect(install).toMatchObject({ status: 0 });
-    }, 600_000);
+    });
 
     const why = (): string => `npm could not reach its registry (${missing}), so nothing was installed`;
 

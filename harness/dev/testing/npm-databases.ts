@@ -21,7 +21,7 @@ beforeAll(() => {
   const env = { ...process.env, CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.execPath };
   const generate = ["node_modules/prisma/build/index.js", "generate", "--schema", "postgres/prisma/schema.prisma"];
   execFileSync(process.execPath, generate, { cwd: project, env, stdio: "pipe" });
-}, 600_000);
+});
 
 /** Runs a program beside a database, and checks that each statement with a number from 1001 on has the line on which that number stands. */
 async function run(file: string, role: string) {

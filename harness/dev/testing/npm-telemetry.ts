@@ -67,7 +67,7 @@ beforeAll(() => {
   const replay = processOf(project, ["replay", "shop.yaml", "--seed", "1"]);
   said = JSON.stringify(replay);
   expect(replay.status, said).toBe(0);
-}, 600_000);
+});
 
 it("says where the id is lost", () => {
   expect(said).toContain(

@@ -17,4 +17,4 @@ it.each(readdirSync(folder).filter((name) => name.endsWith(".yaml")))("%s still 
   const scenario = readAny(file, catalogue)[0]!;
   const run = await inMacrotask(() => runTraced(prepare(scenario, catalogue), scenario.explicit!.seed));
   expect(scenario.expect).toMatchObject({ kind: "violation", check: run.violation?.check });
-}, 120_000);
+});

@@ -28,5 +28,5 @@ describe("a seed is a seed", () => {
     }
     if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(pins, `${JSON.stringify(digests, null, 2)}\n`);
     expect(digests).toEqual(JSON.parse(readFileSync(pins, "utf8")));
-  }, 600_000);
+  });
 });

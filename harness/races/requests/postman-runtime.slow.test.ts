@@ -107,7 +107,7 @@ beforeAll(async () => {
   const run = await promisify(runner.run).call(runner, new Collection(collection), { requester: { useWhatWGUrlParser: true } });
   await new Promise((done) => run.start({ done }));
   expect([exchanges.length, received.length]).toEqual([cases.length, cases.length]);
-}, 120_000);
+});
 afterAll(() => void server.close());
 
 it.each(cases.map(([name], i) => [name, i] as const))("builds %s as Postman does", async (_name, i) => {

@@ -15,4 +15,4 @@ it("adds one lost segment at most to a network that loses 0.1 %, and makes no ou
   expect(Math.max(...plans.map((faults) => faults.filter(({ fault }) => fault === "loss").length))).toBe(1);
   const pauses = plans.flat().filter(({ fault }) => fault === "pause");
   expect(Math.max(...pauses.map(({ forUs }) => forUs!))).toBeLessThanOrEqual(700_000);
-}, 60_000);
+});

@@ -28,7 +28,7 @@ function scenario(variant: string, settings = "", ...lines: string[]): string {
   return write(`${name}.yaml`, `app: ./${name}.app.ts`, `workload: { api: { openapi: /openapi.json, ${settings} } }`, ...lines);
 }
 
-describe.skipIf(python === undefined)("the workload api on real processes", { timeout: 300_000 }, () => {
+describe.skipIf(python === undefined)("the workload api on real processes", () => {
   it("finds a lost update beside a polling job, shows its SQL, and repeats it", async () => {
     const { status, said } = await run(scenario("polling"), "--out", "lost");
     expect(said).toMatch(/as-if-serial is violated/);

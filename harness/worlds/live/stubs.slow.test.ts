@@ -7,9 +7,7 @@ import { project } from "./testing/project.ts";
 
 const { folder, write, run, read } = project();
 
-it("leads a command and a program under Node to the stubs, and copies only the env files that are named", {
-  timeout: 120_000,
-}, async () => {
+it("leads a command and a program under Node to the stubs, and copies only the env files that are named", async () => {
   write("config/plain.json", "{}");
   write("config/hidden.env", "A=hidden-secret");
   write("config/named.env", "B=named-secret");

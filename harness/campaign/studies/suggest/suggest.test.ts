@@ -27,4 +27,4 @@ it("suggests Raft's election safety, nothing that a restart breaks, and only wha
   expect(shapes.map(promiseName).filter((name) => /^survives-restart.*lastLog/.test(name))).toEqual([]);
   expect(shapes.length).toBeLessThanOrEqual(20);
   expect(loadScenario(`${text}invariants: ${flow(shapes)}`, "raft.yaml", catalogue).promises).toEqual(shapes);
-}, 60_000);
+});

@@ -34,7 +34,7 @@ describe.skipIf(lacks("python3") || lacks("postgres"))("the Python agent", () =>
     cpSync(join(root, "harness/dev/testing/fixtures/python"), folder, { recursive: true });
     installSet(packageSets.python, folder);
     await new Promise<void>((done) => index.listen(0, "127.0.0.1", done));
-  }, 300_000);
+  });
 
   afterAll(() => {
     index.close();

@@ -98,7 +98,7 @@ describe.skipIf(process.platform !== "linux")("as on Linux", () => {
       cluster.at(9_000 * ms, () => cluster.resume("pause", "server"));
     });
     expect([...lines("client"), lines("server").at(-1)]).toEqual(["3 MiB", String(2 ** 24)]);
-  }, 60_000);
+  });
 
   const farewell = 'for (const name of ["beforeExit", "exit"]) process.on(name, (code) => console.log(name, code));';
   it.each([

@@ -42,24 +42,20 @@ it("a disconnect cuts a short response at any byte", async () => {
   const lines = `${requests}faults: [{ disconnect: api, every: 10ms..40ms }]`;
   expect(await resultsOf("reply", 'socket.end("abcd")', lines, 3)).toEqual(["", "a", "ab", "abc", "abcd"]);
   expect(await resultsOf("reply", 'socket.end("abcd")', lines, 2)).toEqual(["", "abcd"]);
-}, 120_000);
+});
 
 it.each([
   [10, ["5", "ENOSPC"]],
   [10_000, ["4096", "8192", "ENOSPC"]],
-])(
-  "a full disk takes a part of %i bytes for an empty file, or none",
-  async (size, results) => {
-    const write = `try { socket.end(String(fs.writeSync(fs.openSync("new" + Math.random(), "w"), Buffer.alloc(${size})))); }
+])("a full disk takes a part of %i bytes for an empty file, or none", async (size, results) => {
+  const write = `try { socket.end(String(fs.writeSync(fs.openSync("new" + Math.random(), "w"), Buffer.alloc(${size})))); }
       catch (error) { socket.end(error.code); }`;
-    const lines = `${requests}faults: [{ full-disk: api }]`;
-    expect(await resultsOf(`write${size}`, write, lines, 3)).toEqual([String(size), ...results]);
-    expect(await resultsOf(`write${size}`, write, lines, 2)).toEqual([String(size), "ENOSPC"]);
-  },
-  120_000,
-);
+  const lines = `${requests}faults: [{ full-disk: api }]`;
+  expect(await resultsOf(`write${size}`, write, lines, 3)).toEqual([String(size), ...results]);
+  expect(await resultsOf(`write${size}`, write, lines, 2)).toEqual([String(size), "ENOSPC"]);
+});
 
 it("the last reads go to every server, although the app asks only the first", async () => {
   const lines = "nodes: { api: 3 }\nworkload: { key-value: { operations: 1, within: 100ms } }\ncheck: [converges]";
   expect(await resultsOf("replicas", "socket.end(os.hostname())", lines, 3)).toHaveLength(3);
-}, 120_000);
+});

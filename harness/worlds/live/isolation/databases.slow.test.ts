@@ -10,7 +10,7 @@ import { claimPorts } from "../supervisor/proxies.ts";
 import { Supervisor } from "../supervisor/supervisor.ts";
 import { offerDatabase } from "./databases.ts";
 
-it.skipIf(lacks("postgres"))("starts at the first connection, and takes any database name", { timeout: 120_000 }, async () => {
+it.skipIf(lacks("postgres"))("starts at the first connection, and takes any database name", async () => {
   const [supervisor, kept] = [new Supervisor(), mkdtempSync(join(tmpdir(), "seedquake-kept-"))];
   onTestFinished(() => supervisor.end().finally(() => rmSync(kept, { recursive: true })));
   const [real] = await claimPorts(1);

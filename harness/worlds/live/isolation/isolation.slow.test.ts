@@ -34,7 +34,7 @@ function scenario(name: string, url: string, db: string, change = (source: strin
   );
 }
 
-describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("an isolated run", { timeout: 300_000 }, () => {
+describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("an isolated run", () => {
   let own: Awaited<ReturnType<typeof startServer>>;
   const ask = async (sql: string): Promise<unknown> => {
     const client = postgresClient(own.port);
@@ -44,7 +44,7 @@ describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("
   beforeAll(async () => {
     own = await startServer((site) => realPostgres({}, site));
     await ask("CREATE TABLE precious AS SELECT 1");
-  }, 120_000);
+  });
   afterAll(() => own.stop());
 
   it("leads the app's own address to our server, discards its files, and does not blame it for a refused call", async () => {
@@ -122,4 +122,4 @@ it("starts nothing for a file that asks for isolation on a machine without it", 
   });
   expect(`${stdout}${stderr}`.replace(/\s+/g, " ")).toMatch(/asks for isolation, but .*No permissions.*permit user namespaces/);
   expect([status, existsSync(join(folder, "started"))]).toEqual([3, false]);
-}, 60_000);
+});

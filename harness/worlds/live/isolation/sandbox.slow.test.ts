@@ -60,7 +60,7 @@ const nobody = 65_534;
 const users = process.getuid?.() === 0 ? [0, nobody] : [process.getuid?.()];
 const cases = users.flatMap((uid) => ["its own bubblewrap", "a bubblewrap without overlays"].map((kind) => ({ uid, kind })));
 
-describe.skipIf(lacksIsolation())("a sandbox", { timeout: 60_000 }, () => {
+describe.skipIf(lacksIsolation())("a sandbox", () => {
   it.each(cases)("protects servers, sockets and files from user $uid with $kind", async ({ uid, kind }) => {
     const top = mkdtempSync(join(tmpdir(), "seedquake-machine-"));
     onTestFinished(() => rmSync(top, { recursive: true, force: true }));

@@ -23,7 +23,7 @@ function findPostgres(): string | undefined {
 const bin = findPostgres();
 const { write, run } = project();
 
-describe.skipIf(bin === undefined)("a live run without isolation", { timeout: 120_000 }, () => {
+describe.skipIf(bin === undefined)("a live run without isolation", () => {
   const [psql, owner] = [join(bin ?? "", "psql"), serverOwner()];
   let [data, port] = ["", 0];
   const asOwner = (program: string, ...args: string[]) =>
@@ -43,7 +43,7 @@ describe.skipIf(bin === undefined)("a live run without isolation", { timeout: 12
     asOwner("initdb", "-U", "postgres", "-A", "trust", "--no-sync");
     asOwner("pg_ctl", "-o", `-p ${port} -k ${data} -c listen_addresses=127.0.0.1 -c fsync=off`, "start");
     write("schema.sql", schema);
-  }, 120_000);
+  });
   beforeEach(() => void sql(`SET client_min_messages = error; DROP TABLE IF EXISTS notes; ${schema}`));
   afterAll(() => {
     asOwner("pg_ctl", "-m", "immediate", "stop");

@@ -17,7 +17,7 @@ beforeAll(() => {
   mkdirSync(join(folder, "bin"));
   writeFileSync(join(folder, "bin/docker"), "#!/bin/sh\n", { mode: 0o755 });
   installSet(packageSets.raceShop, folder);
-}, 300_000);
+});
 
 type Run = SuiteResult & { readonly output: string };
 

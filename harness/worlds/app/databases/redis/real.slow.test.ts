@@ -26,21 +26,17 @@ async function firstDifference(port: number, requests: readonly string[][]): Pro
   return undefined;
 }
 
-it.runIf(isThere)(
-  "answers 60,000 random requests as real Redis does, in RESP2 and RESP3",
-  async () => {
-    const port = await startRedis();
-    const differences: string[] = [];
-    for (let seed = 0; seed < 100; seed++) {
-      const random = seedrandom(String(seed));
-      const requests = randomRequests((limit) => Math.floor(random() * limit), 600);
-      const difference = await firstDifference(port, [["hello", String(2 + (seed % 2))], ["flushall"], ...requests]);
-      if (difference !== undefined) differences.push(`seed ${seed}: ${difference}`);
-    }
-    expect(differences.join("\n")).toBe("");
-  },
-  120_000,
-);
+it.runIf(isThere)("answers 60,000 random requests as real Redis does, in RESP2 and RESP3", async () => {
+  const port = await startRedis();
+  const differences: string[] = [];
+  for (let seed = 0; seed < 100; seed++) {
+    const random = seedrandom(String(seed));
+    const requests = randomRequests((limit) => Math.floor(random() * limit), 600);
+    const difference = await firstDifference(port, [["hello", String(2 + (seed % 2))], ["flushall"], ...requests]);
+    if (difference !== undefined) differences.push(`seed ${seed}: ${difference}`);
+  }
+  expect(differences.join("\n")).toBe("");
+});
 
 const scripts =
   String.raw`return {10 / 2 .. '', 3 * 0x100000000, 7 % -3, tostring(2^53), 0.1 + 0.2 .. '', '10' + 1, true, false, nil, 1}

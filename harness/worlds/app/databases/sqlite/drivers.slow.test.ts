@@ -21,7 +21,7 @@ const project = given ?? scratch;
 beforeAll(() => {
   cpSync(join(import.meta.dirname, "testing"), project, { recursive: true });
   if (given === undefined) installSet(packageSets.sqliteDrivers, project);
-}, 600_000);
+});
 afterAll(() => rmSync(scratch, { recursive: true }));
 
 /** What a program prints in Node itself; undefined if it cannot run. `isNew`: it needs Node 22 or later. */
