@@ -1,10 +1,12 @@
 /** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, and the remarks of its checkers. */
 
+import { notesOnKinds } from "../races/coverage/left-out.ts";
+import type { Settings } from "../races/settings.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { System } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 
-type Results = Pick<Campaign, "runs" | "valid" | "operations" | "metrics" | "notes">;
+type Results = Pick<Campaign, "runs" | "valid" | "operations" | "metrics" | "notes" | "coverage">;
 
 /** The field `notes`, which is absent if there are none. */
 export function notesOf({ scenario, protocol }: Prepared, results: Results): Pick<Campaign, "notes"> {
@@ -13,8 +15,15 @@ export function notesOf({ scenario, protocol }: Prepared, results: Results): Pic
     ...((protocol as System).notes ?? []),
     ...trafficNotes(results),
     ...(results.notes ?? []),
+    ...(results.coverage === undefined ? [] : kindsLeftOut(scenario)),
   ];
   return notes.length === 0 ? {} : { notes };
+}
+
+function kindsLeftOut({ workload, live, servers, policy }: Prepared["scenario"]): string[] {
+  const role = policy.role ?? servers[0]!.role;
+  const nodes = servers.filter((server) => server.role === role).length;
+  return notesOnKinds(workload.settings as Settings, { isLive: live === true, role, nodes });
 }
 
 /** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */

@@ -24,7 +24,38 @@ export interface PairCoverage {
   readonly reason?: string | undefined;
 }
 
+export interface SourceLine {
+  /** Relative to the project's folder. */
+  readonly file: string;
+  readonly line: number;
+  /** An excerpt of the source. */
+  readonly text: string;
+}
+
+/** Why a place that writes was not tested, each with its label in reports. */
+const writeGaps = {
+  "not-run": "not run",
+  "no-overlap": "never overlapped",
+  "no-change": "never changed data",
+  "start-up": "ran only at start-up",
+  "not-loaded": "loaded by no role",
+} as const;
+
+/** A call in the project's code that writes to a database, a file or another service. */
+export interface WriteCoverage extends SourceLine {
+  /** "tested": it ran, changed something, and its request or job overlapped a conflicting one. */
+  readonly status: "tested" | keyof typeof writeGaps;
+}
+
+export interface CodeCoverage {
+  readonly writes: readonly WriteCoverage[];
+  /** The functions and branches that did not run, and have no visible write. */
+  readonly notRun: readonly SourceLine[];
+}
+
 export interface Coverage {
+  /** Measured against the project's own code. Only the simulation has it. */
+  readonly code?: CodeCoverage | undefined;
   /** The write operations. */
   readonly operations: readonly OperationCoverage[];
   readonly pairs: readonly PairCoverage[];
@@ -48,10 +79,13 @@ export function exercisedShare({ operations }: Coverage): { readonly exercised: 
 }
 
 /** "12 of 15 write operations, 41 of 41 conflicting pairs, 380 interleavings". */
-export function describeCoverage({ operations, pairs, faultPoints }: Coverage): string {
+export function describeCoverage({ operations, pairs, faultPoints, code }: Coverage): string {
+  const writes = code?.writes ?? [];
+  const places = writes.length === 1 ? "1 place that writes" : `${writes.length} places that write`;
   const wanted = operations.filter(({ status }) => status !== "skipped");
   const judged = pairs.filter(({ status }) => status === "held" || status === "failed");
   return [
+    ...(writes.length === 0 ? [] : [`${writes.filter(({ status }) => status === "tested").length} of ${places}`]),
     `${wanted.filter(({ status }) => status === "exercised").length} of ${countOf(wanted.length, "write operation")}`,
     `${judged.length} of ${countOf(pairs.length, "conflicting pair")}`,
     countOf(
@@ -61,6 +95,18 @@ export function describeCoverage({ operations, pairs, faultPoints }: Coverage): 
     ...(faultPoints > 0 ? [`${countOf(faultPoints, "fault")} at steps`] : []),
   ].join(", ");
 }
+
+/** The code that was not tested, by the kind of gap; writes come first. No list is empty. */
+export function codeGapsOf(
+  { writes, notRun }: CodeCoverage = { writes: [], notRun: [] },
+): { label: string; lines: readonly SourceLine[] }[] {
+  return [
+    ...Object.entries(writeGaps).map(([gap, label]) => ({ label, lines: writes.filter(({ status }) => status === gap) })),
+    { label: "other code not run", lines: notRun },
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+export const describeLine = ({ file, line, text }: SourceLine): string => `${file}:${line} ${text}`;
 
 /** Which finding the run of this seed shows, from 0 for the most serious; undefined if there is no search, or it has found nothing. */
 export function findingOf({ seed, coverage }: { readonly seed: number; readonly coverage?: Coverage }): number | undefined {

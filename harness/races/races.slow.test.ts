@@ -317,7 +317,7 @@ it("warns of a read that mixes the states before and after a write, and not of o
   );
   const { verdict, notes = [] } = await run(app);
   expect(verdict).toBe("as expected");
-  expect(notes.filter((note) => note.startsWith("read skew"))).toEqual([
+  expect(notes.filter((note) => note.startsWith("warning: read skew"))).toEqual([
     expect.stringContaining(": GET /lists/{listId} during POST /lists/{listId}/items. "),
   ]);
 });

@@ -1,5 +1,6 @@
 /** What a world is: it runs a plan and returns a recording. Everything above it works the same in every world. */
 
+import type { CodePlace } from "../check/checkers/code-events.ts";
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
@@ -56,6 +57,8 @@ export interface World {
   readonly moments?: readonly MomentWord[];
   /** Where results that depend only on its system and a key are kept across commands. Undefined if they cannot be kept safely. */
   cache?(): ResultCache | undefined;
+  /** See `Reruns.scanProject`. */
+  scanProject?(loadedFiles: readonly string[]): readonly CodePlace[];
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */
   refuses(fault: string, role: string): string | undefined;
   /** Runs a plan. `seed` decides what the plan leaves open, such as delays. A world that must wait blocks its thread. */
@@ -139,6 +142,8 @@ export interface WorldOptions {
   readonly untilReady?: boolean;
   /** Directs the clients, in the place of the plan's operations. */
   readonly script?: Script;
+  /** Whether the instruments record what the project's own code does. */
+  readonly measuresCode?: boolean;
   readonly budgets?: Budgets;
   /** Whether a trace names the lines of protocol code that its effects come from; default true. */
   readonly sites?: boolean;

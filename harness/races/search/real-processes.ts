@@ -3,6 +3,7 @@
 import type { Snapshot } from "../../check/checkers/instruments.ts";
 import type { PairCoverage } from "../../check/coverage.ts";
 import type { NodeId } from "../../protocol.ts";
+import { notTested } from "../../text/notes.ts";
 import { isRead } from "../call.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -20,7 +21,8 @@ const reasons = {
 
 export function notesOnRealProcesses(state: Snapshot | undefined): string[] {
   return [
-    "on real processes clocks cannot be shifted, so times within about a minute count as equal; outgoing calls are not compared",
+    "on real processes clocks cannot be shifted, so times within about a minute count as equal",
+    notTested("outgoing calls are not compared on real processes"),
     ...(state?.background?.statements ?? []).map(
       (text) => `not held, because the app also sends it while it is idle: ${text.slice(0, 120)}`,
     ),

@@ -3,6 +3,7 @@
  * is a warning and not a violation.
  */
 
+import { notTested, warning } from "../../text/notes.ts";
 import { isRead, isSuccess } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
 import { type Difference, GeneratedValues } from "../compare/generated-values.ts";
@@ -37,7 +38,8 @@ export function* searchTornReads(
   for (const write of usual.filter(({ template }) => !isRead(template))) {
     for (const read of usual.filter(({ template }) => isRead(template) && !torn.has(template.f))) {
       if (conflictingPoints(read.activity, write.activity).length === 0) continue;
-      if (runner.cost >= maxCost) return [...describe(torn), "the budget ended before every read was tried for read skew"];
+      if (runner.cost >= maxCost)
+        return [...describe(torn), notTested("the budget ended before every read was tried for read skew")];
       if (yield* isTorn(runner, candidates, write, read)) torn.set(read.template.f, write.template.f);
     }
   }
@@ -48,7 +50,9 @@ function describe(torn: ReadonlyMap<string, string>): string[] {
   if (torn.size === 0) return [];
   const pairs = [...torn].map(([read, write]) => `${read} during ${write}`).join("; ");
   return [
-    `read skew: these reads can give a response that is true neither before nor after the write: ${pairs}. If that matters, read in one statement or in a REPEATABLE READ transaction`,
+    warning(
+      `read skew: these reads can give a response that is true neither before nor after the write: ${pairs}. If that matters, read in one statement or in a REPEATABLE READ transaction`,
+    ),
   ];
 }
 

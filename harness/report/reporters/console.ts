@@ -11,7 +11,6 @@ import { missingLines } from "../missing.ts";
 import { asFound, doesNotRepeat, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
 import { correlationLines, scoreLines } from "../telemetry/index.ts";
-import { testedSentence } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -28,9 +27,11 @@ import {
   standing,
 } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
+import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
+import { searchLines } from "./console-tested.ts";
 import { campaignCosts } from "./costs.ts";
 
 /** The mark and colour of each status, in the order of the final count. */
@@ -164,22 +165,6 @@ function reasonBeside({ scenario, verdict, code, reason, failures }: Campaign): 
   return scenario.expect.kind === "valid" ? [] : [`expected a violation of ${scenario.expect.check}, but found another`];
 }
 
-/** More notes than this would bury a failure. */
-const maxNotesBesideFailure = 3;
-
-/** What was tested, and the notes. */
-function searchLines(campaign: Campaign, { width = usualWidth, verbose = false, out }: Setting): string[] {
-  const { notes = [], failures } = campaign;
-  const tested = testedSentence(campaign);
-  const shown = verbose || failures.length === 0 ? notes : notes.slice(0, maxNotesBesideFailure);
-  const left = notes.length - shown.length;
-  return [
-    ...(tested === undefined ? [] : wrapped(tested, "  tested: ", "    ", width)),
-    ...shown.flatMap((note) => wrapped(visible(note), "  note: ", "    ", width)),
-    ...(left === 0 ? [] : [`  ${count(left, "more note")}: --verbose, or ${inFolder(out, "index.html")}`]),
-  ];
-}
-
 function scenarioJudgesAlerts({ scenario: { observe } }: Campaign): boolean {
   return observe?.written.alerts !== undefined && observe.detectors.length === 0;
 }
@@ -190,6 +175,7 @@ export function campaignLines(
   reported: ReadonlyMap<Failure, ReportedRun>,
   setting: Setting,
   { nameWidth, short }: Look,
+  earlier: readonly Campaign[] = [],
 ): string[] {
   const status = standing(campaign, setting);
   const { paint, out, verbose = false } = setting;
@@ -201,7 +187,7 @@ export function campaignLines(
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
-  lines.push(...searchLines(campaign, setting));
+  lines.push(...searchLines(campaign, earlier, setting));
   // A campaign that ends at its first violation has scored too few runs to compare anything.
   if (!expected && !(short && status === "as expected" && scenarioJudgesAlerts(campaign) && !verbose))
     lines.push(...scoreLines(campaign.alerts, (setting.width ?? usualWidth) - 2, paint).map((line) => `  ${line}`));
@@ -279,8 +265,10 @@ export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, s
     .filter(([n]) => n > 0)
     .map(([n, name, style]) => paint(style, `${n} ${name}`));
   const runs = campaigns.reduce((sum, campaign) => sum + campaign.runs, 0);
+  const warnings = new Set(campaigns.flatMap(warningLines)).size;
   const said = [
     counted.length === 0 ? "nothing ran" : counted.join(", "),
+    ...(warnings === 0 ? [] : [paint("yellow", count(warnings, "warning"))]),
     count(runs, "run"),
     `base seed ${baseSeed}`,
     wallSeconds(wallMs ?? campaigns.reduce((sum, { timing }) => sum + timing.wallMs, 0)),
@@ -324,7 +312,7 @@ function lookOfSuite({ campaigns, notRun = [] }: Suite): Look {
 
 const live: Live = {
   each: (campaigns, reported, setting, look) =>
-    campaignLines(campaigns.at(-1)!, reported, setting, look)
+    campaignLines(campaigns.at(-1)!, reported, setting, look, campaigns.slice(0, -1))
       .map((line) => `${line}\n`)
       .join(""),
   end(suite, setting) {

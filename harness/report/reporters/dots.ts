@@ -4,8 +4,8 @@ import type { Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/scenario.ts";
 import { reportedFailures } from "../reported-run.ts";
 import type { Live, Look, Reporter, Setting, Style } from "../reporter.ts";
-import { testedSentence } from "../words/findings.ts";
 import { isGood, type Standing, standing } from "../words/sentences.ts";
+import { testedSentence, warningLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
 import { campaignLines, endLines, nameWidth, rendered } from "./console.ts";
 
@@ -40,7 +40,9 @@ function failures(suite: Suite, setting: Setting): string[] {
 function testedByOthers({ campaigns }: Suite, setting: Setting): string[] {
   return campaigns.flatMap((campaign) => {
     const tested = isGood(standing(campaign, setting)) ? testedSentence(campaign) : undefined;
-    return tested === undefined ? [] : [`${visible(fullName(campaign.scenario))} tested: ${tested}`];
+    return tested === undefined
+      ? []
+      : [...warningLines(campaign), `tested: ${tested}`].map((line) => `${visible(fullName(campaign.scenario))} ${line}`);
   });
 }
 

@@ -6,9 +6,9 @@ import { visible, withoutCommands } from "../../text/data.ts";
 import { describeBaselineEntry } from "../baseline.ts";
 import { replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { testedLines } from "../words/findings.ts";
 import { shellQuote } from "../words/names.ts";
 import { isGood, type Standing, standing, whyNotRun } from "../words/sentences.ts";
+import { testedLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 
 type Command = "error" | "warning" | "notice";

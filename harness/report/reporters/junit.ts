@@ -6,10 +6,10 @@ import { headlineFor } from "../cause/index.ts";
 import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { testedSentence } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import { found, isExpectedFind, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
+import { testedSentence } from "../words/tested.ts";
 import { seconds } from "../words/text.ts";
 import { type Element, xml } from "./xml.ts";
 

@@ -7,10 +7,10 @@ import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { testedLines } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import { baselineLines, effective, isExpectedFind, isGood, notRunLine, type Standing, standing } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
+import { gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 
 /**
@@ -62,18 +62,33 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
   return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
 }
 
-/** How many notes of one scenario are listed. */
-const maxNotes = 10;
+/** How many lines of one kind are listed for a scenario. */
+const maxListed = 10;
+
+function nestedList(lines: readonly string[]): string[] {
+  const more = lines.length > maxListed ? [`${lines.length - maxListed} more: see index.html`] : [];
+  return [...lines.slice(0, maxListed), ...more].map((line) => `  - ${escapeMarkdown(line)}`);
+}
+
+function warningSection(campaigns: readonly Campaign[]): string[] {
+  const items = campaigns.flatMap((campaign) => {
+    const warnings = warningLines(campaign);
+    return warnings.length === 0 ? [] : [`- ${escapeMarkdown(fullName(campaign.scenario))}`, ...nestedList(warnings)];
+  });
+  return items.length === 0 ? [] : ["### Warnings", "", ...items, ""];
+}
 
 /** What the searches tested. It stands outside the folded table, because a pass means little without it. */
 function testedSection(campaigns: readonly Campaign[]): string[] {
   const items = campaigns.flatMap((campaign) => {
     if (campaign.coverage === undefined) return [];
-    const [tested, ...notes] = testedLines(campaign);
-    const more = notes.length > maxNotes ? [`${count(notes.length - maxNotes, "more note")}: see index.html`] : [];
+    const notes = noteLines(campaign);
     return [
-      `- ${escapeMarkdown(`${fullName(campaign.scenario)} ${tested}`)}`,
-      ...[...notes.slice(0, maxNotes), ...more].map((note) => `  - ${escapeMarkdown(note)}`),
+      `- ${escapeMarkdown(`${fullName(campaign.scenario)} tested: ${testedSentence(campaign)}`)}`,
+      ...gapLists(campaign).flatMap(nestedList),
+      ...(notes.length === 0
+        ? []
+        : ["", `  <details><summary>${count(notes.length, "note")}</summary>`, "", ...nestedList(notes), "", "  </details>", ""]),
     ];
   });
   return items.length === 0 ? [] : ["### What was tested", "", ...items, ""];
@@ -134,6 +149,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     "",
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(bad.length + known.length === 0 ? [] : [...table([...bad, ...known], setting), ""]),
+    ...warningSection(campaigns),
     ...failures
       .slice(0, maxStories)
       .flatMap(([campaign, failure]) => failureLines(campaign, failure, reported.get(failure)!, setting)),

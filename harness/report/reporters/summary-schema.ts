@@ -6,6 +6,7 @@ import type { FailureAnalysis } from "../../run/failure/failure.ts";
 import { schemaVersion } from "./summary.ts";
 
 const count = z.int().nonnegative();
+const sourceLine = z.looseObject({ file: z.string(), line: count, text: z.string() });
 const us = count.describe("Virtual microseconds");
 const record = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
 
@@ -172,7 +173,9 @@ const campaign = z.looseObject({
     .optional(),
   notes: z
     .array(z.string())
-    .describe("What was left untested or uncompared, such as operations of an API that never succeeded")
+    .describe(
+      "What was left untested or uncompared, such as operations of an API that never succeeded. Warnings begin with `warning: `, and gaps with `not tested: `",
+    )
     .optional(),
   coverage: z
     .looseObject({
@@ -197,6 +200,17 @@ const campaign = z.looseObject({
           }),
         )
         .describe("The pairs of operations whose requests conflict"),
+      code: z
+        .looseObject({
+          writes: z
+            .array(
+              sourceLine.extend({ status: z.enum(["tested", "not-run", "no-overlap", "no-change", "start-up", "not-loaded"]) }),
+            )
+            .describe("The calls that write. tested: it ran, changed something, and overlapped a conflicting request or job"),
+          notRun: z.array(sourceLine).describe("The functions and branches that did not run, and have no visible write"),
+        })
+        .describe("In the simulation: the coverage of the project's own code")
+        .optional(),
       faultPoints: count.describe("At how many steps a process was killed or a connection was broken"),
       findings: count,
       cutShort: z.literal(true).describe("--time ended the search").optional(),

@@ -7,8 +7,8 @@ import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/scenario.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { testedLines } from "../words/findings.ts";
 import { isExpectedFind, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
+import { testedLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
 
 /** A "#" would begin a directive. */

@@ -3,6 +3,7 @@ import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import type { Coverage } from "../../check/coverage.ts";
 import { suitePage } from "../html/suite-page.ts";
 import { reporters } from "../index.ts";
+import { searchLines } from "../reporters/console-tested.ts";
 import { readSummary } from "../reporters/summary-schema.ts";
 import { failure, setting, valid, violated } from "../testing/sample.ts";
 
@@ -40,6 +41,47 @@ describe("what a search tested", () => {
     expect(lines.filter((line) => line.includes("long reason") && line.length > 80)).toEqual([]);
     expect(lines.join()).toContain("5 more notes");
     expect(render("console", { ...valid, notes }).match(/note: /g)).toHaveLength(8);
+  });
+});
+
+describe("warnings, gaps and notes", () => {
+  const writes = Array.from(
+    { length: 7 },
+    (_, i) => ({ file: "a.js", line: i + 1, text: "<b>.save()", status: "not-run" }) as const,
+  );
+  const campaign: Campaign = {
+    ...valid,
+    coverage: { ...coverage, code: { writes: [...writes, { ...writes[0]!, status: "no-overlap" }], notRun: [] } },
+    notes: ["ids differ", "not tested: retries", "warning: a double refund"],
+  };
+
+  it("stand in that order in the terminal, where notes and long lists are folded", () => {
+    const text = unwrapped(render("console", campaign));
+    expect(text).toMatch(
+      /warning: a double refund tested: 0 of 8 places that write, .*; 7 places did not run.* not run: a.js:1 /,
+    );
+    expect(text).toContain(
+      "a.js:5 <b>.save() never overlapped: a.js:1 <b>.save() not tested: retries 2 more gaps and 1 note: --verbose",
+    );
+    expect(text).toContain("1 as expected; 1 warning;");
+    expect(text).not.toContain("ids differ");
+  });
+
+  it("are whole with --verbose, and a warning stays beside a failure", () => {
+    expect(searchLines(campaign, [], { ...setting, verbose: true }).join()).toMatch(/a.js:7.*note: ids differ$/);
+    expect(render("console", { ...violated, coverage, notes: campaign.notes! })).toContain("warning: a double refund");
+  });
+
+  it("are not repeated for the next case of a file", () => {
+    expect(searchLines(campaign, [campaign], setting).filter((line) => /^ {2}(?:not|never) /.test(line))).toEqual([
+      "  not tested: 7 gaps listed above",
+    ]);
+  });
+
+  it("have a section, a list and a folded list in Markdown", () => {
+    const text = render("markdown", campaign);
+    expect(text).toMatch(/### Warnings.*a double refund.*### What was tested.*not run: .*retries.*<summary>1 note<.*ids differ/s);
+    expect(text).not.toContain("<b>");
   });
 });
 

@@ -1,32 +1,8 @@
-/** Formats the coverage of a search, and the details of a finding beyond its message. */
+/** Formats the details of a finding beyond its message. */
 
-import type { Campaign } from "../../campaign/campaign.ts";
-import { describeCoverage } from "../../check/coverage.ts";
 import type { Violation } from "../../run/run.ts";
-import { count, visible } from "./text.ts";
+import { visible } from "./text.ts";
 import { wrapped } from "./wrap.ts";
-
-const maxNamed = 10;
-
-/** "12 of 15 write operations, 41 of 41 conflicting pairs, 380 interleavings; not reached: ...". Undefined without a search. */
-export function testedSentence({ coverage }: Pick<Campaign, "coverage">): string | undefined {
-  if (coverage === undefined) return undefined;
-  const names = coverage.operations.filter(({ status }) => status === "not-reached").map(({ name }) => visible(name));
-  const named = [
-    ...names.slice(0, maxNamed),
-    ...(names.length > maxNamed ? [`and ${count(names.length - maxNamed, "other")}`] : []),
-  ];
-  return `${describeCoverage(coverage)}${named.length === 0 ? "" : `; not reached: ${named.join(", ")}`}`;
-}
-
-/** "tested: ..." and a "note: ..." for each note. */
-export function testedLines(campaign: Pick<Campaign, "coverage" | "notes">): string[] {
-  const tested = testedSentence(campaign);
-  return [
-    ...(tested === undefined ? [] : [`tested: ${tested}`]),
-    ...(campaign.notes ?? []).map((note) => `note: ${visible(note)}`),
-  ];
-}
 
 export interface Advice {
   /** The rows of the database that differ from those of a serial ordering. */

@@ -1,6 +1,7 @@
 /** An app on real processes as a system under test: what scenarios, runs, shrinking and reports see of it. */
 
 import { fileURLToPath } from "node:url";
+import { scanProject } from "../app/coverage/scan.ts";
 import { collectObservations, isObserving } from "../app/diagnostics/observations.ts";
 import { selectorOf } from "../app/facts.ts";
 import { masked, maskOf, readEnvFile } from "../app/startup/env-files.ts";
@@ -87,6 +88,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     secrets,
     refuses,
     whyNoScripts: () => whyNoScripts(app),
+    scanProject: (loadedFiles) => scanProject(root, from, loadedFiles),
     moments: ["fact"],
     run(setup, plan, seed, options) {
       const observations = isObserving() ? `${kept}observations.jsonl` : undefined;

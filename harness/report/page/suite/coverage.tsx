@@ -2,7 +2,14 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { type Coverage, describeCoverage, type OperationCoverage, type PairCoverage } from "../../../check/coverage.ts";
+import {
+  type Coverage,
+  codeGapsOf,
+  describeCoverage,
+  type OperationCoverage,
+  type PairCoverage,
+  type SourceLine,
+} from "../../../check/coverage.ts";
 import { countOf } from "../../../text/count.ts";
 
 /** From the most serious. */
@@ -32,6 +39,10 @@ export function CoverageSection({ name, coverage }: { readonly name: string; rea
       <h2>
         What {name} tested <span class="faint">{describeCoverage(coverage)}</span>
       </h2>
+      {codeGapsOf(coverage.code).map(({ label, lines }) => (
+        <SourceLines key={label} title={label} lines={lines} isOpen />
+      ))}
+      <SourceLines title="tested" lines={coverage.code?.writes.filter(({ status }) => status === "tested") ?? []} />
       <Operations title="not reached" operations={operations.filter(({ status }) => status === "not-reached")} isOpen />
       <Operations title="skipped by the scenario" operations={operations.filter(({ status }) => status === "skipped")} />
       {pairs.length > 0 && (
@@ -169,6 +180,30 @@ function Operations({ title, operations, isOpen = false }: OperationsProps): JSX
           <li key={name}>
             {name}
             {reason !== undefined && <span class="faint">: {reason}</span>}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+interface SourceLinesProps {
+  readonly title: string;
+  readonly lines: readonly SourceLine[];
+  readonly isOpen?: boolean;
+}
+
+function SourceLines({ title, lines, isOpen = false }: SourceLinesProps): JSX.Element | null {
+  if (lines.length === 0) return null;
+  return (
+    <details open={isOpen && lines.length <= maxOpen}>
+      <summary>
+        {title}: {countOf(lines.length, "place")}
+      </summary>
+      <ul>
+        {lines.map(({ file, line, text }) => (
+          <li key={`${file}:${line} ${text}`}>
+            {file}:{line} <code>{text}</code>
           </li>
         ))}
       </ul>

@@ -2,6 +2,8 @@
 
 import type { JSX } from "preact";
 import { describeCoverage } from "../../../check/coverage.ts";
+import { countOf } from "../../../text/count.ts";
+import { groupNotes } from "../../../text/notes.ts";
 import type { SuiteRow } from "../../html/model.ts";
 import { Copyable } from "../ui/copy.tsx";
 
@@ -84,6 +86,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
   const planned = faults.reduce((sum, fault) => sum + fault.planned, 0);
   const effective = faults.reduce((sum, fault) => sum + fault.effective, 0);
   const reached = goals.filter((goal) => goal.runs > 0).length;
+  const { warnings, notTested, routine } = groupNotes(notes);
   const p95 = metrics.latency.p95;
   return (
     <tr class={good ? "valid" : "invalid"}>
@@ -110,12 +113,25 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           </div>
         ))}
         {!good && failures.length === 0 && <p>{reason}</p>}
-        {coverage !== undefined && <p>Tested: {describeCoverage(coverage)}</p>}
-        {notes.map((note) => (
-          <p key={note} class="faint">
-            Note: {note}
+        {warnings.map((text) => (
+          <p key={text} class="warning-note">
+            <strong>Warning:</strong> {text}
           </p>
         ))}
+        {coverage !== undefined && <p>Tested: {describeCoverage(coverage)}</p>}
+        {notTested.map((text) => (
+          <p key={text}>Not tested: {text}</p>
+        ))}
+        {routine.length > 0 && (
+          <details open={coverage === undefined}>
+            <summary class="faint">{countOf(routine.length, "note")}</summary>
+            {routine.map((text) => (
+              <p key={text} class="faint">
+                {text}
+              </p>
+            ))}
+          </details>
+        )}
       </th>
       <td>
         <span class="verdict">

@@ -1,0 +1,53 @@
+/** Words what a search tested and what it did not, for all reporters: warnings, the totals, gaps, and routine notes. */
+
+import type { Campaign } from "../../campaign/campaign.ts";
+import { codeGapsOf, describeCoverage, describeLine } from "../../check/coverage.ts";
+import { groupNotes } from "../../text/notes.ts";
+import { count, visible } from "./text.ts";
+
+type Tested = Pick<Campaign, "coverage" | "notes">;
+
+const maxNamed = 10;
+
+/** "12 of 15 write operations, 41 of 41 conflicting pairs, 380 interleavings; not reached: ...". Undefined without a search. */
+export function testedSentence({ coverage }: Tested): string | undefined {
+  if (coverage === undefined) return undefined;
+  const names = coverage.operations.filter(({ status }) => status === "not-reached").map(({ name }) => visible(name));
+  const named = [
+    ...names.slice(0, maxNamed),
+    ...(names.length > maxNamed ? [`and ${count(names.length - maxNamed, "other")}`] : []),
+  ];
+  const notRun = coverage.code?.writes.filter(({ status }) => status === "not-run" || status === "not-loaded").length ?? 0;
+  return [
+    describeCoverage(coverage),
+    ...(notRun === 0 ? [] : [`${count(notRun, "place")} did not run`]),
+    ...(named.length === 0 ? [] : [`not reached: ${named.join(", ")}`]),
+  ].join("; ");
+}
+
+export const warningLines = ({ notes }: Tested): string[] =>
+  groupNotes(notes).warnings.map((text) => `warning: ${visible(text)}`);
+
+export const noteLines = ({ notes }: Tested): string[] => groupNotes(notes).routine.map((text) => `note: ${visible(text)}`);
+
+/** A list of lines for each kind of gap. A report that is short of space cuts each list, so that no kind hides another. */
+export function gapLists({ coverage, notes }: Tested): string[][] {
+  const inCode = codeGapsOf(coverage?.code).map(({ label, lines }) =>
+    lines.map((line) => `${label}: ${visible(describeLine(line))}`),
+  );
+  const others = groupNotes(notes).notTested.map((text) => `not tested: ${visible(text)}`);
+  // An app may have dozens of operations that never succeeded.
+  const isOfOperation = (line: string): boolean => /^not tested: [A-Z]+ \//.test(line);
+  return [...inCode, others.filter(isOfOperation), ...others.filter((line) => !isOfOperation(line)).map((line) => [line])];
+}
+
+/** Everything, beginning with "tested: ...". */
+export function testedLines(campaign: Tested): string[] {
+  const tested = testedSentence(campaign);
+  return [
+    ...(tested === undefined ? [] : [`tested: ${tested}`]),
+    ...warningLines(campaign),
+    ...gapLists(campaign).flat(),
+    ...noteLines(campaign),
+  ];
+}
