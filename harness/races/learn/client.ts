@@ -47,10 +47,16 @@ export interface Exchange {
 export const isOk = ({ status }: Pick<Exchange, "status">): boolean => status >= 200 && status < 300;
 export const isDenied = ({ status }: Pick<Exchange, "status">): boolean => status === 401 || status === 403;
 
+/** During a simulated run, the global `performance` is not the real one. */
+export const realNowMs = performance.now.bind(performance);
+
 const pauseUs = 30_000;
 const quietUs = 500_000;
 /** A wait ends after so many events, as an app that polls makes virtual time costly. */
 const maxEventsOfWait = 50_000;
+
+/** Thrown through the work of a run at the deadline. */
+const outOfTime = Symbol("out of time");
 
 /** Starts the app as often as needed. What it learns about the app's stores outlasts a run. */
 export class Host {
@@ -60,6 +66,8 @@ export class Host {
   /** Whether the app has sent a statement to a database. */
   hasDatabase = false;
   requests = 0;
+  /** From this value of `performance.now()` on, no request is sent and no run begins. */
+  deadlineMs = Number.POSITIVE_INFINITY;
   /** The server of the role `db`. Without that role, the app's database is SQLite, if it has one. */
   readonly databaseKind: string;
   private readonly prepared: Prepared;
@@ -70,8 +78,13 @@ export class Host {
     this.databaseKind = (prepared.world as Partial<LiveWorld>).services?.["db"] ?? (hasRole ? "postgres" : "sqlite");
   }
 
+  get isOutOfTime(): boolean {
+    return realNowMs() >= this.deadlineMs;
+  }
+
   /** Starts the app anew without faults, and lets `work` use it. Returns why the run ended early, if it did. */
   run(work: (client: Client) => void): Promise<string | undefined> {
+    if (this.isOutOfTime) return Promise.resolve(undefined);
     let trace: readonly TraceRecord[] = [];
     const reruns = rerunsOf(this.prepared, (prepared, seed, options) =>
       record(prepared, seed, {
@@ -82,7 +95,11 @@ export class Host {
       }),
     );
     const script = (driver: RunDriver): [] => {
-      work(new Client(this, driver, () => trace));
+      try {
+        work(new Client(this, driver, () => trace));
+      } catch (error) {
+        if (error !== outOfTime) throw error;
+      }
       return [];
     };
     const run = () => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence);
@@ -196,6 +213,7 @@ export class Client {
 
   private sendOnce(request: HttpRequest, session: Session, isTracked: boolean): Exchange {
     const { driver, host } = this;
+    if (host.isOutOfTime) throw outOfTime;
     const headers = withCookies({ ...session.headers, ...request.headers }, session.cookies);
     this.newRecords();
     const json = request.body === undefined ? undefined : JSON.stringify(request.body);

@@ -3,7 +3,7 @@
 import type { Endpoint } from "../requests/openapi.ts";
 import { AccountFinder, checksPassword, hasPassword, type Resources } from "./account/find.ts";
 import { type Login, type SignedIn, signIn } from "./account/login.ts";
-import { type Client, type Host, isDenied, isOk } from "./client.ts";
+import { type Client, type Host, isDenied, isOk, realNowMs } from "./client.ts";
 import { isIdentity, isPassword } from "./fields.ts";
 import { introspect } from "./graphql.ts";
 import { Learner } from "./learner.ts";
@@ -19,7 +19,9 @@ import {
   sentFieldsOf,
 } from "./operation.ts";
 
-const limits = { rounds: 3, restarts: 12, seconds: 180 };
+const limits = { rounds: 3, restarts: 12 };
+/** After this share of the time, no new request is searched for. The rest is for repeating those that are known. */
+const searchShare = 0.8;
 
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
 const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
@@ -73,7 +75,7 @@ export class Explorer {
   private readonly minimized = new Set<Operation>();
   /** Operations after which the session was lost once. */
   private readonly suspects = new Set<Operation>();
-  private readonly began = process.cpuUsage();
+  private readonly beganMs = realNowMs();
   private restarts = 0;
 
   constructor(host: Host, resources: Resources, progress: (line: string) => void) {
@@ -134,7 +136,7 @@ export class Explorer {
         [current, isDone] = [undefined, true];
         end?.();
       });
-      if (isDone) return;
+      if (isDone || (this.host.isOutOfTime && !this.hasTime())) return;
       if (stop !== undefined && current !== undefined) current.skipped = `it ended the run: ${stop}`;
       if (current === undefined || ++this.restarts > limits.restarts) {
         this.cutShort = stop ?? `the app had to be started again ${limits.restarts} times`;
@@ -143,10 +145,9 @@ export class Explorer {
     }
   }
 
-  /** Past the limit, what is known is only repeated. The time is that of the CPU, so that a busy machine learns as much. */
   private hasTime(): boolean {
-    const { user, system } = process.cpuUsage(this.began);
-    if (user + system > limits.seconds * 1e6) this.cutShort ??= `it had taken ${limits.seconds} s; run init again to continue`;
+    if (realNowMs() - this.beganMs >= searchShare * (this.host.deadlineMs - this.beganMs))
+      this.cutShort ??= "its time was up; to continue with more, run init again with a longer --time, such as 10m";
     return this.cutShort === undefined;
   }
 

@@ -30,6 +30,8 @@ export interface LearnOptions {
   readonly document?: string | undefined;
   /** The server's environment, in which the credentials of a first account are looked for. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The value of `performance.now()` at which learning ends with what it has. Default: none. */
+  readonly deadlineMs?: number;
   readonly progress?: (line: string) => void;
 }
 
@@ -46,6 +48,8 @@ export interface Learned {
   readonly needed: readonly string[];
   /** The operations that count as working in `found`, such as "POST /orders". */
   readonly working?: readonly string[];
+  /** How many of the operations write, whether or not they work. */
+  readonly writeCount?: number;
   /** Nothing was learned, because the app or its document could not be loaded. */
   readonly hasFailed?: boolean;
   /** Whether a write that does not work got a 5xx or no response. */
@@ -64,7 +68,7 @@ function servedDocument(client: Client, path: string): unknown {
 }
 
 /**
- * Starts the app several times inside the simulation. If the OpenAPI file exists, it continues from that.
+ * Starts the app several times. If the OpenAPI file exists, it continues from that.
  * @throws the errors of loading a scenario, also for an OpenAPI file that is not valid
  */
 export async function learnRequests(options: LearnOptions): Promise<Learned> {
@@ -120,6 +124,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     seeded: seededAccounts(options.codebase, env),
     mailRoles: ["mail", "outside"].filter((role) => roles.includes(role)),
   };
+  host.deadlineMs = options.deadlineMs ?? host.deadlineMs;
   const explorer = new Explorer(host, resources, progress);
   await explorer.explore(hasLogin ? (client, nth) => client.runOwnLogin(nth) : undefined);
 
@@ -206,6 +211,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
       ),
     ],
+    writeCount: existing.filter((one) => !isRead(one)).length,
     working: tested.filter(isWorking).map(({ f }) => f),
     hasServerErrors: tested.some(
       (one) =>

@@ -81,13 +81,14 @@ function reportConnections(node: string): void {
 
 /** The process runs in `folder`/app, which has a copy of only some of the project's files. */
 function reportFiles(folder: string): void {
-  const { existsSync } = fs;
+  const { existsSync, readdirSync } = fs;
   for (const name of ["access", "exists", "open", "opendir", "readdir", "readFile", "stat", "lstat", "appendFile", "writeFile"]) {
     const report = (_: unknown, [given]: unknown[]): void => {
       const path = given instanceof URL ? fileURLToPath(given) : typeof given === "string" ? resolve(given) : "";
       if (!path.startsWith(`${folder}/app/`) || path.includes("/node_modules")) return;
-      // The copy of a folder may lack some of its entries.
-      if (name.endsWith("dir") || !existsSync(path)) observe(() => ({ kind: "missing-file", path: path.slice(folder.length) }));
+      if (!existsSync(path)) observe(() => ({ kind: "missing-file", path: path.slice(folder.length) }));
+      else if (name.endsWith("dir"))
+        observe(() => ({ kind: "listed-folder", path: path.slice(folder.length), names: readdirSync(path) }));
     };
     before(fs, name, report);
     before(fs, `${name}Sync`, report);

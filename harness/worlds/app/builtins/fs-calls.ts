@@ -273,6 +273,11 @@ export function makeFileCalls(proc: AppProcess) {
         const list = (directory: Entry, prefix: string): void => {
           if (directory.kind !== "directory") throw new FileError("ENOTDIR");
           const names = files.names(directory);
+          observe(() => ({
+            kind: "listed-folder",
+            path: `/${files.split(`${name}/${prefix}`).join("/")}`,
+            names: Object.keys(names),
+          }));
           for (const own of Object.keys(names).sort()) {
             const entry = names[own]!;
             found.push(

@@ -18,6 +18,8 @@ export type Observation =
     }
   /** `path`: on the simulated disk. */
   | { readonly kind: "missing-file" | "sqlite-file"; readonly path: string }
+  /** A folder whose entries were listed, with the names that the program got. */
+  | { readonly kind: "listed-folder"; readonly path: string; readonly names: readonly string[] }
   /** An environment variable that was read and is not set. `isOwn`: the project's code read it, and not a package. */
   | { readonly kind: "unset-variable"; readonly name: string; readonly isOwn: boolean }
   /** A package that was loaded, or one that needs a native add-on. */
@@ -25,8 +27,8 @@ export type Observation =
   /** These two come only from real processes. The trace of a simulated run has the same facts. */
   | { readonly kind: "listens"; readonly node: string; readonly port: number }
   | { readonly kind: "creates-table"; readonly isListening: boolean }
-  /** A warning that would have been printed, or the error of an SQL statement. */
-  | { readonly kind: "warning" | "sql-error"; readonly text: string };
+  /** A warning that would have been printed, the error of an SQL statement, or the stack of an error that ended a process. */
+  | { readonly kind: "warning" | "sql-error" | "stack"; readonly text: string };
 
 const key = "seedquake.observations";
 /** A program that makes up names must not fill the disk. */

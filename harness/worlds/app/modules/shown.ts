@@ -13,6 +13,8 @@ const isCode = /(?<!\.d|\.test|\.spec|-spec|\.app|\.workload)\.[cm]?[jt]sx?$/;
 const isWithCode =
   /\.(?:sql|ejs|pug|hbs|handlebars|mustache|njk|liquid|eta|edge|graphql|gql|proto|lua)$|[\\/]meta[\\/]_journal\.json$/;
 const isAside = /^(?:\..*|node_modules|tests?|__tests__|e2e|docs?|examples?|coverage)$/i;
+/** Deeper in a project, the other names may be those of features, as in routes/docs. */
+const isAlwaysAside = /^(?:\..*|node_modules|__tests__)$/;
 
 const isSmall = (file: string): boolean =>
   file.endsWith(".wasm") || (statSync(file, { throwIfNoEntry: false })?.size ?? 0) <= maxBytes;
@@ -37,7 +39,10 @@ function* filesBelow(top: string, enters: (folder: string, name: string) => bool
  */
 export function codeOfProject(root: string, [entry, from]: readonly [entry: string, from: string]): string[] {
   const enters = (folder: string, name: string): boolean =>
-    entry.startsWith(folder + sep) || (!isAside.test(name) && folder !== from && !existsSync(join(folder, "package.json")));
+    entry.startsWith(folder + sep) ||
+    (!(folder === join(root, name) ? isAside : isAlwaysAside).test(name) &&
+      folder !== from &&
+      !existsSync(join(folder, "package.json")));
   const found: string[] = [];
   let visited = 0;
   for (const file of existsSync(join(root, "package.json")) ? filesBelow(root, enters) : []) {
