@@ -1,6 +1,7 @@
 /** The texts of the app file, the scenario and the small programs that `init` writes for a server. */
 
-import { type Config, environmentOf, migrationsOf, roleNames, type Service } from "./start/config.ts";
+import { usesTsx } from "./live/live-config.ts";
+import { type Config, environmentOf, hasSqlServer, migrationsOf, roleNames, type Service, workerOf } from "./start/config.ts";
 import type { Codebase } from "./survey/codebase.ts";
 import type { ProjectSurvey } from "./survey/survey.ts";
 import { type Requests, workloadText } from "./workload-text.ts";
@@ -24,15 +25,32 @@ const object = (fields: readonly (string | false)[]): string =>
   fields.some(Boolean) ? `{ ${fields.filter((one) => one !== false).join(", ")} }` : "";
 
 /** The programs beside the app file, by their names. */
-export function helperTexts({ name, base, survey: { launcher } }: Server, config: Config): Map<string, string> {
+export function helperTexts(server: Server, config: Config): Map<string, string> {
+  const { name, base } = server;
   const texts = {
     [`${name}.migrate.mjs`]: migrationsOf(base, config)?.text,
     [`${name}.tables.sql`]: migrationsOf(base, config)?.script,
-    [`${name}.start.mjs`]: launcher && (launcher === "next" ? nextStart : pluginStart(config.entry.file)),
+    [`${name}.start.mjs`]: startText(server, config),
     [`${name}.add-on.cjs`]: config.addOns.length > 0 ? addOnStandIn : undefined,
   };
   return new Map(Object.entries(texts).flatMap(([file, text]) => (text === undefined ? [] : [[file, text]])));
 }
+
+/** The program that starts the server, unless its entry does. */
+function startText({ base, survey: { launcher } }: Pick<Server, "base" | "survey">, { entry, live }: Config): string | undefined {
+  if (launcher !== undefined) return launcher === "next" ? nextStart : pluginStart(entry.file);
+  return live !== undefined && usesTsx(base, entry) ? tsxStart(entry.file) : undefined;
+}
+
+const tsxStart = (
+  file: string,
+): string => `// Starts the server from its TypeScript sources, so that it can also load files by a pattern.
+
+import { pathToFileURL } from "node:url";
+import "tsx";
+
+await import(pathToFileURL(${quoted(file)}).href);
+`;
 
 const pluginStart = (file: string): string => `// Starts the server as \`fastify start\` does.
 
@@ -69,9 +87,13 @@ module.exports = new Proxy(unavailable, {
 });
 `;
 
+export const isolationText =
+  "  // The programs reach only these roles, and what they write to files is discarded.\n  isolation: true,\n";
+
 /** `fields`: what follows the roles. */
 export function appText({ name, base, survey }: Server, config: Config, fields = ""): string {
-  const { entry, worker, stores, hosts, addOns, sqlIdleMs } = config;
+  const { entry, stores, hosts, addOns, sqlIdleMs, live } = config;
+  const [worker, databases] = [workerOf(config), live?.databases ?? []];
   const [{ values, example }, migrations] = [environmentOf(base, config), migrationsOf(base, config)];
   const variables = Object.entries(values).map(
     ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quoted(key)}: ${quoted(value)}`,
@@ -93,18 +115,22 @@ export function appText({ name, base, survey }: Server, config: Config, fields =
   const own = migrations?.text === undefined ? undefined : quoted(`./${name}.migrate.mjs`);
   const [setup, args] = [migrations?.program === undefined ? own : pathOf(migrations.program), migrations?.args ?? []];
   const onDisk =
-    !stores.postgres &&
+    !hasSqlServer(config) &&
     setup !== undefined &&
     (args.length === 0 ? setup : object([`entry: ${setup}`, listed("args", args.map(quoted))]));
-  const server = survey.launcher === undefined ? pathOf(entry.file) : quoted(`./${name}.start.mjs`);
+  const server = startText({ base, survey }, config) === undefined ? pathOf(entry.file) : quoted(`./${name}.start.mjs`);
   const sql = migrations?.script === undefined ? (migrations?.sql ?? []).map(pathOf) : [quoted(`./${name}.tables.sql`)];
+  const tables = [listed("sql", sql), setup !== undefined && `setup: ${role(setup, args)}`];
   const hasStub = hosts.httpStub.length > 0;
   const roles = [
     `api: ${role(server, entry.args, onDisk !== false && `setup: ${onDisk}`)},`,
-    worker !== undefined && (stores.postgres || stores.redis) && `worker: ${role(pathOf(worker.file), worker.args)},`,
-    stores.postgres &&
-      `${service("postgres", listed("sql", sql), setup !== undefined && `setup: ${role(setup, args)}`, "replicas: 1")},`,
-    stores.redis && `${service("redis", 'appendfsync: "always"', "replicas: 1")},`,
+    worker !== undefined && `worker: ${role(pathOf(worker.file), worker.args)},`,
+    stores.postgres && `${service("postgres", ...tables, "replicas: 1")},`,
+    ...databases.map((one) => {
+      const options = [one.name !== undefined && `database: ${quoted(one.name)}`, ...(one.service === "mongodb" ? [] : tables)];
+      return `${one.role}: ${one.service}(${object([...options, listed("hosts", one.hosts.map(quoted))])}),`;
+    }),
+    stores.redis && `${live === undefined ? service("redis", 'appendfsync: "always"', "replicas: 1") : service("redis")},`,
     stores.smtp && `${service("smtp")},`,
     hasStub &&
       '// Answers every request with 200 and {}. If the app needs more, add responses: { "POST /v1/charges": { id: "ch_1" } }.',
@@ -113,6 +139,7 @@ export function appText({ name, base, survey }: Server, config: Config, fields =
   const imports = [
     "defineApp",
     hasStub && "httpStub",
+    ...databases.map((one) => one.service).sort(),
     stores.postgres && "postgres",
     stores.redis && "redis",
     stores.smtp && "smtp",
@@ -128,7 +155,7 @@ const env = {
 ${variables.map((line) => `  ${line},\n`).join("")}};
 
 export default defineApp({
-  roles: {
+${live?.isIsolated === true ? isolationText : ""}  roles: {
 ${roles.map((line) => `    ${line}\n`).join("")}  },
 ${ready}${fields === "" ? "" : `\n${fields}`}});
 `;
@@ -147,7 +174,8 @@ export interface Cases {
   readonly links: readonly string[];
   /** Whether each of them has a replica. */
   readonly hasReplicas: boolean;
-  readonly hasTwoNodes: boolean;
+  /** The roles that have two nodes in the case `two-nodes`. */
+  readonly doubled: readonly string[];
 }
 
 /** A kill at a random time seldom falls between two statements, and never where they are synchronous. */
@@ -156,14 +184,14 @@ const killsInWrites = "kills-in-writes: { faults: [{ kill: api, after: { sql: an
 export function scenarioText(
   name: string,
   requests: Requests | undefined,
-  { hasSql, links, hasReplicas, hasTwoNodes }: Cases,
+  { hasSql, links, hasReplicas, doubled }: Cases,
 ): string {
   const disconnects = links.map((role) => `{ disconnect: api <-> ${role}, every: 100ms..600ms }`);
   const outages = links.map((role) => `{ terminate: ${role}, at: 300ms, back-after: 500ms..1500ms }`);
   const failOvers = links.map((role) => `{ fail-over: ${role}, old-primary: read-only }`);
   const cases = [
     "races: {}",
-    hasTwoNodes && "two-nodes: { nodes: { api: 2 } }",
+    doubled.length > 0 && `two-nodes: { nodes: ${object(doubled.map((role) => `${role}: 2`))} }`,
     "kills: { faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }] }",
     hasSql && killsInWrites,
     links.length > 0 && `broken-connections: { faults: ${list(disconnects)} }`,

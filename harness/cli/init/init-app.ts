@@ -6,20 +6,23 @@ import { parseDocument } from "yaml";
 import { CodedError } from "../../codes.ts";
 import type { Learned } from "../../races/learn/learn.ts";
 import { isListed } from "../../races/settings.ts";
+import { formatUs } from "../../text/units.ts";
 import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
 import { isUserError } from "../user-errors.ts";
 import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";
 import { keepWorkingFiles, usersText, writeGenerated } from "./generated.ts";
 import { learnProject } from "./learn-project.ts";
+import type { LiveConfig } from "./live/live-config.ts";
+import { liveScenarioText } from "./live/texts.ts";
 import { filesOf, folder } from "./server.ts";
-import { type Config, environmentOf, firstConfig, isSame, roleNames } from "./start/config.ts";
-import { findStart, type Start } from "./start/find-start.ts";
+import { type Config, environmentOf, firstConfig, isSame, roleNames, workerOf } from "./start/config.ts";
+import { findStart, isSameFailure, type Start } from "./start/find-start.ts";
 import { missingPackages, missingPrerequisite } from "./start/prerequisites.ts";
 import { observing, probeStart, type Started } from "./start/probe.ts";
 import { observed, repair, serviceOf } from "./start/repairs.ts";
-import { compareNodes, deploymentOfSeveral } from "./start/two-nodes.ts";
+import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
-import { advice, findings, judgeTrial, section, untested, warnings } from "./summary.ts";
+import { advice, findings, judgeTrial, noWrites, section, untested, warnings } from "./summary.ts";
 import { type Tried, tryScenario, withOneClient } from "./trial.ts";
 
 export { findServer, namedServer } from "./server.ts";
@@ -40,8 +43,17 @@ export interface Written {
   readonly isLive?: boolean;
 }
 
+export interface InitOptions {
+  /** Given for a server that runs on real processes. */
+  readonly live?: LiveConfig;
+  /** Why the server must not be started, unless the user has changed the app file. */
+  readonly risks?: readonly string[];
+  /** How long learning the requests may take, in ms of real time. Default: no limit. */
+  readonly learningMs?: number | undefined;
+}
+
 /** One call of `initApp`. */
-interface Job extends Server {
+interface Job extends Server, InitOptions {
   readonly progress: (line: string) => void;
   /** The text of the app file if the user has changed it. It is then tried as it is, and nothing is repaired. */
   readonly own: string | undefined;
@@ -53,15 +65,19 @@ const maxRounds = 3;
 /** While requests are learned, the stub answers for every outside host. The app file then lists those that were called. */
 const anyHost = ["*:80", "*:443"];
 
-/** Overwrites nothing that the user has written or changed. The server runs only inside the simulation. */
-export async function initApp(server: Server, progress: (line: string) => void = () => {}): Promise<Written> {
+/** Overwrites nothing that the user has written or changed. */
+export async function initApp(
+  server: Server,
+  progress: (line: string) => void = () => {},
+  options: InitOptions = {},
+): Promise<Written> {
   const { project, name, base } = server;
   const [app, scenario] = filesOf(name);
-  const job: Job = { ...server, progress, own: usersText(join(project, app)), written: new Set() };
+  const job: Job = { ...server, ...options, progress, own: usersText(join(project, app)), written: new Set() };
   mkdirSync(join(project, folder), { recursive: true });
 
   const restore = keepWorkingFiles(project, name);
-  const explored = await explore(job);
+  const explored = await explore(job, restore === undefined);
   const { requests } = explored;
   if (restore !== undefined && (requests === undefined || requests.hasFailed === true)) {
     restore();
@@ -82,12 +98,18 @@ export async function initApp(server: Server, progress: (line: string) => void =
       .split(/\b(?:postgres|redis)\(/)
       .slice(1)
       .every((options) => /\breplicas: 1/.test(options)),
-    hasTwoNodes: false,
+    doubled: [],
   });
+  const isLive = job.live !== undefined;
+  const hasOwnRequests = /\bflows\b/.test(job.own ?? "") || ownSettings(job)?.["har"] !== undefined;
+  const lacksWrites = requests?.writeCount === 0 && !hasOwnRequests;
   const writeAndTry = async (config: Config): Promise<[Tried, readonly Observation[]]> => {
     writeApp(job, config, requests);
-    write(job, scenario, scenarioText(name, requests, casesOf(config)));
+    write(job, scenario, isLive ? liveScenarioText(name, requests) : scenarioText(name, requests, casesOf(config)));
     if (!hasStarted) return [{ problem: outcome }, explored.start.observations];
+    // On real processes a trial run would take as long again as learning, and the search could not reuse it.
+    if (isLive || lacksWrites)
+      return [{ problem: lacksWrites ? noWrites(server) : "" }, observed(explored.start, "listed-folder")];
     return requests?.openapi === undefined && job.own === undefined && ownSettings(job)?.["har"] === undefined
       ? [{ problem: "" }, []]
       : makeTrialRun(job);
@@ -98,8 +120,10 @@ export async function initApp(server: Server, progress: (line: string) => void =
 
   const start = { ...explored.start, config, observations: [...observed(explored.start, "sql-error"), ...observations] };
   const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [tried.problem || undefined] };
-  const isRunnable = trial.works.length > 0;
-  const nodes = isRunnable ? await addTwoNodes(job, config, requests, casesOf(config)) : undefined;
+  const isRunnable = isLive
+    ? hasStarted && !lacksWrites && (hasOwnRequests || requests?.working?.some((f) => !f.startsWith("GET ")) === true)
+    : trial.works.length > 0;
+  const nodes = isRunnable && !isLive ? await addTwoNodes(job, config, requests, casesOf(config)) : undefined;
   const lines = [
     ...section("found", [
       ...(job.own === undefined ? findings(server, start) : [`your changes to ${app}, which are kept`]),
@@ -108,7 +132,7 @@ export async function initApp(server: Server, progress: (line: string) => void =
     ]),
     ...section("works", [hasStarted && "the server starts", ...trial.works]),
     ...section("not tested yet", "run" in tried ? untested(tried.run, requests?.needed ?? []) : []),
-    ...section("warnings", warnings(start)),
+    ...section("warnings", warnings(server, start)),
     ...section("still needed", [
       ...trial.needed,
       ...advice(server, start),
@@ -122,7 +146,8 @@ export async function initApp(server: Server, progress: (line: string) => void =
     scenario,
     packages: missingPackages(project, base, config),
     isRunnable,
-    hasFailed: !hasStarted,
+    isLive,
+    hasFailed: !hasStarted || lacksWrites,
   };
 }
 
@@ -187,15 +212,22 @@ function writeApp(job: Job, config: Config, requests: Learned | undefined): void
   written.add(app);
 }
 
-/** Gets the server running and learns its requests. What those turn out to need is repaired too. */
-async function explore(job: Job): Promise<{ readonly start: Start; readonly requests?: Learned }> {
+/** Gets the server running and learns its requests. What those turn out to need is repaired too. `isFirst`: no earlier files work. */
+async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: Start; readonly requests?: Learned }> {
   const { project, name, base, survey, own } = job;
   const document = `${folder}/${name}.openapi.yaml`;
   const hadDocument = existsSync(join(project, document));
-  let start = await getRunning(job, firstConfig(base, survey));
+  let start = await getRunning(job, firstConfig(base, survey, job.live));
+  const deadlineMs = performance.now() + (job.learningMs ?? Number.POSITIVE_INFINITY);
   for (let round = 1; typeof start.outcome !== "string"; round++) {
     const { config } = start;
-    const [requests, more] = await observing(() => learn(job, start));
+    // An interruption then loses nothing of what made the server start.
+    if (isFirst) writeApp(job, config, undefined);
+    if (round === 1 && job.learningMs !== undefined)
+      job.progress(`the server starts; finding its requests for up to ${formatUs(job.learningMs * 1_000)}`);
+    const beganMs = performance.now();
+    const [requests, more] = await observing(() => learn(job, start, deadlineMs));
+    const hasTime = deadlineMs - performance.now() > performance.now() - beganMs;
     for (const file of requests.files) job.written.add(file);
     const seen = { ...start, observations: [...start.observations, ...more] };
     if (own !== undefined) return { start: seen, requests };
@@ -209,7 +241,7 @@ async function explore(job: Job): Promise<{ readonly start: Start; readonly requ
     // A server error may come from a variable that only a handler needs, such as the lifetime of a token.
     const filled =
       !hasLacked && requests.hasServerErrors === true ? withLackingVariables(base, repaired, seen, "read") : repaired;
-    if ((!hasLacked && isSame(filled, repaired)) || requests.needed.length === 0 || round === maxRounds)
+    if ((!hasLacked && isSame(filled, repaired)) || requests.needed.length === 0 || round === maxRounds || !hasTime)
       return { start: { ...seen, config: repaired }, requests };
     const next = await getRunning(job, filled);
     if (typeof next.outcome === "string") return { start: seen, requests };
@@ -221,34 +253,49 @@ async function explore(job: Job): Promise<{ readonly start: Start; readonly requ
 
 async function getRunning(job: Job, first: Config): Promise<Start> {
   const { project, name, base, survey, own, progress } = job;
-  const probe = (text: string) => probeStart(join(project, folder), name, text, survey.schemaPaths);
+  const probe = (text: string) => probeStart(join(project, folder), name, text, survey.schemaPaths, job.live !== undefined);
   if (own !== undefined) {
     progress(`starting the server as ${filesOf(name)[0]} says`);
     const evidence = await probe(own);
     return { ...evidence, config: repair(base, first, evidence) };
   }
-  const missing = missingPrerequisite(project, base, survey, first);
+  const missing = job.risks?.join("\n") || missingPrerequisite(project, base, survey, first);
   if (missing !== undefined) return { config: first, outcome: missing, printed: "", observations: [] };
+  const failures: string[] = [];
   return findStart(base, survey, first, async (config, trial) => {
     progress(trial === 1 ? "starting the server" : `starting the server with a changed configuration (trial ${trial})`);
     writeHelpers(job, config);
     const evidence = await probe(appText(job, config));
-    if (typeof evidence.outcome === "string")
-      progress(`  ${evidence.outcome.replace(/^\S+\.app\.ts: |\n[\s\S]*/g, "").slice(0, 160)}`);
+    const { outcome } = evidence;
+    if (typeof outcome !== "string") return evidence;
+    const isKnown = failures.some((one) => isSameFailure(one, outcome));
+    for (const line of section("", [isKnown ? "it fails in the same way" : outcome.replace(/^\S+\.app\.ts: /, "")]).slice(2))
+      progress(line);
+    failures.push(outcome);
     return evidence;
   });
 }
 
-async function learn(job: Job, { config, outcome }: Start): Promise<Learned> {
+async function learn(job: Job, { config, outcome }: Start, deadlineMs: number): Promise<Learned> {
   const { project, name, base, survey, own, progress } = job;
   const found = survey.schemaFile === undefined ? (outcome as Started).schema : `../${survey.schemaFile}`;
   const named = ownSettings(job)?.["openapi"];
   const document = typeof named === "string" && named !== `./${name}.openapi.yaml` ? named : found;
-  const withStub = { ...config, hosts: { ...config.hosts, httpStub: [...config.hosts.httpStub, ...anyHost] } };
+  const isLive = job.live !== undefined;
+  const withStub = isLive ? config : { ...config, hosts: { ...config.hosts, httpStub: [...config.hosts.httpStub, ...anyHost] } };
   const text = (fields: string): string => (own === undefined ? appText(job, withStub, fields) : extendedAppText(own, fields));
   if (own === undefined) writeHelpers(job, config);
   try {
-    return await learnProject({ project, name, appText: text, document, env: environmentOf(base, config).values, progress });
+    return await learnProject({
+      project,
+      name,
+      appText: text,
+      document,
+      env: environmentOf(base, config).values,
+      progress,
+      isLive,
+      deadlineMs,
+    });
   } catch (error) {
     if (!isUserError(error) && !(error instanceof CodedError)) throw error;
     const problem = error.message.replace(/\.trial-[\w-]+/g, name);
@@ -265,15 +312,21 @@ async function addTwoNodes(job: Job, config: Config, requests: Learned | undefin
   const [, scenario] = filesOf(name);
   // Each node has a disk of its own.
   if (config.stores.sqlite || cases.links.length === 0 || usersText(join(project, scenario)) !== undefined) return undefined;
+  const { api: deployment, worker } = replicatedRoles(
+    base,
+    job.own?.includes("worker:") === false ? undefined : workerOf(config),
+  );
+  const workers = worker === undefined ? [] : ["worker"];
+  if (worker !== undefined) write(job, scenario, scenarioText(name, requests, { ...cases, doubled: workers }));
+  if (worker !== undefined && deployment === undefined) return `two nodes: tested for the worker, because ${worker} runs several`;
   progress("comparing one node with two");
-  const text = scenarioText(name, requests, { ...cases, hasTwoNodes: true });
+  const text = scenarioText(name, requests, { ...cases, doubled: ["api", ...workers] });
   const [result] = await observing(() =>
     compareNodes(join(project, scenario)).catch((error: unknown) => {
       if (error instanceof CodedError) return "fails" as const;
       throw error;
     }),
   );
-  const deployment = deploymentOfSeveral(base);
   if (result === "fails") return "two nodes: not tested, because two do not start together";
   if (result === "differs")
     return `two nodes: not tested, because requests that alternate between two get other responses than on one; if you run several, add the case \`two-nodes: { nodes: { api: 2 } }\` to ${scenario}`;

@@ -18,7 +18,10 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { Command } from "commander";
 import { argument } from "../../report/words/names.ts";
+import { visible } from "../../report/words/text.ts";
+import { formatUs } from "../../text/units.ts";
 import type { Add } from "../command.ts";
+import { duration } from "../options.ts";
 import { ourPackage, packageFolder } from "../package.ts";
 import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
@@ -30,6 +33,7 @@ import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { findServer, namedServer } from "./server.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
+import { findIntegrationTests } from "./survey/integration-tests.ts";
 import { serverFrameworks } from "./survey/programs.ts";
 import { surveyProject } from "./survey/survey.ts";
 
@@ -43,6 +47,7 @@ export const add: Add = (cli, end) => {
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
     .option("--no-search", "do not end with a search of up to a minute")
+    .option("--time <duration>", "the limit for learning the requests, and that for the search (default: 2m and 60s)", duration)
     .addHelpText(
       "after",
       `
@@ -54,11 +59,14 @@ Examples:
   seedquake init mine --package seedquake-0.3.0.tgz`,
     )
     .action(async (folder: string, flags: Flags) => {
+      const race = recommendRace(folder);
+      // Before the trials, which a user with such tests may not want to wait for.
+      for (const line of race) complain(line);
       const { lines, next, search, hasFailed } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
       for (const line of lines) out(line);
-      if (flags.search && search !== undefined && (await searchBriefly(folder, search)) === exit.interrupted)
+      if (flags.search && search !== undefined && (await searchBriefly(folder, search, flags.time)) === exit.interrupted)
         return end(exit.interrupted);
-      for (const line of ["", ...next]) out(line);
+      for (const line of ["", ...race, ...next]) out(line);
       if (hasFailed === true) end(exit.undecided);
     });
 };
@@ -69,13 +77,30 @@ interface Flags {
   readonly command?: string;
   readonly trial: boolean;
   readonly search: boolean;
+  /** In ms. */
+  readonly time?: number;
+}
+
+const defaultLearningMs = 120_000;
+
+/** Existing tests reach more of an app than learned requests do. No lines unless the project has some, and a database that `race` supports. */
+function recommendRace(folder: string): string[] {
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  const base = readCodebase(folder);
+  const tests = findDatabases(base).length === 0 ? undefined : findIntegrationTests(folder, base);
+  if (tests === undefined) return [];
+  return [
+    `recommended first: race the requests of your integration tests, such as ${visible(tests.file)}`,
+    `  ${folder === "." ? "" : `cd ${argument(folder)} && `}npx seedquake race -- ${tests.command}`,
+    "",
+  ];
 }
 
 /** @throws UsageError */
-async function setUpBy({ app, command, trial, package: from }: Flags, folder: string): Promise<Result> {
+async function setUpBy({ app, command, trial, package: from, time = defaultLearningMs }: Flags, folder: string): Promise<Result> {
   if (command === undefined ? !trial : (app ?? from) !== undefined)
     throw new UsageError("--command cannot be combined with --app or --package, and --no-trial needs --command", "init");
-  if (command === undefined) return app === undefined ? setUp(folder, from, complain) : setUpNamed(app, folder);
+  if (command === undefined) return app === undefined ? setUp(folder, from, complain, time) : setUpNamed(app, folder, time);
   const written = await initCommand(command, folder, trial, complain);
   const next = written.isRunnable
     ? `next: npx seedquake run ${argument(join(folder, written.scenario))}`
@@ -89,8 +114,8 @@ async function setUpBy({ app, command, trial, package: from }: Flags, folder: st
 }
 
 const needsLive = ({ base }: Server): boolean => unsimulatedServices(base).length > 0;
-const initServer = (server: Server, progress?: (line: string) => void): Promise<Written> =>
-  (needsLive(server) ? initLiveNode : initApp)(server, progress);
+const initServer = (server: Server, progress?: (line: string) => void, learningMs?: number): Promise<Written> =>
+  needsLive(server) ? initLiveNode(server, progress, learningMs) : initApp(server, progress, { learningMs });
 const searchOf = ({ isRunnable, isLive, scenario }: Written): Result["search"] =>
   isRunnable ? [scenario, ...(isLive === true ? ["--live"] : ["--runs", "200"])] : undefined;
 
@@ -103,10 +128,11 @@ interface Result {
   readonly search?: readonly string[] | undefined;
 }
 
-/** Runs a scenario until its first failure, for at most a minute. Returns the exit status of `run`. */
-async function searchBriefly(project: string, [scenario, ...options]: readonly string[]): Promise<number> {
-  const args = ["run", scenario!, "--time", "60s", ...options, "--bail"];
-  out(`\nsearching for up to a minute: seedquake ${args.join(" ")}`);
+/** Runs a scenario until its first failure, by default for at most a minute. Returns the exit status of `run`. */
+async function searchBriefly(project: string, [scenario, ...options]: readonly string[], timeMs?: number): Promise<number> {
+  const time = timeMs === undefined ? undefined : formatUs(timeMs * 1_000);
+  const args = ["run", scenario!, "--time", time ?? "60s", ...options, "--bail"];
+  out(`\nsearching for up to ${time ?? "a minute"}: seedquake ${args.join(" ")}`);
   const [cli, before] = [new Command(), process.cwd()];
   let status: number = exit.asExpected;
   (await import("../run/run.ts")).add(cli, (own) => {
@@ -119,8 +145,8 @@ async function searchBriefly(project: string, [scenario, ...options]: readonly s
 }
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
-async function setUpNamed(entry: string, folder: string): Promise<Result> {
-  const written = await initServer(namedServer(entry, folder), complain);
+async function setUpNamed(entry: string, folder: string, learningMs: number): Promise<Result> {
+  const written = await initServer(namedServer(entry, folder), complain, learningMs);
   const { files, lines, scenario, packages, isRunnable, isLive } = written;
   const missing = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
   return {
@@ -142,7 +168,12 @@ export async function init(folder: string, from?: string): Promise<string[]> {
   return [...lines, "", ...next];
 }
 
-async function setUp(folder: string, from: string | undefined, progress?: (line: string) => void): Promise<Result> {
+async function setUp(
+  folder: string,
+  from: string | undefined,
+  progress?: (line: string) => void,
+  learningMs?: number,
+): Promise<Result> {
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
@@ -177,7 +208,7 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
       mkdirSync(join(target, "vendor"), { recursive: true });
       copyFileSync(join(staging, packed), join(target, tarball));
     }
-    const app = server && (await initServer(server, progress));
+    const app = server && (await initServer(server, progress, learningMs));
     written.push(...(app?.files ?? []));
     const packages = Object.keys(app?.packages ?? {});
     if (packages.length > 0) {

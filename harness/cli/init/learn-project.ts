@@ -11,13 +11,15 @@ import { readCodebase } from "./survey/codebase.ts";
 export interface ProjectOptions extends Omit<LearnOptions, "load" | "codebase"> {
   /** The text of an app file in scenarios/ with one node of the server, and with `fields` inside `defineApp({ ... })`. */
   appText(fields: string): string;
+  /** Whether the app runs on real processes. */
+  readonly isLive?: boolean;
 }
 
 const folder = "scenarios";
 let loads = 0;
 
 /** Loads the app from files that are removed at once. */
-async function load({ project, appText }: ProjectOptions, document: string | undefined): Promise<Prepared> {
+async function load({ project, appText, isLive }: ProjectOptions, document: string | undefined): Promise<Prepared> {
   const stem = `.trial-${process.pid}-learn-${++loads}`;
   const [app, scenario] = [join(project, folder, `${stem}.app.ts`), join(project, folder, `${stem}.yaml`)];
   try {
@@ -25,7 +27,7 @@ async function load({ project, appText }: ProjectOptions, document: string | und
     writeFileSync(scenario, JSON.stringify({ app: `./${stem}.app.ts`, clients: 1, workload: { api: { openapi: document } } }), {
       flag: "wx",
     });
-    const loaded = await loadNamed(scenario);
+    const loaded = await loadNamed(scenario, undefined, isLive);
     return prepare(loaded.scenario, loaded.catalogue);
   } finally {
     for (const file of [app, scenario]) rmSync(file, { force: true });

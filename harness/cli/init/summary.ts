@@ -6,11 +6,12 @@ import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Server } from "./app-text.ts";
+import { kinds } from "./live/databases.ts";
 import { filesOf } from "./server.ts";
-import { availableMigrations, environmentOf, migrationsOf } from "./start/config.ts";
+import { availableMigrations, environmentOf, hasSqlServer, migrationsOf, workerOf } from "./start/config.ts";
 import type { Start } from "./start/find-start.ts";
 import { newerThanBuild } from "./start/prerequisites.ts";
-import { missingTable, observed } from "./start/repairs.ts";
+import { missingTable, observed, withheldEntries } from "./start/repairs.ts";
 import { lackingVariables } from "./start/variables.ts";
 import { isSecret } from "./survey/codebase.ts";
 import { adviceOnTables } from "./survey/migrations.ts";
@@ -31,7 +32,7 @@ export function section(title: string, items: readonly (string | false | undefin
 
 /** What the configuration says, in words. */
 export function findings({ base, survey }: Server, { config, outcome }: Start): (string | false)[] {
-  const { entry, worker, stores, hosts, addOns } = config;
+  const { entry, stores, hosts, addOns, live } = config;
   const started = typeof outcome === "string" ? undefined : outcome;
   const { example, invented } = environmentOf(base, config);
   const tables =
@@ -39,9 +40,20 @@ export function findings({ base, survey }: Server, { config, outcome }: Start): 
   const line = (label: string, ...items: (string | false | undefined)[]): string | false =>
     items.some(Boolean) && `${label}: ${items.filter(Boolean).join(", ")}`;
   return [
-    line("server", survey.launcher === "next" ? "the Next.js build in .next" : entry.file, started && `on port ${started.port}`),
-    line("worker", (stores.postgres || stores.redis) && worker?.file),
-    line("databases", stores.postgres && "PostgreSQL", stores.sqlite && "SQLite", stores.redis && "Redis"),
+    line(
+      "server",
+      survey.launcher === "next" ? "the Next.js build in .next" : entry.file,
+      started && `on port ${started.port}`,
+      live && "on real processes (--live)",
+    ),
+    line("worker", workerOf(config)?.file),
+    line(
+      "databases",
+      ...(live?.databases ?? []).map(({ service }) => kinds[service].title),
+      stores.postgres && "PostgreSQL",
+      stores.sqlite && "SQLite",
+      stores.redis && "Redis",
+    ),
     line("tables", tables),
     line("environment", example),
     line("made-up values", ...invented),
@@ -82,6 +94,18 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
   };
 }
 
+/** For a server whose routes were found, and among them no write. */
+export function noWrites({ name }: Server): string {
+  const [app, scenario] = filesOf(name);
+  return [
+    "error: the server has no route that writes, so no race can be tested. The likely causes:",
+    `it loads routes from files that it did not get: add their folder to \`files\` in ${app}`,
+    `it adds routes only if a variable is set: add that to \`env\` in ${app}`,
+    "another file starts the API: name it, as in `npx seedquake init --app src/server.ts`",
+    `its writes use a router that seedquake does not know: name an OpenAPI document as \`openapi\` in ${scenario}`,
+  ].join("\n");
+}
+
 /** The operations that the workload could not make succeed, apart from those about which `needed` says more. */
 export function untested({ notes = [] }: TracedRun, needed: readonly string[]): string[] {
   const listed = new Set(needed.flatMap((item) => item.split(/: |\n/)[0]!.split(", ")));
@@ -108,7 +132,15 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
   const envFile = observed(start, "missing-file")
     .map(({ path }) => path.replace(/^\/app\//, ""))
     .find((path) => hasFailed && isSecret(path) && base.kindOf(path) === "file");
+  if (String(outcome).includes("refused the name _mongodb"))
+    return [
+      `the code has a mongodb+srv:// URL, which cannot lead to the test database; read the whole URL from a variable such as MONGODB_URI`,
+    ];
+  const hasNoTables = config.live !== undefined && hasSqlServer(config) && availableMigrations(base, config) === undefined;
   return [
+    hasNoTables &&
+      Object(outcome).createsTables === false &&
+      `no migrations were found, and the server creates no tables: write a file with their CREATE TABLE statements, as \`mysqldump --no-data\` does, and save it as schema.sql`,
     unset.length > 0 &&
       `the code reads variables that are not set: ${unset.join(", ")}; if it needs one, add it to \`env\` in ${app}`,
     envFile &&
@@ -120,6 +152,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
       `no migrations were found, and a statement failed with "${noTable}": ${adviceOnTables(base)} ${where} in ${app}`,
     lacksAssets && `pages need the manifest of Vite: run \`npx vite build\`, and list ../public/assets under \`files\` in ${app}`,
     hasFailed &&
+      config.live === undefined &&
       !/npm install|prisma generate/.test(outcome) &&
       `if the server starts outside the simulation and cannot be made to start inside, test it on real processes: npx seedquake init --command ${argument(startCommand(base, config))}`,
   ];
@@ -129,7 +162,14 @@ const startCommand = ({ manifest }: Server["base"], { entry }: Start["config"]):
   manifest.scripts?.["start"] === undefined ? `node ${entry.file}` : "npm start";
 
 /** What the simulation could not give to the programs, which they may not need. */
-export function warnings(start: Start): string[] {
+export function warnings({ base, name }: Server, start: Start): string[] {
+  const withheld = [...new Set(withheldEntries(base, start))].filter(
+    (path) => !start.config.files.some((one) => path.startsWith(`${one}/`)),
+  );
   const texts = observed(start, "warning").map(({ text }) => text);
+  if (withheld.length > 0)
+    texts.unshift(
+      `the server lists a folder, and does not get ${withheld.slice(0, 3).join(", ")}${withheld.length > 3 ? ` and ${withheld.length - 3} more` : ""}; if it needs them, add the folder to \`files\` in ${filesOf(name)[0]}`,
+    );
   return texts.filter((text) => !String(start.outcome).includes(text)).slice(0, 5);
 }

@@ -1,6 +1,7 @@
 /** The databases of a project that runs on real processes, and the variables that lead it to them. */
 
 import { type Codebase, matchesIn } from "../survey/codebase.ts";
+import { optionsOf } from "../survey/database-url.ts";
 import { namesIn, readEnvironment } from "../survey/environment.ts";
 import { findPrisma, possibleStores } from "../survey/stores.ts";
 import { findSchemaDatabase } from "./mysql-schema.ts";
@@ -83,6 +84,8 @@ export interface Variables {
   readonly example: string | undefined;
   /** In a value, {db}, {db.host} and {db.port} stand for the address of that role. */
   readonly values: Readonly<Record<string, string>>;
+  /** The names of those that describe a database. */
+  readonly ofDatabases: readonly string[];
   /** The databases whose address no variable gives. The app would connect to its usual server instead. */
   readonly unaddressed: readonly Database[];
 }
@@ -105,15 +108,18 @@ export function findVariables(base: Codebase, databases: readonly Database[]): V
     ...(base.kindOf("bin/rails") === "file" ? ["DATABASE_URL"] : []),
     ...(/\bspring\.datasource\b|^\s+datasource:/m.test(text) ? ["SPRING_DATASOURCE_URL"] : []),
   ]);
+  const ofDatabases: string[] = [];
   for (const name of names) {
     const database = /^[A-Z][A-Z\d_]+$/.test(name) ? databaseOf(name, given[name] ?? "", databases) : undefined;
     const value = database && valueFor(database, name, given[name] ?? "", text, base);
-    if (value !== undefined) values[name] = value;
+    if (value === undefined) continue;
+    values[name] = value;
+    ofDatabases.push(name);
   }
   const all = Object.values(values).join("\n");
   const isAddressed = ({ role }: Database): boolean =>
     all.includes(`{${role}}`) || (all.includes(`{${role}.host}`) && all.includes(`{${role}.port}`));
-  return { example, values, unaddressed: databases.filter((one) => !isAddressed(one)) };
+  return { example, values, ofDatabases, unaddressed: databases.filter((one) => !isAddressed(one)) };
 }
 
 /** The variables that the classes of pydantic-settings in a file read: each field, after the `env_prefix` of its class. */
@@ -149,12 +155,15 @@ function valueFor(
   if (/(?:URL|URI|DSN|CONNECTION_STRING)$/.test(name) || value.includes("://")) {
     const { scheme } = kinds[service];
     const isGo = base.kindOf("go.mod") === "file";
-    if (!hasLogin) return service === "redis" ? `redis://{${role}}` : `mongodb://{${role}}/app`;
-    if (value.startsWith("jdbc:") || name.startsWith("SPRING_")) return `jdbc:${scheme}://{${role}}/${database}?user=${user}`;
-    if (isGo && service === "mysql") return `root@tcp({${role}})/${database}?parseTime=true`;
+    if (!hasLogin)
+      return service === "redis" ? `redis://{${role}}${optionsOf(value)}` : `mongodb://{${role}}/app${optionsOf(value)}`;
+    if (value.startsWith("jdbc:") || name.startsWith("SPRING_"))
+      return `jdbc:${scheme}://{${role}}/${database}${optionsOf(value, `user=${user}`)}`;
+    if (isGo && service === "mysql") return `root@tcp({${role}})/${database}${optionsOf(value, "parseTime=true")}`;
     // SQLAlchemy and Rails name the driver in the scheme.
+    const given = /^[\w+]+(?=:\/\/)/.exec(value)?.[0] ?? "";
     const own = new RegExp(`\\b(?:${scheme}(?:\\+\\w+|2)|${service})(?=://)`).exec(`${value} ${source}`)?.[0] ?? scheme;
-    return `${own}://${user}:secret@{${role}}/${database}${isGo ? "?sslmode=disable" : ""}`;
+    return `${kinds[service].word.test(given) ? given : own}://${user}:secret@{${role}}/${database}${optionsOf(value, ...(isGo ? ["sslmode=disable"] : []))}`;
   }
   if (/(?:HOST(?:NAME)?|SERVER)$/.test(name)) return `{${role}.host}`;
   if (/PORT$/.test(name)) return `{${role}.port}`;

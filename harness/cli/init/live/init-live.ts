@@ -9,7 +9,7 @@ import { checkIsolation } from "../../../worlds/live/isolation/availability.ts";
 import { UsageError } from "../../usage.ts";
 import { extendedAppText, type Server } from "../app-text.ts";
 import { isFromInit, usersText, writeGenerated } from "../generated.ts";
-import type { Written } from "../init-app.ts";
+import { initApp, type Written } from "../init-app.ts";
 import { projectName } from "../project.ts";
 import { filesOf, folder } from "../server.ts";
 import { section } from "../summary.ts";
@@ -19,7 +19,8 @@ import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
 import { readCommand } from "./command.ts";
 import { type Database, findDatabases, findVariables, kinds, usesSqlite } from "./databases.ts";
 import { findHosts } from "./hosts.ts";
-import { commandTexts, isSql, type LiveTexts, liveScenarioText, nodeTexts } from "./texts.ts";
+import { liveConfigOf } from "./live-config.ts";
+import { commandTexts, isSql, type LiveTexts, liveScenarioText } from "./texts.ts";
 
 interface Job {
   readonly project: string;
@@ -31,8 +32,6 @@ interface Job {
   readonly found: readonly (string | undefined)[];
   /** Why the server must not be started as the app file describes it, unless the user has changed that. */
   readonly risks: readonly string[];
-  /** Printed before the first trial, unless that is isolated. */
-  readonly warning?: string;
 }
 
 type Progress = (line: string) => void;
@@ -115,24 +114,13 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
     variables,
     isolation.isIsolated ? findHosts(project, base, databases) : undefined,
   );
-  return writeAndTry({ project, name, base, databases, texts, found, risks, warning: outsideCalls }, progress, makesTrial);
+  return writeAndTry({ project, name, base, databases, texts, found, risks }, progress, makesTrial);
 }
 
 /** For a Node server whose database is not simulated. It runs under the guard, so it reaches nothing but its roles. */
-export function initLiveNode(server: Server, progress: Progress = () => {}): Promise<Written> {
-  const { base, survey } = server;
-  const databases = findDatabases(base);
-  const variables = findVariables(base, databases);
-  const found = [
-    `server: ${survey.entries[0]!.file}, on real processes (--live)`,
-    variables.example && `environment: ${variables.example}`,
-  ];
+export function initLiveNode(server: Server, progress?: Progress, learningMs?: number): Promise<Written> {
   const { isIsolated, risks } = planIsolation(server.project, filesOf(server.name)[0]);
-  return writeAndTry(
-    { ...server, databases, texts: nodeTexts(server, databases, variables, isIsolated), found, risks },
-    progress,
-    true,
-  );
+  return initApp(server, progress, { live: liveConfigOf(server.base, isIsolated), risks, learningMs });
 }
 
 async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): Promise<Written> {
@@ -143,11 +131,10 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   const write = (file: string, text: string): void => void (writeGenerated(join(project, file), text) && files.add(file));
   mkdirSync(join(project, folder), { recursive: true });
   write(app, texts.app);
-  if (own === undefined) for (const [file, text] of texts.helpers) write(`${folder}/${file}`, text);
 
   const needed = own === undefined || !makesTrial ? [...job.risks] : [];
   // A file that was written where isolation is unavailable has no key, and editing it is no decision to run without.
-  if (own !== undefined && job.warning !== undefined && !/^(?:(?!\/\/).)*\bisolation["']?\s*:/m.test(own))
+  if (own !== undefined && !/^(?:(?!\/\/).)*\bisolation["']?\s*:/m.test(own))
     needed.push(
       `${app} has no key \`isolation\`, so nothing was started. Add \`isolation: true\`, or \`isolation: false\` to let its commands reach your own databases and files`,
     );
@@ -155,7 +142,7 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   const documentFile = findSchemaFile(base);
   let openapi = documentFile && `../${documentFile}`;
   if (needed.length === 0) {
-    if (job.warning !== undefined && !asksForIsolation(own ?? texts.app)) progress(job.warning);
+    if (!asksForIsolation(own ?? texts.app)) progress(outsideCalls);
     progress("starting the server and its databases");
     const started = await findServedDocument(job, own ?? texts.app);
     if ("problem" in started) needed.push(started.problem);
@@ -163,7 +150,7 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
     if ("path" in started) openapi = started.path ?? openapi;
   }
   // A second `init` that cannot start the server keeps the scenario of the first.
-  if (works.length > 0 || !existsSync(join(project, scenario))) write(scenario, liveScenarioText(name, openapi));
+  if (works.length > 0 || !existsSync(join(project, scenario))) write(scenario, liveScenarioText(name, { openapi }));
   const ownScenario = usersText(join(project, scenario));
   const hasRequests =
     (ownScenario === undefined ? openapi !== undefined : /\b(?:openapi|har):/.test(ownScenario)) || /\bflows\b/.test(own ?? "");

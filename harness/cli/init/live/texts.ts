@@ -1,16 +1,14 @@
 /** The texts of the files that `init` writes for a server that runs on real processes. */
 
-import { list, quoted, type Server } from "../app-text.ts";
+import { isolationText, list, quoted } from "../app-text.ts";
 import type { Codebase } from "../survey/codebase.ts";
-import { findMigrations, type Migrations } from "../survey/migrations.ts";
-import { workloadText } from "../workload-text.ts";
+import { findMigrations } from "../survey/migrations.ts";
+import { type Requests, workloadText } from "../workload-text.ts";
 import { type Command, migrationCommand } from "./command.ts";
 import type { Database, Variables } from "./databases.ts";
 
 export interface LiveTexts {
   readonly app: string;
-  /** The programs beside the app file, by their names. */
-  readonly helpers: ReadonlyMap<string, string>;
   /** What creates the tables, for the user. */
   readonly tables: string | undefined;
 }
@@ -33,7 +31,6 @@ export const isSql = ({ service }: Database): boolean => service === "postgres" 
 
 function fileText(
   databases: readonly Database[],
-  head: string,
   api: readonly string[],
   optionsOf: (database: Database) => readonly (string | false | undefined)[],
   isIsolated: boolean,
@@ -43,10 +40,8 @@ function fileText(
     return `${database.role}: ${database.service}(${options && `{ ${options} }`}),`;
   });
   const imports = ["defineApp", ...databases.map(({ service }) => service).sort()];
-  const isolation = isIsolated
-    ? "  // The programs reach only these roles, and what they write to files is discarded.\n  isolation: true,\n"
-    : "";
-  return `import { ${imports.join(", ")} } from "seedquake/app";\n\n${head}export default defineApp({\n${isolation}  roles: {\n${lines([...api, ...roles], 4)}  },\n});\n`;
+  const isolation = isIsolated ? isolationText : "";
+  return `import { ${imports.join(", ")} } from "seedquake/app";\n\nexport default defineApp({\n${isolation}  roles: {\n${lines([...api, ...roles], 4)}  },\n});\n`;
 }
 
 /** `hosts`: given if the run is isolated, by role. */
@@ -97,72 +92,15 @@ export function commandTexts(
       own.length > 0 && `hosts: ${list(own.map(quoted))}`,
     ];
   };
-  const app = fileText(databases, "", api, optionsOf, hosts !== undefined);
-  return { app, helpers: new Map(), tables: tool?.join(" ") ?? sql?.join(", ") };
+  const app = fileText(databases, api, optionsOf, hosts !== undefined);
+  return { app, tables: tool?.join(" ") ?? sql?.join(", ") };
 }
 
-const tsxStart = (
-  file: string,
-): string => `// Starts the server from its TypeScript sources, so that it can also load files by a pattern.
-
-import { pathToFileURL } from "node:url";
-import "tsx";
-
-await import(pathToFileURL(${quoted(file)}).href);
-`;
-
-/** Under Node the roles have names, and \`hosts\` catches an address that is written in the code. */
-export function nodeTexts(
-  { name, base, survey }: Server,
-  databases: readonly Database[],
-  { values, example }: Variables,
-  isIsolated = false,
-): LiveTexts {
-  const { file, args } = survey.entries[0]!;
-  const usesTsx = /\.[cm]?ts$/.test(file) && base.uses("tsx").length > 0;
-  const migrations: Migrations | undefined = databases.some(isSql) ? findMigrations(base) : undefined;
-  const helpers = new Map<string, string>();
-  if (usesTsx) helpers.set(`${name}.start.mjs`, tsxStart(file));
-  if (migrations?.text !== undefined) helpers.set(`${name}.migrate.mjs`, migrations.text);
-  const folders = new Set(base.code.flatMap((path) => (path.includes("/") ? [path.split("/")[0]!] : [])));
-  const files = [...folders, ...(migrations?.files ?? []).filter((one) => !folders.has(one))].filter(
-    (one) => base.kindOf(one) === "file" || base.isCopyable(one),
-  );
-  if (usesTsx && base.kindOf("tsconfig.json") === "file") files.push("tsconfig.json");
-  const program = (entry: string, own: readonly string[]): string =>
-    `{ ${[`entry: ${quoted(entry)}`, ...(own.length > 0 ? [`args: ${list(own.map(quoted))}`] : []), "env", "files"].join(", ")} }`;
-  const setup = migrations?.text !== undefined ? `./${name}.migrate.mjs` : migrations?.program && `../${migrations.program}`;
-  const addressed = (value: string): string =>
-    value.replace(/\{(\w+)(?:\.(host|port))?\}/g, (all, role: string, part?: string) => {
-      const port = databases.find((one) => one.role === role)?.port;
-      return port === undefined ? all : part === "host" ? role : part === "port" ? String(port) : `${role}:${port}`;
-    });
-  // That package loads TypeScript only if it recognizes the runner, or is told to.
-  const loader = usesTsx && base.uses("@fastify/autoload").length > 0 && { FASTIFY_AUTOLOAD_TYPESCRIPT: "1" };
-  const variables = Object.entries({ ...values, ...loader }).map(([key, value]) => `${keyOf(key)}: ${quoted(addressed(value))},`);
-  const head = `// The programs' whole environment${example === undefined ? "" : `, from ${example}`}. Nothing else is set, and .env is not read.
-const env = {\n${lines(variables, 2)}};
-// They run in a copy of the files that they import, and of these.
-const files = ${paths(files)};\n\n`;
-  const app = fileText(
-    databases,
-    head,
-    [`api: ${program(usesTsx ? `./${name}.start.mjs` : `../${file}`, args)},`],
-    (database) => [
-      isSql(database) && migrations?.sql && `sql: ${paths(migrations.sql)}`,
-      isSql(database) && setup && `setup: ${program(setup, migrations?.args ?? [])}`,
-      `hosts: ["localhost:${database.port}"]`,
-    ],
-    isIsolated,
-  );
-  return { app, helpers, tables: migrations?.says };
-}
-
-export function liveScenarioText(name: string, openapi: string | undefined): string {
+export function liveScenarioText(name: string, requests: Requests | undefined): string {
   return `description: requests to ${name} that overlap act as if it took them one at a time
 app: ./${name}.app.ts
 clients: 3
-${workloadText({ openapi })}
+${workloadText(requests)}
 check: [as-if-serial]
 runs: 1
 `;

@@ -1,5 +1,6 @@
 /** A start configuration for a project's server, which `init` tries, repairs, and finally writes into the app file. */
 
+import { codeFolders, type LiveConfig, usesTsx } from "../live/live-config.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { type Environment, readEnvironment, sqliteFile } from "../survey/environment.ts";
 import { findMigrations, type Migrations } from "../survey/migrations.ts";
@@ -17,6 +18,8 @@ export interface Config {
   readonly entry: Program;
   readonly worker: Program | undefined;
   readonly stores: Stores;
+  /** Given if the server runs on real processes. */
+  readonly live?: LiveConfig;
   /** Where the server was seen to open its SQLite database, on the simulated disk. */
   readonly sqliteFile?: string;
   /**
@@ -49,7 +52,7 @@ function assetFolders(base: Codebase): string[] {
   return all.filter((folder) => !all.some((other) => folder.startsWith(`${other}/`)));
 }
 
-export function firstConfig(base: Codebase, { entries, worker, launcher }: ProjectSurvey): Config {
+export function firstConfig(base: Codebase, { entries, worker, launcher }: ProjectSurvey, live?: LiveConfig): Config {
   const possible = possibleStores(base);
   // With drivers for both, the first trial shows which one the app's own configuration chooses.
   const stores = possible.postgres && possible.sqlite ? { ...possible, postgres: false, sqlite: false } : possible;
@@ -58,32 +61,46 @@ export function firstConfig(base: Codebase, { entries, worker, launcher }: Proje
     stores[store] && !addressed.has(store) ? [`localhost:${port}`] : [];
   // In development, Adonis starts its own compiler, and Next.js does not use its build.
   const needsProduction = launcher === "next" || (base.uses("@adonisjs/core").length > 0 && values["NODE_ENV"] !== "production");
+  const assets = launcher === "next" ? [".next"] : assetFolders(base);
   return {
+    ...(live && { live }),
     entry: entries[0]!,
     worker,
     stores,
     tables: "seeded",
     variables: needsProduction ? { NODE_ENV: ["production"] } : {},
     hosts: { postgres: local("postgres", 5432), redis: local("redis", 6379), smtp: [], httpStub: [] },
-    files: launcher === "next" ? [".next"] : assetFolders(base),
+    files: live === undefined ? assets : [...new Set([...codeFolders(base, entries[0]!), ...assets])],
     empty: [],
     addOns: [],
   };
 }
 
-export function environmentOf(base: Codebase, { stores, variables, unset = [] }: Config): Environment {
+export function environmentOf(base: Codebase, { stores, variables, unset = [], live, entry }: Config): Environment {
   const read = readEnvironment(base, stores);
+  // That package loads TypeScript only if it recognizes the runner, or is told to.
+  const autoloads = live !== undefined && usesTsx(base, entry) && base.uses("@fastify/autoload").length > 0;
+  const fixed = { ...live?.variables, ...(autoloads && { FASTIFY_AUTOLOAD_TYPESCRIPT: "1" }) };
   const set = Object.entries(variables).map(([name, values]) => [name, values.at(-1)!] as const);
-  const invented = [...new Set([...read.invented, ...Object.keys(variables)])].filter(
+  const invented = [...new Set([...read.invented.filter((name) => !(name in fixed)), ...Object.keys(variables)])].filter(
     (name) => name !== "NODE_ENV" && !unset.includes(name),
   );
-  const values = [...Object.entries(read.values), ...set].filter(([name]) => !unset.includes(name));
+  const values = [...Object.entries({ ...read.values, ...fixed }), ...set].filter(([name]) => !unset.includes(name));
   return { ...read, values: Object.fromEntries(values), invented };
 }
 
+/** Whether the SQL database is a server, and not a file. */
+export const hasSqlServer = ({ stores, live }: Config): boolean =>
+  stores.postgres || live?.databases.some(({ service }) => service === "mysql") === true;
+
+/** The worker that the app file starts. It needs a database that it can share with the server. */
+export const workerOf = ({ worker, stores, live }: Config): Program | undefined =>
+  stores.postgres || stores.redis || live !== undefined ? worker : undefined;
+
 /** The project's migrations for this database, whether or not `tables` applies them. */
-export function availableMigrations(base: Codebase, { stores, sqliteFile: seen = sqliteFile }: Config): Migrations | undefined {
-  return stores.postgres || stores.sqlite ? findMigrations(base, stores.postgres ? undefined : seen) : undefined;
+export function availableMigrations(base: Codebase, config: Config): Migrations | undefined {
+  if (hasSqlServer(config)) return findMigrations(base);
+  return config.stores.sqlite ? findMigrations(base, config.sqliteFile ?? sqliteFile) : undefined;
 }
 
 export function migrationsOf(base: Codebase, config: Config): Migrations | undefined {

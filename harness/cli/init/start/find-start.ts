@@ -16,9 +16,11 @@ export interface Start extends Evidence {
 const maxTrials = 12;
 /** Alternatives are tried after so many different failures. Later ones mostly stem from an earlier alternative. */
 const maxBranches = 3;
+/** After so many trials with the same failure, no more variables are tried against it. */
+const maxRepeats = 3;
 /** No change of the configuration helps against these. */
 const hopeless =
-  /has no simulated|needs a native add-on|not installed|cannot find the package|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine/;
+  /has no simulated|needs a native add-on|not installed|cannot find the package|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine|asks for isolation|querySrv|refused the name _mongodb/;
 
 /** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
 export async function findStart(
@@ -34,16 +36,21 @@ export async function findStart(
   while (waiting.length > 0 && tried.length < maxTrials) {
     const config = waiting.shift()!;
     if (tried.some((one) => isSame(one.config, config))) continue;
+    const last = tried.at(-1);
+    const isStuck = tried.filter(({ outcome }) => isSameFailure(outcome, last?.outcome)).length >= maxRepeats;
+    if (isStuck && !isOtherApproach(config, last!)) continue;
     const start = { config, ...(await probe(config, tried.length + 1)) };
     const { outcome } = start;
     tried.push(start);
     if (config.tables === "first-start" && typeof outcome === "string" && started !== undefined) break;
+    const isRepeated = tried.filter((one) => isSameFailure(one.outcome, outcome)).length >= maxRepeats;
     const repaired = repair(base, config, start);
-    const next: Config[] = !isSame(repaired, config)
-      ? [repaired]
-      : launcher === undefined && needsFirstStart(base, start)
-        ? [{ ...config, tables: "first-start" }]
-        : [];
+    const next: Config[] =
+      !isSame(repaired, config) && !(isRepeated && !isOtherApproach(repaired, start))
+        ? [repaired]
+        : launcher === undefined && needsFirstStart(base, start)
+          ? [{ ...config, tables: "first-start" }]
+          : [];
     if (typeof outcome !== "string") {
       // Without its migrations a server may well start, and then fail in every request.
       if (config.tables === "none" && !outcome.createsTables && availableMigrations(base, config) !== undefined) {
@@ -54,8 +61,9 @@ export async function findStart(
     }
     if (next.length > 0) waiting.unshift(...next);
     else if (typeof outcome !== "string") break;
-    else if (!failures.some((one) => one.outcome === outcome)) {
-      failures.push(start);
+    else if (!failures.some((one) => isSameFailure(one.outcome, outcome))) {
+      // The changes since the first such failure have not helped.
+      failures.push(tried.find((one) => isSameFailure(one.outcome, outcome))!);
       if (failures.length > maxBranches) continue;
       const others = alternatives(base, config, start, entries);
       waiting.unshift(...others.filter(({ stores }) => !hopeless.test(outcome) || stores.postgres !== config.stores.postgres));
@@ -71,6 +79,23 @@ export async function findStart(
     tried.findLast(({ outcome }) => typeof outcome === "string") ??
     tried[0]!
   );
+}
+
+/** Times and process ids differ between two starts of a real process. */
+export function isSameFailure(one: Start["outcome"], other: Start["outcome"] | undefined): boolean {
+  const plain = (text: string): string => text.replace(/\d\d?:\d\d:[\d.]+|\b\d+ ?ms\b|(?<![\w:])\d{2,}\b|\b\d{10,}/g, "");
+  return typeof one === "string" && typeof other === "string" && plain(one) === plain(other);
+}
+
+/** Whether a configuration differs from one that failed in more than made-up values, or tables that the failure is not about. */
+function isOtherApproach(config: Config, failed: Start): boolean {
+  const blamesTables = isAboutTables(String(failed.outcome)) || failed.observations.some(({ kind }) => kind === "sql-error");
+  const essence = (one: Config): Config => ({
+    ...one,
+    variables: { NODE_ENV: one.variables["NODE_ENV"] ?? [] },
+    tables: blamesTables ? one.tables : "none",
+  });
+  return !isSame(essence(config), essence(failed.config));
 }
 
 /** Whether the server queries tables before it has created them, or has models whose tables nothing creates. */

@@ -1,14 +1,16 @@
-/** Starts a server once inside the simulation, and collects what it did and what it lacked. */
+/** Starts a server once, and collects what it did and what it lacked. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type Observation, observeInto } from "../../../worlds/app/diagnostics/observations.ts";
 import { newStatementFilter } from "../../../worlds/app/startup/sql-activity.ts";
 import { extendedAppText } from "../app-text.ts";
 import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
+import { excerptOf } from "./output.ts";
 
 export interface Started {
   readonly port: number;
@@ -47,11 +49,11 @@ export async function observing<T>(work: () => Promise<T>): Promise<[T, Observat
 const undisturbedMs = 3_000;
 
 /** Port 80 of server.test leads to whatever port the server listens on. */
-const probeFields = (schemaPaths: readonly string[]): string => `
+const probeFields = (schemaPaths: readonly string[], isLive: boolean): string => `
   roles: Object.fromEntries(Object.entries(app.roles).map(([name, role], i) => [name, i > 0 ? role : { ...role, hosts: [...(role.hosts ?? []), "server.test"] }])),
   async setup() {
-    await new Promise((done) => setTimeout(done, ${undisturbedMs}));
-    const ask = (url) => fetch(url, { redirect: "manual", signal: AbortSignal.timeout(400) });
+    await new Promise((done) => setTimeout(done, ${isLive ? 500 : undisturbedMs}));
+    const ask = (url) => fetch(url, { redirect: "manual", signal: AbortSignal.timeout(${isLive ? 3_000 : 400}) });
     for (const schema of ${JSON.stringify(schemaPaths)}) {
       const text = await ask("http://server.test" + schema).then((response) => (response.ok ? response.text() : ""), () => "");
       if (/^(?!\\s*<)[^]*\\b(?:openapi|swagger)"?\\s*:\\s*["']?[23]/.test(text) && /\\bpaths"?\\s*:\\s*(?!\\s|\\{\\s*\\})/.test(text)) return { schema };
@@ -62,10 +64,18 @@ const probeFields = (schemaPaths: readonly string[]): string => `
 `;
 
 /** `folder`: where the app file with this text belongs. `name`: what messages call it. */
-export async function probeStart(folder: string, name: string, text: string, schemaPaths: readonly string[]): Promise<Evidence> {
+export async function probeStart(
+  folder: string,
+  name: string,
+  text: string,
+  schemaPaths: readonly string[],
+  isLive = false,
+): Promise<Evidence> {
   const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\nstrategy: random\n";
-  const app = extendedAppText(text, probeFields(schemaPaths));
-  const [tried, observations] = await observing(() => withTrialFiles(folder, app, scenario, (file) => tryScenario(file)));
+  const app = extendedAppText(text, probeFields(schemaPaths, isLive));
+  const [tried, observations] = await observing(() =>
+    withTrialFiles(folder, app, scenario, (file) => tryScenario(file, undefined, isLive)),
+  );
   const named = (problem: string): string => problem.replace(/\.trial-[\d-]+/g, name).replace(/\\u001b\[[\d;]*m/g, "");
   if (!("run" in tried)) return { outcome: named(tried.problem), printed: "", observations };
 
@@ -74,6 +84,8 @@ export async function probeStart(folder: string, name: string, text: string, sch
   const printed = stripVTControlCharacters(
     [...logs.map(({ message }) => message), violation?.data?.["printed"] ?? ""].join("\n"),
   );
+  const project = realpathSync(dirname(folder));
+  if (isLive) return liveEvidence(tried.run, observations, project, named);
   const server = trace[0]?.node;
   const own = logs.filter(({ node }) => node === server);
   const listens = own.find(({ message }) => /^listens on port \d+$/.test(message));
@@ -83,13 +95,56 @@ export async function probeStart(folder: string, name: string, text: string, sch
       violation === undefined && listens === undefined && (succeeded !== undefined || /not ready/.test(problemOf(tried.run)));
     const last = own.slice(-5).map(({ message }) => `  ${stripVTControlCharacters(message).slice(0, 300)}`);
     const silent = [`${server} never listens on a port`, ...(last.length === 0 ? [] : [`${server} printed last:`, ...last])];
-    return { outcome: isSilent ? silent.join("\n") : named(problemOf(tried.run)), printed, observations };
+    const problem = named(problemOf(tried.run));
+    const [stack] = observations.flatMap((one) => (one.kind === "stack" ? one.text : []));
+    const output = excerptOf(`${printed}\n${stack?.replace(/^(?!\s+at ).*/gm, "") ?? ""}`, project);
+    // The last lines alone may be the end of a stack, without its message.
+    const explained =
+      violation?.data?.["node"] === server && output.length > 0 ? [named(violation!.sentence), ...output].join("\n") : problem;
+    return { outcome: isSilent ? silent.join("\n") : explained, printed, observations };
   }
   const started = {
     port: Number(/\d+/.exec(listens.message)![0]),
     schema: (succeeded.output as Pick<Started, "schema">).schema,
     createsTables: trace.some((record) => record.kind === "statement" && /\bcreate\s+table\b/i.test(record.text)),
     sqlIdleMs: idleTimeNeeded(trace, listens.atUs),
+  };
+  return { outcome: started, printed, observations };
+}
+
+/** What the MongoDB driver and Mongoose print for a URL that is missing or is none. */
+export const badMongoUrl = /`uri` parameter|Invalid (?:scheme|connection string)|MongoParseError|reading 'startsWith'/;
+
+function liveEvidence(
+  run: TracedRun,
+  observations: readonly Observation[],
+  project: string,
+  named: (text: string) => string,
+): Evidence {
+  const sentence = named(run.violation?.sentence ?? run.unknown ?? "no request got a response");
+  const server = run.trace[0]?.node;
+  const failed = /^(\w+) (?:exited|did not listen)/.exec(sentence)?.[1] ?? server;
+  const printed = stripVTControlCharacters(
+    run.trace.flatMap((one) => (one.kind === "log" && one.node === failed ? one.message : [])).join("\n"),
+  );
+  const failure = (what: string): Evidence => ({
+    outcome: [what, ...excerptOf(printed, project)].join("\n"),
+    printed,
+    observations,
+  });
+  const succeeded = run.history.find(({ outcome }) => outcome === "ok");
+  const [port = 0] = observations.flatMap((one) => (one.kind === "listens" && one.node === server ? one.port : []));
+  if (succeeded === undefined) return failure(printed === "" ? sentence : sentence.replace(/; its last output was: .*/s, ""));
+  // Many servers log that they cannot connect, and listen all the same.
+  const hasConnected = observations.some((one) => one.kind === "connection" && one.packages.includes("mongodb"));
+  if (!hasConnected && (badMongoUrl.test(printed) || printed.includes("refused the name _mongodb")))
+    return failure(`${server} listens, but has not connected to MongoDB`);
+  const creations = observations.filter((one) => one.kind === "creates-table");
+  const started = {
+    port,
+    schema: (succeeded.output as Pick<Started, "schema">).schema,
+    createsTables: creations.length > 0,
+    sqlIdleMs: undefined,
   };
   return { outcome: started, printed, observations };
 }

@@ -13,7 +13,7 @@ import { type Config, environmentOf, firstConfig } from "./config.ts";
 import { findStart } from "./find-start.ts";
 import { type Evidence, idleTimeNeeded } from "./probe.ts";
 import { repair } from "./repairs.ts";
-import { deploymentOfSeveral } from "./two-nodes.ts";
+import { replicatedRoles } from "./two-nodes.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-repairs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -205,5 +205,5 @@ it.each([
   ["ecosystem.config.js", 'instances: "max"', true],
   ["k8s/api.yaml", "replicas: 1\n# replicas: 3", false],
 ])("sees whether %s runs several instances", (file, text, runsSeveral) => {
-  expect(deploymentOfSeveral(project([], { [file]: text }).base)).toBe(runsSeveral ? file : undefined);
+  expect(replicatedRoles(project([], { [file]: text }).base, undefined).api).toBe(runsSeveral ? file : undefined);
 });

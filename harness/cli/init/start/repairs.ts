@@ -6,7 +6,8 @@ import { isLoopback, smtpPorts } from "../../../worlds/app/startup/hosts.ts";
 import { type Codebase, isDatabaseFile, isSecret } from "../survey/codebase.ts";
 import { sqliteFile } from "../survey/environment.ts";
 import { drivers, possibleStores } from "../survey/stores.ts";
-import { availableMigrations, type Config, environmentOf, migrationsOf, roleNames, type Service } from "./config.ts";
+import { availableMigrations, type Config, environmentOf, isSame, migrationsOf, roleNames, type Service } from "./config.ts";
+import { repairLiveDatabases } from "./live-databases.ts";
 import type { Evidence } from "./probe.ts";
 import { repairVariables, withLackingVariables } from "./variables.ts";
 
@@ -51,7 +52,7 @@ const repairStores: Repair = (base, config, evidence) => {
   if (!postgres && !sqlite && (typeof evidence.outcome !== "string" || isLoaded("postgres") !== isLoaded("sqlite")))
     [postgres, sqlite] = [isLoaded("postgres"), isLoaded("sqlite") && !isLoaded("postgres")];
   const stores = {
-    postgres,
+    postgres: postgres && config.live === undefined,
     sqlite,
     redis: config.stores.redis || reached.has("redis"),
     smtp: config.stores.smtp || reached.has("smtp"),
@@ -81,6 +82,17 @@ const repairHosts: Repair = (_base, config, evidence) => {
   }
   return { ...config, hosts };
 };
+
+/** What the project has in the folders that a program has listed, and the program did not get. Tests, notes and secrets do not count. */
+export function withheldEntries(base: Codebase, evidence: Pick<Evidence, "observations">): string[] {
+  const isUnneeded = /^\.|^(?:node_modules|__tests__)$|[.-](?:test|spec|d)\.\w+$|\.(?:md|map|log|gz)$/;
+  return observed(evidence, "listed-folder").flatMap(({ path, names }) => {
+    const folder = /^\/app\/(?!scenarios\b|\.|.*node_modules)(.+)/.exec(path)?.[1];
+    return (folder === undefined ? [] : base.entriesOf(folder))
+      .filter((name) => !names.includes(name) && !isUnneeded.test(name) && !isSecret(name) && !isDatabaseFile(name))
+      .map((name) => `${folder}/${name}`);
+  });
+}
 
 const repairFiles: Repair = (base, config, evidence) => {
   const { outcome, printed } = evidence;
@@ -112,6 +124,8 @@ const repairFiles: Repair = (base, config, evidence) => {
     // A file that is not in the repository, such as a certificate for production, is often read and never used.
     else if (typeof outcome === "string" && outcome.includes("ENOENT") && outcome.includes(posix.basename(path))) empty.add(path);
   }
+  for (const path of withheldEntries(base, evidence))
+    if (!isListed(path) && base.isCopyable(posix.dirname(path))) files.add(posix.dirname(path));
   const outermost = [...files].filter((path) => ![...files].some((other) => path.startsWith(`${other}/`)));
   return { ...config, files: outermost, empty: [...empty] };
 };
@@ -137,6 +151,8 @@ const repairAddOns: Repair = (_base, config, evidence) => {
 
 /** Applies every repair that the evidence calls for. */
 export const repair: Repair = (base, config, evidence) => {
+  const withDatabases = repairLiveDatabases(base, config, evidence);
+  if (!isSame(withDatabases, config)) return withDatabases;
   const withStores = repairStores(base, config, evidence);
   // Another database brings other variables and migrations, so what this trial lacked may not be lacking in the next.
   const isOtherDatabase = withStores.stores.postgres !== config.stores.postgres;
@@ -181,4 +197,4 @@ export const missingTable = (evidence: Pick<Evidence, "observations">): string |
   observed(evidence, "sql-error").find(({ text }) => /no such table|relation \S+ does not exist/.test(text))?.text;
 
 export const isAboutTables = (problem: string): boolean =>
-  /the setup of the role|\.sql:\d+|\.prisma\b|duplicate key|UNIQUE/.test(problem);
+  /the setup of the role|, for db, |Table \S+ already exists|\.sql:\d+|\.prisma\b|duplicate key|UNIQUE/.test(problem);

@@ -6,15 +6,19 @@ import type { Plan, Scenario } from "../../../scenario/scenario.ts";
 import { registry } from "../../command.ts";
 import { loadNamed } from "../../open-scenario.ts";
 import type { Codebase } from "../survey/codebase.ts";
+import { deployedServices } from "../survey/deployments.ts";
+import { type Program, programsOf } from "../survey/programs.ts";
 import { withOneClient } from "../trial.ts";
 
-const isDeployment = /(?:\.ya?ml|\.toml|(?:^|\/)(?:app|pm2|ecosystem|process)[\w.]*\.(?:json|[cm]?js))$/;
-const runsSeveral =
-  /\b(?:replicas|replicaCount|minReplicas|scale|instances|numInstances|instance_count|min_machines_running)["']?\s*[:=]\s*["']?(?:[2-9]|[1-9]\d|max|-1)\b/;
-
-/** The Compose, Kubernetes, PM2 or hosting file that runs several instances, if there is one. */
-export function deploymentOfSeveral(base: Codebase): string | undefined {
-  return base.files.find((path) => isDeployment.test(path) && runsSeveral.test(base.text(path).replace(/^\s*#.*/gm, "")));
+/** For each role, the Compose, Kubernetes, PM2 or hosting file that runs several instances of it, if there is one. */
+export function replicatedRoles(base: Codebase, worker: Program | undefined): { api?: string; worker?: string } {
+  const roles: ReturnType<typeof replicatedRoles> = {};
+  for (const { file, name, command } of deployedServices(base).filter(({ isReplicated }) => isReplicated)) {
+    const programs = programsOf(base, command);
+    const isWorker = programs.length > 0 ? programs.some((one) => one.file === worker?.file) : /worker|consumer/i.test(name);
+    roles[isWorker && worker !== undefined ? "worker" : "api"] ??= file;
+  }
+  return roles;
 }
 
 const seeds = [1, 2, 3];

@@ -64,7 +64,10 @@ export function repairVariables(base: Codebase, config: Config, evidence: Eviden
       !/missing|required|not (?:set|defined|found)/i.test(message + lineWith(name))
     )
       continue;
-    const asked = isRejected ? askedFor(message) : [];
+    // The URL of a database must go on leading there, so only its scheme may change.
+    const isDatabaseUrl = /^(?:postgres|mysql|mariadb|mongodb|redis)\w*:\/\//.test(values[name] ?? "");
+    const schemes = message.match(/\b(?:postgres(?:ql)?|mysql2?|mariadb)\b/g) ?? [];
+    const asked = !isRejected ? [] : isDatabaseUrl ? schemes.map((one) => values[name]!.replace(/^\w+/, one)) : askedFor(message);
     const tried = variables[name] ?? [];
     const usual = madeUpValue(base, name);
     const fresh = asked.includes(madeUpUrl) && usual.startsWith("http") ? [usual] : [...asked, usual];

@@ -1,7 +1,7 @@
 /** The files of an existing project, as far as `init` looks at them. It runs none of its code, and gives no text of a `.env`. */
 
 import { spawnSync } from "node:child_process";
-import { readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { globSync } from "tinyglobby";
 import { decodeText } from "../../../worlds/app/startup/variables.ts";
@@ -28,6 +28,8 @@ export interface Codebase {
   /** Whether this is a folder of moderate size without a database, which may be copied to the simulated disk. */
   isCopyable(folder: string): boolean;
   kindOf(path: string): "file" | "folder" | undefined;
+  /** All names in a folder. Empty if it is none. */
+  entriesOf(folder: string): string[];
   /** Empty if there is no such file, or if it is too large. Code comes without its comments. */
   text(path: string): string;
   /** The text of a file in Git's index, so without the developer's own changes. Undefined if it is not there. */
@@ -106,6 +108,7 @@ export function readCodebase(root: string): Codebase {
       const found = stat(path);
       return found === undefined ? undefined : found.isDirectory() ? "folder" : "file";
     },
+    entriesOf: (folder) => (stat(folder)?.isDirectory() === true ? readdirSync(join(root, folder)).sort() : []),
     text,
     committedText(path) {
       if (stat(path)?.isFile() !== true) return undefined;

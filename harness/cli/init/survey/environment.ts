@@ -1,9 +1,10 @@
 /** The environment for a project's programs: that of its example file, with every address of a database or mail server led to the simulated one. */
 
 import { type Codebase, matchesIn } from "./codebase.ts";
+import { optionsOf } from "./database-url.ts";
 import { findPublished } from "./env-sources.ts";
 import { hasDefault, isHarmless, isSecretName, madeUpValue } from "./placeholders.ts";
-import type { Store, Stores } from "./stores.ts";
+import { findPrisma, type Store, type Stores } from "./stores.ts";
 
 export interface Environment {
   /** The example file that was read. */
@@ -67,6 +68,13 @@ function storeOf(name: string, value: string, stores: Stores): Store | undefined
   return stores.sqlite && (/SQLITE/.test(name) || /\.(?:db|sqlite3?)$/.test(value) || isGeneral) ? "sqlite" : undefined;
 }
 
+function postgresUrl(example: string, base: Codebase): string {
+  const scheme = /^postgres(?:ql)?(?=:)/.exec(example)?.[0];
+  // The migrations of Prisma name no schema, and are applied to the default one.
+  const own = findPrisma(base) === undefined ? example : example.replace(/(?<=[?&]schema=)[^&]*/, "public");
+  return `${scheme ?? "postgres"}://postgres:postgres@db:5432/app${scheme === undefined ? "" : optionsOf(own)}`;
+}
+
 /** Undefined for a setting that may stay as it is. */
 function valueFor(store: Store, name: string, value: string, base: Codebase): { value: string; isAddress?: true } | undefined {
   const isUrl = /(?:URL|URI|DSN|CONNECTION_STRING)$/.test(name) || /^\w+:\/\//.test(value);
@@ -80,7 +88,7 @@ function valueFor(store: Store, name: string, value: string, base: Codebase): { 
   }
   const [host, port] = store === "redis" ? ["cache", "6379"] : ["db", "5432"];
   if (isUrl)
-    return { value: store === "redis" ? "redis://cache:6379" : "postgres://postgres:postgres@db:5432/app", isAddress: true };
+    return { value: store === "redis" ? `redis://cache:6379${optionsOf(value)}` : postgresUrl(value, base), isAddress: true };
   if (/HOST(?:NAME)?$/.test(name)) return { value: host, isAddress: true };
   if (/PORT$/.test(name)) return { value: port };
   if (/(?:SSL|TLS)(?:_ENABLED)?$/.test(name)) return value === "" ? undefined : { value: "false" };

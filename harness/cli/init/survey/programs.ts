@@ -1,6 +1,7 @@
 /** Finds the programs of a project by its scripts: the server, workers, and what migrates. */
 
 import { type Codebase, fileAt, importsOf, isCode, parseObject, reachedFrom } from "./codebase.ts";
+import { deployedServices } from "./deployments.ts";
 
 export interface Program {
   readonly file: string;
@@ -91,9 +92,14 @@ export function findFastifyPlugin(base: Codebase): string | undefined {
 /** A second process that works off a queue. */
 export function findWorker(base: Codebase): Program | undefined {
   const commands = [...Object.entries(base.manifest.scripts ?? {}), ...procfile(base)];
-  return commands
+  const named = commands
     .filter(([name]) => /^(?:(?:start|dev):)?(?:workers?|consumer)(?::(?:start|dev|prod))?$/.test(name))
-    .flatMap(([, command]) => programsOf(base, String(command)))[0];
+    .flatMap(([, command]) => programsOf(base, String(command)));
+  // A program that is replicated and serves nothing is a worker, whatever its name.
+  const deployed = deployedServices(base)
+    .flatMap(({ command, isReplicated }) => (isReplicated ? programsOf(base, command).slice(-1) : []))
+    .filter(({ file }) => !reachedFrom(base, [file]).some((one) => listens.test(base.text(one))));
+  return named[0] ?? deployed[0];
 }
 
 function procfile(base: Codebase): Map<string, string> {

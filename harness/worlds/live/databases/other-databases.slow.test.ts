@@ -32,7 +32,7 @@ describe.each([
       write("server.js", readFileSync(join(import.meta.dirname, "testing/wallets.js"), "utf8"));
       write("migrations/1.sql", "CREATE TABLE wallets (id INT AUTO_INCREMENT PRIMARY KEY, balance INT);");
       const { said } = await start("init", "--app", "server.js").ended;
-      expect(said).toMatch(/the server starts still needed no OpenAPI document was found/);
+      expect(said).toMatch(/the server starts still needed no routes were found/);
 
       write("scenarios/wallets.json", JSON.stringify(collection));
       const scenario = read("scenarios/server.yaml").replace("  api:\n", "  api:\n    har: ./wallets.json\n");
