@@ -7,7 +7,7 @@ import { describeJob } from "../../check/checkers/background.ts";
 import type { Checker, Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
-import { notTested } from "../../text/notes.ts";
+import { notTested, withoutLevel } from "../../text/notes.ts";
 import { GeneratedValues } from "../compare/generated-values.ts";
 import { judgeHazard } from "../hazards/replay.ts";
 import { isJobOf } from "../runner/background.ts";
@@ -40,7 +40,7 @@ export const asIfSerial: Checker = {
         ...about,
         verdict: "unknown",
         code: "not-answered",
-        sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${why}`}`,
+        sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${withoutLevel(why)}`}`,
         notes,
       };
     }

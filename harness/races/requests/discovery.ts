@@ -2,6 +2,7 @@
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
+import { warning } from "../../text/notes.ts";
 import { describeCall, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { isListed } from "../settings.ts";
@@ -74,8 +75,8 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     readonly hasLogin: boolean;
   };
   const read = yield* readApi(reruns);
-  if (typeof read === "string") notes.push(read);
-  else notes.push(...(read?.notes ?? []));
+  if (typeof read === "string") notes.push(warning(read));
+  else notes.push(...(read?.notes ?? []).map(warning));
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
   if (!runner.can.seeInside) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
@@ -86,7 +87,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     const recorded = yield* record(own.hasLogin, flow);
     if (i === 0) logIns = recorded.logIns;
     if (flow !== undefined) recordings.push(recorded.takes);
-    notes.push(...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns)));
+    notes.push(...[...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns))].map(warning));
   }
   const loginSteps = templatesOf(logIns).map((template, i) =>
     isSuccess(logIns.get(users[0])!.exchanges[i]!.response) ? template : undefined,
@@ -171,7 +172,8 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   const operations = [...known.map(({ template }) => template.f), ...failures.keys(), ...skipped];
   for (const setting of ["exempt", "skip"] as const)
     for (const pattern of settings[setting] ?? [])
-      if (!operations.some((f) => isListed([pattern], f))) notes.push(`"${pattern}" under \`${setting}\` names no operation`);
+      if (!operations.some((f) => isListed([pattern], f)))
+        notes.push(warning(`"${pattern}" under \`${setting}\` names no operation`));
   const tried = [...failures.values()].filter((one) => typeof one !== "string");
   return {
     known,

@@ -1,5 +1,6 @@
 /** The request sequence of one attempt, its options, and the execution that results. The search and the checks share these types. */
 
+import type { CodeEvent } from "../../check/checkers/code-events.ts";
 import type { Activity, Preemption, Snapshot, Variation } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
@@ -68,6 +69,8 @@ export interface Execution {
   readonly firstFaultUs: number;
   /** Whether the app has called `Math.random` since its start. */
   readonly usesRandom?: boolean;
+  /** In a search: what the project's code did for the first time since the app started. */
+  readonly codeEvents?: readonly CodeEvent[];
   /** Why the run ended early. `isCrash`: the app is to blame. */
   readonly stop?: { readonly sentence: string; readonly isCrash: boolean };
 }

@@ -7,6 +7,7 @@ import type { ClientContext, Context, NodeId } from "../../protocol.ts";
 import { programsIn, type ResultCache, type System } from "../world.ts";
 import type { ProbeHooks } from "./app-process.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
+import { scanProject } from "./coverage/scan.ts";
 import { services } from "./databases/index.ts";
 import { makeSetups } from "./databases/migration.ts";
 import type { Server } from "./databases/service.ts";
@@ -154,7 +155,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     began: (client) => run?.probe?.began(client) === true,
   };
   return programsIn(
-    { ...world, cache: cacheOf, refuses, secrets },
+    { ...world, cache: cacheOf, scanProject: (loadedFiles) => scanProject(root, from, loadedFiles), refuses, secrets },
     {
       name: hosted.name,
       description: hosted.description,
