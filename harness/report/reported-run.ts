@@ -127,9 +127,7 @@ export function heading({ origin, scenario, run, failure }: ReportedRun, headlin
       count(plan.faults.length, "fault"),
       `digest ${digest}`,
     ].join(", "),
-    ...(failure?.unconfirmed === true
-      ? ["unconfirmed, because the search was interrupted; replay it to see whether it holds"]
-      : []),
+    ...(failure?.unconfirmed === true ? ["not replayed, because the search was interrupted; replay it to see its story"] : []),
     ...(origin.live === true ? [`on real processes; ${doesNotRepeat}`] : []),
     ...(failure !== undefined && endedEarly(failure)
       ? [`partly shrunk: ${sizes(failure)}; to continue, pass the counterexample.yaml in this folder to \`seedquake run\``]

@@ -17,7 +17,7 @@ export interface Executor {
   dropBatches?(scenario: Scenario): void;
   /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for handlers that do not return. This lasts until it is closed. */
   cutShort?(): void;
-  /** What the searches of this scenario have seen so far, whether or not they confirmed it later. */
+  /** What the searches of this scenario have found so far. */
   suspicions?(scenario: Scenario): readonly Suspicion[];
   /** The violations that are being shrunk at this moment. */
   shrinking?(): readonly ShrinkProgress[];

@@ -81,7 +81,7 @@ export interface Finding {
   readonly run?: Run;
 }
 
-/** A violation that a search has seen and not confirmed, and the plan that showed it. */
+/** A violation that a search has confirmed and that no seed has run yet, and the plan that showed it. */
 export interface Suspicion {
   readonly violation: Violation;
   readonly plan: Plan;
@@ -93,7 +93,7 @@ export interface TaskObserver extends Watch {
   readonly begins?: (index: number) => void;
   /** Called with each run of a batch that has a violation. */
   readonly found?: (run: Run) => void;
-  /** Called when a batch's search has seen a violation that it has not confirmed yet. */
+  /** Called when a batch's search has confirmed a violation. */
   readonly suspects?: (suspicion: Suspicion) => void;
   /** Called when a batch begins to plan its first run, which may take a whole search, and again when it has that plan. */
   readonly plans?: (isPlanning: boolean) => void;

@@ -1,11 +1,11 @@
-/** Keeps in an interrupted campaign what its search had seen. No further run is made, so these failures have a counterexample and no trace. */
+/** Keeps in an interrupted campaign what its search had found. No further run is made, so these failures have a counterexample and no trace. */
 
 import { emptyRun, untracedFailure } from "../../run/failure/unfinished.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Suspicion } from "../executors/task-runner.ts";
 
-/** The verdict stays as it is, because an unconfirmed finding proves nothing. */
+/** The verdict stays as it is, because only a run on the scenario's own network decides it. */
 export function withUnconfirmed(campaign: Campaign, suspicions: readonly Suspicion[], catalogue: Catalogue): Campaign {
   const { scenario, baseSeed, coverage, failures, runs, reason } = campaign;
   // The search came to its end, and whatever it confirmed has been run.
@@ -17,11 +17,11 @@ export function withUnconfirmed(campaign: Campaign, suspicions: readonly Suspici
       return { ...found, otherSeeds: [], unconfirmed: true };
     });
   if (unconfirmed.length === 0) return campaign;
-  const seen = `interrupted during the search, which had seen a violation and not confirmed it: ${unconfirmed[0]!.violation.sentence}`;
+  const seen = `interrupted during the search, which had found a violation: ${unconfirmed[0]!.violation.sentence}`;
   return { ...campaign, reason: campaign.verdict === "interrupted" ? seen : reason, failures: [...failures, ...unconfirmed] };
 }
 
-/** A search confirms a finding with some of the operations that showed it. */
+/** Whether the failure is the run of this finding. */
 function confirms({ run }: Failure, { plan }: Suspicion): boolean {
   const seen = new Set(plan.operations.map(({ op }) => JSON.stringify(op)));
   return run.plan.operations.every(({ op }) => seen.has(JSON.stringify(op)));

@@ -107,7 +107,7 @@ export const add: Add = (cli, end) => {
         .default(usualSeed),
     )
     .addOption(new Option("--runs <n>", "the number of runs for each scenario, instead of its own").argParser(count(1)))
-    .addOption(new Option("--time <duration>", "keep starting runs for this long, e.g. 60s").argParser(duration))
+    .addOption(new Option("--time <duration>", "search and start runs for this long, e.g. 60s").argParser(duration))
     .addOption(
       new Option(
         "--slice",

@@ -78,7 +78,7 @@ describe("a search from the command line", () => {
     expect(fixed.status, fixed.text).toBe(0);
   });
 
-  it("keeps an unconfirmed finding through Ctrl-C, with a counterexample that shows it", async () => {
+  it("keeps a finding through Ctrl-C, with a counterexample that shows it", async () => {
     const folder = project(["a", ...Array.from({ length: 10 }, (_, i) => `c${i}`)], ["a"]);
     const { status, text } = await seedquake(folder, "run s.yaml --workers 1", "confirmed: ");
     expect(status, text).toBe(130);

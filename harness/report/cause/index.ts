@@ -33,6 +33,6 @@ export function causeFor({ scenario, run, folder, failure }: ReportedRun, settin
 export function headlineFor(reported: ReportedRun, setting: Setting): string {
   // A nondeterministic run may have no violation when it is rerun for its trace. Its failure still has the sentence.
   const violation = reported.run.violation ?? reported.failure?.violation;
-  const mark = reported.failure?.unconfirmed === true ? "unconfirmed: " : "";
+  const mark = reported.failure?.unconfirmed === true ? "not replayed: " : "";
   return causeFor(reported, setting)?.headline ?? `${mark}${visible(violation?.sentence ?? "")}`;
 }

@@ -127,7 +127,8 @@ export function failureLines(campaign: Campaign, failure: Failure, reported: Rep
     ...violationLines(campaign, failure, reported, setting),
     "",
     `replay    ${paint("cyan", replayOf(reported, out))}`,
-    `as found  ${paint("dim", asFound(reported))}`,
+    // After the whole search, the seed may name another finding.
+    ...(campaign.coverage?.cutShort === true ? [] : [`as found  ${paint("dim", asFound(reported))}`]),
     ...aboutLines(failure, reported, setting),
     `report    ${inFolder(out, reported.folder, "report.html")}`,
   ];
@@ -138,7 +139,7 @@ function violationLines(campaign: Campaign, failure: Failure, reported: Reported
   const { paint, width = usualWidth } = setting;
   const nth =
     failure.unconfirmed === true
-      ? "not confirmed by a fresh start"
+      ? "found before the interrupt"
       : `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
   const style = isExpectedFind(campaign) ? "bold" : "red";
   const inner = width - indent;
@@ -241,7 +242,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
         // The only failure has its headline a few lines above.
         ...named(
           isAlone && campaign.failures.length === 1
-            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (unconfirmed)" : standing(campaign, setting) === "known" ? " (known)" : ""}`
+            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (not replayed)" : standing(campaign, setting) === "known" ? " (known)" : ""}`
             : headlineFor(own, setting),
         ),
         `  report  ${inFolder(out, own.folder, "report.html")}`,

@@ -47,7 +47,7 @@ export function github(suite: Suite, setting: Setting): string {
     const status = standing(campaign, setting);
     const [first] = failures;
     const what =
-      first === undefined ? status : `${first.violation.check} is violated${first.unconfirmed === true ? " (unconfirmed)" : ""}`;
+      first === undefined ? status : `${first.violation.check} is violated${first.unconfirmed === true ? " (not replayed)" : ""}`;
     const message = [
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),

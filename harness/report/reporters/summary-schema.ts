@@ -73,7 +73,7 @@ const failure = z.looseObject({
   minimal: z.boolean().describe("True: nothing that remains can be removed"),
   unconfirmed: z
     .literal(true)
-    .describe("A search saw it and was interrupted before it could confirm it; its digests are all zeros")
+    .describe("A search found it and was interrupted before it could be replayed; its digests are all zeros")
     .optional(),
   signature: z.string().optional().describe("Equal for failures that are the same bug, judging by their traces"),
   necessity: z

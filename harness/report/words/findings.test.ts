@@ -98,6 +98,6 @@ describe("a finding of a search", () => {
 
   it("fails no test case while it is unconfirmed", () => {
     const campaign: Campaign = { ...valid, verdict: "interrupted", failures: [{ ...found, unconfirmed: true }] };
-    expect(render("junit", campaign)).toMatch(/<skipped[^>]*>[^<]*unconfirmed/);
+    expect(render("junit", campaign)).toMatch(/<skipped[^>]*>[^<]*not replayed/);
   });
 });

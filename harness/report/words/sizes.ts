@@ -18,7 +18,7 @@ export function sizes(failure: Failure): string {
   const { before, after, shrinkRuns } = failure;
   if (isFromSearch(failure)) {
     const size = `${count(after.nodes, "node")}, ${count(after.operations, "operation")}`;
-    return failure.unconfirmed === true ? `${size}; unconfirmed, because the search was interrupted` : size;
+    return failure.unconfirmed === true ? `${size}; not replayed, because the search was interrupted` : size;
   }
   if (shrinkRuns === 0) {
     return `${count(after.nodes, "node")}, ${count(after.operations, "operation")}, ${count(after.faults, "fault")}, not shrunk`;
