@@ -7,7 +7,7 @@
  * used only inside the handler that is running; anywhere else it throws.
  *
  *     boot        create(ctx, options), then onStart()
- *     onRequest   a client asks for an operation. Answer now or later with ctx.reply, ctx.fail or ctx.redirect
+ *     onRequest   a client asks for an operation. Respond now or later with ctx.reply, ctx.fail or ctx.redirect
  *     onMessage   a message from another node. Usually one `switch` over its `type` that ends in never(message)
  *     onTimer     a timer that was set with ctx.setTimer is due
  *     onOrder     the operator gives an order, such as "add-server": see Orders
@@ -17,7 +17,7 @@
  * ## Effects
  * send, broadcast, reply, fail, redirect, setTimer, cancelTimer, disk writes, sync, fact, sometimes and log are recorded while the
  * handler runs. They take effect **after it has returned, in the order written, and a crash may fall between any two of them**. So "write
- * to disk before you answer" is the order of two lines in your source, and the wrong order is a bug that will be found. A broadcast is
+ * to disk before you respond" is the order of two lines in your source, and the wrong order is a bug that will be found. A broadcast is
  * one send for each receiver, in a random order, and a crash may fall between them. now, elapsed, random and disk reads return at once. A
  * node handles no other event until its last effect has been applied.
  *
@@ -49,7 +49,7 @@
  * Faults can make ctx.disk throw a DiskError: "damaged" when a record or entry no longer matches its checksum, "unreadable" when a read
  * fails, "full" when a write finds no space. **If a handler does not catch it, the process dies, like a real one that panics**: the
  * effects recorded before the error are applied, and the node is started again after 500 ms to 1 s, repeatedly while the disk fails. That
- * is not a violation. A handler may catch the error instead, to answer with ctx.fail, or to restore a damaged record from its peers (a
+ * is not a violation. A handler may catch the error instead, to respond with ctx.fail, or to restore a damaged record from its peers (a
  * write replaces it, a truncate removes it). The heal ends these errors, but damaged data stays damaged.
  *
  * A disk may also lose synced writes without any error: because a sync did nothing, or because an old backup was restored. `tolerates`
@@ -91,7 +91,7 @@
  * ## Clients
  * Clients are nodes named c1, c2 ..., but not part of `peers`. The default client sends each operation to one server and waits. It
  * follows redirects, sends the same request again if the policy says `retry`, and after a timeout records the outcome "info": the
- * operation may or may not have happened. Requests and answers may be lost or delayed, but the network never duplicates them. A retry has
+ * operation may or may not have happened. Requests and responses may be lost or delayed, but the network never duplicates them. A retry has
  * the same `request.id` and `request.serial`; the serials of a client only grow. The fault `resubmit` sends a request a second time, also
  * after its response. It needs `retry: true`, which says that the protocol applies a repeated request once.
  *
@@ -111,7 +111,7 @@ export type NodeId = string;
 export type Ms = number;
 
 /**
- * A client's operation, as a server receives it. It is plain frozen data: you may store it, send it to another server, and answer it
+ * A client's operation, as a server receives it. It is plain frozen data: you may store it, send it to another server, and respond to it
  * later.
  */
 export interface Request<Op = unknown> {
@@ -127,7 +127,7 @@ export interface Request<Op = unknown> {
 export interface Node<Msg = unknown, Op = unknown> {
   /** Called at boot and after every restart: the first moment at which the node may act. */
   onStart?(): void;
-  /** A client asks for an operation. Answer with ctx.reply, ctx.fail or ctx.redirect, in this or a later handler, or not at all. */
+  /** A client asks for an operation. Respond with ctx.reply, ctx.fail or ctx.redirect, in this or a later handler, or not at all. */
   onRequest?(request: Request<Op>): void;
   onMessage(from: NodeId, message: Msg): void;
   onTimer?(name: string, data?: unknown): void;
@@ -162,9 +162,9 @@ export interface Context<Msg = unknown, Result = unknown> {
   send(to: NodeId, message: Msg): void;
   /** Sends the message to each receiver (default: all peers), in a random order. */
   broadcast(message: Msg, to?: readonly NodeId[]): void;
-  /** Answers that the operation happened, with its result. */
+  /** Responds that the operation happened, with its result. */
   reply(request: Request, result: Result): void;
-  /** Answers that the operation did not happen and never will. If that is not certain, send no response: the client will record "info". */
+  /** Responds that the operation did not happen and never will. If that is not certain, send no response: the client will record "info". */
   fail(request: Request, reason: string): void;
   /** Tells the client to ask `to`, or any other server. The operation did not happen through this request. */
   redirect(request: Request, to?: NodeId): void;
@@ -368,7 +368,7 @@ export interface Monitor {
    */
   onDataLoss?(node: NodeId): void;
   /**
-   * All faults have ended. From now on every request must be answered. `away` are servers that stay down or cut off for good: the others must do
+   * All faults have ended. From now on every request must get a response. `away` are servers that stay down or cut off for good: the others must do
    * without them (see `Protocol.survivesWithout`).
    */
   onHeal?(atMs: Ms, away: ReadonlySet<NodeId>): void;
@@ -381,7 +381,7 @@ export interface Monitor {
   /**
    * With `end`: whether something that must happen by the end is still missing. The run then goes on after its last response until nothing is
    * missing, and `end` is called only if something still is when the scenario's `settle` has passed. The digest covers the run up to its last
-   * answer. In most runs of your own protocols, the probes also wait until nothing is missing, so that they cannot cause what is awaited.
+   * response. In most runs of your own protocols, the probes also wait until nothing is missing, so that they cannot cause what is awaited.
    */
   awaits?(): boolean;
   /** With `awaits`: what is missing counts even if the faults went beyond what the protocol tolerates, or clients got no response. */
@@ -455,7 +455,7 @@ export interface OptionSpec {
 export type OptionValue = boolean | number | string | { readonly min: Ms; readonly max: Ms };
 export type Options = Readonly<Record<string, OptionValue>>;
 
-/** The protocol with one deliberate mistake, to test whether the checks find it. */
+/** The protocol with one deliberate bug, to test whether the checks find it. */
 export interface Mutant {
   /** Says what is wrong, with dashes: "vote-not-persisted". */
   readonly name: string;
@@ -463,11 +463,11 @@ export interface Mutant {
   readonly id?: string;
   /** Earlier names, which scenarios and commands accept as well. */
   readonly aliases?: readonly string[];
-  /** One sentence: the mistake, and where it was seen. */
+  /** One sentence: the error, and where it was seen. */
   readonly breaks: string;
   /** Used instead of the protocol's `create`. */
   create(ctx: Context, options: Options): Node;
-  /** Used instead of the protocol's `createClient`, when the mistake is in the client. */
+  /** Used instead of the protocol's `createClient`, when the error is in the client. */
   createClient?(ctx: ClientContext, options: Options, settings: unknown, policy: ClientPolicy): Node;
   /** The scenario that finds it (a path from the scenarios folder), if the protocol's general harsh one does not, and why. */
   readonly needs?: { readonly scenario: string; readonly why: string };
@@ -499,7 +499,7 @@ export interface Role {
 /** How the default client behaves. A scenario can change it under `clients:`. */
 export interface ClientPolicy {
   /**
-   * The server to ask. "any": a random one for each try. "sticky": the same one until it fails. "leader": the one that answered last, or
+   * The server to ask. "any": a random one for each try. "sticky": the same one until it fails. "leader": the one that responded last, or
    * that a redirect named.
    */
   readonly target: "any" | "sticky" | "leader";
@@ -557,8 +557,8 @@ export interface Protocol {
    */
   tolerates(servers: number): Tolerance;
   /**
-   * Receives the number of servers of each role, and the scenario's options before any are drawn. Returns how many of each may stay down or cut
-   * off for good while the others still answer every client and catch up. Some runs leave that many away after the heal. Default: none.
+   * Receives the number of servers of each role, and the scenario's options before any are generated. Returns how many of each may stay down or cut
+   * off for good while the others still respond to every client and catch up. Some runs leave that many away after the heal. Default: none.
    */
   survivesWithout?(servers: Readonly<Record<string, number>>, options: Options): Readonly<Record<string, number>>;
   /**

@@ -40,9 +40,9 @@ export interface Campaign {
   /** With `observe`: how each alert fared, and when clients suffered although none fired. */
   readonly alerts?: Scores;
   readonly failures: readonly Failure[];
-  /** Invariants whose monitors observed no fact, message or answer in any run; absent when there is none. */
+  /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */
   readonly silent?: readonly string[];
-  /** What checkers want the user to know, such as which operations of an API were never answered with success. */
+  /** What checkers want the user to know, such as which operations of an API never succeeded. */
   readonly notes?: readonly string[];
   /** With the workload `api`: which operations, pairs and interleavings were tested. */
   readonly coverage?: Coverage;
@@ -50,7 +50,7 @@ export interface Campaign {
   readonly exceeded?: { readonly runs: number; readonly seed: number; readonly sentence: string };
   /**
    * A bug that fails one in so many runs, or more, would have shown in this campaign with this certainty. Only of runs without a violation that are
-   * drawn independently.
+   * generated independently.
    */
   readonly thoroughness?: { readonly oneIn: number; readonly certaintyPercent: number } | undefined;
   /** If a bug is still hidden, so many further seeds find it with this chance. Only beside `thoroughness`. */

@@ -7,7 +7,7 @@ import type { Campaign } from "./campaign.ts";
 /** With fewer runs, only a bug that makes every run fail is ruled out, which says nothing. */
 const fewestRuns = 6;
 
-/** Strategies whose runs depend on each other: many of them tell less than as many draws. */
+/** Strategies whose runs depend on each other: many of them tell less than as many independent runs. */
 const dependent: ReadonlySet<string> = new Set(["coverage", "exhaustive", "crash-points"]);
 
 /** Whether each seed generates its run independently of the others. */
@@ -16,7 +16,7 @@ export function hasIndependentRuns(scenario: Scenario): boolean {
 }
 
 /**
- * What runs without a violation rule out. Each seed draws a run of its own, so a bug that fails a share p of all runs stays hidden in n of them
+ * What runs without a violation rule out. Each seed generates a run of its own, so a bug that fails a share p of all runs stays hidden in n of them
  * with a probability of (1 - p)^n. That is 5 % for p = 3 / n. How likely the next runs are to find something does not follow from it: that
  * depends on how many rare bugs there are.
  */

@@ -12,7 +12,7 @@ const limits = [
   { figure: "messages", quantile: "max", most: 9 },
 ] as const;
 
-/** A number that looks drawn, the same for the same seed. */
+/** A number that looks random, the same for the same seed. */
 function generate(seed: number, salt: number): number {
   let x = Math.imul(seed ^ (salt * 0x9e3779b1), 0x85ebca6b) >>> 0;
   x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35) >>> 0;

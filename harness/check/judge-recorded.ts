@@ -7,7 +7,7 @@ import type { Model } from "./model.ts";
 import { hasResponse } from "./remarks.ts";
 
 /**
- * Judges a history as it was read. It is "unknown", and not valid, when nothing in it was answered: a failure is no response, and
+ * Judges a history as it was read. It is "unknown", and not valid, when nothing in it got a response: a failure is no response, and
  * neither is a read of nil that may mean anything.
  *
  * @throws HistoryError when the history is malformed

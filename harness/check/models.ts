@@ -10,7 +10,7 @@ export type RegisterInput = { readonly f: "read" } | { readonly f: "write"; read
 export type CasRegisterInput = RegisterInput | { readonly f: "cas"; readonly from: Scalar; readonly to: Scalar };
 export type KeyValueInput = CasRegisterInput & { readonly key: string };
 
-/** A register: `read` answers the value last written, null before the first write. The response to a `write` says nothing. */
+/** A register: `read` returns the value last written, null before the first write. The response to a `write` says nothing. */
 export const register: Model<Scalar, RegisterInput, unknown> = {
   name: "register",
   init: null,
@@ -22,8 +22,8 @@ export const register: Model<Scalar, RegisterInput, unknown> = {
 };
 
 /**
- * A register with compare-and-set: `cas` answers true when it found `from` and wrote `to`, false when it found another
- * value. A false answer is an observation that must be right; a cas that surely did nothing at all is a `fail`.
+ * A register with compare-and-set: `cas` returns true when it found `from` and wrote `to`, false when it found another
+ * value. A false response is an observation that must be right; a cas that surely did nothing at all is a `fail`.
  */
 export const casRegister: Model<Scalar, CasRegisterInput, unknown> = {
   name: "cas-register",

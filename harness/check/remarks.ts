@@ -3,7 +3,7 @@
 import { countOf } from "../text/count.ts";
 import type { RecordedHistory } from "./formats/index.ts";
 
-/** Whether anything in a history was answered. A failure is no response, and neither is a read of nil that may mean anything. */
+/** Whether anything in a history got a response. A failure is no response, and neither is a read of nil that may mean anything. */
 export function hasResponse({ operations }: RecordedHistory): boolean {
   return operations.some(({ outcome }) => outcome === "ok");
 }

@@ -34,7 +34,7 @@ export function isUserError(error: unknown): error is Error {
   return userErrors.some((kind) => error instanceof kind);
 }
 
-/** Prints a user's mistake with the codes of its explanations. */
+/** Prints a user's error with the codes of its explanations. */
 export function complainAbout(error: Error): void {
   if (error instanceof ScenarioError)
     for (const problem of error.problems) complain(problemLine(problem), ...(problem.code === undefined ? [] : [problem.code]));

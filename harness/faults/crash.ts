@@ -83,7 +83,7 @@ const soonUs = 100_000;
 /** Down times whose logarithm is about uniform: restarts within an election are as common as long ones. In microseconds. */
 const decades = [5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000, 3_000_000];
 
-/** How long a node is down, in microseconds: drawn from the range that its item gives, or the usual times. */
+/** How long a node is down, in microseconds: chosen from the range that its item gives, or the usual times. */
 export function downTimes(given: string | undefined): fc.Arbitrary<number> {
   return given === undefined ? generateBySize(decades) : generateUs(given);
 }

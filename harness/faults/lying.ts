@@ -27,7 +27,7 @@ export const fieldOption = {
     .optional(),
 };
 
-/** What makes one of these faults differ from the others. `Item`: its own options; `Own`: what is drawn from them. */
+/** What makes one of these faults differ from the others. `Item`: its own options; `Own`: what is sampled from them. */
 export interface LyingKind<W extends string, Item extends object, Own extends Params>
   extends Pick<NodeFaultKind<W, Item, Own>, "word" | "doc" | "effect" | "whose" | "without"> {
   /** What the protocol must tolerate for this. */

@@ -11,7 +11,7 @@ interface Options {
   readonly order?: string | string[] | undefined;
 }
 
-/** The wildcard that draws one of all the protocol's orders. */
+/** The wildcard that chooses one of all the protocol's orders. */
 const anyOrder = "any";
 
 export const operate = nodeFault<"operate", Options, { readonly order: string }>({
@@ -41,7 +41,7 @@ export const operate = nodeFault<"operate", Options, { readonly order: string }>
   begin: (world, id, nodes, { order }) => applyToEach(nodes, (node) => world.operate(id, node, order)),
 });
 
-/** The orders to draw from. */
+/** The orders to choose from. */
 function resolveOrders(order: Options["order"], orders: readonly string[]): readonly string[] {
   if (order === undefined) return orders.slice(0, 1);
   if (order === anyOrder && !orders.includes(anyOrder)) return orders;

@@ -60,7 +60,7 @@ export function checkPlacement(item: PlacementItem, cluster: Cluster): readonly 
   return problems;
 }
 
-/** Undefined when the item places no client, so that nothing need be drawn. */
+/** Undefined when the item places no client, so that nothing need be generated. */
 export function generatePlacement(item: PlacementItem, cluster: Cluster): fc.Arbitrary<Placement> | undefined {
   const { clients } = cluster;
   if (item.clients !== "split" && item.with === undefined && item.against === undefined) return undefined;

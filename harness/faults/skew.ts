@@ -32,10 +32,10 @@ const betweenOf = ({ between }: { readonly between?: string | undefined }): Betw
 /** A target, or amounts written out by node. */
 export type SkewTarget = Target | { readonly [node: string]: string };
 
-/** How one of these faults reads, checks, draws and writes its amounts. */
+/** How one of these faults reads, checks, generates and writes its amounts. */
 export interface Amounts {
   readonly word: string;
-  /** The default for `by`: a range, or a description of what `generateUsual` draws. */
+  /** The default for `by`: a range, or a description of what `generateUsual` generates. */
   readonly usual: string;
   generateUsual?(): fc.Arbitrary<number>;
   check(text: string | undefined, field: string): readonly Problem[];

@@ -1,4 +1,4 @@
-/** Correct apps whose answers depend on time, chance and faults: as-if-serial must explain every run. `npm run bench:api` takes more seeds. */
+/** Correct apps whose responses depend on time, chance and faults: as-if-serial must explain every run. `npm run bench:api` takes more seeds. */
 
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,6 +23,6 @@ it.each(Object.entries({ ...correct, ...usual }))("an app with %s holds", async 
     answered += operations.ok;
     expect(notes.filter((note) => note.includes("never succeeded"))).toEqual([]);
   }
-  // A kill may leave a single run with few answers.
+  // A kill may leave a single run with few responses.
   expect(answered).toBeGreaterThan(5);
 });

@@ -51,7 +51,7 @@ export interface Setting extends MissingPartSink {
   readonly source?: (site: string) => SourceLines | undefined;
   /** The terminal's width in columns. Absent without a terminal; then only stories are wrapped, at 80. */
   readonly width?: number;
-  /** With figures that are left out otherwise: faults, answers, goals, latencies. */
+  /** With figures that are left out otherwise: faults, responses, goals, latencies. */
   readonly verbose?: boolean;
   /** What every HTML page carries with it. */
   readonly page: PageParts;

@@ -42,7 +42,7 @@ class OwnClient implements Node<Request["op"] | null> {
   }
 }
 
-/** A register that answers messages of its own clients. */
+/** A register that responds to messages of its own clients. */
 const own: Protocol = {
   ...handover,
   name: "own",

@@ -64,7 +64,7 @@ it("a monitor hears of clients, and its end comes when the settle time is over",
   const heal = Number(ends.heard[2]!.split(" ")[2]);
   expect(ends.heard.slice(2)).toEqual([`heal at ${heal}`, `end at ${heal + 4_000}`]);
   expect(judged.virtualUs).toBe((heal + 4_000) * 1_000);
-  // Where nothing is judged at the end, a run is over when the last client is answered.
+  // Where nothing is judged at the end, a run is over when the last client gets a response.
   expect(runOnce(scenario("linearizable"), 1).virtualUs).toBeLessThan((heal + 1_000) * 1_000);
   expect(judged.settledUs).toBeLessThan(1_000_000);
 });

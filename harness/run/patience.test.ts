@@ -8,7 +8,7 @@ import { prepare } from "./prepare.ts";
 import { runOnce } from "./simulate.ts";
 import { handover } from "./testing/handover.ts";
 
-/** One server, which has nothing to say or answers at once. */
+/** One server, which has nothing to say or responds at once. */
 const responder = (responds: boolean) => ({
   ...handover,
   name: "answering",

@@ -19,7 +19,7 @@ export interface Prepared extends Setup {
   readonly linearizable: boolean;
   /** The files of data that its workload names, by their paths. */
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
-  /** The plan of a seed: drawn, or the explicit one. */
+  /** The plan of a seed: generated, or the explicit one. */
   plan(seed: number): Plan;
   /** How much of all schedules these runs are, where the strategy knows. */
   covered(baseSeed: number, runs: number): string | undefined;

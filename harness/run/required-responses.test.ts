@@ -15,7 +15,7 @@ const text = "protocol: raft\nworkload: { key-value: { operations: 10, within: 1
 const prepared = prepare(loadScenario(text, "answers.yaml", catalogue), catalogue);
 const runs = Array.from({ length: 60 }, (_, i) => runOnce(prepared, i + 1));
 
-/** The verdict on the first runs, had each kind answered so many of its ten operations. The totals pass through a journal. */
+/** The verdict on the first runs, had each kind completed so many of its ten operations. The totals pass through a journal. */
 function verdictOf(count: number, usual: number, withExtras: number): string {
   const [part, totals] = [emptyTotals(prepared), emptyTotals(prepared)];
   for (const run of runs.slice(0, count))

@@ -19,7 +19,7 @@ export function enumeratedEffect(seed: number): number {
 
 /**
  * How schedules of a scenario are searched. An explicit plan and an enumeration leave nothing to search. Limits and alerts are about what the scenario
- * itself draws, so where they are judged nothing else is drawn, unless the scenario names a strategy.
+ * itself generates, so where they are judged nothing else is generated, unless the scenario names a strategy.
  */
 export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
@@ -27,7 +27,7 @@ export function strategyOf(scenario: Scenario): StrategyName {
   return scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy);
 }
 
-/** The scenario with the cluster that this seed draws. */
+/** The scenario with the cluster that this seed generates. */
 export function scenarioOfSeed(scenario: Scenario, seed: number): Scenario {
   return scenario.fewest === undefined ? scenario : sized(scenario, rootSeed(scenario, seed));
 }

@@ -11,7 +11,7 @@ import type { ScenarioFile } from "./schema.ts";
 
 type Servers = Scenario["servers"];
 
-/** More than any test needs, so that a typing mistake does not start a million nodes. */
+/** More than any test needs, so that a typo does not start a million nodes. */
 const upper = 100;
 const defaultClients = 3;
 
@@ -222,7 +222,7 @@ export function compilePolicy(file: ScenarioFile, protocol: Protocol, members: S
       `${protocol.name} has its own clients; remove the key, or shorten "timeout"`,
       "key",
     );
-  // The operations after the heal must have a chance to be answered.
+  // The operations after the heal must have a chance to get a response.
   else if (impatientPpm > 500_000) report(["clients", "impatient"], "wrong-range", `expected at most 50%, found ${impatient}`);
   return { ...asked, impatientPpm };
 }

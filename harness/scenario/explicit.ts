@@ -116,7 +116,7 @@ function readOperation(raw: object, path: Path, report: Report): Op {
   return fields as Op;
 }
 
-/** The different results of a few draws. There is only one when the item leaves nothing to chance. */
+/** The different results of a few samples. There is only one when the item leaves nothing to chance. */
 function sampleCount(params: fc.Arbitrary<Params>): readonly Params[] {
   const generated = [1, 2, 3, 4, 5, 6, 7, 8].map((start) => {
     let state = start;
@@ -130,7 +130,7 @@ function sampleCount(params: fc.Arbitrary<Params>): readonly Params[] {
   return [...new Map(generated.map((one) => [JSON.stringify(one), one])).values()];
 }
 
-/** The explicit scenario of one plan and one seed: a single run in which nothing is drawn. */
+/** The explicit scenario of one plan and one seed: a single run in which nothing is generated. */
 export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalogue: Catalogue): Scenario {
   const faults = plan.faults.map(({ id, fault, atUs, moment, forUs, params }): FaultItem => {
     const lasting = forUs === undefined ? {} : { for: { minUs: forUs, maxUs: forUs } };

@@ -17,7 +17,7 @@ import { source } from "./testing/source.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const folder = new URL("../../scenarios/", import.meta.url);
-/** A fixed choice, so that a new scenario does not change which mistakes are made. */
+/** A fixed choice, so that a new scenario does not change which errors are made. */
 const texts = [
   ...["abd-register-zones", "ben-or-lies", "chubby-grace", "floodset-calm", "load-balancer-policies", "lock-redis-nap"],
   ...["multi-paxos-lease", "mutants/raft-figure-8", "paxos-slow-links", "raft-harsh", "raft-lease-reads", "redlock-drift"],
@@ -33,7 +33,7 @@ interface InputError {
 }
 
 type Next = (below: number) => number;
-/** Makes one mistake; undefined when the file has no place for it. */
+/** Makes one error; undefined when the file has no place for it. */
 type Maker = (text: string, next: Next) => InputError | undefined;
 
 function lineAt(text: string, index: number): number {
@@ -45,7 +45,7 @@ function replaced(
   text: string,
   place: RegExp,
   next: Next,
-  /** `below`: how many lines further down the mistake shows. */
+  /** `below`: how many lines further down the error shows. */
   change: (found: string) => { readonly by: string; readonly names?: string; readonly below?: number } | undefined,
 ): InputError | undefined {
   const places = [...text.matchAll(place)];
@@ -166,7 +166,7 @@ function comparable(scenarios: readonly Scenario[]): string {
   );
 }
 
-/** What is wrong with the answer to a mistake; undefined when it is as expected. */
+/** What is wrong with the message for an error; undefined when it is as expected. */
 function complaint({ text, expected }: InputError, original: string): string | undefined {
   try {
     const scenarios = comparable(loadScenarios(text, "x.yaml", catalogue));

@@ -118,10 +118,10 @@ function faultWord(keys: Keys, path: Path, faults: readonly Fault[], report: Rep
   return undefined;
 }
 
-// Each occurrence is part of the plan, which is drawn, run, shrunk and printed.
+// Each occurrence is part of the plan, which is generated, run, shrunk and printed.
 const maxOccurrences = 1_000;
 
-/** Compiles the items for this cluster. `explicit`: every time must be exact, as nothing is drawn. */
+/** Compiles the items for this cluster. `explicit`: every time must be exact, as nothing is generated. */
 export function compileItems(
   items: readonly ReadItem[],
   world: World,

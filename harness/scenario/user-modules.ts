@@ -47,7 +47,7 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
   // A protocol that supports "queue" supports every workload of that name, also a user's own.
   const allWorkloads = [...catalogue.workloads, ...workloads.map(({ workload }) => workload)];
   const serving = (protocol: Protocol): readonly string[] =>
-    // An app answers what its file makes of an operation: that may be any. One without `operate` lists those that need none.
+    // An app returns what its file makes of an operation: that may be any. One without `operate` lists those that need none.
     worldOf(protocol).servesAnyWorkload && protocol.workloads.length === 0
       ? allWorkloads.map(({ name }) => name)
       : [

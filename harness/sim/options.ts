@@ -14,7 +14,7 @@ import type { Exporter } from "./trace/recorder.ts";
 export interface MonitorOptions {
   readonly id: NodeId;
   create(ctx: Context): Node;
-  /** For protocols: keeps the metrics of each node, and answers the monitor's messages in the place of the node's own code. */
+  /** For protocols: keeps the metrics of each node, and responds to the monitor's messages in the place of the node's own code. */
   readonly exporter?: Exporter;
 }
 

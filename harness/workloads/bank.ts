@@ -13,7 +13,7 @@ export const initialBalance = 100;
 /** Half of that: most transfers find their funds, and a few do not. */
 const largestAmount = initialBalance / 2;
 
-/** Answered with true (committed) or false (refused: the funds were missing, or it was aborted; it never happens). */
+/** Returns true (committed) or false (refused: the funds were missing, or it was aborted; it never happens). */
 export type Transfer = {
   readonly f: "transfer";
   readonly from: string;
@@ -21,7 +21,7 @@ export type Transfer = {
   readonly amount: number;
 };
 
-/** Of all accounts at one moment. Answered with their balances; one that was aborted is a `fail`. */
+/** Of all accounts at one moment. Returns their balances; one that was aborted is a `fail`. */
 export type Read = { readonly f: "read"; readonly accounts: readonly string[] };
 
 export type BankOp = Transfer | Read;
@@ -38,7 +38,7 @@ interface Settings {
 
 /**
  * The bank is one object with all its accounts: a read sees one moment of all of them. The state holds the accounts that
- * were touched. A transfer that was answered false changed nothing, whatever it found: servers may always abort.
+ * were touched. A transfer that returned false changed nothing, whatever it found: servers may always abort.
  */
 export const bankModel: Model<Balances, BankOp, unknown> = {
   name: "bank",

@@ -150,7 +150,7 @@ const emit = (value: number): Op => ({ f: "emit", key: `k${1 + (value % 5)}`, va
 const emitted = judgedBy(
   "events",
   "Clients `emit` a `value` under a `key`, and `read` the output of a job that adds up each key: a row `[key, value, sum]` for each event. Reads may lag.",
-  // Operations are drawn equally often, so three in four are events.
+  // Operations are chosen equally often, so three in four are events.
   { first: emit, second: emit, third: emit, read },
   (describe) =>
     anomalyChecker(

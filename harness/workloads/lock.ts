@@ -6,7 +6,7 @@ import { duration, durations } from "../text/units-schema.ts";
 import { checkRange, checkTimed, generateTimed, lengthMs, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Workload } from "./workload.ts";
 
-/** Answered when it is all over, the lock given back. Lengths in ms, so that a client needs nothing but its operation. */
+/** Returns when it is all over, the lock given back. Lengths in ms, so that a client needs nothing but its operation. */
 export interface Use {
   readonly f: "use";
   /** For how long the lock is asked. */
@@ -20,7 +20,7 @@ export interface Use {
   readonly value: number;
 }
 
-/** What a use is answered with: the fencing token it had, if any. */
+/** The result of a use: the fencing token it had, if any. */
 export interface Used {
   readonly token?: number;
 }
@@ -72,7 +72,7 @@ export const lock: Workload<Settings> = {
   draw: (settings, clients) =>
     generateTimed(settings, clients, lengthMs(settings.hold), (value, hold) => ({ ...use(settings, hold, value) })),
 
-  /** One operation for each client: each is answered only after all others have released the lock. */
+  /** One operation for each client: each gets a response only after all others have released the lock. */
   probes: (settings, client, round) => [
     { ...use(settings, Math.floor(parseRange(settings.hold)!.minUs / 1_000), probeNumber(client, round)) },
   ],

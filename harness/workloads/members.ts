@@ -3,7 +3,7 @@
 import { type SimpleWorkload, simpleWorkload } from "./simple.ts";
 import type { Op } from "./workload.ts";
 
-/** Answered with the names of the servers that the asked one considers alive. */
+/** Returns the names of the servers that the asked one considers alive. */
 export type Members = { readonly f: "members" };
 
 const spec: SimpleWorkload<unknown, Op, unknown> = {

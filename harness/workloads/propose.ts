@@ -9,7 +9,7 @@ import { duration } from "../text/units-schema.ts";
 import { checkTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, PlannedOperation, Workload } from "./workload.ts";
 
-/** Answered with what was decided. */
+/** Returns what was decided. */
 export type Propose = {
   readonly f: "propose";
   /** Which decision it is about: each is made on its own. */

@@ -52,7 +52,7 @@ export const requests: Workload<Settings> = {
   },
 };
 
-/** A short answer as it is, so that stories say who gave it. */
+/** A short response as it is, so that stories say who gave it. */
 function formatResult(result: unknown): string {
   return typeof result === "string" || typeof result === "number" ? String(result) : "ok";
 }

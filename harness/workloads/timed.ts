@@ -73,7 +73,7 @@ export function lengthMs(text: string): fc.Arbitrary<number> {
   return fc.integer({ min: Math.floor(minUs / 1_000), max: Math.floor(maxUs / 1_000) });
 }
 
-/** As many operations as stated; `op` makes each from its number in the order of time (from 1) and what was drawn for it. */
+/** As many operations as stated; `op` makes each from its number in the order of time (from 1) and what was generated for it. */
 export function generateTimed<Generated>(
   settings: Timed,
   clients: readonly NodeId[],

@@ -17,10 +17,10 @@ import {
 } from "./timed.ts";
 import type { Workload } from "./workload.ts";
 
-/** A record with this key. Records with one key go to one partition. Every value is sent once. Answered with a `Position`. */
+/** A record with this key. Records with one key go to one partition. Every value is sent once. Returns a `Position`. */
 export type Send = { readonly f: "send"; readonly key: string; readonly value: number };
 
-/** Reads the next records, and processes them for this many ms. Answered with what was read, possibly nothing. */
+/** Reads the next records, and processes them for this many ms. Returns what was read, possibly nothing. */
 export type Poll = { readonly f: "poll"; readonly work: number };
 
 export type TopicOp = Send | Poll;

@@ -7,7 +7,7 @@ import type { Workload } from "./workload.ts";
 
 export type Counts = Readonly<Record<string, number>>;
 
-/** Answered with the `Counts` of all words. */
+/** Returns the `Counts` of all words. */
 export interface CountWords {
   readonly f: "count";
   /** Words separated by spaces. */

@@ -21,7 +21,7 @@ export interface HistoryFields {
 
 /**
  * `Settings` is the value in the YAML under the workload's name, after defaults.
- * The lengths are exactly what the scenario states, and values are drawn without bias.
+ * The lengths are exactly what the scenario states, and values are generated without bias.
  */
 export interface Workload<Settings = unknown> {
   readonly name: string;
@@ -50,10 +50,10 @@ export interface Workload<Settings = unknown> {
   isMinimal?(operations: readonly PlannedOperation[]): boolean;
   /** Whether its script uses the instruments of the stage. They slow a run down, so other workloads do without. */
   readonly usesInstruments?: true;
-  /** For operations that depend on earlier answers: it has clients perform them, and takes the place of `probes`. */
+  /** For operations that depend on earlier responses: it has clients perform them, and takes the place of `probes`. */
   script?(settings: Settings, operations: readonly PlannedOperation[]): Script;
   /**
-   * Fresh operations by which a client shows after the heal that everything works again: each must be answered. `round`
+   * Fresh operations by which a client shows after the heal that everything works again: each must get a response. `round`
    * counts from 0 and makes written values unique.
    */
   probes(settings: Settings, client: NodeId, round: number): readonly Op[];

@@ -5,7 +5,7 @@ import { znodes } from "./znodes.ts";
 
 const settings = znodes.schema.parse({ operations: 200, within: "3s", write: "resource" });
 
-/** Whether one copy of everything could have given these answers, one after the other. */
+/** Whether one copy of everything could have given these responses, one after the other. */
 function accepts(...history: readonly (readonly [op: Op, result: unknown])[]): boolean {
   const model = znodes.model!;
   let state = model.init;

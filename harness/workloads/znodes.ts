@@ -21,17 +21,17 @@ import {
 import type { Op, Workload } from "./workload.ts";
 
 export type ZnodeOp =
-  /** Answered with the latest data. */
+  /** Returns the latest data. */
   | { readonly f: "read"; readonly key: string }
-  /** Answered with data that may be out of date. */
+  /** Returns data that may be out of date. */
   | { readonly f: "peek"; readonly key: string }
-  /** Writes the value. Answered with the data that it replaces. */
+  /** Writes the value. Returns the data that it replaces. */
   | { readonly f: "swap"; readonly key: string; readonly value: number }
   /** Takes the lock, holds it for this many ms, writes the value to what it protects (a role), and gives it back. */
   | { readonly f: "use"; readonly hold: number; readonly write?: string; readonly value: number }
-  /** Closes the barrier for this many ms. Answered with false if it was closed already. */
+  /** Closes the barrier for this many ms. Returns false if it was closed already. */
   | { readonly f: "close"; readonly hold: number }
-  /** Answered once the barrier is open. */
+  /** Returns once the barrier is open. */
   | { readonly f: "pass" };
 
 /** A znode's data, or the newest fencing token of the lock. */

@@ -23,8 +23,8 @@ const probesFirstEvery = 4;
  * Probes are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
  * the settle time without any request, then clients make the last reads, monitors judge the end, and only then the probes are sent.
  *
- * That order gives the system longer to answer probes, and never tests writes during its recovery. So some seeds, and all of formats 1 and 2,
- * send the probes first. `digest` is that at the last client's answer: what monitors wait for after it does not count.
+ * That order gives the system longer to respond to probes, and never tests writes during its recovery. So some seeds, and all of formats 1 and 2,
+ * send the probes first. `digest` is that at the last client's response: what monitors wait for after it does not count.
  */
 export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settled & { readonly digest?: string } {
   const { scenario, workload, format = 1 } = setup;
@@ -58,7 +58,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
 }
 
 /**
- * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all are answered or the time is
+ * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all get a response or the time is
  * up at `endUs`.
  */
 function sendProbes(

@@ -87,7 +87,7 @@ const outage = [{ from: 10, to: 20 }];
 const paging = (more = ""): string => `route: { receiver: team }\nreceivers: [{ name: team }]\n${more}`;
 
 describe("among random outages, with much or little traffic", () => {
-  /** The breaches of the rules in each of many runs. */
+  /** The violations of the rules in each of many runs. */
   function search(rule: string, when: string, runs = Number(process.env["SEEDQUAKE_RUNS"] ?? 8)): string[] {
     let state = 1;
     const random = (): number => {

@@ -10,7 +10,7 @@ import { sentenceOf } from "./story.ts";
 export const alertsDemand =
   "An alert fires in time when its condition holds, stays on while it does, clears afterwards, and fires at no other time.";
 
-/** The earliest breach of any alert. */
+/** The earliest violation of any alert. */
 export function firstViolation({
   alerts,
 }: Assessment): { readonly alert: AssessedAlert; readonly breach: AlertViolation } | undefined {

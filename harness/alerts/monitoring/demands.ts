@@ -117,7 +117,7 @@ interface Context {
   readonly clearsWithinMs: number;
 }
 
-/** Checks that the alert fired for every severe incident, and that every firing had a reason and ended. Breaches are in order of time. */
+/** Checks that the alert fired for every severe incident, and that every firing had a reason and ended. Violations are in order of time. */
 export function judgeDemand(
   demand: Demand,
   alert: AlertTimeline,

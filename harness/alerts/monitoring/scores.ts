@@ -41,7 +41,7 @@ export interface Scores {
   readonly blindSpots: number;
   /** Those of the lowest seeds. */
   readonly firstBlindSpots: readonly BlindSpot[];
-  /** Sentences about targets that never answered and rules that failed. */
+  /** Sentences about targets that never responded and rules that failed. */
   readonly notes: readonly string[];
 }
 

@@ -70,7 +70,7 @@ export class Field {
     return this.source.lines.linePos(this.offset).line;
   }
 
-  /** `within`: the place of the mistake in the value's text. */
+  /** `within`: the place of the error in the value's text. */
   refuse(message: string, within?: number): undefined {
     const { line, col } = this.source.lines.linePos(within === undefined ? this.offset : this.offsetOf(within));
     this.source.problems.push({ line, column: col, message });

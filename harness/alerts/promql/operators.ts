@@ -11,7 +11,7 @@ export const arithmetic: Table<(a: number, b: number) => number> = {
   "*": (a, b) => a * b,
   "/": (a, b) => a / b,
   "%": (a, b) => a % b,
-  // Go answers 1 where JavaScript answers NaN.
+  // Go returns 1 where JavaScript returns NaN.
   "^": (a, b) => (a === 1 || (a === -1 && Math.abs(b) === Number.POSITIVE_INFINITY) ? 1 : a ** b),
   atan2: Math.atan2,
 };

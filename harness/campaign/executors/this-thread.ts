@@ -8,7 +8,7 @@ import { withoutExit } from "../project/foreign-code.ts";
 import type { Executor } from "./executor.ts";
 import { type BatchTask, type ResultOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
 
-/** The task that was submitted last, to any executor of this thread. Tasks take turns, so that a late breach is blamed on its own task. */
+/** The task that was submitted last, to any executor of this thread. Tasks take turns, so that a late violation is blamed on its own task. */
 let latest: Promise<unknown> = Promise.resolve();
 
 export class ThisThread implements Executor {

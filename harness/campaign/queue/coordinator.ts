@@ -55,7 +55,7 @@ export class Coordinator implements Executor {
   private readonly present = new Map<string, { readonly threads: number; readonly seenMs: number }>();
   private threads = 0;
   private readonly refusals = new Set<string>();
-  /** What the server answered to the last command that failed. */
+  /** What the server replied to the last command that failed. */
   private failure: string | undefined;
   /** When a worker was last known to be of use. */
   private heardMs = 0;

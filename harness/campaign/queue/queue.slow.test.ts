@@ -224,7 +224,7 @@ describe.runIf(isThere).concurrent("a campaign on a queue", () => {
       `run right.yaml --queue redis://ann:word@127.0.0.1:${port} --runs 9 --queue-timeout 15s --out barred`,
     );
 
-    // The seed is drawn once, for the interrupted command.
+    // The seed is generated once, for the interrupted command.
     const line = `run right.yaml ${queue} --time 1s --seed random --out timed`;
     const unserved = seedquake(here, line.replace(queue, `${queue}/1 --queue-timeout 1s`));
     expect(await unserved.ended).toBe(3);

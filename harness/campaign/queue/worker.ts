@@ -101,7 +101,7 @@ class Served {
   private working: { readonly worker: Worker<Job>; readonly executor: Executor } | undefined;
   private readonly loading: Promise<void>;
   private readonly running = new Set<Promise<unknown>>();
-  /** What the server last answered to a command that it refused. */
+  /** What the server last replied to a command that it refused. */
   private refused: string | undefined;
   private missed = 0;
   private runs = 0;

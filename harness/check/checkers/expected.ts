@@ -7,7 +7,7 @@ import { fingerprint } from "../search/fingerprint.ts";
 const [maxOperations, maxPlaces, maxResponses, steps] = [200, 5_000, 24, 20_000];
 
 /**
- * The responses with which the history until the culprit's return is linearizable. Each is checked. Those tried are what the model answers in
+ * The responses with which the history until the culprit's return is linearizable. Each is checked. Those tried are what the model returns in
  * every state that the culprit can have met; without `answer`, the state itself, true and false. Undefined if none fits, or there are too many.
  */
 export function expectedResponses<O extends Operation>(

@@ -17,7 +17,7 @@ export function converges(
   const checker = anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
     const result = checkConvergence(recording.history, kind);
     if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
-    // Earlier reads may lag. A missing answer to the last ones breaks liveness, which is judged next.
+    // Earlier reads may lag. A missing response to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
   });
   return {

@@ -8,7 +8,7 @@ import { Schedule } from "./schedule.ts";
 import { Heap } from "./sweep.ts";
 
 const ADD = 1;
-/** A read; for fetch-add, one that answered. */
+/** A read; for fetch-add, one that returned. */
 const READ = 2;
 
 /** `x` is an amount, or what was read; divided by the one amount that is added, and from 0. */
@@ -191,7 +191,7 @@ function readFetchAdd(operations: readonly Operation[], model: Model): Columns |
   return { size, kind, a, b: a, ids: 0, ...rankEvents(operations), x };
 }
 
-/** Each answer is a place in the one order; places without a response are for crashed ones, the earliest first. */
+/** Each response is a place in the one order; places without a response are for crashed ones, the earliest first. */
 function decideFetchAdd(columns: Columns): Finding {
   const { size, kind, x, inv, ret, end, events } = columns;
   const at = new Int32Array(size).fill(-1);
@@ -251,7 +251,7 @@ function reportTooFewAdditions(one: number): Finding {
   return invalid([one], (say) => `${say(one)}, but fewer additions than that had begun when it returned`, true);
 }
 
-/** Enough additions had begun when it returned, but some of them got a larger answer. */
+/** Enough additions had begun when it returned, but some of them got a larger response. */
 function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number): Finding {
   const others: number[] = [];
   let begun = 0;
@@ -267,7 +267,7 @@ function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number)
   );
 }
 
-/** By answer. Positions that no response claims go to the crashed operations, earliest first. */
+/** By response. Positions that no response claims go to the crashed operations, earliest first. */
 function orderFetchAdd(columns: Columns): Int32Array {
   const { size, kind, x, inv, ret, end } = columns;
   const at = new Int32Array(size).fill(-1);

@@ -23,7 +23,7 @@ function readConsensus(operations: readonly Operation[], model: { readonly init:
   return { size, kind, a, b, ids: numbers.count, ...rankEvents(operations) };
 }
 
-/** All answers are equal, and that value was proposed before any of them was given. */
+/** All responses are equal, and that value was proposed before any of them was given. */
 function decideConsensus({ size, kind, a, b, inv, ret, end }: Columns): Finding {
   let first = -1;
   for (let i = 0; i < size; i++) {

@@ -21,7 +21,7 @@ interface Input {
 
 /**
  * One process per line, time to the right: `|enqueue 1--|  |dequeue = 1--|`, `?` at the end for a crash. The arguments come
- * after the name (for a lock the owner, for a cas two values), what was answered after `=`; without that, "ok".
+ * after the name (for a lock the owner, for a cas two values), the response after `=`; without that, "ok".
  */
 function story(model: string, drawing: string): readonly Operation<Input>[] {
   const operations = drawing.split("\n").flatMap((line, row) =>

@@ -157,7 +157,7 @@ function lastOf({ ret, end }: Columns, { witness }: Invalid): number {
 
 /**
  * The rank of the return from which on what a witness says is a contradiction. What was open by then may have done something
- * else than it answered later, and so explain it: then it takes its return, too. Where values are independent (as elements are unless
+ * else than it returned later, and so explain it: then it takes its return, too. Where values are independent (as elements are unless
  * they are read together), only those of the witness matter; where they are only removable, also those that the open operations dealt with.
  */
 function momentOf(form: Form, columns: Columns, finding: Invalid, searchIn: SearchIn): number {

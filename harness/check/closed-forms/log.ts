@@ -7,7 +7,7 @@ import { Schedule } from "./schedule.ts";
 
 const APPEND = 1;
 const READ = 2;
-/** An append that answered its offset. */
+/** An append that returned its offset. */
 const PLACED = 3;
 
 /** `x` is the offset that an append got (NaN when unknown), or that a read starts from. */
@@ -99,7 +99,7 @@ function decide(columns: Columns): Finding {
     top = Math.max(top, position + 1);
     return undefined;
   };
-  // An offset that an append answered needs no other evidence.
+  // An offset that an append returned needs no other evidence.
   for (let i = 0; i < size; i++) {
     const wrong = kind[i] === PLACED ? put(x![i]!, a[i]!, i) : undefined;
     if (wrong !== undefined) return wrong;
@@ -142,7 +142,7 @@ function decide(columns: Columns): Finding {
     soonest[position] = sooner(sooner(sooner(after, position === top ? firstRead[top]! : -1), here), -1);
     if (position < top) soonest[position] = sooner(soonest[position]!, firstRead[position + 1]!);
   }
-  // A read that shows the position of an append, unless the append's own answer does.
+  // A read that shows the position of an append, unless the append's own response does.
   const proof = (one: number): number => (kind[one] === READ || place[a[one]!] === -1 ? -1 : saidBy[place[a[one]!]!]!);
   const late = (one: number, cause: number): Finding =>
     invalid(

@@ -74,7 +74,7 @@ interface StuckItem {
 
 /**
  * What crashed dequeues must have taken: each item that never came out, although a later one did, and each one that was in
- * before a moment at which some answer "empty" finds the queue empty. Of the moments at which nothing else was inside, the first
+ * before a moment at which some response "empty" finds the queue empty. Of the moments at which nothing else was inside, the first
  * by which at least as many dequeues that crashed had begun as such items were in is as good as any: a later one asks for more.
  */
 function stuckItems(columns: Columns, items: Items): readonly StuckItem[] | Finding {

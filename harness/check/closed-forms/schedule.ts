@@ -27,7 +27,7 @@ export class Schedule {
     this.#when[at] = moment;
   }
 
-  /** Puts at its invocation whatever returned and is of no kind: it changes nothing, and may have answered anything. */
+  /** Puts at its invocation whatever returned and is of no kind: it changes nothing, and may have returned anything. */
   putIdle({ size, kind, inv, ret, end }: Columns): void {
     for (let i = 0; i < size; i++) if (kind[i] === 0 && ret[i] !== end) this.put(i, inv[i]!);
   }

@@ -17,7 +17,7 @@ const REMOVE = 4;
 const HELD = 5;
 const MISSED = 6;
 const READ = 7;
-/** Answers of `contains`. */
+/** Responses of `contains`. */
 const THERE = 8;
 const ABSENT = 9;
 const PENDING = [0, ADD, ADD, REMOVE, REMOVE, ADD, REMOVE, 0, 0, 0] as const;

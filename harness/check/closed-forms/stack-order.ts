@@ -30,7 +30,7 @@ function placeItems(columns: Columns, items: Items, segments: Segments) {
   return { pushed, popped, sequence: sequence.subarray(0, length) };
 }
 
-/** Within a segment: first the pops, upper items before lower ones; then answers "empty"; then the pushes, lower ones first. */
+/** Within a segment: first the pops, upper items before lower ones; then responses "empty"; then the pushes, lower ones first. */
 export function orderStack(columns: Columns): Int32Array | undefined {
   const { size, kind, a, inv, ret, end, events } = columns;
   const items = itemsOf(columns);

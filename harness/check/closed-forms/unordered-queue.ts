@@ -17,7 +17,7 @@ function leftIn({ put, take, er, count }: Items): readonly number[] {
 }
 
 /**
- * A dequeue of unknown answer may have taken anything that was left. The first of them takes what was left first: then nothing is inside
+ * A dequeue with an unknown response may have taken anything that was left. The first of them takes what was left first: then nothing is inside
  * at each moment at which that can be.
  */
 function settleDequeues(columns: Columns, items: Items): Columns {
@@ -82,7 +82,7 @@ function order(columns: Columns): Int32Array | undefined {
   const { size, kind, inv, ret, end } = columns;
   const { put, take, er, di, count } = items;
   const schedule = new Schedule(columns);
-  // Within a moment, operations keep their insertion order: first dequeues, then answers "empty", then enqueues.
+  // Within a moment, operations keep their insertion order: first dequeues, then responses "empty", then enqueues.
   for (let item = 0; item < count; item++)
     if (put[item]! >= 0 && er[item]! < di[item]! && di[item]! < end) schedule.put(take[item]!, di[item]!);
   for (let item = 0; item < count; item++) {

@@ -6,7 +6,7 @@ export const READ = 1;
 export const WRITE = 2;
 /** A compare-and-set that succeeded, or crashed: from `a` to `b`. */
 export const CAS = 3;
-/** One that answered false: it found something else than `a`. */
+/** One that returned false: it found something else than `a`. */
 export const MISS = 4;
 
 /** The operations that surround a value: its write, its earliest and latest reads, and the write that replaced it. -1 for none. */

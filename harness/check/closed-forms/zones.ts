@@ -30,7 +30,7 @@ function read(operations: readonly Operation[], model: Model): Columns | string 
     switch (f) {
       case "read":
       case "get":
-        // An unknown answer fits anything.
+        // An unknown response fits anything.
         if (output === undefined) continue;
         kind[i] = READ;
         a[i] = numbers.of(output);

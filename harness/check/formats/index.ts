@@ -53,7 +53,7 @@ export interface Reading {
   readonly model: string;
   /** Which field holds what, where the names do not say so. */
   readonly columns?: ChosenFields;
-  /** Whether a read that answered nil found no value, or says nothing, as in Knossos. Default: the latter in Jepsen's formats. */
+  /** Whether a read that returned nil found no value, or says nothing, as in Knossos. Default: the latter in Jepsen's formats. */
   readonly nilReads?: "absent" | "unknown";
   /** What the real-time order is taken from. Default: the index, else the times, else the lines. */
   readonly order?: OrderedBy;

@@ -59,7 +59,7 @@ function history(model: string, seed: number, isWrong: boolean): { readonly even
 
 interface InputError {
   readonly text: string | Uint8Array;
-  /** The verdict of the history without the mistake, or a part of the sentence that refuses it. */
+  /** The verdict of the history without the error, or a part of the sentence that refuses it. */
   readonly expected: "the same" | RegExp;
 }
 

@@ -21,7 +21,7 @@ export interface ValueSemantics {
   readonly model: string;
   /** The operations that the model knows; `undefined` for a model of the user's own. */
   readonly shape: Shape | undefined;
-  /** Whether a read that answered nil found no value, or says nothing. */
+  /** Whether a read that returned nil found no value, or says nothing. */
   readonly nilReads: "absent" | "unknown";
   /** A failed cas compared unequal, unless it carries an error; other failures did not happen. */
   readonly failedCasIsResponse: boolean;
@@ -35,9 +35,9 @@ export interface Recording {
   readonly operations: readonly FileOperation[];
   /** Those that are recorded as not having happened. */
   readonly failed: readonly FileOperation[];
-  /** Those that answered false although the model never refuses them: they did not happen. */
+  /** Those that returned false although the model never refuses them: they did not happen. */
   readonly refused: readonly FileOperation[];
-  /** Reads that answered nil where nil says nothing. */
+  /** Reads that returned nil where nil says nothing. */
   readonly nilReads: number;
   /** Those of them that are not among `operations`, because nil was their whole response. */
   readonly unjudgedReads: readonly FileOperation[];
@@ -250,7 +250,7 @@ class Interpreter {
     return { key, value: this.#meaning.shape === undefined ? value : this.#objects.of(value) };
   }
 
-  /** By operation: which answers mean no. Numbers do when all are 0 or 1, and do not just repeat what was asked. */
+  /** By operation: which responses mean no. Numbers do when all are 0 or 1, and do not just repeat what was asked. */
   #findNegativeResponses(): ReadonlyMap<string, NegativeResponse> {
     const responses = new Map<string, unknown[]>();
     const others = new Set<string>();

@@ -13,7 +13,7 @@ export interface OperationShape {
   readonly responses: string;
   /** Converts the value of an ok to the model's output, or to DID_NOT_HAPPEN; undefined if it is invalid. */
   output(value: unknown, input: unknown): unknown;
-  /** The input once it is answered, when the response says more about it than the invocation did. */
+  /** The input once it gets a response, when the response says more about it than the invocation did. */
   amended?(input: unknown, value: unknown): unknown;
   /** True when its value is the pair [from, to]. */
   readonly takesPair?: boolean;
@@ -21,13 +21,13 @@ export interface OperationShape {
   readonly needsKey?: boolean;
   /** True when the value of an ok repeats that of the invocation, so that an invocation without one takes it from there. */
   readonly isEchoed?: boolean;
-  /** The output without the reads in it that answered nil, where nil says nothing. */
+  /** The output without the reads in it that returned nil, where nil says nothing. */
   withoutNil?(output: unknown): { readonly output: unknown; readonly count: number };
   /** True when a response of false says that nothing was there, unless false was put in. */
   readonly falseIsEmpty?: boolean;
   /** True when the response may be yes or no, so that words for these are read as true and false. */
   readonly mayBeNo?: boolean;
-  /** Whether a history's answers, which are all 0 or 1, mean no and yes. */
+  /** Whether a history's responses, which are all 0 or 1, mean no and yes. */
   digitsMeanNo?(responses: readonly number[]): boolean;
 }
 
@@ -65,7 +65,7 @@ function yesOrNo(value: unknown, input: unknown): boolean | null {
   return typeof asked === "boolean" && (value || !asked) ? null : value;
 }
 
-/** For operations that are never refused: one that answers no did not happen. */
+/** For operations that are never refused: one that returns no did not happen. */
 const readUnrefusable = (value: unknown, input: unknown): unknown => (yesOrNo(value, input) === false ? DID_NOT_HAPPEN : null);
 
 /** A response of false says that the operation was refused; what is right depends on the state. */
@@ -309,7 +309,7 @@ export const shapes: ReadonlyMap<string, Shape> = new Map([
   ["consensus", shape({ propose: takesValue("propose", ONE, unlessRefused(readSingle)) })],
 ]);
 
-/** For a user's model: `{ f, value }`, and the key if the event has one. Answers are passed on unchanged. */
+/** For a user's model: `{ f, value }`, and the key if the event has one. Responses are passed on unchanged. */
 export function userModelShape(f: string): OperationShape {
   return {
     takes: "anything",

@@ -9,7 +9,7 @@ export type QueueInput = Keyed & ({ readonly f: "enqueue"; readonly value: Value
 export type StackInput = Keyed & ({ readonly f: "push"; readonly value: Value } | { readonly f: "pop" });
 export type PriorityQueueInput = Keyed & ({ readonly f: "insert"; readonly value: number } | { readonly f: "delete-min" });
 
-/** First in, first out. `dequeue` answers null when the queue is empty, and then changes nothing. */
+/** First in, first out. `dequeue` returns null when the queue is empty, and then changes nothing. */
 export const fifoQueue: Model<readonly Value[], QueueInput, unknown> = {
   name: "fifo-queue",
   init: [],
@@ -23,12 +23,12 @@ export const fifoQueue: Model<readonly Value[], QueueInput, unknown> = {
 /** What is in an unordered queue, when some of it may have been taken out unseen. */
 export interface UnorderedState {
   readonly items: readonly Value[];
-  /** How many of the items dequeues of unknown answer took; which ones is open. */
+  /** How many of the items dequeues with an unknown response took; which ones is open. */
   readonly taken: number;
 }
 
 /**
- * Each value comes out once, in any order. `dequeue` answers null when the queue is empty. Which item a dequeue of unknown answer took
+ * Each value comes out once, in any order. `dequeue` returns null when the queue is empty. Which item a dequeue with an unknown response took
  * need not be decided: it may take effect later as well, so any that nothing else takes out will do.
  */
 export const unorderedQueue: Model<UnorderedState, QueueInput, unknown> = {
@@ -53,7 +53,7 @@ export const unorderedQueue: Model<UnorderedState, QueueInput, unknown> = {
   describeState: ({ items, taken }) => json(items) + (taken === 0 ? "" : `, without ${taken} of them`),
 };
 
-/** Last in, first out. `pop` answers null when the stack is empty. */
+/** Last in, first out. `pop` returns null when the stack is empty. */
 export const stack: Model<readonly Value[], StackInput, unknown> = {
   name: "stack",
   init: [],
@@ -64,7 +64,7 @@ export const stack: Model<readonly Value[], StackInput, unknown> = {
   describe: describeContainerOperation,
 };
 
-/** The smallest number comes out first. `delete-min` answers null when there is none. */
+/** The smallest number comes out first. `delete-min` returns null when there is none. */
 export const priorityQueue: Model<readonly number[], PriorityQueueInput, unknown> = {
   name: "priority-queue",
   init: [],

@@ -8,7 +8,7 @@ export type CounterInput = Keyed & ({ readonly f: "add"; readonly value: number 
 export type FetchAddInput = Keyed & { readonly f: "fetch-add"; readonly value: number };
 export type UniqueIdsInput = Keyed & { readonly f: "generate" };
 
-/** A counter: `add` says nothing, `read` answers the sum. */
+/** A counter: `add` says nothing, `read` returns the sum. */
 export const counter: Model<number, CounterInput, unknown> = {
   name: "counter",
   init: 0,
@@ -20,7 +20,7 @@ export const counter: Model<number, CounterInput, unknown> = {
     input.f === "add" ? formatCall(input, [input.value], output, false) : formatCall(input, [], output),
 };
 
-/** A counter whose `fetch-add` answers the sum before it. */
+/** A counter whose `fetch-add` returns the sum before it. */
 export const fetchAdd: Model<number, FetchAddInput, unknown> = {
   name: "fetch-add",
   init: 0,

@@ -10,7 +10,7 @@ export type WriteOnceInput = Keyed & ({ readonly f: "write"; readonly value: Val
 /** What was decided, if anything. */
 export type Decided = { readonly value: Value } | null;
 
-/** The first value proposed is decided, and every `propose` answers it. */
+/** The first value proposed is decided, and every `propose` returns it. */
 export const consensus: Model<Decided, ConsensusInput, unknown> = {
   name: "consensus",
   init: null,
@@ -25,8 +25,8 @@ export const consensus: Model<Decided, ConsensusInput, unknown> = {
 };
 
 /**
- * A register that keeps the first value: `write` answers whether it was the first (any answer but true and false says
- * nothing), `read` answers the value, or null before the first write.
+ * A register that keeps the first value: `write` returns whether it was the first (any response but true and false says
+ * nothing), `read` returns the value, or null before the first write.
  */
 export const writeOnce: Model<Decided, WriteOnceInput, unknown> = {
   name: "write-once",

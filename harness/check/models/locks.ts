@@ -8,7 +8,7 @@ export type MutexInput = Keyed & { readonly f: "acquire" | "release" };
 export type LockInput = Keyed & { readonly f: "acquire" | "release"; readonly owner: string | number };
 
 /**
- * Held or free, by any process. An `acquire` succeeds when it is free and answers false when it is held; a `release` the other way
+ * Held or free, by any process. An `acquire` succeeds when it is free and returns false when it is held; a `release` the other way
  * round.
  */
 export const mutex: Model<boolean, MutexInput, unknown> = {
@@ -36,7 +36,7 @@ export interface LockState {
 }
 
 /**
- * A lock that only its owner can release. An `acquire` that answers a number got it as its fencing token: each must be
+ * A lock that only its owner can release. An `acquire` that returns a number got it as its fencing token: each must be
  * greater than all before. A response of false means that the lock is held, or that a process other than the owner released it.
  */
 export const lock: Model<LockState, LockInput, unknown> = {

@@ -6,7 +6,7 @@ import { byKey, formatCall, isSameData, type Keyed, type Value } from "./shared.
 export type LogInput = Keyed &
   ({ readonly f: "append"; readonly value: Value } | { readonly f: "read"; readonly offset?: number });
 
-/** `append` may answer the offset that the value got; `read` answers all values from an offset (0 unless given) to the end. */
+/** `append` may return the offset that the value got; `read` returns all values from an offset (0 unless given) to the end. */
 export const log: Model<readonly Value[], LogInput, unknown> = {
   name: "log",
   init: [],

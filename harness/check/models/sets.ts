@@ -8,8 +8,8 @@ export type GrowOnlySetInput = Keyed & ({ readonly f: "add"; readonly value: Val
 export type SetInput = GrowOnlySetInput | (Keyed & { readonly f: "remove" | "contains"; readonly value: Value });
 
 /**
- * A set. `add` and `remove` may answer whether they changed anything (any answer but true and false says nothing), `contains`
- * answers true or false, `read` all elements in any order.
+ * A set. `add` and `remove` may return whether they changed anything (any response but true and false says nothing), `contains`
+ * returns true or false, `read` all elements in any order.
  */
 export const set: Model<ReadonlySet<string>, SetInput, unknown> = {
   name: "set",

@@ -219,7 +219,7 @@ it("in a short history too, an optional operation cannot take effect after it re
   expect(judgeFew([write[0]!, write[1]!], casRegister, new Set([write[0]!])).valid).toBe(true);
 });
 
-/** Whether all that is not kept may have happened within its time, or not, with any answer; if it can have changed anything. */
+/** Whether all that is not kept may have happened within its time, or not, with any response; if it can have changed anything. */
 function withFreed(history: readonly Operation[], kept: readonly Operation[], model: Model): boolean {
   const free = history.filter(({ outcome }) => outcome === "ok").filter((operation) => !kept.includes(operation));
   return subsets(free).some((happened) =>
@@ -234,7 +234,7 @@ function withFreed(history: readonly Operation[], kept: readonly Operation[], mo
   );
 }
 
-/** Whether some of these, in whatever order, can bring about the answer of this operation. */
+/** Whether some of these, in whatever order, can bring about the response of this operation. */
 function couldBe(operation: Operation, among: readonly Operation[], model: Model): boolean {
   const others = among.filter((other) => other !== operation);
   const anytime = others.map(

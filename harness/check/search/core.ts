@@ -20,9 +20,9 @@ const SHORT = 24;
  * So an operation is never left out but *freed*: it may have taken effect within its time, or not at all, and its response is
  * unknown (a freed one that can never have changed anything is gone). Every order that explains a history explains it
  * with some operations freed too, for any model. Hence, when a history is still invalid with operations freed, what
- * was answered by those that are kept is contradictory, whatever became of the freed ones.
+ * was returned by those that are kept is contradictory, whatever became of the freed ones.
  *
- * Then the core is *closed*: for each answer in it that the others in it could not bring about (in whatever order), the
+ * Then the core is *closed*: for each response in it that the others in it could not bring about (in whatever order), the
  * nearest operations that do are added, and what they make superfluous is removed. A phantom, which nothing brings about,
  * stands alone.
  *
@@ -34,7 +34,7 @@ const SHORT = 24;
  * @param culprit the operation whose return no order got past
  * @param steps how many steps all attempts together may take; one that leads to a large state counts as many
  * @param names may be shared with what looks at the same operations
- * @param doomed true if no operation can produce the culprit's answer; the core is then the culprit alone
+ * @param doomed true if no operation can produce the culprit's response; the core is then the culprit alone
  */
 export function minimalCore<O extends Operation>(
   operations: readonly O[],

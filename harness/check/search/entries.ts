@@ -16,7 +16,7 @@ const MAX = 40;
 
 /**
  * Everything that operations may have led to that were invoked before a moment, each of which may have happened or not, with any
- * answer: in whatever order, and as often as they like when they returned before. So these are all that can be, and maybe more.
+ * response: in whatever order, and as often as they like when they returned before. So these are all that can be, and maybe more.
  * Of two entries with the same state, the one that used more is left out. Undefined when there are too many.
  */
 export function entriesAt(past: readonly Operation[], moment: number, model: Model, names: Names): readonly Entry[] | undefined {

@@ -6,7 +6,7 @@ import { type Entry, entriesAt } from "./entries.ts";
 import { fingerprint, Names } from "./fingerprint.ts";
 import { Frontier, type Limits } from "./frontier.ts";
 
-/** The first return up to which a history is invalid, whatever those that are open then might have answered. */
+/** The first return up to which a history is invalid, whatever those that are open then might have returned. */
 export interface FirstInvalidReturn<O extends Operation> {
   readonly culprit: O;
   /** An order that explains all before it; undefined when a budget ended before it was sure that this is the first place. */
@@ -23,8 +23,8 @@ export function asPending(operation: Operation): Operation {
 }
 
 /**
- * A search knows what open operations are going to answer, and gives up as soon as that cannot be. So where it got stuck all before
- * can be explained, and mostly the response there is the one that cannot be; but when other answers of the open ones would explain
+ * A search knows what open operations are going to return, and gives up as soon as that cannot be. So where it got stuck all before
+ * can be explained, and mostly the response there is the one that cannot be; but when other responses of the open ones would explain
  * it, it is a later one.
  *
  * @param frontier has just judged `operations` invalid
@@ -143,7 +143,7 @@ interface PrefixVerdict<O extends Operation> {
   readonly states?: readonly unknown[];
 }
 
-/** Judges a history up to a return, where what had not returned by then may answer anything. */
+/** Judges a history up to a return, where what had not returned by then may return anything. */
 function judgePrefix<O extends Operation>(
   frontier: Frontier,
   operations: readonly O[],

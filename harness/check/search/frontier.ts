@@ -135,7 +135,7 @@ export class Frontier {
    * After "invalid", without optional operations: how far the search got.
    *
    * One that looked ahead, and saw a response that can come from nowhere, may have given up long before. So all before that
-   * answer is judged again.
+   * response is judged again.
    */
   reach(): Reach {
     const search = this.#search;

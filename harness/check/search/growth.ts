@@ -56,7 +56,7 @@ export class Growth {
     for (let i = operations.length - 1; i >= 0; i--) this.#setting[i] = sets[i] === 0 ? this.#setting[i + 1]! : i;
   }
 
-  /** True when some answer can no longer come about from this configuration. */
+  /** True when some response can no longer come about from this configuration. */
   isDead(state: unknown, window: number, mask: Int32Array): boolean {
     const { open, openFrom, openTo, returned, invoked, crashed, invokedCrashed, bit, blocking, count } = this.#windows;
     const isSet = (operation: number): boolean => (mask[bit[operation]! >>> 5]! & (1 << (bit[operation]! & 31))) !== 0;

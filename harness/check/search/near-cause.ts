@@ -113,7 +113,7 @@ function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | 
   return undefined;
 }
 
-/** An order explains all answers up to this one if an operation took effect that did not happen. */
+/** An order explains all responses up to this one if an operation took effect that did not happen. */
 function explainByLostEffect(suspect: FileOperation, invalid: Invalid): string | undefined {
   const { history, model } = invalid;
   const lost = lostBefore(suspect, invalid).filter(({ input }) => model.readOnly?.(input) !== true);
@@ -186,7 +186,7 @@ function collapseSpaces(text: string): string {
   return text.trim().replace(/\s+/g, " ");
 }
 
-/** The initial value that explains all answers up to this one. */
+/** The initial value that explains all responses up to this one. */
 function explainByInitialValue(suspect: FileOperation, invalid: Invalid): string | undefined {
   const { history, model, modelName, initially } = invalid;
   const candidates = initialCandidates(suspect, invalid);

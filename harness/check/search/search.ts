@@ -306,7 +306,7 @@ export class Search {
     return this.#mustStay(demand) ? -1 : next;
   }
 
-  /** Where values only grow: after this operation, some answer can no longer come about. */
+  /** Where values only grow: after this operation, some response can no longer come about. */
   #isDead(growth: Growth, next: number, operation: number): boolean {
     const at = this.windows.bit[operation]!;
     this.#mask[at >>> 5]! |= 1 << (at & 31);

@@ -27,7 +27,7 @@ export interface Access {
 
 export const valueName = (key: unknown, value: unknown): string => fingerprint([key ?? null, value])!;
 
-/** The reads that were answered, and the writes that may have happened. A cas that found another value is left out. */
+/** The reads that got a response, and the writes that may have happened. A cas that found another value is left out. */
 export function accessesOf(history: History): readonly Access[] {
   return placed(history).flatMap((operation): Access[] => {
     const { input, output, outcome } = operation;

@@ -10,7 +10,7 @@ import { checkSequential, checkStaleness } from "./orders.ts";
 import { checkConvergence, checkCounterBounds, checkSetFull } from "./replicas.ts";
 import { checkSessions } from "./sessions.ts";
 
-/** "0 write/x 1; 1 read/x - 1": process, operation with key, value, answer ("?": none came). One begins every 10 ms and takes 1. */
+/** "0 write/x 1; 1 read/x - 1": process, operation with key, value, response ("?": none came). One begins every 10 ms and takes 1. */
 function parse(text: string): History {
   return text.split("; ").map((words, i) => {
     const [process, name, value = "-", response = "null"] = words.split(" ");

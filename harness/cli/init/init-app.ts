@@ -62,7 +62,7 @@ interface Job extends Server, InitOptions {
 
 /** How often the requests are learned, if they keep showing that something is missing. */
 const maxRounds = 3;
-/** While requests are learned, the stub answers for every outside host. The app file then lists those that were called. */
+/** While requests are learned, the stub serves every outside host. The app file then lists those that were called. */
 const anyHost = ["*:80", "*:443"];
 
 /** Overwrites nothing that the user has written or changed. */
@@ -232,7 +232,7 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
     const seen = { ...start, observations: [...start.observations, ...more] };
     if (own !== undefined) return { start: seen, requests };
     const repaired = repair(base, config, seen);
-    // The stub has answered for its new hosts already, unless they need another port or a DNS lookup.
+    // The stub has served its new hosts already, unless they need another port or a DNS lookup.
     const pending = observed(seen, "connection").filter(
       ({ peer, port = 0 }) => peer !== roleNames.httpStub || ![80, 443].includes(port),
     );

@@ -17,7 +17,7 @@ export function atTheirTimes(plan: Plan, trace: readonly TraceRecord[], faults: 
 
 /** A slowed plan lasts no longer than this, and is not worth a try unless it is at least so many times slower. */
 const slow = { longestUs: 8_000_000, least: 4, most: 40 };
-/** Real processes get at least this long to answer after the heal, and for an operation of a slowed plan. */
+/** Real processes get at least this long to respond after the heal, and for an operation of a slowed plan. */
 const patienceUs = { settle: 10_000_000, operation: 10_000_000 };
 
 /** Every number in microseconds, multiplied. */

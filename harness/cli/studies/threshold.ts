@@ -126,7 +126,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     try {
       scenario = at(value).scenario;
     } catch (error) {
-      // An error at the first value is the user's mistake. A later value can exceed what the language allows.
+      // An error at the first value is the user's error. A later value can exceed what the language allows.
       if (!(error instanceof ScenarioError) || tried.length === 0) throw error;
       return { value, outcome: "refused", runs: 0, told: error.problems[0]!.message };
     }

@@ -23,7 +23,7 @@ import { queue } from "./queue.ts";
 import { startUp } from "./start-up.ts";
 import { workers } from "./workers.ts";
 
-/** Without faults, and as busy as its clients make it. The options are the defaults, written out so that no others are drawn. */
+/** Without faults, and as busy as its clients make it. The options are the defaults, written out so that no others are generated. */
 const busy = `
 description: five Raft nodes, busy
 protocol: raft
@@ -86,7 +86,7 @@ function ping(): number {
   return (cluster.events * 1000) / took;
 }
 
-/** Five nodes as busy as 200 operations a second make them; the plans are drawn outside the measure. */
+/** Five nodes as busy as 200 operations a second make them; the plans are generated outside the measure. */
 async function raft(withLemmas: boolean): Promise<number> {
   const catalogue = await catalogueFrom(registry);
   const all = prepare(loadScenario(busy, "bench-busy.yaml", catalogue), catalogue);

@@ -2,7 +2,7 @@
 
 export const registry = new URL("../../../protocols/index.js", import.meta.url).href;
 
-/** 5 nodes, 4 clients, 60 operations, 10 virtual seconds, faults, settle; drawn as they stand, so that figures of all versions compare. */
+/** 5 nodes, 4 clients, 60 operations, 10 virtual seconds, faults, settle; generated as they stand, so that figures of all versions compare. */
 export const judged = `
 description: five Raft nodes under faults, judged
 protocol: raft

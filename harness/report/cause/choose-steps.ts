@@ -126,7 +126,7 @@ function weightOf(
     case "fault":
       return record.phase !== "begin" || stopsNode(record) || isSearchFault(record) ? 0 : 0.75;
     case "invoke":
-      // An answered operation is shown at its response.
+      // An operation with a response is shown at its response.
       return completed.has(record.op) ? 0 : own;
     case "return":
       // A return with a cause is shown with the delivery of its response.

@@ -183,7 +183,7 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
   if (first === undefined) return undefined;
   const clients = [...new Set(open.map(({ client }) => client))];
   const healUs = run.trace.find(({ kind }) => kind === "heal")?.atUs ?? first.invokedAtUs;
-  // What was asked before the heal may still have been answered after it.
+  // What was asked before the heal may still have got a response after it.
   const succeeded = run.history.filter(({ client, outcome }) => clients.includes(client) && outcome === "ok");
   const sinceUs = Math.max(healUs, ...succeeded.map(({ returnedAtUs }) => returnedAtUs));
   const calm = run.trace.some(({ kind }) => kind === "fault") ? "all faults had ended" : "there was no fault";
@@ -207,7 +207,7 @@ const longestError = 120;
 
 /**
  * The error of the last request that failed since `sinceUs`. Timeouts are ignored, because they add nothing to "no
- * answer".
+ * response".
  */
 function lastError({ history }: TracedRun, clients: readonly string[], sinceUs: number): string | undefined {
   const ended = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;

@@ -65,7 +65,7 @@ function trigger({ cause: n, request }: RecordOf<"fact">, causes: Causes): strin
   const sent = causes.of(cause.cause);
   const old = sent !== undefined && cause.atUs - sent.atUs >= longUnderWayUs ? `, sent at ${ms(sent.atUs)} ms` : "";
   const copy = causes.cameAgain?.(n) === true ? "a second copy of " : "";
-  // An HTTP answer names its request already.
+  // An HTTP response names its request already.
   return `, ${request === messageName(cause) ? `requested by ${cause.from}` : occasionText(cause, copy)}${old}`;
 }
 

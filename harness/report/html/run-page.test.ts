@@ -24,7 +24,7 @@ import { suitePage } from "./suite-page.ts";
 const reported = reportedFailures(suite.campaigns).get(failure)!;
 
 it("shows an order of operations some of which were still open when the contradiction appeared", () => {
-  // The second acquire must have been granted token 2 for the third to get 3. Its own, wrong answer comes only later.
+  // The second acquire must have been granted token 2 for the third to get 3. Its own, wrong response comes only later.
   const op = (process: number, invoked: number, returned: number, output: unknown): RecordedOperation => {
     const times = { invoked, returned, invokedAtUs: invoked, returnedAtUs: returned };
     return { ...times, id: `o${process}`, client: `c${process}`, process, input: { f: "acquire" }, output, outcome: "ok" };

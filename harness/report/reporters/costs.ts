@@ -5,7 +5,7 @@ import type { Quantiles } from "../../run/metrics/histogram.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import { count, percent } from "../words/text.ts";
 
-/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per answer, 2% lost, 1% cut" */
+/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per response, 2% lost, 1% cut" */
 export function campaignCosts({ metrics, operations }: Campaign): string {
   const { sent, lost, cut } = metrics.messages;
   const responseCount = operations.ok + operations.fail;

@@ -40,7 +40,7 @@ function describeMutation({ operator, name, places, through }: Outcome): readonl
   }
 }
 
-/** The method of ctx that gives each kind of answer. */
+/** The method of ctx that gives each kind of response. */
 const responseMethods: Readonly<Record<string, string>> = { ok: "reply", fail: "fail", redirect: "redirect", info: "giveUp" };
 
 /** Shortens a source location by the folder that it shares with `other`. */

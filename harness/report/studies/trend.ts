@@ -16,7 +16,7 @@ const point = z.looseObject({
   runs: z.number(),
   digest: z.string(),
   goals: z.number(),
-  /** By name: shares in percent, lengths in virtual microseconds, messages for each answer. */
+  /** By name: shares in percent, lengths in virtual microseconds, messages for each response. */
   figures: z.record(z.string(), z.number()),
 });
 

@@ -26,7 +26,7 @@ export function messageName({ channel, message }: Carried): string {
 }
 
 /**
- * The fields of a protocol's message other than `type`. Empty for requests and answers, which the clients' columns
+ * The fields of a protocol's message other than `type`. Empty for requests and responses, which the clients' columns
  * show.
  */
 export function messageDetail({ channel, message, tcp }: Carried): string {

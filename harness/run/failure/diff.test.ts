@@ -37,7 +37,7 @@ describe("the difference between two runs", () => {
     expect(good.trace.slice(0, found.same).map(({ kind, atUs }) => [kind, atUs])).toEqual(
       bad.trace.slice(0, found.same).map(({ kind, atUs }) => [kind, atUs]),
     );
-    // The mutant answers where the correct protocol asks the others first, or could not answer.
+    // The mutant responds where the correct protocol asks the others first, or could not response.
     expect(found.right).toMatchObject({ kind: "send", channel: "answer" });
     expect(found.left).not.toMatchObject({ kind: "send", channel: "answer" });
     expect(found.causes.right[0]!.n).toBe(found.right!.cause);

@@ -13,7 +13,7 @@ export interface Difference {
   readonly right?: TraceRecord;
   /** What led to each, nearest first. */
   readonly causes: { readonly left: readonly TraceRecord[]; readonly right: readonly TraceRecord[] };
-  /** Later events that occur in only one run, ignoring their times: facts, answers to clients, crashes, violations. */
+  /** Later events that occur in only one run, ignoring their times: facts, responses to clients, crashes, violations. */
   readonly follows: { readonly left: readonly TraceRecord[]; readonly right: readonly TraceRecord[] };
 }
 

@@ -11,7 +11,7 @@ import { describeDivergence } from "./forensics.ts";
 
 let runs = 5;
 
-/** Answers a read with a number that it gets from somewhere. */
+/** Responds to a read with a number that it gets from somewhere. */
 function responder(number: (ctx: Context) => number): Protocol {
   const create = (ctx: Context): Node => {
     let last = 0;

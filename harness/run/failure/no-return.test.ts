@@ -81,7 +81,7 @@ describe("the point of no return", () => {
     const run = runTraced(prepared, seedOf(prepared), { sites: false });
     const { jump } = noReturn(prepared, run, small)!;
     const { node, kind, atUs } = run.trace[jump!.n - 1]!;
-    // The election time-outs decide it, and a node draws its own when it starts.
+    // The election time-outs decide it, and a node generates its own when it starts.
     expect([node, kind, atUs]).toEqual(["n3", "start", 0]);
   });
 

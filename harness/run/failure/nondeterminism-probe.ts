@@ -5,7 +5,7 @@
 
 import { createRequire, syncBuiltinESMExports } from "node:module";
 
-/** What answers otherwise at another time or on another machine. The traps of a run refuse the rest (Date, Math.random, timers ...). */
+/** What responds differently at another time or on another machine. The traps of a run refuse the rest (Date, Math.random, timers ...). */
 const functions: Readonly<Record<string, readonly string[]>> = {
   "node:crypto": ["randomBytes", "randomUUID", "randomInt", "randomFillSync", "generateKeyPairSync", "generateKeySync"],
   "node:os": [

@@ -17,7 +17,7 @@ const maxCauses = 2;
  */
 export function signature({ servers, clients }: Pick<Scenario, "servers" | "clients">, run: TracedRun): string {
   const violation = run.violation!;
-  // The mistake is in the rule, whichever fault shows it.
+  // The error is in the rule, whichever fault shows it.
   if (violation.check === alertsCheck && violation.family === "checker") return violationShape(violation);
   const roles = new Map([...servers.map(({ id, role }) => [id, role] as const), ...clients.map((id) => [id, "client"] as const)]);
   const crash = run.trace.some(({ kind }) => kind === "crash") ? "after a crash" : "without a crash";

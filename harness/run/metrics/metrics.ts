@@ -12,7 +12,7 @@ export interface RunMetrics {
   readonly requests: { readonly sent: number; readonly again: number; readonly redirected: number };
   /** From invocation to ok, probes among them. */
   readonly latency: Quantiles;
-  /** The longest time in which operations were open and none was answered. */
+  /** The longest time in which operations were open and none got a response. */
   readonly unavailable: number;
   /** How often each fact was stated. */
   readonly facts: Readonly<Record<string, number>>;
@@ -31,7 +31,7 @@ export interface CampaignMetrics {
   readonly messages: MessageFates;
   readonly latency: Quantiles;
   readonly failover: Quantiles;
-  /** One value a run: the longest time in which operations were open and none was answered. */
+  /** One value a run: the longest time in which operations were open and none got a response. */
   readonly unavailable: Quantiles;
   /** Only for programs that speak Maelstrom's protocol: see `Traffic`. */
   readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: Quantiles };

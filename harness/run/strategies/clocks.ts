@@ -30,7 +30,7 @@ export function addClockJumps(site: Site, plan: Plan, chance: Chance): Plan {
   return withFaults(plan, [...plan.faults, ...jumps]);
 }
 
-/** Moves the drift of clocks to the ends of its range. A uniform draw hardly ever has two clocks at opposite bounds, where leases are tightest. */
+/** Moves the drift of clocks to the ends of its range. A uniform random number hardly ever has two clocks at opposite bounds, where leases are tightest. */
 export function driftAtBounds(site: Site, plan: Plan): Plan {
   const items = new Set(site.scenario.faults.map(({ id }) => id));
   const drifts = ({ id, fault }: Plan["faults"][number]): boolean =>

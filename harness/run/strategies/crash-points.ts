@@ -103,7 +103,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
   return order;
 }
 
-/** The maximum number of dry runs per trial. The drawn faults do not always provoke a rival. */
+/** The maximum number of dry runs per trial. The generated faults do not always provoke a rival. */
 const attempts = 2;
 
 function addRivalry(site: Site, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {

@@ -16,7 +16,7 @@ import { runOnce, runTraced } from "../simulate.ts";
 type Server = (ctx: Context) => Partial<Node<{ at: number }>>;
 type World = ReturnType<typeof world>;
 
-/** A server that answers every request, unless `more` says otherwise. It states the fact "bug" when it goes wrong. */
+/** A server that responds to every request, unless `more` says otherwise. It states the fact "bug" when it goes wrong. */
 function world(more: Server, text: string) {
   const protocol: Protocol = {
     name: "toy",

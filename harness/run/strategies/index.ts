@@ -31,7 +31,7 @@ const transforms = {
   "crash-points": crashPoints,
 } satisfies Readonly<Record<Exclude<StrategyName, "coverage" | "exhaustive">, Strategy>>;
 
-/** `planOfSeed` is the plan that the scenario itself draws for a seed. */
+/** `planOfSeed` is the plan that the scenario itself generates for a seed. */
 export function planner(name: StrategyName, site: Site, planOfSeed: (seed: number) => Plan): Planner {
   if (name === "exhaustive") {
     const { plan, covered } = exhaustive(site, () => planOfSeed(exhaustiveRoot));

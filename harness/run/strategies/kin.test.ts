@@ -105,7 +105,7 @@ describe("a new fault", () => {
   it("comes more often than drawn, at other targets, and at named moments as well as at times, like a partition", () => {
     for (const fault of [deaf, faults.find(({ word }) => word === "partition")!]) {
       const { atMoments, targets, all } = begins(fault);
-      // Half as often is what the item alone would draw.
+      // Half as often is what the item alone would generate.
       expect(all).toBeGreaterThan(plans * 4);
       expect(targets).toBe(3);
       expect(atMoments).toBeGreaterThan(all / 10);

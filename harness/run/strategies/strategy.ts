@@ -36,7 +36,7 @@ export interface Site {
   dry(seed: number, plan: Plan, observer: Observer): void;
 }
 
-/** Transforms the plan that the scenario draws for this seed. */
+/** Transforms the plan that the scenario generates for this seed. */
 export type Transform = (plan: Plan, chance: Chance, seed: number) => Plan;
 
 /** Called once per scenario. */

@@ -12,20 +12,20 @@ import type { Site, Strategy } from "./strategy.ts";
 export const swarm: Strategy = (site) => (plan, chance) => fewerClients(site, crowds(site, plan, chance, briefly), chance);
 
 /**
- * The fault density of a run: the percentages of items that are left out and that stay as drawn. The others are made
+ * The fault density of a run: the percentages of items that are left out and that stay as generated. The others are made
  * frequent.
  */
 export interface Crowd {
   readonly leftOut: number;
   readonly asGenerated: number;
-  /** Whether to use the shortest of three drawn durations. */
+  /** Whether to use the shortest of three generated durations. */
   readonly short: boolean;
 }
 
 /** Frequent, short faults. More of them begin and end, and almost as much time remains for work. */
 export const briefly: Crowd = { leftOut: 5, asGenerated: 5, short: true };
 
-/** Decides for each item whether to drop it, keep it as drawn, or repeat it with near-minimal gaps. */
+/** Decides for each item whether to drop it, keep it as generated, or repeat it with near-minimal gaps. */
 export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asGenerated, short }: Crowd): Plan {
   const { groups, rest } = groupFaults(site, plan);
   const faults = groups.flatMap((group) => {

@@ -6,7 +6,7 @@ import type { NodeId } from "../../protocol.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { PlannedOperation, Workload } from "../../workloads/workload.ts";
 
-/** A fault with everything drawn except its time. */
+/** A fault with everything generated except its time. */
 export interface DrawnFault {
   /** The fault word. */
   readonly fault: string;
@@ -15,7 +15,7 @@ export interface DrawnFault {
 
 /**
  * The operations of one run of a workload. `settings` is what a scenario writes under the workload's name
- * (`{ operations: 20, within: "5s" }`). There are exactly as many operations as the settings state, and values are drawn without bias.
+ * (`{ operations: 20, within: "5s" }`). There are exactly as many operations as the settings state, and values are generated without bias.
  * @throws an Error whose message says what is wrong with the settings
  */
 export function operationsArbitrary(
@@ -32,7 +32,7 @@ export function operationsArbitrary(
 
 /**
  * A fault as a scenario writes it, without its times (`{ crash: "minority" }`, `{ partition: "halves" }`): its target and its
- * parameters are drawn as for a run.
+ * parameters are generated as for a run.
  * @throws an Error whose message says that there is no such fault, or why it does not fit the cluster
  */
 export function faultArbitrary(item: object, cluster: Cluster, faults: readonly Fault[]): fc.Arbitrary<DrawnFault> {

@@ -4,7 +4,7 @@ import { flow } from "../../text/flow.ts";
 import { variants } from "../cases.ts";
 import { readYaml } from "../text/yaml.ts";
 
-/** `text` must have been loaded before, so that its mistakes have been reported. `name` is the case; undefined in a file without cases. */
+/** `text` must have been loaded before, so that its errors have been reported. `name` is the case; undefined in a file without cases. */
 export function writeCase(text: string, name: string | undefined): string {
   const yaml = readYaml(text);
   if (!("data" in yaml)) throw new Error("only a loaded scenario can be expanded");

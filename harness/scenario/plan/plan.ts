@@ -13,7 +13,7 @@ import type { FaultItem, Plan, RangeUs, Scenario } from "../scenario.ts";
 import { randomFrom } from "./random.ts";
 import { withMembers } from "./sizes.ts";
 
-/** Plans as a fast-check arbitrary, always drawn without bias. It shrinks any plan, also one from a file, by removing parts. */
+/** Plans as a fast-check arbitrary, always generated without bias. It shrinks any plan, also one from a file, by removing parts. */
 export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbitrary<Plan> {
   const { explicit } = scenario;
   return new PlanArbitrary(explicit === undefined ? createGenerator(scenario, catalogue) : () => explicit.plan);
@@ -34,7 +34,7 @@ export function planGenerator(
   return (next, index) => generate(randomFrom(next), index);
 }
 
-/** Generates a single plan. To draw many for one scenario, keep a `planGenerator`. */
+/** Generates a single plan. To generate many for one scenario, keep a `planGenerator`. */
 export function generatePlan(scenario: Scenario, catalogue: Catalogue, next: () => number): Plan {
   return planGenerator(scenario, catalogue)(next);
 }
@@ -105,7 +105,7 @@ function createGenerator(scenario: Scenario, catalogue: Catalogue, reruns?: Reru
   const { settings } = scenario.workload;
   const withinUs = workload.withinUs(settings);
   const operations = workload.draw(settings, scenario.clients, reruns);
-  // Where the size is still open, the plan must fit whichever is drawn.
+  // Where the size is still open, the plan must fit whichever is generated.
   const cluster = clusterOf(withMembers(scenario, scenario.fewest ?? {}), catalogue);
   const items = scenario.faults.map((item) => prepareFault(item, faultOf(item.fault, catalogue), cluster));
 

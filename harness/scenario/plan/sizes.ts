@@ -18,7 +18,7 @@ export function withMembers<Some extends Pick<Scenario, "servers">>(
   return { ...scenario, servers };
 }
 
-/** The scenario with the sizes that this root seed draws. A scenario without a range is returned as it is. */
+/** The scenario with the sizes that this root seed generates. A scenario without a range is returned as it is. */
 export function sized(scenario: Scenario, rootSeed: number): Scenario {
   if (scenario.fewest === undefined) return scenario;
   const { fewest, ...fixed } = scenario;

@@ -31,7 +31,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
   const result = schema.safeParse(data, { error, reportInput: true, jitless: true });
   if (result.success) return result.data;
 
-  /** Keys that are present with a typing mistake. Reporting them as missing too would count one mistake twice. */
+  /** Keys that are present with a typo. Reporting them as missing too would count one error twice. */
   const slips = new Set<string>();
   const issues = result.error.issues as Issue[];
   /** The key that an unknown one probably stands for: one of nearly the same letters, or the only one that is missing. */
@@ -83,7 +83,7 @@ function isIn(map: readonly PropertyKey[], key: readonly PropertyKey[]): boolean
   return key.length === map.length + 1 && map.every((step, i) => step === key[i]);
 }
 
-/** Of the forms that a value may have, the one that was probably meant: the right kind of value with the fewest mistakes. */
+/** Of the forms that a value may have, the one that was probably meant: the right kind of value with the fewest errors. */
 function closestBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
   const ofKind = branches.filter((issues) => !issues.some((issue) => issue.path.length === 0 && isOtherKind(issue)));
   return ofKind.toSorted((a, b) => a.length - b.length)[0];

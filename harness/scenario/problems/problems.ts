@@ -18,7 +18,7 @@ export interface ScenarioProblem extends Flaw {
   readonly file: string;
 }
 
-/** A scenario file with mistakes. The message has one line for each: "file:line:column: sentence". */
+/** A scenario file with errors. The message has one line for each: "file:line:column: sentence". */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
   readonly problems: readonly ScenarioProblem[];

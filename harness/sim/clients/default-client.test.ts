@@ -7,7 +7,7 @@ import { at, boot, type Handlers, type Message, ms, records, type Setup } from "
 
 const maxWait = 80;
 
-/** A server that answers as scripted; every request that it gets is noted as "n1 c1#1". */
+/** A server that responds as scripted; every request that it gets is noted as "n1 c1#1". */
 type Responder = (ctx: Context, request: Request) => void;
 
 interface Story {

@@ -10,7 +10,7 @@ const maxHops = 6;
 /** How long it waits when no server knows whom to ask, in ms. */
 const waitMs = 40;
 
-/** The orders that it accepts. They make it send a request again: the open one, the last one that was answered, or either. */
+/** The orders that it accepts. They make it send a request again: the open one, the last one that got a response, or either. */
 export const resubmits = { open: "resubmit open", answered: "resubmit answered", any: "resubmit" } as const;
 
 /** The servers that a client knows. */
@@ -28,11 +28,11 @@ export class DefaultClient implements Node<NodeResponse> {
   private readonly servers: readonly NodeId[];
   private readonly spares: readonly NodeId[];
   private request: Request | undefined;
-  /** The server that answered last, or that a redirect named. Kept between operations, unless the policy is "any". */
+  /** The server that responded last, or that a redirect named. Kept between operations, unless the policy is "any". */
   private favourite: NodeId | undefined;
   private asked: NodeId | undefined;
   private hops = 0;
-  /** Servers that have not answered, one entry for each request: through them the operation may still happen. */
+  /** Servers that have not responded, one entry for each request: through them the operation may still happen. */
   private open: NodeId[] = [];
   /** The last request that the fault `resubmit` may send again, and its receiver; not a request that certainly did not happen. */
   private last: { readonly request: Request; readonly to: NodeId } | undefined;
@@ -67,13 +67,13 @@ export class DefaultClient implements Node<NodeResponse> {
     if (request === undefined || response.request !== request.id) return;
     switch (response.kind) {
       case "ok":
-        // A server of another role may have answered, which clients do not ask.
+        // A server of another role may have responded, which clients do not ask.
         if (this.isKnownServer(from)) this.favourite = from;
         this.end(from);
         this.ctx.reply(request, response.result);
         return;
       case "fail":
-        // The server that was asked may have had another one answer.
+        // The server that was asked may have had another one respond.
         if (!this.recordResponse(from)) this.open.pop();
         this.end(this.open[0]);
         if (this.open.length > 0)
@@ -81,7 +81,7 @@ export class DefaultClient implements Node<NodeResponse> {
         else this.ctx.fail(request, response.reason);
         return;
       case "redirect":
-        // A duplicate answer says nothing about the server that was asked since.
+        // A duplicate response says nothing about the server that was asked since.
         if (this.recordResponse(from)) this.followRedirect(from, response.to);
     }
   }
@@ -105,7 +105,7 @@ export class DefaultClient implements Node<NodeResponse> {
   onOrder(order: string): void {
     const { request, last } = this;
     if (request !== undefined && this.asked !== undefined && order !== resubmits.answered) {
-      // The operation may happen through this copy as well, so a failure is certain only when both are answered.
+      // The operation may happen through this copy as well, so a failure is certain only when both get a response.
       this.open.push(this.asked);
       this.ctx.ask(this.asked, request);
     } else if (last !== undefined && order !== resubmits.open) this.ctx.ask(last.to, last.request);
@@ -131,7 +131,7 @@ export class DefaultClient implements Node<NodeResponse> {
     else this.ctx.cancelTimer("try");
   }
 
-  /** Notes that the server has answered; false when it had no open request. */
+  /** Notes that the server has responded; false when it had no open request. */
   private recordResponse(server: NodeId): boolean {
     const at = this.open.indexOf(server);
     if (at < 0) return false;

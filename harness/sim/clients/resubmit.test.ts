@@ -15,7 +15,7 @@ interface Story {
   readonly asked: string[];
 }
 
-/** One server that answers the nth request that comes to it in its own way, after a while. */
+/** One server that responds to the nth request that comes to it in its own way, after a while. */
 function story(responders: readonly ((ctx: Context, request: Request) => void)[], afterMs: number, setup: Setup = {}): Story {
   const asked: string[] = [];
   const cluster: Cluster = boot(

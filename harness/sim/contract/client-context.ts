@@ -2,7 +2,7 @@
 
 import type { ClientContext, NodeId, Request } from "../../protocol.ts";
 
-/** A server's answer to a request. */
+/** A server's response to a request. */
 export type NodeResponse =
   | { readonly request: string; readonly kind: "ok"; readonly result: unknown }
   | { readonly request: string; readonly kind: "fail"; readonly reason: string }

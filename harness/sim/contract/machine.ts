@@ -57,7 +57,7 @@ export interface MachineContext extends Context {
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */
   continues(record: number): void;
   drive(): Drive;
-  /** States the fact that an HTTP request, such as "GET /notes", was answered. `body` is that of the request. */
+  /** States the fact that an HTTP request, such as "GET /notes", got a response. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
   exitedWithError(code: number): void;

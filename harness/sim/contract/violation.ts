@@ -71,7 +71,7 @@ export function recordLateViolation(violation: ContractViolation): void {
   late.push(violation);
 }
 
-/** Returns the breaches since the last call that came after their run was judged, from code that was not awaited. */
+/** Returns the violations since the last call that came after their run was judged, from code that was not awaited. */
 export function lateViolations(): readonly ContractViolation[] {
   return late.splice(0);
 }

@@ -34,7 +34,7 @@ export function hashText(text: string): number {
   return h;
 }
 
-/** A stream of unsigned 32-bit numbers, for the few draws that happen once in a run. `path` says what they are for. */
+/** A stream of unsigned 32-bit numbers, for the few random numbers that happen once in a run. `path` says what they are for. */
 export function stream(...path: readonly (string | number)[]): () => number {
   // JSON distinguishes ("a", "b/c") from ("a/b", "c").
   const next = seedrandom.tychei(bytesToHex(sha256(utf8ToBytes(JSON.stringify(path)))).slice(0, 32));
@@ -43,7 +43,7 @@ export function stream(...path: readonly (string | number)[]): () => number {
 
 /** The roots of a run's random numbers. */
 export interface Roots {
-  /** For the plan of operations and faults, which fast-check draws. */
+  /** For the plan of operations and faults, which fast-check generates. */
   readonly plan: () => number;
   /** For delays and losses of messages. */
   readonly network: number;
@@ -51,7 +51,7 @@ export interface Roots {
   readonly nodes: number;
   /** For what survives on a disk after a crash. */
   readonly disks: number;
-  /** For faults that draw during the run. */
+  /** For faults that need random numbers during the run. */
   readonly faults: number;
 }
 
@@ -64,12 +64,12 @@ export function roots(seed: number): Roots {
   return { plan: root, network, nodes, disks, faults };
 }
 
-/** Uniform in 0..n-1 from one unsigned 32-bit draw, with a bias of at most n / 2^32. */
+/** Uniform in 0..n-1 from one unsigned 32-bit generate, with a bias of at most n / 2^32. */
 export function below(random: number, n: number): number {
   return Math.floor((random * n) / 4294967296);
 }
 
-/** The roots that draws are made from at present. A run may replace them on its way. */
+/** The roots that random numbers are made from at present. A run may replace them on its way. */
 export interface CurrentRoots {
   roots: Roots;
 }

@@ -133,7 +133,7 @@ describe("a message keeps its fate", () => {
 });
 
 describe("ctx.random", () => {
-  /** What n1 draws at each of these moments, as many as asked. */
+  /** What n1 generates at each of these moments, as many as asked. */
   function generate(
     plan: Readonly<Record<number, number>>,
     setup: Setup & { readonly others?: Readonly<Record<string, Handlers>> } = {},

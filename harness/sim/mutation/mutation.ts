@@ -14,7 +14,7 @@ import { typeOf } from "../trace/moments.ts";
  *     no-write      the write, append or truncate is left out
  *     late-write    the write comes after the next messages of the same handler, behind its sync
  *     no-send       the message is not sent; for a broadcast, to no receiver
- *     no-reply      the client is not answered
+ *     no-reply      the client gets no response
  *     no-timer      the timer is not set
  *     no-cancel     the timer is not cancelled
  *     older         after a crash a record has its previous value, and a log lacks its last entry

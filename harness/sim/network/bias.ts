@@ -2,10 +2,10 @@
 
 import type { Toward } from "../model/fault-target.ts";
 
-/** Late draws come from the slowest sixteenth of all, early ones from the fastest half. */
+/** Late random numbers come from the slowest sixteenth of all, early ones from the fastest half. */
 const lateFrom = 15 * 2 ** 28;
 
-/** Moves a draw to that end. `side` is another draw, which decides for "either". */
+/** Moves a random number to that end. `side` is another random number, which decides for "either". */
 export function applyBias(random: number, toward: Toward, side: number): number {
   const late = toward === "late" || (toward === "either" && side < 0x8000_0000);
   return late ? lateFrom + (random >>> 4) : random >>> 1;

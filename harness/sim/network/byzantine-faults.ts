@@ -117,7 +117,7 @@ export class ByzantineFaults {
     this.deps.transmit({ ...one, message, hash }, by.length === 0 ? unchanged : { by, original: one.message });
   }
 
-  /** One draw for all receivers in `group`, so that the same message is changed in the same way for each of them. */
+  /** One random number for all receivers in `group`, so that the same message is changed in the same way for each of them. */
   private randomForEquivocation(
     id: FaultId,
     group: readonly string[],
@@ -151,7 +151,7 @@ export class ByzantineFaults {
   }
 }
 
-/** A share in parts per million as a bound for unsigned 32-bit draws. */
+/** A share in parts per million as a bound for unsigned 32-bit generates. */
 function threshold(ppm: number): number {
   return Math.floor((ppm * 4294967296) / 1_000_000);
 }

@@ -7,7 +7,7 @@ import { falsifyMessage } from "./falsify.ts";
 
 const message = { type: "append", term: 7, entries: [{ value: "x", old: true }, { value: 5n }], lease: null, left: undefined };
 
-/** Every draw's message. */
+/** Every sample's message. */
 const all = (value: unknown, field?: string): unknown[] =>
   Array.from({ length: 200 }, (_, i) => falsifyMessage(value, Math.imul(i, 0x9e3779b1) >>> 0, 1, field)?.message);
 

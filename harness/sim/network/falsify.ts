@@ -14,7 +14,7 @@ export interface Forgery {
 
 /**
  * Returns a copy of a message with one field changed: the one of this name at any depth, or a random one other than `type`, by which
- * handlers distinguish messages. The same draw changes equal messages in the same way. Undefined when there is nothing to change.
+ * handlers distinguish messages. The same random number changes equal messages in the same way. Undefined when there is nothing to change.
  */
 export function falsifyMessage(message: unknown, random: number, bits: number, field?: string): Forgery | undefined {
   const all = leaves(message, []);

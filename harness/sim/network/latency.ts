@@ -41,7 +41,7 @@ function table(value: (i: number) => number): (i: number) => number {
   };
 }
 
-/** One delay in whole microseconds from one unsigned 32-bit draw. */
+/** One delay in whole microseconds from one unsigned 32-bit generate. */
 export function delayUs(latency: Latency, random: number): number {
   switch (latency.kind) {
     case "constant":

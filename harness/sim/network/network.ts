@@ -47,7 +47,7 @@ function hasType(message: unknown, types: readonly string[]): boolean {
   return types.includes(typeof message === "string" ? message : Object(message).type);
 }
 
-/** A share in parts per million as a bound for unsigned 32-bit draws. */
+/** A share in parts per million as a bound for unsigned 32-bit generates. */
 function threshold(ppm: number): number {
   return Math.floor((ppm * 4294967296) / 1_000_000);
 }
@@ -147,7 +147,7 @@ export class Network<M> {
     return this.own.size === 0 ? this.conditions.latency : (this.own.get(link) ?? this.conditions.latency);
   }
 
-  /** A draw for something on a link that is no message, keyed by the link, the millisecond and the purpose. */
+  /** A random number for something on a link that is no message, keyed by the link, the millisecond and the purpose. */
   chance(link: number, nowUs: number, purpose: string): number {
     return finish(mix(mix(this.keys[link]!, Math.floor(nowUs / 1000)), hashText(purpose)));
   }

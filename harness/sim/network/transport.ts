@@ -93,7 +93,7 @@ export class Transport {
     );
   }
 
-  /** Sends a message: draws what the network does to it, and schedules its arrival. */
+  /** Sends a message: decides what the network does to it, and schedules its arrival. */
   transmit(
     from: NodeIdentity,
     to: NodeIdentity,

@@ -6,13 +6,13 @@ import type { EventLoop } from "../core/loop.ts";
 import type { ContextChecks } from "./context-checks.ts";
 import type { SimNode } from "./node.ts";
 
-/** Where the keys of a node's draws come from. */
+/** Where the keys of a node's random numbers come from. */
 export interface RandomSource {
   readonly loop: EventLoop;
   readonly random: CurrentRoots;
 }
 
-/** The key of a draw: the seed, the node, the millisecond, and the number of draws before it in this millisecond. */
+/** The key of a random number: the seed, the node, the millisecond, and the number of random numbers before it in this millisecond. */
 export function randomKey({ random, loop }: RandomSource, node: SimNode): number {
   const ms = Math.floor(loop.nowUs / 1000);
   if (node.drawMs !== ms) {

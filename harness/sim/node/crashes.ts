@@ -12,7 +12,7 @@ import { type DiskFaults, faultOf } from "./disk-faults.ts";
 import type { MutationHooks, OperationHooks } from "./hooks.ts";
 import type { Order, SimNode } from "./node.ts";
 
-/** A process that died of a disk error is started again after a time in this range, drawn for each crash. */
+/** A process that died of a disk error is started again after a time in this range, generated for each crash. */
 const restartAfterUs = { min: 500_000, max: 1_000_000 };
 
 /** Between which effects of which handler a crash fell. */

@@ -90,7 +90,7 @@ describe("an uncaught disk error", () => {
 });
 
 describe("a protocol that catches it", () => {
-  /** Answers "fail" when it cannot write, and asks n2 for what is damaged. */
+  /** Responds "fail" when it cannot write, and asks n2 for what is damaged. */
   const careful: Handlers = {
     onStart: (ctx) => {
       try {

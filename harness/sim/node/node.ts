@@ -29,7 +29,7 @@ export interface Timer {
   armed: boolean;
   /** On the node's stopwatch. */
   dueElapsedUs: number;
-  /** When it is due in true time, and the sequence number drawn when it was set: its place in the queue. */
+  /** When it is due in true time, and the sequence number assigned when it was set: its place in the queue. */
   dueUs: number;
   order: number;
   /** Where its event is in the queue now; -1 without one. */
@@ -91,7 +91,7 @@ export class SimNode implements NodeIdentity {
   readonly jumpedBy = new Map<FaultId, number>();
   readonly frozenBy = new Map<FaultId, Clocks>();
   armed: ArmedCrash[] = [];
-  /** Counts the draws of one millisecond, for the keys of ctx.random. */
+  /** Counts the random numbers of one millisecond, for the keys of ctx.random. */
   drawMs = -1;
   draws = 0;
   crashes = 0;

@@ -32,7 +32,7 @@ function story(arrivals: readonly number[], n1: Handlers = {}, setup: Setup = {}
   return { cluster, handled };
 }
 
-/** When n1's answers ("re: ...") left. */
+/** When n1's responses ("re: ...") left. */
 function responses(cluster: Cluster): string[] {
   return records(cluster, "send", "n1").map(({ message, atUs }) => `${(message as { type: string }).type} at ${atUs / 1000}`);
 }

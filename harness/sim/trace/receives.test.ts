@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Monitor, Receiving } from "../../protocol.ts";
 import { at, boot, ms } from "../testing/world.ts";
 
-/** n1 asks n2 at 10 ms, and n2 sends two answers. */
+/** n1 asks n2 at 10 ms, and n2 sends two responses. */
 function ask(monitor: Monitor) {
   return boot(
     {

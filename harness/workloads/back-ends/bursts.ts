@@ -13,7 +13,7 @@ const spreadUs = 3_000;
 export interface Bursts<Input extends Op> {
   readonly name: string;
   readonly doc: string;
-  /** `number` counts operations, and `burst` bursts, both from 1. `size` is that of a burst. `choice` is drawn from 0 to 59. */
+  /** `number` counts operations, and `burst` bursts, both from 1. `size` is that of a burst. `choice` is sampled from 0 to 59. */
   operation(generated: Readonly<Record<"number" | "burst" | "size" | "choice", number>>): Input;
   /** What shows the whole state at the end. */
   readonly read: Input;

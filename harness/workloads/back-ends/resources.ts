@@ -48,7 +48,7 @@ const model: Model<readonly Resource[], ResourceOp, unknown> = {
     if (output !== undefined && output !== isThere) return undefined;
     return isThere ? all.map((one) => (one.name === name ? { ...one, value: op.f === "delete" ? null : op.value } : one)) : all;
   },
-  // A list that was answered may tell an id for the first time.
+  // A list in a response may tell an id for the first time.
   readOnly: (op, output) => (op.f === "list" ? output === undefined : op.f !== "create" && output === false),
   answer: (all, op) =>
     op.f === "list" ? alive(all) : op.f === "create" ? undefined : alive(all).some(({ name }) => name === op.name),

@@ -70,7 +70,7 @@ export interface Host {
   print(line: string): void;
   /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */
   state(what: string, data?: object): void;
-  /** States that an HTTP request, such as "GET /notes", was answered. */
+  /** States that an HTTP request, such as "GET /notes", got a response. */
   answered(request: string, status: number, body?: object): void;
   /** States what a database did. */
   statement(statement: Statement): void;

@@ -98,7 +98,7 @@ function installRedirects(warns: boolean): () => void {
   dispatch(globalThis.crypto, "randomUUID", member("crypto", "randomUUID"));
   dispatch(process, "hrtime", member("process", "hrtime"));
   for (const [name, create] of zlibStreams) dispatch(zlib, name, () => create);
-  // fetch draws the boundary of a form with it.
+  // fetch generates the boundary of a form with it.
   dispatch(crypto, "randomInt", () => (min: number, max: number) => min + Math.floor(currentProcess()!.random() * (max - min)));
   // node:path asks for it.
   dispatch(process, "cwd", member("process", "cwd"));

@@ -19,7 +19,7 @@ const catchUpUs = 2_000_000;
 const realUs = (): number => Number(process.hrtime.bigint() / 1000n);
 
 export class LiveCluster extends Cluster {
-  /** The longest time by which the supervisor's answer was late, in ms. */
+  /** The longest time by which the supervisor's response was late, in ms. */
   lateMs = 0;
   /** Called for all news, in the order of its arrival and before the nodes get it. */
   onNews: ((news: News) => void) | undefined;
@@ -54,7 +54,7 @@ export class LiveCluster extends Cluster {
     return realUs() - this.zeroUs;
   }
 
-  /** Runs until the gate has answered. Undefined if it could not, or the run has ended. */
+  /** Runs until the gate has responded. Undefined if it could not, or the run has ended. */
   ask(order: GateOrder): unknown {
     this.remote.order({ kind: "gate", order });
     while (this.stop === undefined) {

@@ -7,7 +7,7 @@ import { fingerprint } from "../../check/search/fingerprint.ts";
 import type { Random } from "../../protocol.ts";
 import { type Body, error } from "./messages.ts";
 
-/** Answers one request of the node `from`. */
+/** Handles one request of the node `from`. */
 export type Service = (request: Body, from: string, random: Pick<Random, "integer">) => Body;
 
 /** A key's value, or undefined if it has none. */

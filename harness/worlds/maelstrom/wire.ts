@@ -42,7 +42,7 @@ export class Wire {
   private readonly ctx: MachineContext;
   private readonly shared: Shared;
   private readonly write: (line: string) => void;
-  /** What the process has yet to answer before it gets messages. Undefined while there is no process. */
+  /** What the process has yet to respond to before it gets messages. Undefined while there is no process. */
   private greetings: Body[] | undefined;
   private waiting: (readonly [src: string, body: Body])[] = [];
   /** The requests of clients that have arrived. As in Maelstrom, the network doubles none of them. */
@@ -151,7 +151,7 @@ export class Wire {
 
   private deliver(src: string, body: Body): void {
     if (this.greetings === undefined) return;
-    // A node may ask a service or a peer before it answers init.
+    // A node may ask a service or a peer before it responds to init.
     if (this.isReady || body["in_reply_to"] !== undefined) this.put(src, body);
     else this.waiting.push([src, body]);
   }

@@ -31,7 +31,7 @@ const usualPorts: Readonly<Record<Service, readonly number[]>> = {
 const otherClients =
   /^(?:mysql2?|mariadb|mongodb|tedious|oracledb|cassandra-driver|amqplib|kafkajs|nats|@nats-io\/.*|mqtt|memcached|memjs|ldapjs|@grpc\/.*)$/;
 
-/** The service that can answer a connection: by the driver that opened it, or else by its port. */
+/** The service that can accept a connection: by the driver that opened it, or else by its port. */
 export function serviceOf({ packages, port }: Connection): Service | undefined {
   if (packages.some((name) => otherClients.test(name))) return undefined;
   const services = ["postgres", "redis", "smtp"] as const;

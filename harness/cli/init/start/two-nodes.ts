@@ -56,7 +56,7 @@ function alternating(plan: Plan): Plan {
   return { ...plan, operations, faults: [] };
 }
 
-/** Without strings and times, because each node draws its own ids and tokens. */
+/** Without strings and times, because each node generates its own ids and tokens. */
 function responsesOf({ history }: TracedRun): string {
   const responses = history.map(({ input, output }) => [input.f.length, Object(output).status, Object(output).body]);
   return JSON.stringify(responses, (_key, value: unknown) => (typeof value === "string" || Number(value) > 1e9 ? "" : value));

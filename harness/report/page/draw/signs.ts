@@ -23,7 +23,7 @@ const longestLabel = 70;
 const shortestCut = 10;
 
 /**
- * An operation as a bar: filled if it was answered, hollow if it failed, open to the right if its outcome is unknown. A disputed one is red,
+ * An operation as a bar: filled if it got a response, hollow if it failed, open to the right if its outcome is unknown. A disputed one is red,
  * and is labelled however short its bar is.
  */
 export function drawOperation({ pen, colours }: Pen, operation: MarkedOperation, bar: Bar, labels: Labels): void {

@@ -77,7 +77,7 @@ export function outageThresholdUs(operations: readonly PageOperation[], endUs: n
   return Math.max(minOutage.us, minOutage.factor * medianUs, endUs / 50);
 }
 
-/** Stretches in which operations were open and none was answered, longer than `minUs`. */
+/** Stretches in which operations were open and none got a response, longer than `minUs`. */
 export function findOutages(
   operations: readonly PageOperation[],
   endUs: number,

@@ -9,7 +9,7 @@ import { prepare } from "../../prepare.ts";
 import { shrink, sizes } from "./shrink.ts";
 import { firstFailure } from "./testing/shrunk.ts";
 
-/** Shrinks the first failure of three servers that crash once. `responds`: whether a server answers a request. */
+/** Shrinks the first failure of three servers that crash once. `responds`: whether a server responds to a request. */
 function shrunk(responds: (ctx: Context, hasRestarted: boolean) => boolean): ReturnType<typeof shrink> {
   const create = (ctx: Context): Node => ({
     onStart() {

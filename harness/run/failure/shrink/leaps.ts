@@ -18,7 +18,7 @@ export function leap(search: Search, isWorth: () => boolean, patience: number): 
   const chance = new Chance("leaps", search.runs, search.best.networkSeed);
   const scores = leaps.map(() => ({ tries: 2, hits: 1 }));
   for (let rejected = 0; rejected < patience && isWorth() && !search.over; rejected++) {
-    // Those that have worked for this failure are drawn more often.
+    // Those that have worked for this failure are chosen more often.
     const which = chance.pick(scores.flatMap(({ tries, hits }, i) => Array<number>(Math.ceil((40 * hits) / tries)).fill(i)));
     const candidate = leaps[which]!(search, chance);
     scores[which]!.tries++;

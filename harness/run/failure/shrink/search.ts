@@ -37,7 +37,7 @@ const longer = { times: 1.25, events: 1_500 } as const;
 /** How often a candidate is run in a world whose runs do not repeat. */
 const tries = 3;
 
-/** Two violations of the same kind: the same family and the same check. Of alerts, also the same mistake of the same alert. */
+/** Two violations of the same kind: the same family and the same check. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
   if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
   return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);

@@ -66,7 +66,7 @@ export function removeIdleTime(search: Search): void {
   }
 }
 
-/** How many consecutive milliseconds to try for a crash. The writes that it loses are drawn per millisecond. */
+/** How many consecutive milliseconds to try for a crash. The writes that it loses are generated per millisecond. */
 const randoms = 4;
 
 /** Moves each fault to the time of an earlier event, by binary search, if that reduces the number of events. */

@@ -35,7 +35,7 @@ export function observeConnection({ host }: AppProcess, name: string, port?: num
     }));
 }
 
-/** Ends the run if a connection is meant for such a server, and no role of the app answers for it. */
+/** Ends the run if a connection is meant for such a server, and no role of the app serves it. */
 export function checkServer(proc: AppProcess, name: string, port: number | undefined): void {
   const { host } = proc;
   const peer = host.resolve(name, port);

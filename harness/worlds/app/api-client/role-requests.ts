@@ -68,7 +68,7 @@ export function secretsIn(mail: string): { readonly path?: string; readonly toke
   return { ...(path !== undefined && { path }), ...(token !== undefined && { token }), ...(code !== undefined && { code }) };
 }
 
-/** Answers with `{ rows }`, in which each value is a text or null. */
+/** Responds with `{ rows }`, in which each value is a text or null. */
 function askPostgres(proc: ClientProcess, host: string, sql: string): Promise<ApiResponse> {
   return new Promise((resolve, reject) => {
     const socket = builtinOf(proc, "net").connect(5432, host, () =>

@@ -26,7 +26,7 @@ export class RefusedError extends Error {
   readonly code = "ERR_SEEDQUAKE_REFUSED";
 }
 
-/** Also warns of it, as the program may catch the error and answer with a mere status 500. */
+/** Also warns of it, as the program may catch the error and respond with a mere status 500. */
 export function refuse(sentence: string): never {
   notice(sentence);
   throw new RefusedError(sentence);

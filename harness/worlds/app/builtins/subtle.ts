@@ -24,7 +24,7 @@ const methods = [
   "verify",
   "wrapKey",
 ];
-/** Calls in which OpenSSL draws randomness of its own. */
+/** Calls in which OpenSSL generates randomness of its own. */
 const randomized: ReadonlySet<string> = new Set(["sign ECDSA", "sign RSA-PSS", "encrypt RSA-OAEP", "wrapKey RSA-OAEP"]);
 
 const nameOf = (algorithm: unknown): string => String((algorithm as { name?: string } | null)?.name ?? algorithm).toUpperCase();

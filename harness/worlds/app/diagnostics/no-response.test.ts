@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), "seedquake-unanswered-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 let count = 0;
-/** The server gives its first request to `handler`, and answers the others at once. */
+/** The server gives its first request to `handler`, and responds to the others at once. */
 function prepared(handler: string, { path = "/orders", faults = "", check = "responses", signal = "signal" } = {}) {
   const project = join(folder, String(++count));
   writeFiles(project, {

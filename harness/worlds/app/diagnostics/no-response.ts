@@ -132,7 +132,7 @@ function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
   });
 }
 
-/** If requests are still open when a run has settled, it goes on until they are answered or the patience ends. That time is not recorded. */
+/** If requests are still open when a run has settled, it goes on until they get a response or the patience ends. That time is not recorded. */
 export function withHungRequests(cluster: Cluster, recording: Recording): Recording {
   const { history, trace, samples = [], states = [], goals, facts } = recording;
   if (cluster.stop !== undefined || stillOpen(history).length === 0) return recording;

@@ -103,7 +103,7 @@ class Arrival implements Receiver {
     this.begin();
   }
 
-  /** Gives this answer to the first request, in place of sending it. Those that follow a redirect are sent. */
+  /** Gives this response to the first request, in place of sending it. Those that follow a redirect are sent. */
   before(send: Send): Send {
     let count = 0;
     return (outgoing, receive) => (count++ === 0 ? this.handOver(receive) : send(outgoing, receive));

@@ -8,7 +8,7 @@ export interface Whole {
   /** Null where the status allows none. */
   readonly body: Buffer | null;
   readonly signal: AbortSignal | null | undefined;
-  /** Node's own response to the same answer, aborted. With which error it is read depends on the version. */
+  /** Node's own response for the same bytes, aborted. With which error it is read depends on the version. */
   aborted(): Promise<Response>;
 }
 

@@ -183,7 +183,7 @@ export class Connection {
 
   /**
    * The program has closed its socket, or has ended. The kernel delivers what it has taken and then the end, unless unread data is left: that,
-   * and any that still arrives, is answered with a reset.
+   * and any that still arrives, gets a reset.
    */
   close(): void {
     this.end = undefined;
@@ -309,7 +309,7 @@ export class Connection {
     }
   }
 
-  /** Asks a full peer again and again whether it has room, as its word may be lost. A peer that answers is waited for forever. */
+  /** Asks a full peer again and again whether it has room, as its word may be lost. A peer that responds is waited for forever. */
   private probeWindow(): void {
     this.windowProbe ??= this.stack.loop.after(this.windowProbeMs, () => {
       this.windowProbe = undefined;

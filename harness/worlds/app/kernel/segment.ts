@@ -1,7 +1,7 @@
 /** What travels between the TCP stacks of two machines. */
 
 /**
- * A TCP segment. `c` identifies the connection: a number that the client drew, negated from server to client. `n`
+ * A TCP segment. `c` identifies the connection: a number that the client generated, negated from server to client. `n`
  * numbers the data and `end` segments of one direction from 0; that of a reset counts the segments sent before it. `ack` counts those
  * received from the other direction, and `read` the bytes of them that the program has taken.
  * `type` is the name in reports and searches; for data it describes the payload ("POST /notes").

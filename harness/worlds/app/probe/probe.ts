@@ -99,7 +99,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     this.activities.forgetTransactionsOf(proc.host.id);
     proc.hasContexts = true;
     this.background?.started(proc);
-    // One draw in 16 stays as it is, so that a loop which waits for another value ends.
+    // One random number in 16 stays as it is, so that a loop which waits for another value ends.
     proc.bend = (randomValue) => {
       this.randomCalls++;
       const { random } = this.variation;

@@ -49,7 +49,7 @@ export function readHosts(lists: Readonly<Record<string, unknown>>): HostName[] 
   return all.sort((a, b) => rank(b) - rank(a));
 }
 
-/** The role that answers to a name. Without a port, as in a look-up, any entry of that name counts. */
+/** The role with this host name. Without a port, as in a look-up, any entry of that name counts. */
 export function roleOfHost(hosts: readonly HostName[], host: string, port?: number): string | undefined {
   const wanted = isLoopback(host) ? "localhost" : host.toLowerCase().replace(/\.$/, "");
   return hosts.find(
@@ -74,7 +74,7 @@ export function isOfService(port: number): boolean {
   return port in services;
 }
 
-/** The role that would answer at this address, as an app's file has it. */
+/** The role that would respond at this address, as an app's file has it. */
 export function roleFor(host: string, port: number): string {
   if (smtpPorts.includes(port)) return `mail: smtp({ hosts: ["${isLoopback(host) ? `localhost:${port}` : host}"] })`;
   // A name without a dot, as in a Compose file, can be that of the role.

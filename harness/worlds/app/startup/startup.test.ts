@@ -27,7 +27,7 @@ async function run(fields: string, files: Readonly<Record<string, string>>, scen
   return { ...traced, timesOf, answers, text: JSON.stringify(traced) };
 }
 
-/** It answers with the number of requests so far. */
+/** It responds with the number of requests so far. */
 const server = (afterMs: number) => ({
   "server.js": `let n = 0; setTimeout(() => require("http").createServer((_, r) => r.end(String(++n))).listen(3000), ${afterMs});`,
 });

@@ -9,7 +9,7 @@ export interface Invented {
   readonly address: string;
   /** On the stub's wall clock. */
   readonly atMs: number;
-  /** What was answered, and how to correct it. */
+  /** The response, and how to correct it. */
   readonly sentence: string;
 }
 

@@ -21,7 +21,7 @@ export type GateOrder =
   /** While this is on, each statement of a request and each response to one is held until it is released. */
   | { readonly kind: "holding"; readonly isOn: boolean }
   | { readonly kind: "release"; readonly item: number }
-  /** These two get an answer: the result of the query, and a `Quiet`. */
+  /** These two get a response: the result of the query, and a `Quiet`. */
   | { readonly kind: "query"; readonly database: NodeId; readonly query: unknown }
   | { readonly kind: "await-quiet"; readonly maxMs: number };
 

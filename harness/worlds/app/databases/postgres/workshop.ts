@@ -68,7 +68,7 @@ export class Workshop {
     }
   }
 
-  /** Sends SQL or messages over a new connection, and lets time pass until it has answered. */
+  /** Sends SQL or messages over a new connection, and lets time pass until it has responded. */
   ask(messages: readonly Buffer[] | string): WorkshopResponse {
     const said: Buffer[] = [];
     const session = this.database.connect({ node: "", send: (bytes) => said.push(bytes), close() {}, statement() {} });

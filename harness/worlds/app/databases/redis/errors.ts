@@ -1,17 +1,17 @@
 /** The two ways in which a command fails. */
 
-/** Redis answers with this text as an error. */
+/** Redis responds with this text as an error. */
 export class CommandError extends Error {}
 
-/** Real Redis could do this and our server cannot. Any answer would be a lie, so the run ends. The message names the thing. */
+/** Real Redis could do this and our server cannot. Any response would be a lie, so the run ends. The message names the thing. */
 export class NotModelled extends Error {}
 
-/** Answers with an error of the general kind, ERR. */
+/** Responds with an error of the general kind, ERR. */
 export function refuse(text: string): never {
   throw new CommandError(`ERR ${text}`);
 }
 
-/** Answers with an error whose text begins with its own code. */
+/** Responds with an error whose text begins with its own code. */
 export function refuseAs(text: string): never {
   throw new CommandError(text);
 }

@@ -137,7 +137,7 @@ export function startRedis(
   });
   return {
     startUp(ms) {
-      // Redis answers at once if it has nothing to load.
+      // Redis responds at once if it has nothing to load.
       server.isLoading = server.offset > 0;
       proc.after(ms, () => {
         server.isLoading = false;

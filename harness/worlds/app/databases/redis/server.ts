@@ -142,7 +142,7 @@ export class RedisServer implements Shared {
     this.offset++;
   }
 
-  /** Serves the clients that can go on, and sends all answers. Call it too when a replica has acknowledged or a log was applied. */
+  /** Serves the clients that can go on, and sends all responses. Call it too when a replica has acknowledged or a log was applied. */
   work(): void {
     this.begin();
     for (const [session, { wait }] of this.blocked) if (wait.keys.length === 0) this.retry(session, "");

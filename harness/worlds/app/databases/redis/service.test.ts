@@ -12,7 +12,7 @@ import { prepareFile, writeFiles } from "../../testing/project.ts";
 const folder = mkdtempSync(join(tmpdir(), "redis-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Sends commands on a new connection, and gives the first line of the answers. It gives nothing unless all come within 300 ms. */
+/** Sends commands on a new connection, and gives the first line of the responses. It gives nothing unless all come within 300 ms. */
 const client = `const ask = (...commands) => new Promise((done) => {
   const socket = require("node:net").connect(6379, "cache", () => socket.write(commands.join("\\r\\n") + "\\r\\n"));
   let heard = "";

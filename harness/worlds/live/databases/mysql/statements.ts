@@ -59,7 +59,7 @@ export class MysqlReader {
   private cachesMetadata = false;
   private hasLoggedIn = false;
   private readonly prepared = new Map<number, Prepared>();
-  /** A client may send commands before the earlier ones are answered. */
+  /** A client may send commands before the earlier ones get a response. */
   private readonly responses: Response<Result | undefined>[] = [];
 
   /** Takes a message of the client, and returns the statement that it runs, if any. */

@@ -10,7 +10,7 @@ import { type ServerStore, withStableTables } from "../server-store.ts";
 import { type Commands, replyAt, replyLength, type Value } from "./replies.ts";
 import { redisStore } from "./store.ts";
 
-/** After these, replies no longer answer commands one by one. */
+/** After these, replies no longer match commands one by one. */
 const endsPairing = /^(?:[PS]?SUBSCRIBE|MONITOR|CLIENT REPLY)\b/i;
 /** Commands about the connection or the server, and those that workers block on. */
 const withoutKeys =

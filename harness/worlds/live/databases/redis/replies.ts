@@ -6,7 +6,7 @@ export type Value = string | null | readonly Value[];
 export type Commands = readonly (readonly string[])[];
 
 export interface Reply {
-  /** The character with which it begins: "-" for an error, ">" for a message that answers no command. */
+  /** The character with which it begins: "-" for an error, ">" for a message that responds to no command. */
   readonly type: string;
   readonly value: Value;
   /** The position after it. */

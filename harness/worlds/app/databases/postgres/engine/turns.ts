@@ -15,7 +15,7 @@ export interface Saved extends Snapshot {
   readonly stackPointer: number;
 }
 
-/** What the system answered to one call, or for a wait the shared memory at its end. */
+/** What the system returned for one call, or for a wait the shared memory at its end. */
 interface CallResult {
   readonly name: string;
   readonly result?: unknown;

@@ -64,7 +64,7 @@ export const setCommands: Commands = {
     const [key, text] = args;
     const count = positive(text ?? "1");
     const sampled = sample(call, listed(call.db.open("set", key)), count);
-    // A server that applies the log would draw other members.
+    // A server that applies the log would choose other members.
     if (remove(call, key, sampled) > 0) call.logAs = ["srem", key, ...sampled];
     return text === undefined ? (sampled[0] ?? null) : set(sampled);
   }),
