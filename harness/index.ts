@@ -1,4 +1,4 @@
-/** The package's public face: run scenarios, check histories, write protocols, workloads and faults. */
+/** The public API of the package: run scenarios, check histories, and write protocols, workloads and faults. */
 
 import type { Campaign } from "./campaign/campaign.ts";
 import { runFiles } from "./campaign/files.ts";

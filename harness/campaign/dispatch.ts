@@ -1,6 +1,6 @@
 /**
- * How the campaign loop gets its tasks done. The loop is a generator that yields whatever it waits for, so the same code runs under a
- * synchronous driver (in-process.ts) and an asynchronous one (run-campaign.ts).
+ * The interface through which the campaign loop submits its tasks and gets their results. The loop is a generator that yields
+ * whatever it waits for, so the same code runs under a synchronous driver (in-process.ts) and an asynchronous one (run-campaign.ts).
  */
 
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";

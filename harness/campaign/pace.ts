@@ -1,4 +1,4 @@
-/** How many runs a campaign hands out at once, and how far ahead of its results. Neither changes a result. */
+/** Chooses the batch size of a campaign, and how many runs may be pending at once. Neither changes a result. */
 
 import type { Tally } from "./executors/executor.ts";
 import { largestBatch } from "./tally.ts";

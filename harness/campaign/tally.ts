@@ -1,4 +1,7 @@
-/** Runs that are added up where they are made. Only their totals travel, so one coordinator keeps up with many machines. */
+/**
+ * Aggregates the results of runs in the worker that performs them. Only their totals travel, so one coordinator keeps up with many
+ * machines.
+ */
 
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";

@@ -1,4 +1,7 @@
-/** Runs that the user's code keeps from ending: it loops, runs out of memory, or throws outside a handler. They are violations of the contract. */
+/**
+ * Handles runs that cannot finish because the user's code loops, runs out of memory, or throws outside a handler. They are
+ * violations of the contract.
+ */
 
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun, untracedFailure } from "../run/failure/unfinished.ts";

@@ -1,4 +1,4 @@
-/** The public names of the checker: histories in, verdicts out. */
+/** The public exports of the history checker. */
 
 export type { Anomaly, ConsistencyResult, Dependency } from "./anomaly.ts";
 export type { History, Operation } from "./history.ts";

@@ -1,4 +1,4 @@
-/** The checker of linearizability: a history and a model in, a verdict and its reason out. */
+/** Checks a history for linearizability against a model, and returns a verdict with its reason. */
 
 import { countOf } from "../text/count.ts";
 import type { Form } from "./closed-forms/form.ts";

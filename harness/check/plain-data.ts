@@ -1,4 +1,4 @@
-/** A copy of a value as plain data, as a history holds it: what the caller changes later does not change the history. */
+/** Copies a value as plain data, so that later changes by the caller do not affect the history. */
 
 /**
  * Maps become objects, sets arrays, bytes text, dates ISO 8601, and numbers that JSON cannot write their names, so that two different values stay

@@ -1,4 +1,4 @@
-/** Models that are instances of classes, as plain objects: the checker copies a model to give it another first state. */
+/** Converts a model that is a class instance to a plain object, which the checker can copy with another initial state. */
 
 import type { Model } from "./model.ts";
 

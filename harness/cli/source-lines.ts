@@ -1,4 +1,4 @@
-/** The source around a place that a report names, from the working directory or from seedquake itself. */
+/** Reads the source lines around a location in a report, from the working directory or from seedquake itself. */
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,4 +1,4 @@
-/** What the name and the look of a value say about it. Names only help to fill in requests; no verdict depends on one. */
+/** Classifies a value by its field name and its format. Names only help to fill in requests; no verdict depends on one. */
 
 import pluralize from "pluralize";
 

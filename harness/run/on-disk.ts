@@ -1,4 +1,4 @@
-/** Keeps across commands what is computed from further runs of a scenario: its search, its start-up time and its dry runs. */
+/** Caches on disk what is computed from extra runs of a scenario: its search, its start-up time and its dry runs. */
 
 import type { ResultCache, Turns } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";

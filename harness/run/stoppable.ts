@@ -1,4 +1,4 @@
-/** Ends work of many runs between two of them. */
+/** Cancels a computation of many runs between two of them. */
 
 import { watchingRuns } from "./simulate.ts";
 

@@ -1,4 +1,4 @@
-/** Lets the caller of some work hear of the runs that it makes, however deep inside. */
+/** Callbacks that notify a caller of every run that a computation makes, including nested runs. */
 
 import type { Violation } from "../check/checkers/checker.ts";
 import type { Plan } from "../scenario/scenario.ts";

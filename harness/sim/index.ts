@@ -1,4 +1,4 @@
-/** What other rooms import from the simulator. Types that many files need are imported from model/. */
+/** The simulator's exports for the rest of the harness. Types that many files need are imported from model/. */
 
 export type { ClientOperation } from "./clients/operations.ts";
 export { Cluster } from "./cluster.ts";

@@ -1,4 +1,4 @@
-/** Texts and plain data of users on one line that is safe to print. */
+/** Formats users' strings and data on one line that is safe to print. */
 
 function isControl(code: number): boolean {
   return code < 0x20 || (code >= 0x7f && code < 0xa0) || code === 0x2028 || code === 0x2029;

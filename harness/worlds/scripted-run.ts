@@ -1,4 +1,4 @@
-/** The simulator under the direction of a script, in the place of operations at fixed times. */
+/** Runs the simulator under the control of a script, instead of with operations at fixed times. */
 
 import { type Instruments, inSimulation, type Step, type StepFault } from "../check/checkers/instruments.ts";
 import type { RecordedOperation, Settled } from "../check/checkers/recording.ts";

@@ -1,4 +1,7 @@
-/** When clients suffered, from what they really saw. Times are milliseconds from the start of the run. */
+/**
+ * Computes the periods in which clients were affected, from the responses that they got. Times are milliseconds from the start of
+ * the run.
+ */
 
 import type { FaultPeriod, RecordedOperation } from "../../check/checkers/recording.ts";
 import type { Cause, Suffering } from "./settings.ts";

@@ -1,4 +1,4 @@
-/** What a reported run keeps of its observation. Plain data; times are milliseconds from the start of the run. */
+/** The monitoring data that a run keeps for its report. Plain data; times are milliseconds from the start of the run. */
 
 import type { MonitorEntry, Recording } from "../../check/checkers/recording.ts";
 import { formatLabels, labelOf, projection } from "../promql/labels.ts";

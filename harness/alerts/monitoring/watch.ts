@@ -1,4 +1,4 @@
-/** Plays the log of the monitor through Prometheus and Alertmanager: the series that it stored, and the alerts that came of them. */
+/** Replays the monitor's log through Prometheus and Alertmanager, to get the stored series and the resulting alerts. */
 
 import type { MonitorEntry } from "../../check/checkers/recording.ts";
 import { Alertmanager, type Held } from "../promql/alertmanager.ts";

@@ -1,4 +1,4 @@
-/** A few numbers in memory that a worker shares with the pool, so that the pool sees how far a run has come, even if it never ends. */
+/** Counters in shared memory, by which the pool sees the progress of a worker's run even if it never ends. */
 
 import { lastLines } from "../../sim/model/budgets.ts";
 import type { Position } from "./executor.ts";

@@ -1,4 +1,4 @@
-/** The executor of worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return or eats the memory. */
+/** The executor with worker threads: it assigns jobs in order, and a watchdog stops a worker that hangs or uses too much memory. */
 
 import { getHeapStatistics } from "node:v8";
 import type { Run } from "../../run/run.ts";

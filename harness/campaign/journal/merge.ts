@@ -1,4 +1,4 @@
-/** Journals of several machines put together: whether they belong together, and what they hold of each campaign. Pure. */
+/** Merges the journals of several machines, after checking that they belong to the same suite. Pure. */
 
 import { LoadError } from "../project/load.ts";
 import type { Asked, JournalFile } from "./journal.ts";

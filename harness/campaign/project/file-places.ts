@@ -1,4 +1,4 @@
-/** Lets bundled files know where they lie: import.meta.url, __dirname, and require for what a CommonJS package takes from Node. */
+/** Gives bundled files their original `import.meta.url` and `__dirname`, and a `require` for Node's built-in modules. */
 
 import { readFileSync } from "node:fs";
 import { extname, relative } from "node:path";

@@ -1,4 +1,4 @@
-/** Where a path that a scenario file writes may lead. */
+/** Checks that a path in a scenario file leads to an allowed location. */
 
 import { basename, dirname, resolve } from "node:path";
 

@@ -1,4 +1,4 @@
-/** What a machine would run: its Node, its seedquake, its packages, and the scenarios and code of its checkout. */
+/** Identifies the code on a machine: the versions of Node, seedquake and packages, and the scenarios and sources of its checkout. */
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Connections to the queue's server, which come back by themselves. BullMQ and its client are optional, and loaded only here. */
+/** Connections to the queue's server, which reconnect automatically. BullMQ and its client are optional, and loaded only here. */
 
 import { createRequire } from "node:module";
 import { isIP } from "node:net";

@@ -1,4 +1,4 @@
-/** How soon each strategy finds each mutant: what is measured, and what it adds up to. Pure. */
+/** Measures how many runs each strategy needs to find each mutant, and summarizes the results. Pure. */
 
 import type { Sizes } from "../../run/failure/shrink/shrink.ts";
 import type { StrategyName } from "../../scenario/index.ts";

@@ -1,4 +1,4 @@
-/** Every mutant against the scenario that must find it: the protocol's general harsh one, or one of its own. */
+/** Tests each mutant with the scenario that must find it: the protocol's general harsh scenario, or the mutant's own. */
 
 import type { Mutant, Protocol } from "../../protocol.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";

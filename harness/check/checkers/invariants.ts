@@ -1,4 +1,7 @@
-/** Invariants and the contract. They are watched while a run goes on, and the first that fails stops it. */
+/**
+ * The checkers that report violations of invariants and of the protocol contract. They are watched while a run goes on, and the
+ * first that fails stops it.
+ */
 
 import { type Checker, type Finding, valid } from "./checker.ts";
 import type { Recording } from "./recording.ts";

@@ -1,4 +1,4 @@
-/** What a closed form is: a decision procedure for one type of object, over columns of numbers instead of operations. */
+/** The interface of a closed form: an algorithm that decides linearizability for one data type without a search, on columns of numbers. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

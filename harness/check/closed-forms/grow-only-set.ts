@@ -1,4 +1,4 @@
-/** The closed form of a set that only grows and is read whole: its reads must be a chain, each within the next. */
+/** Checks linearizability without a search for a grow-only set: each read must be a subset of the next. */
 
 import { type Columns, type Finding, invalid, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";

@@ -1,4 +1,4 @@
-/** What queue, stack and priority queue have in common: items that are put in once and taken out at most once. */
+/** Shared by the checks of queues, stacks and priority queues: items that are inserted once and removed at most once. */
 
 import type { Operation } from "../history.ts";
 import { Numbers, rankEvents } from "./columns.ts";

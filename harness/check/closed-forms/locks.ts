@@ -1,4 +1,4 @@
-/** The closed forms of locks: without owners (mutex), and with owners and fencing tokens (lock). */
+/** Checks linearizability without a search for locks: without owners (mutex), and with owners and fencing tokens (lock). */
 
 import { countOf } from "../../text/count.ts";
 import type { Operation } from "../history.ts";

@@ -1,4 +1,4 @@
-/** Compare-and-sets that failed: is there a moment at which the register surely held something else, or surely did not? */
+/** Checks failed compare-and-sets: the register must have held another value at some moment during each. */
 
 import { type Columns, type Finding, invalid, uncovered, VALID } from "./form.ts";
 import { MISS, type Values, withObservers } from "./zones-values.ts";

@@ -1,4 +1,4 @@
-/** Makes a large witness of a closed form small: shorter, then with fewer values. */
+/** Shrinks the evidence that a closed form gives for a violation: first to fewer operations, then to fewer values. */
 
 import { prefix, selectOperations } from "./columns.ts";
 import type { Columns, Form, Invalid } from "./form.ts";

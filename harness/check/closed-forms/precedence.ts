@@ -1,4 +1,4 @@
-/** What comes before what: a graph of operations with real time in it, its orders, and a short circle where it has none. */
+/** A precedence graph of operations that includes real time: finds a topological ordering, or else a short cycle. */
 
 import type { Columns } from "./form.ts";
 

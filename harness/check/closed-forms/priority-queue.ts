@@ -1,4 +1,4 @@
-/** The closed form of a priority queue whose values are all different numbers. */
+/** Checks linearizability without a search for a priority queue of unique numbers. */
 
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, restOf, TAKE, withLost } from "./items.ts";

@@ -1,4 +1,4 @@
-/** An order of a valid queue: first which item goes in before which, then each operation as late as it may be, or as soon as it can. */
+/** Builds a linearization of a valid queue history: orders the items first, and then places each operation. */
 
 import type { Columns } from "./form.ts";
 import { EMPTY, type Items, itemsOf, PUT, TAKE } from "./items.ts";

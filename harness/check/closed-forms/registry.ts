@@ -1,4 +1,4 @@
-/** Which closed form decides histories of which model. */
+/** Maps each model to its closed form, the algorithm that decides linearizability for it without a search. */
 
 import type { Model } from "../model.ts";
 import { fifoQueue, priorityQueue, stack, unorderedQueue } from "../models/containers.ts";

@@ -1,4 +1,4 @@
-/** Peeling a stack from the bottom, over segments of time: what can lie under all others that are left goes first (Lee and Mathur). */
+/** The core of the stack check: repeatedly removes an item that can be at the bottom of the stack (Lee and Mathur). */
 
 import type { Columns } from "./form.ts";
 import type { Items } from "./items.ts";

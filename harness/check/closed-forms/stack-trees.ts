@@ -1,4 +1,4 @@
-/** What the stack's closed form peels by: how many items lie over each segment of time, and which operations wait for one. */
+/** The trees that the stack check uses: how many items cover each segment of time, and which operations wait for a segment. */
 
 import type { Columns } from "./form.ts";
 

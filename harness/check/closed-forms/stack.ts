@@ -1,4 +1,4 @@
-/** The closed form of a stack whose values are all different: peel off, from the bottom, what nothing lies under (Lee and Mathur). */
+/** Checks linearizability without a search for a stack with unique values, by removing items from the bottom up (Lee and Mathur). */
 
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, restOf, TAKE, withLost } from "./items.ts";

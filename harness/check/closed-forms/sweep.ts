@@ -1,4 +1,4 @@
-/** The two tests that most closed forms come down to: zones that must not clash, and points that must not be covered. */
+/** Two tests on time intervals that most closed forms use: zones must not conflict, and points must not be covered. */
 
 /**
  * A cluster of operations that must be linearized in one block. `f` is its first return, `s` its last invocation. When f < s,

@@ -1,4 +1,4 @@
-/** An order of a valid history of a register: zones one after the other, and failed compare-and-sets where they fit. */
+/** Builds a linearization of a valid register history: the zone of each value in turn, and failed compare-and-sets where they fit. */
 
 import type { Columns } from "./form.ts";
 import { Schedule } from "./schedule.ts";

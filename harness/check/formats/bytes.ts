@@ -1,4 +1,4 @@
-/** Bytes as text: UTF-8, or UTF-16 where the bytes show it. Anything else is refused, for it would be read wrongly. */
+/** Decodes the bytes of a history file as UTF-8, or as UTF-16 if that is detected. Anything else is refused, for it would be read wrongly. */
 
 import { FormatError } from "./event.ts";
 

@@ -1,4 +1,4 @@
-/** Which format a text is in, by its beginning. */
+/** Detects the format of a history file from its beginning. */
 
 import { headerOf } from "./csv.ts";
 import { hasJepsenLines } from "./jepsen-text.ts";

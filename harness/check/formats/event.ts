@@ -1,4 +1,4 @@
-/** One event of a recorded history, and the error for a file that is none. */
+/** One event of a recorded history, and the error for a malformed history file. */
 
 /** One event, whatever the format it was written in. */
 export interface HistoryEvent {

@@ -1,4 +1,4 @@
-/** The state that an object begins in, from what a user writes after --initial. */
+/** Parses the value of --initial into the initial state of a model. */
 
 import { nameOf } from "../models/sets.ts";
 import { readForm, toPlain } from "./edn-text.ts";

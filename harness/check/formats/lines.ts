@@ -1,4 +1,4 @@
-/** Cuts a text that comes in pieces into its lines. */
+/** Splits a stream of text chunks into lines. */
 
 import type { EventReader } from "./event.ts";
 

@@ -1,4 +1,4 @@
-/** Pairs each invocation with its completion, and refuses what no set of clients can have done. */
+/** Pairs each invocation with its completion, and rejects sequences of events that clients cannot produce. */
 
 import { FormatError, type HistoryEvent } from "./event.ts";
 import { EventList } from "./event-list.ts";

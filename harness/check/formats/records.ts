@@ -1,4 +1,4 @@
-/** Makes events of records: the objects of a JSON file and the rows of a table, one event or one whole operation each. */
+/** Converts JSON objects and table rows to events; each record is one event or one whole operation. */
 
 import { formatMilliseconds } from "../sentences.ts";
 import {

@@ -1,4 +1,4 @@
-/** What the models have in common: values, keys, and operations in words. */
+/** Helpers that the models share, for values, keys and descriptions of operations. */
 
 import { json } from "../../text/data.ts";
 

@@ -1,4 +1,7 @@
-/** The search for at most a few operations. It builds no tables, because finding a core takes thousands of such searches. */
+/**
+ * A linearizability search for histories of only a few operations. It builds no tables, because finding a core takes thousands of
+ * such searches.
+ */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,4 @@
-/** Equal plain data gets equal text, and different data different text: what the memo may compare states and inputs by. */
+/** Serializes plain data canonically, so that the memo can compare states and inputs as strings. */
 
 /**
  * A text that two values share exactly when they hold the same plain data (fields of an object in any order), or

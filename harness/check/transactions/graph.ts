@@ -1,5 +1,5 @@
 /**
- * The graph of what must come before what, and its strongly connected components. The first nodes are transactions. The others are
+ * The dependency graph of transactions, and its strongly connected components. The first nodes are transactions. The others are
  * junctions, through which one edge reaches many transactions, so that the graph grows only as fast as the history.
  */
 

@@ -1,6 +1,6 @@
 /**
- * What the reads of lists show, as in Elle: a list holds the appends to it in their order. A transaction of unknown outcome needs no
- * special care, because no edge leaves it unless one of its appends was read, and then it has committed.
+ * Infers dependencies between transactions from their reads of lists, which show the order of appends, as in Elle. A transaction of
+ * unknown outcome needs no special care, because no edge leaves it unless one of its appends was read, and then it has committed.
  */
 
 import { show } from "../anomaly.ts";

@@ -1,6 +1,6 @@
 /**
- * What the reads of registers show. A read names its writer, but not what was overwritten, so only a part of the order of versions is
- * known. Every anomaly that follows from it is real; others may stay hidden.
+ * Infers dependencies between transactions from their reads of registers. A read names its writer, but not what was overwritten, so
+ * only a part of the order of versions is known. Every anomaly that follows from it is real; others may stay hidden.
  */
 
 import { show, showKey } from "../anomaly.ts";

@@ -1,4 +1,4 @@
-/** What is appended to a file, or emitted into a stream, must come out once. Values are unique. */
+/** Checks that each value appended to a file or emitted into a stream appears once. Values are unique. */
 
 import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History } from "../history.ts";

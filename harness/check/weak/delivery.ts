@@ -1,4 +1,4 @@
-/** Whether what was put in comes out: Jepsen's total-queue, and the kafka workload of Jepsen and Maelstrom. */
+/** Checks that enqueued messages are delivered: Jepsen's total-queue, and the kafka workload of Jepsen and Maelstrom. */
 
 import { Anomalies, type ConsistencyResult, show, showKey } from "../anomaly.ts";
 import type { History } from "../history.ts";

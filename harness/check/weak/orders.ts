@@ -1,4 +1,4 @@
-/** Linearizability with less regard for real time: none (sequential consistency), or reads that may be old (bounded staleness). */
+/** Checks sequential consistency and bounded staleness, which relax the real-time requirement of linearizability. */
 
 import { Anomalies, type ConsistencyResult } from "../anomaly.ts";
 import type { History } from "../history.ts";

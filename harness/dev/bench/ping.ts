@@ -1,4 +1,4 @@
-/** The smallest protocol there is: two nodes send one message to and fro. What remains is the cost of the world itself. */
+/** A minimal protocol for benchmarks: two nodes send one message back and forth. What remains is the cost of the world itself. */
 
 import type { Context, Node, NodeId } from "../../protocol.ts";
 

@@ -1,4 +1,4 @@
-/** What the queue costs: the same campaign on one thread, with and without redis-server between. */
+/** Benchmarks the overhead of the queue: the same campaign on one thread, with and without redis-server. */
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";

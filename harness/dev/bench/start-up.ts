@@ -1,4 +1,4 @@
-/** How long short commands take as whole processes, beside Node with nothing to do. */
+/** Benchmarks the duration of short commands, compared with an empty Node process. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

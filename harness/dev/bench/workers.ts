@@ -1,4 +1,4 @@
-/** What a second worker gains, beside what a second process gains on the same machine. Started as a program, it measures one campaign. */
+/** Benchmarks the speed-up from a second worker, compared with that from a second process. Started as a program, it measures one campaign. */
 
 import { execFile, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";

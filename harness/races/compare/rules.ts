@@ -1,4 +1,7 @@
-/** How a value that the app generates is compared. A place gets a rule only when its values differ between two executions of one ordering. */
+/**
+ * The rules for comparing values that the app generates, such as ids and timestamps. A place gets a rule only when its values differ
+ * between two executions of one ordering.
+ */
 
 import { withoutVolatile } from "../names.ts";
 import type { Scalar } from "./values.ts";

@@ -1,4 +1,7 @@
-/** Executes courses on one running app. Between two courses it rewinds the app's databases, to the longest set-up that they share. */
+/**
+ * Executes request sequences on one running app. Between two sequences it rewinds the app's databases, to the longest set-up that
+ * they share.
+ */
 
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";

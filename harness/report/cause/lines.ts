@@ -1,4 +1,4 @@
-/** A cause as text: for terminals, story.txt and summaries. */
+/** Formats the cause of a failure as text, for terminals, story.txt and summaries. */
 
 import type { Paint, Style } from "../reporter.ts";
 import { shortSite } from "../words/events.ts";

@@ -1,4 +1,4 @@
-/** What each process of an app was left with when a job, request or node got stuck. Such a failure is an event that did not happen. */
+/** Describes the state of each process of an app when a job, request or node got stuck. Such a failure is an event that did not happen. */
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";

@@ -1,4 +1,4 @@
-/** A page as one HTML file: its data, one script, one style, and nothing from anywhere else. */
+/** Renders a page as one self-contained HTML file, with its data, script and style. */
 
 import type { PageParts } from "../reporter.ts";
 import { json } from "../words/text.ts";

@@ -1,4 +1,4 @@
-/** What led to an event, what it led to, and everything that one client's operation caused. */
+/** Computes the causes and effects of an event, and all events that one client operation caused. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { View } from "./view.ts";

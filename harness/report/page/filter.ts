@@ -1,4 +1,4 @@
-/** What is drawn of a trace: chosen nodes, messages and kinds of things. */
+/** The filter that selects which nodes, messages and kinds of event the diagram shows. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Message, View } from "./view.ts";

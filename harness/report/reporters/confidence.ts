@@ -1,4 +1,7 @@
-/** How much a green suite tested, by protocol: how much ran, how different it was, what happened in it, and which mutants it would catch. */
+/**
+ * Summarizes what a passing suite tested for each protocol: its runs, their variety, its faults and goals, and the mutants it would
+ * catch.
+ */
 
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/index.ts";

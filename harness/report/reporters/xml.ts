@@ -1,4 +1,4 @@
-/** XML, as much as a JUnit file needs. */
+/** A minimal XML writer for JUnit files. */
 
 /** An element; attributes that are undefined are left out. Text and attributes are escaped here and nowhere else. */
 export interface Element {

@@ -1,4 +1,4 @@
-/** Alerts in words: the story of one that went wrong, and the table of how all fared. */
+/** Formats the results of alerts: the explanation of a violation, and the table of scores. */
 
 import type { AlertScore, Scores } from "../../alerts/monitoring/scores.ts";
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";

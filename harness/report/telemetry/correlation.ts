@@ -1,4 +1,4 @@
-/** Holds the correlation ids in an app's HTTP requests against true causality, and gives each operation its trace id. */
+/** Checks the correlation ids in an app's HTTP requests against the actual causality, and gives each operation its trace id. */
 
 import type { TracedRun } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

@@ -1,4 +1,4 @@
-/** What a run offers to the tools of observation: metrics, a dashboard and traces. Other folders import them from here. */
+/** Exports a run for observability tools: metrics, a dashboard and traces. Other folders import them from here. */
 
 import type { RunFile } from "../reporter.ts";
 import { dashboardOf } from "./dashboard.ts";

@@ -1,4 +1,4 @@
-/** Names that the user meets: the folder of a report, and the command that repeats a run. */
+/** Builds the name of a report's folder, and the command that replays a run. */
 
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 

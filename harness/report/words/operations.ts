@@ -1,4 +1,4 @@
-/** Operations in words, for stories and timelines. */
+/** Formats client operations for stories and timelines. */
 
 import type { TracedRun } from "../../run/run.ts";
 import type { Op } from "../../workloads/workload.ts";

@@ -1,4 +1,7 @@
-/** When a seed does not repeat: the first event that differs between two runs of it, what led to it, and what was touched from outside. */
+/**
+ * Diagnoses a nondeterministic seed: the first event that differs between two of its runs, its causes, and the outside state that
+ * was used.
+ */
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import { formatUs } from "../../text/units.ts";

@@ -1,4 +1,4 @@
-/** The run that is nearest to a failing run of an app and passes. What differs between the two is often the cause. */
+/** Finds the passing run that is most similar to a failing run of an app. What differs between the two is often the cause. */
 
 import type { Prepared } from "../prepared.ts";
 import type { NearestRun, TracedRun } from "../run.ts";

@@ -1,4 +1,4 @@
-/** What each part of a counterexample is needed for: one run without it, and what came of that. */
+/** Finds out why each part of a counterexample is needed, by running it once without that part. */
 
 import { type Catalogue, faultOf, inWords, workloadOf } from "../../scenario/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";

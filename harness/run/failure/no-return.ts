@@ -1,6 +1,7 @@
 /**
- * The point of no return. A failing run is repeated up to some moments, and continued from each with other random choices, many times.
- * Where the share of these runs that fail jumps, the failure was decided. The budget is counted in runs and events, never in time.
+ * Finds the point of no return of a failing run. A failing run is repeated up to some moments, and continued from each with other
+ * random choices, many times. Where the share of these runs that fail jumps, the failure was decided. The budget is counted in runs
+ * and events, never in time.
  */
 
 import { finish, mix, type Roots, roots } from "../../sim/index.ts";

@@ -1,4 +1,4 @@
-/** The failure of a run that cannot come to its end: it is made again, and halted before the handler that did not return. */
+/** Builds the failure of a run that hangs, by repeating it and halting before the handler that did not return. */
 
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";

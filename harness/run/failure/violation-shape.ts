@@ -1,4 +1,4 @@
-/** What failures of one bug have in common before any is shrunk: which check failed and how, without names, numbers and values. */
+/** Groups failures before shrinking, by which check failed and how, ignoring names, numbers and values. */
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";

@@ -1,4 +1,4 @@
-/** Whom a protocol's selectors pointed at (its leader, the holder of its lock) over the time of a run. */
+/** Tracks which nodes a protocol's selectors, such as its leader or lock holder, select during a run. */
 
 import type { NodeId, Protocol, Selector } from "../../protocol.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

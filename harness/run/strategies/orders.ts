@@ -1,4 +1,4 @@
-/** Adds orders of an operator, where the protocol states that its servers may get them at any time. */
+/** Adds operator commands to a plan, if the protocol declares that its servers accept them at any time. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { isCrash } from "../../faults/fault.ts";

@@ -1,4 +1,4 @@
-/** What happens in runs of a scenario, by kind: which effects, of which handler, at which nodes, and how often in a run. */
+/** Profiles the runs of a scenario: how often each kind of effect occurs, by handler and node. */
 
 import type { PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";

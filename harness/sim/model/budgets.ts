@@ -1,4 +1,4 @@
-/** The bounds on a run, and what ended one early. */
+/** The resource limits of a run, and the reason why a run stopped early. */
 
 import type { ViolationData } from "../../protocol.ts";
 

@@ -1,4 +1,4 @@
-/** What every room of the simulator may know of a node. */
+/** The identity of a node, which every layer of the simulator may use. */
 
 import type { NodeId } from "../../protocol.ts";
 

@@ -1,4 +1,4 @@
-/** A mutation at work in a run: changes the effects that its call site records, and counts whether that mattered. */
+/** Applies a mutation during a run: changes the effects of its call site, and counts how often that mattered. */
 
 import { Effects, effectKind, type SkippedEffect } from "../contract/effects.ts";
 import { freezeAndHash } from "../contract/plain.ts";

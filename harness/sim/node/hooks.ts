@@ -1,4 +1,4 @@
-/** What nodes report to the rooms above them: to the clients' operations, and to a mutation that is at work. */
+/** The callbacks through which nodes notify higher layers: the clients' operations, and an active mutation. */
 
 import type { SkippedEffect } from "../contract/effects.ts";
 import type { ScheduledEvent } from "../model/events.ts";

@@ -1,4 +1,4 @@
-/** Timers: due at a time of their node's stopwatch, whatever happens to its rate. */
+/** A node's timers, which follow its monotonic clock even when that drifts. */
 
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";

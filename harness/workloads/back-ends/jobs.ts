@@ -1,4 +1,4 @@
-/** jobs: clients submit jobs, which the app does when it likes, but each exactly once. */
+/** jobs: clients submit jobs, which the app may run at any time, but must run exactly once. */
 
 import { Anomalies, type ConsistencyResult, show } from "../../check/anomaly.ts";
 import { anomalyChecker } from "../../check/checkers/consistency.ts";

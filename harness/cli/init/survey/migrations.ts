@@ -1,4 +1,4 @@
-/** Finds out how a project's tables come to be, and writes the program for it where the project uses a tool's command line. */
+/** Finds out how a project creates its tables, and writes a set-up program if it uses a tool's command line for that. */
 
 import { posix } from "node:path";
 import { type Codebase, fileAt } from "./codebase.ts";

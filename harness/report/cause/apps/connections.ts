@@ -1,4 +1,4 @@
-/** What became of an app's connections, where that explains a run: a request that crossed a close, and a message that was sent again. */
+/** Finds the connection events that explain an app's run: a request sent while its connection closed, and a retransmission. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type RecordOf, receiptText } from "../../words/events.ts";

@@ -1,4 +1,4 @@
-/** Finds for which operation of a client each record of an app's run happened. */
+/** Attributes each trace record of an app's run to the client operation that caused it. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 

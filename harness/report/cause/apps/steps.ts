@@ -1,6 +1,4 @@
-/**
- * Words the steps of an app's cause: its faults, and the operations and acts that choose-events.ts selects.
- */
+/** Formats the steps that explain an app's failure: its faults, and the events that choose-events.ts selects. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";

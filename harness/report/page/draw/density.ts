@@ -1,4 +1,4 @@
-/** How much happened at each node, where there is too much to draw each event: bars along the lanes, with the share that was lost. */
+/** Draws event counts as bars along each node's lane, with the share that was lost, where there are too many events to draw. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Surface } from "../board.tsx";

@@ -1,4 +1,4 @@
-/** What frames every drawing along the axis of time: a clean sheet, ticks, and a gutter with names on its left. */
+/** Draws the frame of a timeline: its background, the ticks of the time axis, and the names on the left. */
 
 import type { Surface } from "../board.tsx";
 import { type Axis, ticks, timeText, type Window } from "./axis.ts";

@@ -1,4 +1,4 @@
-/** What all drawing needs: a pen with its colours, a straight line, a cross. */
+/** Drawing primitives for the canvas: a pen with its colours, a line and a cross. */
 
 import type { Colours } from "./theme.ts";
 

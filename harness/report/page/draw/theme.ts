@@ -1,4 +1,4 @@
-/** The colours of the page as its style names them, for what is drawn on a canvas. */
+/** Reads the page's colours from its style sheet, for drawing on a canvas. */
 
 export type Theme = "light" | "dark" | "system";
 

@@ -1,4 +1,4 @@
-/** The keys of the page, shown by "?". */
+/** The list of keyboard shortcuts, which "?" opens. */
 
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";

@@ -1,4 +1,7 @@
-/** Native add-ons for which we bring no stand-in. A package may do without its add-on, so the run ends only if the process dies of it. */
+/**
+ * Reports an error for a native add-on that has no replacement in the simulation. A package may do without its add-on, so the run
+ * ends only if the process dies of it.
+ */
 
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";

@@ -1,4 +1,4 @@
-/** The places where packages load native code or a compiler, and what a hosted program has there instead. */
+/** Rewrites the code with which packages load a native add-on or a compiler, so that they load a replacement. */
 
 import { driverRewrites } from "../databases/drivers.ts";
 import { withCheapRounds } from "./bcrypt.ts";

@@ -1,4 +1,4 @@
-/** What a hosted program gets in the place of native code. Each process has its own. */
+/** The modules that replace native code in a hosted program. Each process has its own. */
 
 import type { AppProcess } from "../app-process.ts";
 import { makeLineKeeper } from "../databases/drivers.ts";

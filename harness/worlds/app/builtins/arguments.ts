@@ -1,4 +1,4 @@
-/** Node's errors for wrong arguments, with its codes and its words. */
+/** Creates the errors for invalid arguments, with the same codes and messages as Node. */
 
 import { inspect } from "node:util";
 

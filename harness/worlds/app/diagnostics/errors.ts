@@ -1,4 +1,4 @@
-/** An error of a client, with its causes, in one line. */
+/** Formats a client's error and its causes on one line. */
 
 /** The error, and what caused it, from the outside in. */
 export function causes(error: unknown): unknown[] {

@@ -1,4 +1,4 @@
-/** The calls of `fetch` that need none of its rules but its usual headers. */
+/** Recognizes simple calls of `fetch`, which need only its default headers and can take the fast path. */
 
 import { drain } from "../drain.ts";
 import { fetchInFull } from "./dispatcher.ts";

@@ -1,6 +1,7 @@
 /**
- * How far a process has really come. A handler runs to its end at once, and the simulator applies its effects afterwards, one by one. A pause,
- * a slow sync or a kill may fall between two of them. The kernel must then act as if the later system calls had not been made.
+ * Tracks how far a process had got when it was stopped. A handler runs to its end at once, and the simulator applies its effects
+ * afterwards, one by one. A pause, a slow sync or a kill may fall between two of them. The kernel must then act as if the later
+ * system calls had not been made.
  */
 
 import type { MachineContext } from "../../../sim/contract/machine.ts";

@@ -1,4 +1,4 @@
-/** A cache on the real disk for what compilers make of a file. Any number of processes may share it, and it may be deleted at any time. */
+/** A disk cache for compiler output. Any number of processes may share it, and it may be deleted at any time. */
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";

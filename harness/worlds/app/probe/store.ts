@@ -1,4 +1,4 @@
-/** What a database offers so that its contents can be compared and set back. */
+/** The `Store` interface, through which the contents of a database are read and restored. */
 
 import type { Snapshot, Table } from "../../../check/checkers/instruments.ts";
 

@@ -1,7 +1,7 @@
 /**
- * Stands between an app and its databases. It finds out which request a statement belongs to, holds statements and responses, and reports
- * when a request waits for a lock or has stalled. A wrong attribution may keep a schedule from repeating, but cannot cause a violation:
- * every order of release could also happen without the gate.
+ * A proxy between an app and its databases, which can hold statements. It finds out which request a statement belongs to, holds
+ * statements and responses, and reports when a request waits for a lock or has stalled. A wrong attribution may keep a schedule from
+ * repeating, but cannot cause a violation: every order of release could also happen without the gate.
  */
 
 import type { Duplex } from "node:stream";

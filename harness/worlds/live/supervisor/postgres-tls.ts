@@ -1,4 +1,4 @@
-/** Ends TLS for the clients of PostgreSQL, so that `sslmode=require` works and the proxy still sees every statement. */
+/** Terminates TLS for PostgreSQL clients, so that `sslmode=require` works and the proxy still sees every statement. */
 
 import { generateKeyPairSync, sign } from "node:crypto";
 import type { Socket } from "node:net";

@@ -1,4 +1,4 @@
-/** Keeps on the real disk what takes long to make: data folders, and the memory of a server that has started. */
+/** A disk cache for PostgreSQL's data folders and for the memory of a started server, which are slow to create. */
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Data folders as text. The first of them is what initdb makes. */
+/** Serializes PostgreSQL's data folders as text. The first of them is what initdb makes. */
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";

@@ -1,6 +1,6 @@
 /**
- * A replica is the beginning of the primary's write-ahead log. Only its length is kept: at a fail-over the data folder is set back to the
- * image, the log is cut to that length, and PostgreSQL's own recovery does the rest.
+ * Simulates a PostgreSQL replica as a prefix of the primary's write-ahead log. Only its length is kept: at a fail-over the data
+ * folder is set back to the image, the log is cut to that length, and PostgreSQL's own recovery does the rest.
  */
 
 import type { AppProcess } from "../../app-process.ts";

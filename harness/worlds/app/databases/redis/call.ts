@@ -1,4 +1,4 @@
-/** What a command is, and what it may use while it runs. */
+/** The type of a Redis command, and the context that it runs in. */
 
 import type { Database } from "./database.ts";
 import { type Protocol, type Reply, RequestReader } from "./resp.ts";

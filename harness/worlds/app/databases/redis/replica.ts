@@ -1,4 +1,7 @@
-/** A replica is the beginning of the primary's log. It is kept off the primary's disk, so that faults of that disk do not reach it. */
+/**
+ * Simulates a Redis replica as a prefix of the primary's log. It is kept off the primary's disk, so that faults of that disk do not
+ * reach it.
+ */
 
 import type { AppProcess } from "../../app-process.ts";
 import type { LogEntry } from "./server.ts";

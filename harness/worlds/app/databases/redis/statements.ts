@@ -1,4 +1,4 @@
-/** A command and its reply in short, for stories and for faults that wait for one. */
+/** Summarizes a Redis command and its reply, for reports and for faults that wait for a command. */
 
 import { isUtf8 } from "node:buffer";
 import type { Statement as Stated } from "../../../../sim/model/trace.ts";

@@ -1,4 +1,4 @@
-/** Recognises errors that only the WebAssembly build gives, because a driver's own SQLite has more. They are not the app's fault. */
+/** Recognises errors caused by features that native SQLite has and the WebAssembly build lacks. They are not the app's fault. */
 
 import { blanks } from "./statements.ts";
 

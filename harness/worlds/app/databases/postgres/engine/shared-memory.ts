@@ -1,4 +1,4 @@
-/** Where things are in PostgreSQL's shared memory. The offsets are those of the one build that pglite.ts accepts. */
+/** The layout of PostgreSQL's shared memory. The offsets are those of the one build that pglite.ts accepts. */
 
 import type { Memory, Range } from "./memory.ts";
 

@@ -1,4 +1,4 @@
-/** Reads the arguments that many commands share, with Redis's own complaints. */
+/** Parses the arguments that many commands share, with the same error messages as Redis. */
 
 import type { Call } from "../call.ts";
 import { refuse, syntaxError } from "../errors.ts";
