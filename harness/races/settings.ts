@@ -135,7 +135,7 @@ export function isListed(patterns: readonly string[] | undefined, f: string): bo
   });
 }
 
-/** Whether one of the names is the field at this path, such as "items.price", or the end of that path. */
+/** Whether one of the names is the field at this path, such as "items.price", or the end of that path. "*_history" names any such ending. */
 export function isNamed(names: readonly string[] | undefined, path: string): boolean {
-  return (names ?? []).some((name) => path === name || path.endsWith(`.${name}`));
+  return (names ?? []).some((name) => path === name || path.endsWith(/^\*./.test(name) ? name.slice(1) : `.${name}`));
 }

@@ -11,6 +11,7 @@ import type { Setting, Style } from "../../report/reporter.ts";
 import { inFolder } from "../../report/words/names.ts";
 import { count, visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
+import { groupNotes, warning } from "../../text/notes.ts";
 import type { ReportedFinding } from "./campaign.ts";
 import { coverageSentence, type Summary } from "./summary.ts";
 
@@ -67,8 +68,9 @@ export function consoleText(report: RaceReport, setting: Setting): string {
   };
   const groups = groupByCause(failing, ({ finding }) => finding);
   const [style, verdict] = verdictOf(report, groups.length);
+  const notes = groupNotes(summary.notes);
   const sections = [
-    summary.warnings.flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
+    [...summary.warnings, ...notes.warnings.map(warning)].flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
     [
       ...known.flatMap(({ signature, violation }) =>
         wrap(`listed in ${baseline!.file}: ${signature}: ${violation.check} is violated`),
@@ -80,7 +82,8 @@ export function consoleText(report: RaceReport, setting: Setting): string {
     [
       ...(result.tests.count + result.coverage.operations.length === 0 ? [] : [coverageSentence(result)]),
       ...summary.lists.flatMap(({ title, items }) => [`${title}:`, ...listed(items, "  ")]),
-      ...listed(summary.notes, "note: "),
+      ...listed(notes.notTested, "not tested: "),
+      ...listed(notes.routine, "note: "),
       ...missingLines(setting),
     ],
     [

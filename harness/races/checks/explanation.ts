@@ -79,7 +79,7 @@ function rowLines({ execution }: Pick<Observed, "execution">, difference: Differ
     ];
   const item = difference.kind === "value" && isRecord(difference.item) ? difference.item : {};
   const key = execution.state?.tables[source]?.key ?? Object.keys(item)[0];
-  const row = key === undefined || key === field ? "" : ` {${key}: ${shown(item[key], 40)}}`;
+  const row = key === undefined || key === field || !(key in item) ? "" : ` {${key}: ${shown(item[key], 40)}}`;
   // It refers to a row that differs, which has a line of its own.
   if (difference.found === difference.expected) return [];
   return [`${source}${row}: ${valueText(difference, "found")}, expected ${valueText(difference, "expected", false)}`];

@@ -105,6 +105,8 @@ describe("the severity of a race", () => {
     expect(race(reset).severity).toBe("wrong-data");
     const logOut = spend({ f: "POST /logout", url: "/logout", headers: { authorization: token } }, [], 401);
     expect(race(logOut).severity).toBe("status-differences");
+    const closeAccount = spend({ f: "DELETE /me", url: "/me" }, [step("DELETE", [], ["users"])], 401);
+    expect(race(closeAccount).severity).toBe("status-differences");
   });
 
   it("fails unless `allow` lists it, and is then a warning with the line that hides it", () => {

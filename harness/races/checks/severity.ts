@@ -112,8 +112,9 @@ function reusesCredential({ execution }: Observed, { id, operation, response }: 
   const isStored = (token: string): boolean =>
     Object.values(execution.state!.tables).some(({ rows }) => rows.some((row) => row.includes(token)));
   const getsToken = tokensIn(response?.body).some((token) => !sent.includes(token) && !isStored(token));
+  if (f.startsWith("DELETE ")) return refusal === 401 && getsToken;
   if (refusal === 401 && (getsToken || new Set(changes.flatMap(({ writes }) => writes)).size > 1)) return true;
-  if (f.startsWith("DELETE ") || !(getsToken || changes.some(({ verb }) => verb === "UPDATE"))) return false;
+  if (!(getsToken || changes.some(({ verb }) => verb === "UPDATE"))) return false;
   // A token that is stored as a hash appears in no statement, and is refused as invalid instead of as not found.
   const wasChecked = (token: string): boolean =>
     [400, 401, 410, 422].includes(refusal) || steps.some(({ text, reads }) => reads.length > 0 && text.includes(token));

@@ -11,7 +11,7 @@ import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, plannedRequestOf, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
 import type { RacePlan } from "../search/candidates.ts";
 import type { Findings } from "../search/findings.ts";
-import { isListed, isNamed } from "../settings.ts";
+import { isListed, isNamed, type Settings } from "../settings.ts";
 import { describeSent, examine, type Judgement, nextIdOf, subjectOf, withoutFinalReads, withSubject } from "./hazard.ts";
 
 /** What makes the client retry: a fault at a step of its request, or the loss of the response. */
@@ -95,7 +95,7 @@ export function* judgeRetry({ settings, can }: AppRunner, plan: RacePlan, execut
     const isOwn = once.activities.get(subject.id)?.steps.some(({ text }) => text === endpoint) === true;
     // A heartbeat is sent more often only because the execution took longer.
     if (!isOwn && can.controlTime && countIn(yield* execute(sequence, { pace: "long-wait" }), endpoint) > expected) continue;
-    return problemOf(plan, execution, { endpoint, found, expected }, settings["side-effects"] === "exactly-once");
+    return problemOf(plan, execution, { endpoint, found, expected }, settings["side-effects"]);
   }
   return undefined;
 }
@@ -104,7 +104,7 @@ function problemOf(
   plan: RacePlan,
   execution: Execution,
   { endpoint, found, expected }: { readonly endpoint: string; readonly found: number; readonly expected: number },
-  isViolation: boolean,
+  sideEffects: Settings["side-effects"],
 ): Judgement {
   const subject = subjectOf(plan);
   const retry = plan.find((one) => callOf(one).retryOf === subject.id);
@@ -120,9 +120,9 @@ function problemOf(
   const remedy =
     "give the call an idempotency key that is the same in every attempt, or recognize the retry by a key from the client";
   return {
-    kind: isViolation ? "wrong-data" : "warning",
+    kind: sideEffects === "exactly-once" ? "wrong-data" : "warning",
     sentence: `repeated side effect: ${cause}, and the ${retry === undefined ? "app" : "client"} retried; ${endpoint} got ${countOf(found, "call")} instead of ${expected}${withKeys}`,
     causes: retry === undefined ? [subject] : [subject, retry],
-    remedy: isViolation ? remedy : "write side-effects: exactly-once to make that a violation",
+    remedy: sideEffects !== undefined ? remedy : "write side-effects: exactly-once to make that a violation",
   };
 }

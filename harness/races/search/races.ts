@@ -29,6 +29,8 @@ export interface OperationPair {
   plans(withThird: boolean): Iterator<RacePlan>;
   /** Whether the plan has values that are not known to be valid, so that a 5xx without an overlap is no finding. */
   isGuessed(plan: RacePlan): boolean;
+  /** Whether the interleaving is tried only after the likely ones of all plans. */
+  isPostponed?(interleaving: Interleaving, activities: readonly Activity[]): boolean;
 }
 
 export interface SearchLimits {
@@ -48,6 +50,7 @@ interface Pair {
   /** What is to be tried once those are used up, and what only after all pairs have come that far. */
   likely: OpenPlan[];
   readonly further: OpenPlan[];
+  readonly postponed: OpenPlan[];
   status: PairCoverage["status"];
   reason: string | undefined;
   interleavings: number;
@@ -100,6 +103,7 @@ export function* searchRaces(
       plans: undefined,
       likely: [],
       further: [],
+      postponed: [],
       status: "not-tried",
       reason: undefined,
       interleavings: 0,
@@ -155,7 +159,9 @@ export function* searchRaces(
       if (activities.length > 2)
         return { plan, checker, interleavings: [...likely.slice(0, 2), ...further].slice(0, interleavingsPerVisit) };
       if (further.length > 0) pair.further.push({ plan, checker, interleavings: further });
-      return { plan, checker, interleavings: likely };
+      const postponed = likely.filter((one) => pair.operations.isPostponed?.(one, activities));
+      if (postponed.length > 0) pair.postponed.push({ plan, checker, interleavings: postponed });
+      return { plan, checker, interleavings: likely.filter((one) => !postponed.includes(one)) };
     }
     return undefined;
   }
@@ -176,6 +182,7 @@ export function* searchRaces(
       if (pair.isClosed) return;
     }
     if (work !== undefined && work.interleavings.length > 0) pair.likely.push(work);
+    if (pair.plans === undefined && pair.likely.length === 0) pair.likely = pair.postponed.splice(0);
   }
 
   /** Visits the pairs round by round. Returns why it stopped early, if it did. */

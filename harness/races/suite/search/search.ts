@@ -6,6 +6,7 @@ import type { PairCoverage } from "../../../check/coverage.ts";
 import { type Call, describeResponse, isSuccess } from "../../call.ts";
 import { logTablesOf } from "../../checks/severity.ts";
 import { GeneratedValues } from "../../compare/generated-values.ts";
+import { searchLockOrder } from "../../hazards/lock-order.ts";
 import { hasEffect } from "../../requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../../runner/runner.ts";
 import { type Execution, preemptionsOf, responseTo } from "../../runner/sequence.ts";
@@ -17,6 +18,8 @@ import { conflictingPoints } from "../../search/schedules.ts";
 import type { Test } from "../protocol.ts";
 import type { SavedRace, SuiteOptions } from "../result.ts";
 import type { CapturedRequest } from "./captured.ts";
+import { checkAlone, oppositeOrderOf } from "./hazards.ts";
+import { KnownRaces } from "./known-races.ts";
 import { partnersOf } from "./partners.ts";
 import { type KnownRequest, referencesOf } from "./references.ts";
 import { type Variation, Variations } from "./variations.ts";
@@ -37,6 +40,8 @@ const maxPartnersPerState = 2;
 /** Executions for one state. */
 const budgetPerState = 60;
 const maxRecentCalls = 20;
+const limits = { budget: budgetPerState, maxMembers: 2, goesDeeper: false };
+const refusedVariation = "a refused request is sent twice";
 
 const isSameTest = (a: Test, b: Test): boolean => a.file === b.file && a.name === b.name;
 
@@ -67,11 +72,14 @@ export class SuiteSearch {
   /** One request for each state that was raced. */
   private readonly known: KnownRequest[] = [];
   private readonly shapes = new Map<string, Set<string>>();
+  private readonly knownRaces = new KnownRaces();
+  /** What the refused requests that were raced have written. A middleware may write the same for every route. */
+  private readonly refusedWrites = new Set<string>();
   private readonly failedRepeats = new Map<string, number>();
   private readonly activities: (readonly [route: string, Activity])[] = [];
   private recent: { readonly call: Call; readonly test: Test }[] = [];
   /** The state that is being searched. `sources`: where each of its plans came from, by their last request. */
-  private current: { readonly request: KnownRequest; readonly sources: Map<unknown, Source> } | undefined;
+  private current: { readonly request: Pick<KnownRequest, "call" | "test">; readonly sources: Map<unknown, Source> } | undefined;
 
   constructor(runner: AppRunner, options: Pick<SuiteOptions, "saved" | "isReplay">, onRace: (race: ConfirmedRace) => void) {
     this.runner = runner;
@@ -82,7 +90,12 @@ export class SuiteSearch {
       get logTables() {
         return self.logTables(1);
       },
-      confirmed: (finding, violation, execution) => onRace({ finding, violation, execution, race: this.raceOf(finding.plan) }),
+      confirmed: (finding, violation, execution) => {
+        const held = finding.plan.find((one) => preemptionsOf(one) !== undefined)!;
+        const activity = execution.activities.get(held.id);
+        if (finding.kind === "wrong-data" && activity !== undefined) this.knownRaces.add(activity, preemptionsOf(held)!);
+        onRace({ finding, violation, execution, race: this.raceOf(finding.plan) });
+      },
     });
   }
 
@@ -111,6 +124,24 @@ export class SuiteSearch {
     return this.savedFor(call.f, test).length > 0 || (isNew && this.mayWant(call.f, test));
   }
 
+  /** Whether a request that the app has refused should be raced, as a failed log-in that is counted should. */
+  wantsRefused({ call, test, activity }: Omit<CapturedRequest, "before">): boolean {
+    if (this.isRefusalSaved(call.f, test)) return true;
+    if (this.options.isReplay || conflictingPoints(activity, activity).length === 0) return false;
+    return !this.refusedWrites.has(refusalKeyOf(activity));
+  }
+
+  /** Races a refused request against a copy. That does not count as a test of its route, since it is not what the route is for. */
+  *raceRefused(request: CapturedRequest): Experiment<undefined> {
+    const call: Call = { ...request.call, expectsRefusal: true };
+    const plan = planOf({ name: refusedVariation, pair: [call, call] });
+    this.refusedWrites.add(refusalKeyOf(request.activity));
+    this.current = { request, sources: new Map([[keyOfPlan(plan), { variation: refusedVariation }]]) };
+    const { pairs } = yield* searchRaces(this.runner, [this.pairOf(call.f, call.f, [plan])], this.findings, limits);
+    if (this.options.isReplay) this.add(pairs[0]!);
+    return undefined;
+  }
+
   /** Races the request in the runner's current state. Returns why that was not possible, if it was not. */
   *race(captured: CapturedRequest): Experiment<string | undefined> {
     const { call, test, before } = captured;
@@ -133,6 +164,7 @@ export class SuiteSearch {
       if (isFirstState || saved.length > 0)
         variations.push(...(yield* new Variations(request, before, alone.state!).all(earlier)));
     }
+    const opposite = oppositeOrderOf(call, activity!);
     const isSaved = (route: string): boolean => saved.some((one) => [one.route, one.partner?.route].includes(route));
     const partners = partnersOf(request, this.known, before);
     const chosen = [
@@ -144,6 +176,10 @@ export class SuiteSearch {
     this.known.push(request);
     const sources = new Map<unknown, Source>();
     this.current = { request, sources };
+    if (opposite !== undefined) {
+      sources.set(keyOfPlan(planOf(opposite)), { variation: opposite.name });
+      yield* searchLockOrder(this.findings, planOf(opposite));
+    }
     const groups = [
       ...(this.options.isReplay && saved.every(({ partner }) => partner !== undefined)
         ? []
@@ -163,14 +199,28 @@ export class SuiteSearch {
           if (one.route === call.f && one.variation === variation && one.partner?.route === partner?.route)
             yield* this.findings.attempt(scheduled(plan, one.schedule), this.findings.newChecker());
       }
-      // A 5xx without an overlap may come from a mock that is used up, so it is no finding here.
-      pairs.push({ first: call.f, second: partner?.route ?? call.f, plans: () => plans.values(), isGuessed: () => true });
+      pairs.push(this.pairOf(call.f, partner?.route ?? call.f, plans));
     }
-    const limits = { budget: budgetPerState, maxMembers: 2, goesDeeper: false };
     const races = yield* searchRaces(this.runner, pairs, this.findings, limits);
     for (const pair of races.pairs) this.add(pair);
     if (races.cutShortBy === "budget") this.cutShort.add(call.f);
+    if (isFirstState && !this.options.isReplay) yield* checkAlone(this.runner, this.findings, request, alone.state!);
     return undefined;
+  }
+
+  private pairOf(first: string, second: string, plans: readonly RacePlan[]): OperationPair {
+    return {
+      first,
+      second,
+      plans: () => plans.values(),
+      // A 5xx without an overlap may come from a mock that is used up, so it is no finding here.
+      isGuessed: () => true,
+      isPostponed: (interleaving, activities) => this.knownRaces.has(interleaving, activities),
+    };
+  }
+
+  private isRefusalSaved(route: string, test: Test): boolean {
+    return this.savedFor(route, test).some(({ variation }) => variation === refusedVariation);
   }
 
   private savedFor(route: string, test: Test): SavedRace[] {
@@ -195,6 +245,10 @@ export class SuiteSearch {
     return { test: request.test, route: request.call.f, ...sources.get(keyOfPlan(plan))!, schedule };
   }
 }
+
+/** Its writes, without their values. */
+const refusalKeyOf = ({ steps }: Activity): string =>
+  steps.flatMap(({ writes, text }) => (writes.length > 0 ? text.replace(/['\d{].*/s, "") : [])).join();
 
 const keyOf = (...routes: [string, string]): string => routes.sort().join("\n");
 

@@ -122,15 +122,15 @@ export class Interceptor {
     const call = callOfRequest(request, route);
     const hasSucceeded = response !== undefined && isSuccess(apiResponseOf(response, call));
     log.called(call.f, request.url);
-    if (!hasSucceeded) return;
+    if (!hasSucceeded) return watched && this.respondToRefusal(message, watched, call);
     if (watched === undefined) return log.notRaced(call.f, "the test sent it together with another request");
     const tookMs = monotonicMs() - watched.beganMs;
     traffic.gate.responded(client, response.status, () => {});
     // A write may follow the response.
     if (watched.before !== undefined) await traffic.settle();
     const activity = traffic.tracker.activities.of(`t${this.requests}`);
-    const otherStores = [...new Set([...message.otherStores, ...this.parts.foreignServersOf(watched.agent.pid)])];
-    const hasChanged = traffic.statements.some(({ statement }) => changesData(statement));
+    const otherStores = this.otherStoresOf(watched, message);
+    const hasChanged = this.hasChangedData();
     if (!hasChanged && otherStores.length === 0) return;
     if (isListed(runner.settings.skip, call.f)) return log.skipped(call.f);
     if (!hasChanged) return log.wroteElsewhere(call.f, otherStores);
@@ -140,6 +140,27 @@ export class Interceptor {
     const obstacle = this.obstacleTo(watched, message, otherStores);
     const reason = obstacle ?? (await this.race({ ...watched, before }, { call, activity, tookMs }));
     if (reason !== undefined) log.notRaced(call.f, reason);
+  }
+
+  private async respondToRefusal(message: MessageOf<"response">, watched: Watched, call: Call): Promise<void> {
+    const { traffic, search, runner } = this.parts;
+    const [{ test, before }, status] = [watched, message.response?.status ?? 500];
+    if (status >= 500 || before === undefined || !this.hasChangedData() || isListed(runner.settings.skip, call.f)) return;
+    const tookMs = monotonicMs() - watched.beganMs;
+    traffic.gate.responded(client, status, () => {});
+    await traffic.settle();
+    const activity = traffic.tracker.activities.of(`t${this.requests}`);
+    if (!search.wantsRefused({ call, test, activity }) || this.parts.isOver()) return;
+    if (this.obstacleTo(watched, message, this.otherStoresOf(watched, message)) === undefined)
+      await this.race({ ...watched, before }, { call, activity, tookMs }, "raceRefused");
+  }
+
+  private hasChangedData(): boolean {
+    return this.parts.traffic.statements.some(({ statement }) => changesData(statement));
+  }
+
+  private otherStoresOf({ agent }: Watched, { otherStores }: MessageOf<"response">): string[] {
+    return [...new Set([...otherStores, ...this.parts.foreignServersOf(agent.pid)])];
   }
 
   /** Why the request must not be repeated. */
@@ -166,6 +187,7 @@ export class Interceptor {
   private async race(
     { agent, id, test, before }: Watched & { readonly before: States },
     { call, activity, tookMs }: { readonly call: Call; readonly activity: Activity; readonly tookMs: number },
+    method: "race" | "raceRefused" = "race",
   ): Promise<string | undefined> {
     const { databases, runner, search, log } = this.parts;
     const paused = [...log.agents].filter(({ forks }) => !forks);
@@ -188,7 +210,7 @@ export class Interceptor {
         return `a database could not be read after it (${databases.readError})`;
       }
       runner.test = { ...(own === undefined ? { agent, id } : { agent: own, id: appServerId }), before, tookMs };
-      return await runner.run(search.race({ call, test, activity, before: snapshotOf(before) }));
+      return await runner.run(search[method]({ call, test, activity, before: snapshotOf(before) }));
     } catch (error) {
       if (error instanceof Error) error.message = `${call.f}: ${error.message}`;
       if (error !== stopped) throw error;

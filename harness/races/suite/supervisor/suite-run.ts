@@ -11,6 +11,7 @@ import { fillPlaceholders, type Ports, readProjectVariables, usualVariables } fr
 import type { Order, Outcome, SupervisorEvent } from "../order.ts";
 import { type AgentSettings, settingsVariable } from "../protocol.ts";
 import { databaseKinds } from "../result.ts";
+import { untestedKinds } from "../search/hazards.ts";
 import { SuiteSearch } from "../search/search.ts";
 import { listenForAgents } from "./agents.ts";
 import { AppServer } from "./app-server.ts";
@@ -49,7 +50,8 @@ export class SuiteRun {
     this.databases = new Databases(supervisor, this.traffic.gate);
     this.traffic.onSchemaChange = () => this.databases.schemaChanged();
     // A test's caches are part of its process, and no wait lets them expire.
-    this.runner = new TestRunner({ ...order.settings, "stale-for": "0s" }, this.traffic, this.databases, () => this.isStopped);
+    const settings = { ...order.settings, "stale-for": "0s", "side-effects": "best-effort" } as const;
+    this.runner = new TestRunner(settings, this.traffic, this.databases, () => this.isStopped);
     this.search = new SuiteSearch(this.runner, order, (race) =>
       this.findings.add(race, this.runner.statements.get(race.execution)),
     );
@@ -193,6 +195,7 @@ export class SuiteRun {
       coverage: { operations: log.operations(pairs, "the search was stopped"), pairs, faultPoints: 0, findings: findings.length },
       uncalled: log.uncalled(),
       notes: [
+        ...(runner.cost > 0 && !this.order.isReplay ? [untestedKinds] : []),
         ...log.notes,
         ...[...runner.omitted].map(([table, why]) => `${table} is not compared: ${why}`),
         ...(search.cutShort.size === 0 ? [] : [`not every schedule was tried for ${[...search.cutShort].join(", ")}`]),

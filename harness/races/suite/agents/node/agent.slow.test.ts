@@ -117,6 +117,26 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     ]);
   });
 
+  it("finds a race behind a known one, a refused request that writes, a deadlock and a repeated call", async () => {
+    const run = await race("node --test test/hazards/hazards.spec.js");
+    expectPassingTests(run, 6);
+    const own = run.findings.filter(({ race, severity }) => race.partner === undefined && severity === "wrong-data");
+    expect(own.map(({ race, violation }) => [race.route, race.variation, violation.sentence])).toEqual([
+      ["POST /first", "copy", expect.stringContaining("users")],
+      ["POST /second", "copy", expect.stringContaining("balance")],
+      ["POST /wrong-password", "a refused request is sent twice", expect.stringContaining("balance")],
+      ["POST /charge", "reverse order", expect.stringContaining("500")],
+    ]);
+    expect(run.notes.filter((note) => note.includes("retried"))).toEqual([expect.stringMatching(/POST \/refund .* 2 calls/)]);
+  });
+
+  it("follows the tests of jest's older runner", async () => {
+    const { tests, output } = await race("node_modules/.bin/jest --testRunner jest-jasmine2 test/runners/a.spec", {
+      variables: { TEST_LOG: join(folder, "log.txt") },
+    });
+    expect(tests, output).toMatchObject({ count: 2, failing: [{ file: "test/runners/a.spec.js", name: "group > fails" }] });
+  });
+
   it("repeats nothing at another store without isolation, with node:test and a server in another process", async () => {
     const run = await race("node --test test/node/server.spec.js");
     // The tests check that the stand-in has got one write only.

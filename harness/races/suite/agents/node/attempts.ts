@@ -6,6 +6,7 @@ import type { AgentRequest, AgentResponse } from "../../protocol.ts";
 import { stopTime } from "./clock.ts";
 import { type AttemptRequest, attemptRequest, blockCalls, currentRequest, openAttemptRequests, runAs } from "./context.ts";
 import { runFakeTimers } from "./fake-timers.ts";
+import { forgetIdempotencyKeys } from "./guards/calls.ts";
 import { loadBuiltin, setImmediate, wrap } from "./hooks.ts";
 import { keepAlive, onClose, onMessage, send } from "./link.ts";
 import { type App, apps, holdRequests, knownRequests, listenForReplies } from "./requests.ts";
@@ -42,7 +43,8 @@ function sendToApp({ handle, connection }: App, id: string, request: AgentReques
     if (!openAttemptRequests.delete(context)) return;
     const { calls, sites } = context;
     const refused = calls.filter(({ isRefused }) => isRefused).map(({ name }) => name);
-    send({ kind: "result", id, ...(response && { response }), calls: calls.map(({ name }) => name), refused, sites });
+    const effects = calls.filter(({ isDuplicate }) => isDuplicate !== true).map(({ name }) => name);
+    send({ kind: "result", id, ...(response && { response }), calls: effects, refused, sites });
   };
   const context: AttemptRequest = {
     isAttempt: true,
@@ -98,6 +100,7 @@ export function serveAttempts(): void {
     catchesErrors = true;
     isRacing = true;
     app = apps.get(id);
+    forgetIdempotencyKeys();
     if (withSites) untilEnd.push(traceSites());
     send({ kind: "done" });
   });

@@ -8,6 +8,8 @@ export interface OutgoingCall {
   /** "host:port" */
   readonly peer: string;
   isRefused: boolean;
+  /** An earlier call had the same idempotency key. */
+  isDuplicate?: boolean;
 }
 
 export interface AttemptRequest {

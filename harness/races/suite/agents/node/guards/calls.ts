@@ -7,6 +7,19 @@ import { type AttemptRequest, areCallsBlocked, attemptRequest, type OutgoingCall
 const mailPorts = /:(?:25|465|587|1025|2525)$/;
 const recorded = new WeakMap<object, OutgoingCall>();
 
+/** The calls of this attempt that had an idempotency key. A provider executes those with the same key once. */
+const keyedCalls = new Set<string>();
+
+export const forgetIdempotencyKeys = (): void => keyedCalls.clear();
+
+/** `headers`: names and values, separated by colons and line breaks or in a flat list. */
+function record(owner: AttemptRequest | undefined, call: OutgoingCall, headers: unknown): void {
+  const key = /idempotency-key(?:: *|\n)(.+)/i.exec([headers].flat(2).join("\n"))?.[1];
+  call.isDuplicate = key !== undefined && keyedCalls.has(`${call.name} ${key}`);
+  owner?.calls.push(call);
+  if (key !== undefined) keyedCalls.add(`${call.name} ${key}`);
+}
+
 function httpCall(method: string, origin: string, path: string): OutgoingCall | undefined {
   if (!URL.canParse(origin)) return undefined;
   const { hostname, port, protocol } = new URL(origin);
@@ -19,7 +32,7 @@ function recordOnce(owner: AttemptRequest | undefined, request: ClientRequest): 
   const call = httpCall(request.method, `${request.protocol}//${request.getHeader("host") ?? request.host}`, request.path);
   if (call === undefined) return undefined;
   recorded.set(request, call);
-  owner?.calls.push(call);
+  record(owner, call, Object.entries(request.getHeaders()));
   return call;
 }
 
@@ -36,9 +49,11 @@ export function watchCalls(): void {
   });
   subscribe("undici:request:create", (message) => {
     if (!areCallsBlocked()) return;
-    const { method, origin, path } = (message as { readonly request: Record<"method" | "origin" | "path", string> }).request;
+    const { method, origin, path, headers } = (
+      message as { readonly request: Record<"method" | "origin" | "path" | "headers", string> }
+    ).request;
     const call = httpCall(method, String(origin), path);
-    if (call !== undefined) attemptRequest()?.calls.push(call);
+    if (call !== undefined) record(attemptRequest(), call, headers);
   });
 }
 
