@@ -212,7 +212,7 @@ it("reads a schema that the app serves, names what never succeeded, and reports 
   expect(says).toMatch(
     /^POST \/users {name: \w+} got 500 {error: duplicate}.*although there was no fault and no other request in progress$/,
   );
-  expect(run.notes).toContain('POST /secrets never succeeded: POST /secrets got 403 {error: "staff only"}');
+  expect(run.notes).toContain('not tested: POST /secrets never succeeded: POST /secrets got 403 {error: "staff only"}');
   expect((await search({ server, settings: "openapi: /docs-json, allow: [server-errors]" }, run.seed)).run.verdict).toBe("valid");
 });
 

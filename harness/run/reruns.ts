@@ -53,12 +53,21 @@ export function rerunsOf(
         ...plan.faults.flatMap(({ id, fault }) => (faults.get(fault)?.ordinary === true ? [] : (firstEffectsUs?.get(id) ?? []))),
       ),
     isDrawn: scenario.explicit === undefined && planted === undefined,
-    calm(script, { seed, trace = false, operations = [] }) {
+    calm(script, { seed, trace = false, measuresCode = false, operations = [] }) {
       const { from: _, fewest: __, ...own } = scenario;
       const calm: Scenario = { ...own, weather: conditions, explicit: { seed, plan: noPlan } };
-      const options = { plan: { ...noPlan, operations }, script, mutation: planted, trace, sites: false, states: false };
+      const options = {
+        plan: { ...noPlan, operations },
+        script,
+        mutation: planted,
+        trace,
+        measuresCode,
+        sites: false,
+        states: false,
+      };
       return record({ ...prepared, scenario: calm, invariants: [] }, seed, options);
     },
+    scanProject: (loadedFiles) => reruns.keep(`scan ${loadedFiles}`, () => prepared.world.scanProject?.(loadedFiles) ?? []),
     again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),
     keep<T>(own: string, compute: () => T): T {
       const results = kept.get(protocol) ?? new Map<string, unknown>();

@@ -1,6 +1,7 @@
 /** Further runs of the system under test, which a checker or a workload can request, and the scripts that direct them. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { CodePlace } from "./code-events.ts";
 import type { Capabilities, Instruments, Preemption } from "./instruments.ts";
 import type { Op, RecordedOperation, Recording, Settled } from "./recording.ts";
 import type { Violation } from "./violation.ts";
@@ -74,8 +75,15 @@ export interface Reruns {
   /** Runs a script on the same cluster without faults, on a network with constant delays. Nodes that `operations` start wait for the script. */
   calm(
     script: Script,
-    options: { readonly seed: number; readonly trace?: boolean; readonly operations?: readonly PlannedOperation[] },
+    options: {
+      readonly seed: number;
+      readonly trace?: boolean;
+      readonly measuresCode?: boolean;
+      readonly operations?: readonly PlannedOperation[];
+    },
   ): Recording;
+  /** The writes and routes in the project's source files other than these, found without running them. */
+  scanProject(loadedFiles: readonly string[]): readonly CodePlace[];
   /** Runs a script with the faults, the network and the seed of the run that is judged. */
   again(script: Script): Recording;
   /** What `compute` returns, kept for this cluster and these settings. It may depend on `key` and on calm runs only. */

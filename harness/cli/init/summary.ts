@@ -5,6 +5,7 @@ import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import type { TracedRun } from "../../run/run.ts";
+import { withoutLevel } from "../../text/notes.ts";
 import type { Server } from "./app-text.ts";
 import { kinds } from "./live/databases.ts";
 import { filesOf } from "./server.ts";
@@ -109,7 +110,7 @@ export function noWrites({ name }: Server): string {
 /** The operations that the workload could not make succeed, apart from those about which `needed` says more. */
 export function untested({ notes = [] }: TracedRun, needed: readonly string[]): string[] {
   const listed = new Set(needed.flatMap((item) => item.split(/: |\n/)[0]!.split(", ")));
-  return notes.filter((note) => {
+  return notes.map(withoutLevel).filter((note) => {
     const f = /^(.+?) never succeeded/.exec(note)?.[1];
     return f !== undefined && !listed.has(f) && (needed.length === 0 || !f.startsWith("GET "));
   });

@@ -10,6 +10,7 @@ import { checkRewinding } from "../checks/rewinding.ts";
 import { logTablesOf, severities, severityOf } from "../checks/severity.ts";
 import { GeneratedValues, listPlaces, placeOf } from "../compare/generated-values.ts";
 import type { Rule } from "../compare/rules.ts";
+import { type Measured, withCodeCoverage } from "../coverage/with-code.ts";
 import { searchHazards } from "../hazards/search.ts";
 import { type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { hasEffect } from "../requests/trials.ts";
@@ -27,7 +28,7 @@ import { TimedSearch } from "./time-limit.ts";
 import { searchTornReads } from "./torn-reads.ts";
 
 /** Plain data. */
-export interface SearchResult {
+export interface SearchResult extends Measured {
   /** The most serious first. */
   readonly findings: readonly Finding[];
   readonly coverage: Coverage;
@@ -69,7 +70,7 @@ export function searchOf(reruns: Reruns): SearchResult {
     if (points.flat().length === 0) return races;
     return timed.part(`faults ${JSON.stringify(points)}`, races.rewinds, (runner) => withFaults(races, runner, reruns, timed));
   };
-  return reruns.share("search", () => timed.resultOf(searchAll));
+  return reruns.share("search", () => withCodeCoverage(timed.resultOf(searchAll), reruns));
 }
 
 function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchResult>): Experiment<SearchResult> {
@@ -99,9 +100,9 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     if (kept !== undefined)
       notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);
     for (const [table, why] of Object.entries(afterStart.stateAfterReads?.omitted ?? {}))
-      notes.push(`${table} is not compared: ${why}`);
+      notes.push(notTested(`${table} is not compared: ${why}`));
     if (afterStart.state?.hasDatabase === false && writes.length === discovery.known.length)
-      notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
+      notes.push(notTested("the app has no database and no read shows its state, so only the statuses of writes are judged"));
   }
   const limits = { budget: budgetOf(settings, writes.length), maxMembers: reruns.clients.length, goesDeeper: true };
   yield* searchHazards({
@@ -152,7 +153,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
       coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
       notes: [
         ...describeAccepted(findings.accepted),
-        ...unreached.map(([f, why]) => `${f} never succeeded: ${why}`),
+        ...unreached.map(([f, why]) => notTested(`${f} never succeeded: ${why}`)),
         ...[...findings.alwaysFailing.values()]
           .filter((names) => names.length > 1)
           .map(
@@ -227,7 +228,9 @@ function notesOf({ warnings, writtenByReads }: Findings): string[] {
     ...(writtenByReads.size === 0
       ? []
       : [
-          `not compared in the databases, because reads write them too, so a lost update there may be missed: ${listPlaces(writtenByReads)}`,
+          notTested(
+            `not compared in the databases, because reads write them too, so a lost update there may be missed: ${listPlaces(writtenByReads)}`,
+          ),
         ]),
   ];
 }

@@ -10,6 +10,7 @@ import type { CreateMonitor } from "../monitored.ts";
 import { simulate } from "../simulated.ts";
 import { appCapabilities, type Setup, type World } from "../world.ts";
 import { watchActs } from "./acts.ts";
+import { recordCoverage } from "./coverage/recorder.ts";
 import { withSenders } from "./databases/senders.ts";
 import { watchRequests, withHungRequests } from "./diagnostics/no-response.ts";
 import { withRequestLines } from "./diagnostics/request-lines.ts";
@@ -74,6 +75,7 @@ export function worldOfApp(hosting?: Hosting): World {
           probe = new Probe(cluster, isEnabled(setup.scenario.workload.settings as Settings, "background"));
           probe.directedStarts = directedStartsOf(plan.operations, setup.scenario.servers);
           afterRun(followRequests());
+          if (options.measuresCode === true) afterRun(recordCoverage());
           const { background } = probe;
           if (background !== undefined) afterRun(followJobs(() => background.enter()));
         }
