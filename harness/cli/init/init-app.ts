@@ -24,6 +24,7 @@ import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
 import { advice, findings, judgeTrial, noWrites, section, untested, warnings } from "./summary.ts";
 import { type Tried, tryScenario, withOneClient } from "./trial.ts";
+import { webhookAdvice } from "./workload-text.ts";
 
 export { findServer, namedServer } from "./server.ts";
 
@@ -129,6 +130,7 @@ export async function initApp(
       ...(job.own === undefined ? findings(server, start) : [`your changes to ${app}, which are kept`]),
       ...(requests?.found ?? []),
       nodes,
+      ownSettings(job)?.["webhooks"] === undefined && webhookAdvice(requests, scenario),
     ]),
     ...section("works", [hasStarted && "the server starts", ...trial.works]),
     ...section("not tested yet", "run" in tried ? untested(tried.run, requests?.needed ?? []) : []),
@@ -333,5 +335,7 @@ async function addTwoNodes(job: Job, config: Config, requests: Learned | undefin
   if (result === "unknown" && deployment === undefined)
     return "two nodes: not tested, because no write succeeded in the comparison";
   write(job, scenario, text);
+  if (result === "start-up")
+    return "two nodes: tested; they behave as one only if they start one after the other, which suggests a race at start-up";
   return `two nodes: tested, because ${deployment === undefined ? "requests that alternate between two behave as on one" : `${deployment} runs several`}`;
 }

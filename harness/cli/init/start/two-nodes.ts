@@ -1,6 +1,8 @@
 /** Decides whether a server is also tested on two nodes. That finds locks which live in the memory of one process. */
 
 import { withExecutor } from "../../../campaign/executors/open.ts";
+import { startsOf } from "../../../races/hazards/start-up.ts";
+import { startedNodeOf } from "../../../races/http.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { Plan, Scenario } from "../../../scenario/scenario.ts";
 import { registry } from "../../command.ts";
@@ -25,9 +27,10 @@ const seeds = [1, 2, 3];
 
 /**
  * `file`: a scenario with the case `races`. Sends the requests of a few runs one at a time, to one node and alternately to
- * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded.
+ * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded. "start-up" if they
+ * differ or fail only when they start together.
  */
-export async function compareNodes(file: string): Promise<"same" | "differs" | "fails" | "unknown"> {
+export async function compareNodes(file: string): Promise<"same" | "differs" | "fails" | "unknown" | "start-up"> {
   const { catalogue, scenario: races } = await loadNamed(file, "races");
   // The trial run has left in the cache what this scenario's requests are.
   const one = withOneClient(races);
@@ -35,16 +38,31 @@ export async function compareNodes(file: string): Promise<"same" | "differs" | "
   const two = { ...one, servers: [...[1, 2].map((nth) => ({ ...server!, id: `${server!.role}${nth}` })), ...others] };
   return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
     let hasSucceeded = false;
+    let hasStartUpRace = false;
     for (const seed of seeds) {
       const plan = alternating(await executor.submit({ kind: "plan", scenario: one, seed }));
-      const run = (scenario: Scenario) =>
-        executor.submit({ kind: "trace", scenario: { ...scenario, check: [], explicit: { seed, plan } }, seed });
+      const run = (scenario: Scenario, first: Plan["operations"] = []) =>
+        executor.submit({
+          kind: "trace",
+          scenario: { ...scenario, check: [], explicit: { seed, plan: { ...plan, operations: [...first, ...plan.operations] } } },
+          seed,
+        });
       const [onOne, onTwo] = [await run(one), await run(two)];
-      if (onTwo.history.length === 0 && onOne.history.length > 0) return "fails";
-      if (responsesOf(onOne) !== responsesOf(onTwo)) return "differs";
+      if (responsesOf(onOne) !== responsesOf(onTwo)) {
+        const inTurn = await run(
+          two,
+          startsOf(
+            server!.role,
+            two.servers.slice(0, 2).map(({ id }) => id),
+            one.clients,
+          ),
+        );
+        if (responsesOf(onOne) !== responsesOf(inTurn)) return onTwo.history.length === 0 ? "fails" : "differs";
+        hasStartUpRace = true;
+      }
       hasSucceeded ||= onOne.history.some(({ input, output }) => !input.f.startsWith("GET ") && Object(output).status < 300);
     }
-    return hasSucceeded ? "same" : "unknown";
+    return hasStartUpRace ? "start-up" : hasSucceeded ? "same" : "unknown";
   });
 }
 
@@ -58,6 +76,8 @@ function alternating(plan: Plan): Plan {
 
 /** Without strings and times, because each node generates its own ids and tokens. */
 function responsesOf({ history }: TracedRun): string {
-  const responses = history.map(({ input, output }) => [input.f.length, Object(output).status, Object(output).body]);
+  const responses = history
+    .filter(({ input }) => startedNodeOf(input) === undefined)
+    .map(({ input, output }) => [input.f.length, Object(output).status, Object(output).body]);
   return JSON.stringify(responses, (_key, value: unknown) => (typeof value === "string" || Number(value) > 1e9 ? "" : value));
 }
