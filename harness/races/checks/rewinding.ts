@@ -29,8 +29,9 @@ export function* checkRewinding(
   const first = afterStart ?? (yield* execute(sequence, { bootSeed: 1 }));
   if (first.state?.hasDatabase === false) runner.rewinds = false;
   if (!runner.rewinds || first.stop !== undefined) return undefined;
-  const repeats = [yield* execute(sequence, { repeatsSetUp: true })];
-  if (logInLength > 0) repeats.push(yield* execute(sequence, { repeatsSetUp: true, keeps: logInLength }));
+  const options = { repeatsSetUp: true, maxCheckpoints: logInLength + 1 } as const;
+  const repeats = [yield* execute(sequence, options)];
+  if (logInLength > 0) repeats.push(yield* execute(sequence, { ...options, keeps: logInLength }));
   const suspects = repeats.flatMap((again) => rawDifferences(first, again, true)).filter(maySignifyState);
   if (suspects.length === 0) return undefined;
   const random = new Set(rawDifferences(first, yield* execute(sequence, { bootSeed: 2 }), true).map(placeOf));

@@ -41,6 +41,8 @@ export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly repeatsSetUp?: true;
   /** With `repeatsSetUp`: this many requests at the beginning are not. */
   readonly keeps?: number;
+  /** The state is saved only after this many requests at the beginning, because no other sequence shares more. */
+  readonly maxCheckpoints?: number;
   /** It ends with the first request that fails, and neither settles nor reads the databases. */
   readonly isTrial?: true;
   /** After the requests, time passes, so that slow timers and delayed jobs run. */

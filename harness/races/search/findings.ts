@@ -30,6 +30,8 @@ export interface FindingsContext {
   readonly logTables: readonly string[];
   /** Called as soon as a finding that the user should see at once is confirmed. */
   announce?(violation: Violation, plan: RacePlan): void;
+  /** False drops a failed attempt, which then counts as void. */
+  isWorthConfirming?(found: Pick<Finding, "kind">, plan: RacePlan): Experiment<boolean>;
   /** Called for each finding of an overlap, with the execution that confirmed it. */
   confirmed?(finding: Finding, violation: Violation, execution: Execution): void;
 }
@@ -80,7 +82,9 @@ export class Findings {
       return found === undefined ? { status: "held" } : { status: "unknown", reason: found };
     if (this.has(found)) return this.statusOf(found);
     this.runner.isConfirming = true;
-    const result = yield* this.confirm(found, plan, execution, checker);
+    const { isWorthConfirming } = this.context;
+    const isDropped = isWorthConfirming !== undefined && !(yield* isWorthConfirming(found, plan));
+    const result: Result = isDropped ? { status: "void" } : yield* this.confirm(found, plan, execution, checker);
     this.runner.isConfirming = false;
     return result;
   }

@@ -4,8 +4,9 @@ import type { Activity } from "../../check/checkers/instruments.ts";
 import { footprintOf } from "./conflicts.ts";
 
 /**
- * 2 if `own` reads, without a lock, a table that `other` writes, and later writes it too. 1 if it later writes only other tables, or if
- * it may hold a lock on another table by then. Otherwise 0. A step that locks rows lists their table as written.
+ * Rates how `own` goes on after it has read, without a lock, a table that `other` writes. 3: it changes rows of that table. 2: it inserts
+ * into it, which a unique index often guards. 1: it writes other tables, or holds a lock on another. 0: there is no such read and write.
+ * A step that locks rows lists their table as written.
  */
 export function suspicionOf({ steps }: Activity, other: Activity): number {
   const contested = footprintOf(other).writes;
@@ -14,13 +15,17 @@ export function suspicionOf({ steps }: Activity, other: Activity): number {
   for (const [i, { reads, writes, commits }] of steps.entries()) {
     for (const table of writes) locked.add(table);
     const unlocked = reads.filter((table) => contested.includes(table) && !locked.has(table));
-    const laterWrites = unlocked.length === 0 ? [] : steps.slice(i + 1).flatMap((step) => step.writes);
-    if (laterWrites.length > 0) suspicion = 1;
-    if (locked.size === 0 && unlocked.some((table) => laterWrites.includes(table))) return 2;
+    const later = unlocked.length === 0 ? [] : steps.slice(i + 1).filter((step) => step.writes.length > 0);
+    const dependent = locked.size > 0 ? undefined : later.find((step) => step.writes.some((table) => unlocked.includes(table)));
+    const rating = dependent === undefined ? Math.min(later.length, 1) : /^insert/i.test(dependent.verb) ? 2 : 3;
+    suspicion = Math.max(suspicion, rating);
     if (commits) locked.clear();
   }
   return suspicion;
 }
+
+/** The first round over so few pairs is soon over, so they keep their order, and with it the seeds of their findings. */
+const fewPairs = 20;
 
 interface Ranked {
   readonly first: string;
@@ -31,11 +36,16 @@ interface Ranked {
 /**
  * The most suspicious first, and otherwise in the given order. There can be far more suspicious pairs than operations, so only one for
  * each operation comes before the unsuspicious pairs of an operation with itself. Otherwise the budget might never reach those operations.
+ * Pairs without a rating stay in front.
  */
 export function bySuspicion<Pair extends Ranked>(pairs: readonly Pair[]): Pair[] {
-  if (pairs.every(({ suspicion = 0 }) => suspicion === 0)) return [...pairs];
-  const sorted = pairs.toSorted((a, b) => (b.suspicion ?? 0) - (a.suspicion ?? 0));
-  const mixed = sorted.filter(({ first, second }) => first !== second);
-  const deferred = new Set(mixed.slice(pairs.length - mixed.length));
-  return [...sorted.filter((pair) => !deferred.has(pair)), ...deferred];
+  const rated = pairs.filter(({ suspicion }) => suspicion !== undefined).sort((a, b) => b.suspicion! - a.suspicion!);
+  if (rated.length <= fewPairs) return [...pairs];
+  const mixed = rated.filter(({ first, second }) => first !== second);
+  const deferred = new Set(mixed.slice(rated.length - mixed.length));
+  return [
+    ...pairs.filter(({ suspicion }) => suspicion === undefined),
+    ...rated.filter((pair) => !deferred.has(pair)),
+    ...deferred,
+  ];
 }

@@ -21,6 +21,7 @@ import { backgroundPairsOf, withoutJobs } from "./background.ts";
 import { Candidates, planOf, type RacePlan } from "./candidates.ts";
 import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
+import { FirstLook } from "./first-look.ts";
 import { pairsOf } from "./pairs.ts";
 import { type Races, searchRaces } from "./races.ts";
 import { notesOnRealProcesses, withoutEmptyPasses, withoutUnprovenPasses } from "./real-processes.ts";
@@ -85,17 +86,21 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
   const writes = discovery.known.filter(({ template }) => !isRead(template));
   const { seeInside } = runner.can;
   let jobNotesOf = (_: Races["pairs"]): string[] => [];
-  let racesSoFar = (): Races => ({ pairs: [], plans: [], cutShortBy: "time" });
+  const firstLook = new FirstLook(runner, findings, { logTables, announce: reruns.announce });
+  let racesSoFar: (() => Races) | undefined;
   timed.ifCutShort("the remaining interleavings and all later tests", () => {
     addBroken();
-    return resultOf(seeInside ? racesSoFar() : withoutUnprovenPasses(racesSoFar(), runner, discovery));
+    const soFar = firstLook.addTo(racesSoFar?.());
+    return resultOf(seeInside ? soFar : withoutUnprovenPasses(soFar, runner, discovery));
   });
+  if (reruns.clients.length > 1)
+    yield* firstLook.search(pairsOf(discovery, candidates, runner), budgetOf(settings, writes.length) / 8);
   if (writes.length > 0) {
     const tour = sequenceOf(candidates.tour());
-    const afterStart = yield* execute(tour, { bootSeed: 1 });
-    if (!seeInside) notes.push(...notesOnRealProcesses(afterStart.state));
     const logIn = discovery.trials.newBuilder();
     logIn.logIn(discovery.trials.user);
+    const afterStart = yield* execute(tour, { bootSeed: 1, maxCheckpoints: logIn.all.length + 1 });
+    if (!seeInside) notes.push(...notesOnRealProcesses(afterStart.state));
     const kept = yield* checkRewinding(runner, tour, afterStart, logIn.all.length);
     if (kept !== undefined)
       notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);

@@ -1,0 +1,99 @@
+/** The clocks here count how often they are read, so nothing depends on the machine's speed. */
+
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { Executor } from "../../campaign/executors/executor.ts";
+import { TaskRunner } from "../../campaign/executors/task-runner.ts";
+import { catalogueFor, readCases } from "../../campaign/project/load.ts";
+import { runCampaign } from "../../campaign/run-campaign.ts";
+import { prepare } from "../../run/prepare.ts";
+import { searchUntil } from "../../run/timed-search.ts";
+import { inMacrotask } from "../../worlds/app/drain.ts";
+import { resultCache } from "../../worlds/app/results/store.ts";
+import { writeApp } from "../testing/apps.ts";
+
+const root = mkdtempSync(join(tmpdir(), "seedquake-time-"));
+symlinkSync(join(import.meta.dirname, "../../../node_modules"), join(root, "node_modules"), "junction");
+afterAll(() => rmSync(root, { recursive: true }));
+
+const names = [..."abcdefghijklmnopqrst"];
+
+/** Each operation adds one to a counter. The one that is named `racy` loses updates. */
+async function load(racy: string) {
+  const file = writeApp(mkdtempSync(join(root, "app-")), {
+    operations: Object.fromEntries(names.map((name) => [`POST /${name}`, null])),
+    settings: "budget: 330",
+    server: `import { DatabaseSync } from "node:sqlite";
+      const db = new DatabaseSync("app.db");
+      db.exec("CREATE TABLE counter AS SELECT 0 AS n");
+      route("POST /{name}", async ({ name }) => {
+        const before = name === "${racy}" ? db.prepare("SELECT n FROM counter").get().n : "n";
+        await sleep(1);
+        db.exec("UPDATE counter SET n = 1 + " + before);
+        return [200, {}];
+      });`,
+  });
+  const catalogue = await catalogueFor(new URL("../../../protocols/index.ts", import.meta.url).href, [file]);
+  return { catalogue, scenario: readCases(file, catalogue)[0]! };
+}
+
+/** The time of the search runs out after so many executions, or with the first finding. */
+async function campaignOf(racy: string, executions: number) {
+  const { catalogue, scenario } = await load(racy);
+  const announced: string[] = [];
+  const nowMs = (): number => (executions-- > 0 && announced.length === 0 ? 0 : Number.POSITIVE_INFINITY);
+  const runner = new TaskRunner(catalogue);
+  const executor: Executor = {
+    workers: 0,
+    submit: (task) =>
+      inMacrotask(() => runner.do(task, { nowMs, suspects: ({ violation }) => void announced.push(violation.sentence) })),
+    async close() {},
+  };
+  return { ...(await runCampaign(executor, scenario, catalogue, { baseSeed: 1, timeMs: 1 })), announced };
+}
+
+describe("a search with a time limit", { timeout: 300_000 }, () => {
+  it("is inconclusive if the time runs out during discovery", async () => {
+    const campaign = await campaignOf("n", 3);
+    expect(campaign).toMatchObject({ verdict: "inconclusive", code: "search-cut-short", runs: 0 });
+    expect(campaign.notes?.join()).toContain("still being discovered");
+  });
+
+  it("is inconclusive without a finding, and lists the pairs that it tested", async () => {
+    const { code, coverage } = await campaignOf("", 80);
+    expect(code).toBe("search-cut-short");
+    expect(coverage!.pairs[0]).toMatchObject({ status: "held" });
+    expect(coverage!.pairs.at(-1)).toMatchObject({ status: "not-tried", reason: "the time ran out" });
+  });
+
+  it("tries the unlocked read first, and reports its finding without searching again", async () => {
+    const { verdict, failures, coverage, announced } = await campaignOf("n", 1_000);
+    expect([verdict, failures.length, coverage!.cutShort]).toEqual(["violation", 1, true]);
+    expect(announced).toEqual([expect.stringContaining("POST /n")]);
+    expect(coverage!.pairs.filter(({ status }) => status !== "not-tried")).toMatchObject([
+      { first: "POST /n", second: "POST /n" },
+    ]);
+  });
+
+  it("continues from the cache, with the result of a search that was never stopped", async () => {
+    const search = async (folder: string, maxExecutions: number) => {
+      const { catalogue, scenario } = await load("");
+      const prepared = prepare(scenario, catalogue);
+      const store = resultCache(join(root, folder), { hash: "", late: () => 0, isUnchanged: () => true });
+      // Each copy of the app has another path, which is part of the key.
+      const cache: typeof store = (key, ...rest) => store(JSON.parse(key)[0], ...rest);
+      const world = { ...prepared.world, cache: () => cache };
+      let executions = 0;
+      const searched = await inMacrotask(() => searchUntil({ ...prepared, world }, 1, () => ++executions > maxExecutions)!);
+      return { ...searched, executions };
+    };
+    const whole = await search("whole", Number.POSITIVE_INFINITY);
+    const first = await search("parts", whole.executions - 5);
+    expect(first.notes[0]).toContain("run the command again");
+    const second = await search("parts", whole.executions / 2);
+    expect(second.executions).toBeGreaterThanOrEqual(5);
+    expect(second.shared).toEqual(whole.shared);
+  });
+});
