@@ -5,7 +5,8 @@ import { Document, isMap, isScalar, LineCounter, type Node, parseDocument, visit
 import { looksVolatile, wordsOf } from "../names.ts";
 import { type Link, pointerTo } from "../requests/links.ts";
 import { follow, type Schema } from "../requests/openapi.ts";
-import { activeChildren, type Field, isIdentity, isPassword, omit, unlinked } from "./fields.ts";
+import { isFreeText } from "../requests/values.ts";
+import { activeChildren, type Field, isPassword, omit, unlinked } from "./fields.ts";
 import type { Attempt, Operation } from "./operation.ts";
 
 const header = ` The requests that \`seedquake init\` learned from the running app. Edit and commit this file: runs only read it.
@@ -33,10 +34,6 @@ const keywords = [
 
 const isSecret = (field: Field): boolean =>
   isPassword(field) || /\b(?:token|secret|hash|key|jwt|session|cookie|otp|signature)\b/.test(wordsOf(field.name).join(" "));
-/** The workload varies these whatever their example is. Any other text with an example would be the same in each request. */
-const isVaried = (field: Field): boolean =>
-  isIdentity(field) ||
-  /(?:name|title|text|description|body|note|content|message|comment|label|subject|url|bio)$/i.test(field.name);
 
 function keywordsOf(schema: Schema = {}): Schema {
   const isNoLimit = (value: unknown): boolean => value === undefined || Math.abs(Number(value)) === Number.MAX_SAFE_INTEGER;
@@ -81,8 +78,9 @@ function schemaOf(field: Field, attempt: Attempt | undefined): Schema {
   }
   if (value === undefined || typeof value === "object" || isSecret(field) || (choice.kind === "link" && looksVolatile(value)))
     return schema;
-  const isFreeText = choice.kind === "generated" && type === "string" && !isVaried(field);
-  return isFreeText ? schema : { ...schema, example: value };
+  // With an example, any other generated text would be the same in each request.
+  const needsVarying = choice.kind === "generated" && type === "string" && !isFreeText(field.name);
+  return needsVarying ? schema : { ...schema, example: value };
 }
 
 /** An operation as the document has it. Of a response, only the status is kept. */

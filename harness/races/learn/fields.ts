@@ -1,10 +1,9 @@
 /** The fields of a request, each with the values that are worth trying, the likeliest first. */
 
-import { isRecord } from "../call.ts";
 import { wordsOf } from "../names.ts";
 import type { LinkedValue } from "../requests/links.ts";
-import { type Schema, type Slot, typeOf } from "../requests/openapi.ts";
-import { isPassword as isPasswordSlot, listedValues, numbersFor, textFor } from "../requests/values.ts";
+import { flatten, type Schema, type Slot, typeOf } from "../requests/openapi.ts";
+import { isPassword as isPasswordSlot, isVariedText, listedValues } from "../requests/values.ts";
 import type { Place } from "./observe/tracking.ts";
 
 export type Choice =
@@ -131,7 +130,12 @@ function choicesBySchema(field: Field, schema: Schema): Choice[] {
     ];
   if (type === "boolean") return [...given, own, constant(false)];
   if (type !== "string") return [...given, ...links(1, true), own, constant(100), ...links(1, false)];
-  if (isIdentity(field) || /(?:name|title)$/i.test(field.name)) return [own, ...given, ...links(2, false), longText];
+  if (
+    isIdentity(field) ||
+    /(?:name|title)$/i.test(field.name) ||
+    (given.length > 0 && isVariedText({ ...slotOf(field, schema), example }))
+  )
+    return [own, ...given, ...links(2, false), longText];
   return [
     ...given,
     ...links(1, true),
@@ -180,27 +184,9 @@ export function childOf(parent: Field, key: string): Field {
 
 const deepest = 6;
 
-/** One schema without references and combinations. Of alternatives, the first is taken. */
-function flattened(schema: Schema, root: Schema, depth = 0): Schema {
-  const { $ref, allOf = [], anyOf, oneOf, ...own } = isRecord(schema) ? (schema as Schema) : ({} as Schema);
-  if (depth > deepest) return own;
-  const target = $ref
-    ?.split("/")
-    .slice(1)
-    .reduce<unknown>((at, step) => Reflect.get(Object(at), step), root) as Schema | undefined;
-  const alternative = (oneOf ?? anyOf)?.find(({ type }) => type !== "null");
-  const parts = [
-    ...[target, ...allOf, alternative].flatMap((part) => (part === undefined ? [] : [flattened(part, root, depth + 1)])),
-    own,
-  ];
-  const properties = parts.flatMap((part) => part.properties ?? []);
-  const required = parts.flatMap((part) => (Array.isArray(part.required) ? part.required : []));
-  return Object.assign({}, ...parts, properties.length > 0 && { required, properties: Object.assign({}, ...properties) });
-}
-
 /** Gives a field and those inside it the schema that a validator or a document states. */
 export function state(field: Field, given: Schema, isRequired: boolean, root = given): void {
-  const schema = flattened(given, root);
+  const schema = flatten({ ...root }, given);
   field.stated = schema;
   field.isRequired = isRequired;
   if (field.place.length > 1) setChoices(field, choicesBySchema(field, schema));
@@ -220,13 +206,6 @@ export function applyLinks(field: Field, values: readonly LinkedValue[]): void {
   const needsLink = constants.length < values.length && field.choice.kind !== "link";
   field.choices = [...(needsLink ? links(1, true) : []), ...constants, ...field.choices];
   field.choice = field.choices[0]!;
-}
-
-/** The value of a generated choice. Different values of `nth` give different texts. */
-export function generate(field: Field, schema: Schema, nth: number): unknown {
-  const slot = slotOf(field, schema);
-  if (schema.type === "boolean") return true;
-  return schema.type === "string" ? textFor(slot, nth) : numbersFor(slot, [])[0];
 }
 
 /** The field's choice, or if that is a link, the one that is used when the link leads to nothing. */

@@ -1,6 +1,7 @@
 /** Learns one operation at a time in a run: finds a request that works, and then the smallest one. */
 
 import { withoutVolatile, wordsOf } from "../names.ts";
+import { nounsOf } from "../requests/outputs.ts";
 import { type Client, type Exchange, isDenied, isOk, newSession, type Session } from "./client.ts";
 import { applyColumns, enumeratedColumns } from "./columns.ts";
 import { Database } from "./database.ts";
@@ -49,7 +50,7 @@ interface Best {
 
 export class Learner {
   readonly client: Client;
-  readonly pool = new Pool<Operation>();
+  readonly pool: Pool<Operation>;
   session: Session = newSession();
   /** It is sent without a session, which it would replace. */
   signUp: Operation | undefined;
@@ -62,6 +63,7 @@ export class Learner {
   constructor(client: Client, operations: readonly Operation[]) {
     this.client = client;
     this.operations = operations;
+    this.pool = new Pool(nounsOf(operations.map(({ path }) => path)));
   }
 
   /** Sends the operation with its present choices. */
@@ -81,7 +83,7 @@ export class Learner {
       const [noun, source] = [nounOfOperation(operation), isRead(operation) ? undefined : operation];
       this.pool.add(exchange, "request", noun, source, -0.2, linked);
       this.pool.add(exchange, "response", noun, source, undefined, linked);
-      this.pool.add(exchange, "location", noun, source, 0);
+      for (const header of ["location", "etag"] as const) this.pool.add(exchange, header, noun, source, 0);
     }
     return { ...exchange, values, linked };
   }

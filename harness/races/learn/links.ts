@@ -48,7 +48,7 @@ function outputOf(
   value: Scalar,
   producer: Operation,
 ): Parameters<typeof isGuessable>[2] {
-  const place = location === "location" ? ":location" : placeOf(firstItems(path));
+  const place = location === "location" || location === "etag" ? `:${location}` : placeOf(firstItems(path));
   const outputs = location === "request" ? [] : outputsOf(producer.f, exchange.response!, producer.documented?.title);
   const kind = kindOf(path.at(-1) ?? "id", nounOfPath(pathOf(producer)));
   return outputs.find((output) => output.place === place) ?? { ...kind, place, value, aliases: [], isForeign: false };
@@ -66,6 +66,7 @@ const firstItems = (path: readonly string[]): string[] => path.map((step) => (/^
 
 export function expressionOf({ in: location, path }: Origin): string {
   if (location === "location") return "$response.header.Location";
+  if (location === "etag") return "$response.header.ETag";
   return `$${location}.body${path.length === 0 ? "" : pointerTo(firstItems(path))}`;
 }
 

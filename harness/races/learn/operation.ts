@@ -5,6 +5,7 @@ import type { HttpRequest } from "../http.ts";
 import { nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Input } from "../requests/links.ts";
 import type { Endpoint, Schema, Slot } from "../requests/openapi.ts";
+import { generateValue } from "../requests/values.ts";
 import type { Exchange } from "./client.ts";
 import {
   activeChildren,
@@ -14,9 +15,9 @@ import {
   childOf,
   descendants,
   type Field,
-  generate,
   omit,
   rootField,
+  slotOf,
   state,
   unlinked,
 } from "./fields.ts";
@@ -168,10 +169,7 @@ export function linkOf(operation: Operation, field: Field, choice: Choice, pool:
   if (choice.kind !== "link") return undefined;
   const { path } = operation;
   const context = field.place[0] === "path" ? nounIn(path.slice(0, path.indexOf(`{${field.name}}`))) : nounOfOperation(operation);
-  const type = field.stated?.type;
-  const fitting = pool
-    .candidates(field, context, choice.isExact)
-    .filter(({ value }) => (type !== "integer" && type !== "number") || /^\d+$/.test(String(value)));
+  const fitting = pool.candidates(field, context, choice.isExact);
   const selected = field.links && pool.selectedBy(field.links);
   return (selected === undefined ? fitting : [selected, ...fitting.filter(({ value }) => value !== selected.value)])[choice.rank];
 }
@@ -194,7 +192,8 @@ export function build(
   const linked = new Map<Field, Known<Operation>>();
   const leafValue = (field: Field, choice: Choice): unknown => {
     if (choice.kind === "constant") return choice.value;
-    if (choice.kind === "generated") return generate(field, choice.schema, nth);
+    if (choice.kind === "generated")
+      return generateValue(slotOf(field, choice.schema), { word: nth, isUnique: choice.schema.type === "string" });
     if (choice.kind === "probe") return {};
     if (choice.kind !== "link") return undefined;
     const known = linkOf(operation, field, choice, pool);

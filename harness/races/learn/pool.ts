@@ -2,16 +2,18 @@
 
 import { isRecord } from "../call.ts";
 import { looksVolatile, nounOf, wordsOf } from "../names.ts";
-import { isSameInput, type LinkedValue, placeOf } from "../requests/links.ts";
+import { keyFields, type LinkCandidate, linkScore, noFit } from "../requests/inputs/link-score.ts";
+import { type InputLocation, isSameInput, type LinkedValue, placeOf } from "../requests/links.ts";
+import { kindOf, typeOfOutput } from "../requests/outputs.ts";
 import type { Exchange } from "./client.ts";
 import type { Field } from "./fields.ts";
 
 export type Scalar = string | number | boolean;
 
-/** Where a value was seen: in the body of a request or a response, or at the end of the Location header. */
+/** Where a value was seen: in the body of a request or a response, in the ETag header, or at the end of the Location header. */
 export interface Origin {
   readonly exchange: Exchange;
-  readonly in: "request" | "response" | "location";
+  readonly in: "request" | "response" | "location" | "etag";
   readonly path: readonly string[];
 }
 
@@ -21,6 +23,7 @@ export interface Known<Source> {
   readonly name: string;
   /** What the thing that has it may be called. */
   readonly nouns: readonly string[];
+  readonly candidate: LinkCandidate;
   /** Higher for things that the test users made, and for values near the top of a response. */
   readonly weight: number;
   /** The write that made it. */
@@ -38,12 +41,14 @@ export function leavesOf(data: unknown, path: readonly string[] = []): (readonly
   return data === null || data === undefined ? [] : [[path, data as Scalar]];
 }
 
-const keys = ["id", "uuid", "slug", "code", "key", "username", "sku", "name"];
+/** Up to this score, only the latest value of each kind is tried. */
+const maxWeakScore = 2;
 const joined = (name: string): string => wordsOf(name).join("");
 const people = ["user", "account", "profile", "member", "author", "owner", "customer", "recipient", "receiver", "assignee"];
 
 function dataOf({ request, response }: Exchange, part: Origin["in"]): unknown {
   if (part === "location") return { id: /([^/?]+)\/?$/.exec(response?.headers?.["location"] ?? "")?.[1] };
+  if (part === "etag") return { etag: response?.headers?.["etag"] };
   return part === "request" ? (request.body ?? request.form) : response?.body;
 }
 
@@ -60,6 +65,12 @@ function isSameResource(earlier: Named, later: Named): boolean {
 
 export class Pool<Source> {
   private readonly known: Known<Source>[] = [];
+  private readonly nouns: ReadonlySet<string>;
+
+  /** `nouns`: the resources that the app's paths address. */
+  constructor(nouns: ReadonlySet<string> = new Set()) {
+    this.nouns = nouns;
+  }
 
   /** Adds the values in one part of an exchange. `noun`: what the operation is about. `linked`: the values that its request took from the pool. */
   add(
@@ -73,7 +84,9 @@ export class Pool<Source> {
     const leaves = leavesOf(dataOf(exchange, part)).map(
       ([path, value]) => [path.filter((step) => !/^\d+$/.test(step)), value, path] as const,
     );
-    const top = Math.min(...leaves.filter(([path]) => keys.includes(joined(path.at(-1) ?? ""))).map(([path]) => path.length));
+    const top = Math.min(
+      ...leaves.filter(([path]) => keyFields.includes(joined(path.at(-1) ?? ""))).map(([path]) => path.length),
+    );
     for (const [path, value, fullPath] of leaves.toReversed()) {
       if (typeof value === "boolean" || value === "" || String(value).length > 2_000) continue;
       const isNested = path.length > top;
@@ -86,7 +99,17 @@ export class Pool<Source> {
       const first = (echoed?.[1] ?? this.known.find((one) => isSameResource(one, { value, name, nouns })))?.origin;
       // The app may have changed a value that it was sent, so its response is the better origin.
       const origin = first === undefined || (first.exchange === exchange && part === "response") ? seenAt : first;
-      this.known.push({ value, name, nouns, weight: weight - (isNested ? 0.5 : 0), source, seenAt, origin });
+      const parent = nounOf(path.at(-2) ?? "");
+      const kind = kindOf(path.at(-1) ?? "id", isNested ? parent : noun);
+      const isForeign = kind.noun !== parent && (isNested || kind.noun !== noun);
+      const candidate: LinkCandidate = {
+        ...kind,
+        aliases: isForeign ? [] : nouns.filter(Boolean),
+        isForeign,
+        type: typeOfOutput({ value }),
+        from: part === "request" ? "request" : "response",
+      };
+      this.known.push({ value, name, nouns, candidate, weight: weight - (isNested ? 0.5 : 0), source, seenAt, origin });
     }
   }
 
@@ -95,7 +118,7 @@ export class Pool<Source> {
     const selects = (link: LinkedValue, { exchange, in: part, path }: Origin): boolean => {
       if (link.from === "constant" || link.producer !== exchange.request.f) return false;
       if (link.from === "request") return part === "request" && isSameInput(link.input, { in: "body", path });
-      return part !== "request" && link.place === (part === "location" ? ":location" : placeOf(path));
+      return part !== "request" && link.place === (part === "response" ? placeOf(path) : `:${part}`);
     };
     for (const one of this.known.toReversed()) {
       const link = links.find((own) => selects(own, one.seenAt));
@@ -104,34 +127,34 @@ export class Pool<Source> {
     return undefined;
   }
 
-  /** The fitting values, the best and then the latest first. `context`: the noun of the path before the field. `isExact`: only things that its name names. */
-  candidates({ name, place }: Field, context: string, isExact: boolean): Known<Source>[] {
-    const words = wordsOf(name).map(nounOf);
-    const last = words.at(-1) ?? "";
-    const isKey = keys.includes(last);
-    const named = words.length > 1 || !isKey ? [words.slice(0, isKey ? -1 : undefined).join(""), ...words] : [];
-    const nouns = place[0] === "path" || named.length === 0 ? [...named, context] : named;
-    const scoreOf = (one: Known<Source>): number => {
-      const isThing = one.nouns.some((noun) => noun !== "" && nouns.includes(noun));
-      if (isExact)
-        return isThing && named[0] !== context && one.nouns.includes(named[0] ?? "-") && one.name === (isKey ? last : "id")
-          ? 9
-          : 0;
-      if (isThing && one.name === last) return 9;
-      if (one.name === joined(name) && last !== "id") return 7;
-      if (isThing && keys.includes(one.name)) return 6 - keys.indexOf(one.name) / 4;
-      if (one.name === joined(name) && words.length > 1) return 4;
-      return one.name === "id" ? 2 : 0;
-    };
-    const scored = this.known.toReversed().map((one) => ({ one, score: scoreOf(one) }));
-    const ranked = scored.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score + (b.one.weight - a.one.weight));
+  /**
+   * The values that fit a field, the best and then the latest first. `context`: the noun of the path before the field.
+   * `isExact`: only keys of the resource that the field is named after.
+   */
+  candidates({ name, place, stated }: Field, context: string, isExact: boolean): Known<Source>[] {
+    const isNumeric = stated?.type === "integer" || stated?.type === "number";
+    const target = { ...kindOf(name, context), in: place[0] as InputLocation, name, isNumeric };
+    const isNamedAfter = ({ name: key, nouns }: Known<Source>): boolean =>
+      keyFields.includes(key) &&
+      nouns.some((noun) => noun !== "" && noun !== context && [noun + key, key === "id" && noun].includes(nounOf(name)));
+    const ranked = this.known
+      .filter((one) => !isExact || isNamedAfter(one))
+      .reverse()
+      .map((one) => ({ one, score: linkScore(target, one.candidate, this.nouns) }))
+      .filter(({ score }) => score !== noFit)
+      .sort(
+        (a, b) =>
+          b.score - a.score || b.one.weight - a.one.weight || keyFields.indexOf(a.one.name) - keyFields.indexOf(b.one.name),
+      );
     const best = new Map<string, Known<Source>>();
-    const counts = new Map<number, number>();
+    const counts = new Map<string, number>();
     for (const { one, score } of ranked) {
-      // Many values of one kind must not crowd out the next kind.
-      if (best.has(String(one.value)) || (counts.get(score) ?? 0) >= 3) continue;
+      // Many values of one kind must not displace the next kind, least of all if they are only weak guesses.
+      const isWeak = score <= maxWeakScore;
+      const kind = `${score} ${one.name} ${isWeak && one.candidate.noun}`;
+      if (best.has(String(one.value)) || (counts.get(kind) ?? 0) >= (isWeak ? 1 : 3)) continue;
       best.set(String(one.value), one);
-      counts.set(score, (counts.get(score) ?? 0) + 1);
+      counts.set(kind, (counts.get(kind) ?? 0) + 1);
     }
     return [...best.values()];
   }

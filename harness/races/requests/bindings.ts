@@ -3,10 +3,11 @@
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
 import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Added, BuildContext, Request, RequestTemplate, Resource, SequenceBuilder } from "./builder.ts";
+import { isParty, keyFields, linkScore, minGuessScore } from "./inputs/link-score.ts";
 import type { LinkedValue } from "./links.ts";
 import type { Endpoint, Slot } from "./openapi.ts";
 import { hasNoun, type Kind, kindOf, type Output, typeOfOutput } from "./outputs.ts";
-import { isNumeric, isPassword, listedValues, nearestAllowed, numbersFor, slotType, textFor } from "./values.ts";
+import { generateValue, isNumeric, isPassword, isVariedText, listedValues, slotType } from "./values.ts";
 
 /** Where values of one kind can be had. */
 export type ProducedValue = Pick<Output, "noun" | "field" | "aliases" | "isForeign"> & {
@@ -48,38 +49,9 @@ const maxGuesses = 3;
 const maxBindingChoices = 10;
 const maxReads = 6;
 
-const prose =
-  /^(?:name|username|title|email|mail|login|handle|nickname|text|description|body|note|content|message|comment|label|subject|url|bio|value)$/;
-const usualKeys = /^(?:id|uuid|slug|code|sku|key|name|username|number)$/;
-const party =
-  /^(?:from|to|source|target|sender|recipient|receiver|destination|payer|payee|owner|author|assignee|buyer|seller|parent)$/;
-
 export function kindOfSlot({ f }: Endpoint, { in: place, name }: Slot): Kind {
   const path = pathOf({ f });
   return kindOf(name, nounOfPath(place === "path" ? path.slice(0, path.indexOf(`{${name}}`)) : path));
-}
-
-/** How well a produced fits a slot, from 0. A number is only taken from a thing of the right kind, since any id may fit by chance. */
-function scoreOf(endpoint: Endpoint, slot: Slot, produced: ProducedValue, nouns: ReadonlySet<string>): number {
-  const { noun, field } = kindOfSlot(endpoint, slot);
-  const words = wordsOf(slot.name);
-  const isKey = usualKeys.test(produced.field);
-  if (isNumeric(slot) && produced.type !== "number") return 0;
-  if (produced.type === "boolean" || produced.template?.f === endpoint.f) return 0;
-  if (/^if-match$/i.test(slot.name)) return produced.field === "etag" && hasNoun(produced, noun) ? 9 : 0;
-  const own = produced.isForeign ? -3 : produced.from === "request" ? -1 : 0;
-  if (produced.field === field && hasNoun(produced, noun)) return 9 + own;
-  // "product", "couponCode" or "fromAccount" names a thing by one of its keys.
-  if (isKey && words.some((word) => hasNoun(produced, nounOf(word)))) {
-    if (produced.field === field) return 9 + own;
-    return field === "id" && produced.field !== "uuid" ? 2 : (produced.field === "id" ? 8 : 7) + own;
-  }
-  if (produced.field === field && field !== "id" && produced.type === "string") return 6 + own;
-  if (slot.in === "path" && isKey && hasNoun(produced, noun)) return 4 + own;
-  if (produced.field !== "id" || produced.isForeign) return 0;
-  if (words.some((word) => party.test(word))) return nouns.has(produced.noun) ? 5 : 3;
-  // An action such as POST /checkout responds with the id of a thing that has another name.
-  return field === "id" && !nouns.has(produced.noun) && produced.from === "response" ? 2 : 0;
 }
 
 export const keyOfLink = (link: LinkedValue): string => JSON.stringify(link);
@@ -129,9 +101,11 @@ function guessedSourcesOf(
   if (listedValues(slot) !== undefined || isPassword(slot) || slotType(slot) === "object") return [usual];
   if (isIdempotencyKey(slot.name)) return [word];
   const { noun, field } = kindOfSlot(endpoint, slot);
+  const target = { ...slot, noun, field, isNumeric: isNumeric(slot) };
   const fitting = producedValues
-    .map((produced) => ({ produced, score: scoreOf(endpoint, slot, produced, nouns) }))
-    .filter(({ score }) => score > 0);
+    .filter(({ template }) => template?.f !== endpoint.f)
+    .map((produced) => ({ produced, score: linkScore(target, produced, nouns) }))
+    .filter(({ score }) => score >= minGuessScore);
   const links = fitting
     .sort((a, b) => b.score - a.score)
     .slice(0, maxGuesses)
@@ -140,7 +114,7 @@ function guessedSourcesOf(
   const isOwnField = slot.in === "body" && noun === nounOfPath(pathOf(endpoint));
   const isKey = isIdName(slot.name) || field === "sku";
   const namesThing = words.some(
-    (one) => party.test(one) || (nouns.has(nounOf(one)) && nounOf(one) !== nounOfPath(pathOf(endpoint))),
+    (one) => isParty(one) || (nouns.has(nounOf(one)) && nounOf(one) !== nounOfPath(pathOf(endpoint))),
   );
   const isNew = isOwnField && endpoint.f.startsWith("POST ") && links.every((link) => hasNoun(link, noun));
   // A client may choose the name under which it stores something.
@@ -152,10 +126,8 @@ function guessedSourcesOf(
   if ((isKey && !isNew) || (namesThing && (links.length > 0 || isKey)))
     return [...links, slot.isRequired ? usual : { from: "nowhere" }, usual];
   if (isNumeric(slot)) return isKey ? [word] : [usual, ...links.filter(({ field }) => field === "id")];
-  const isOwn =
-    slot.in === "body" &&
-    (prose.test(words.at(-1) ?? "") || isKey || slot.example === undefined || /date/.test(slot.schema.format ?? ""));
-  if (isOwn) return [word, ...links, ...(slot.example === undefined ? [] : [usual])];
+  if (slot.in === "body" && (isKey || isVariedText(slot)))
+    return [word, ...links, ...(slot.example === undefined ? [] : [usual])];
   return slot.example === undefined ? [...links, usual] : [usual, ...links, word];
 }
 
@@ -271,7 +243,7 @@ function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext:
       slot.in === "body" &&
       slot.links === undefined &&
       source.type === "string" &&
-      !usualKeys.test(source.field) &&
+      !keyFields.includes(source.field) &&
       !isIdName(source.field);
     if (buildContext.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", buildContext, knowledge);
     // Two slots with one source, such as "from" and "to", get different resources.
@@ -297,29 +269,13 @@ function producedValueFor(produced: ProducedValue, nth: number, buildContext: Bu
   return produced.template === undefined ? value : referenceTo(buildContext.use(produced.template, 0).id, String(value));
 }
 
-/** Whether a number in this slot is an amount, which may be varied. */
-export const isAmount = (slot: Slot): boolean =>
-  slot.in === "body" &&
-  isNumeric(slot) &&
-  listedValues(slot) === undefined &&
-  !isIdName(slot.name) &&
-  !wordsOf(slot.name).some((word) => party.test(word));
-
 function ownValue(
   slot: Slot,
   from: Source["from"],
   { word, amount, hasOwnValues }: Pick<BuildContext, "word" | "amount" | "hasOwnValues">,
   { amounts }: Knowledge,
 ): unknown {
-  const listed = listedValues(slot);
-  if (listed !== undefined) return listed[0];
-  if (slotType(slot) === "object") return slot.example ?? {};
-  const isVaried = hasOwnValues === true && slot.in === "body" && !isPassword(slot);
-  if (!isNumeric(slot)) return textFor(slot, from === "word" || isVaried ? word : undefined);
-  const numbers = numbersFor(slot, amounts);
-  if (isVaried && isAmount(slot)) return nearestAllowed(slot, numbers[0]! + 1);
-  if (from === "word") return numbers[0]! + word;
-  return isAmount(slot) && amount !== undefined ? nearestAllowed(slot, amount) : numbers[0];
+  return generateValue(slot, { word, amount, isUnique: from === "word", avoidsExample: hasOwnValues, seenAmounts: amounts });
 }
 
 function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: readonly Source[]): Request {

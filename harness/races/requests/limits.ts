@@ -3,9 +3,10 @@
 import { isSuccess } from "../call.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { responseTo } from "../runner/sequence.ts";
-import { hasBindings, isAmount } from "./bindings.ts";
+import { hasBindings } from "./bindings.ts";
 import type { RequestTemplate } from "./builder.ts";
 import type { Trials } from "./trials.ts";
+import { isAmount } from "./values.ts";
 
 /** With this amount, and on the nth of the things that the app has from the start, a request succeeds `times` times and is then refused. */
 export interface Limit {

@@ -2,10 +2,10 @@
 
 import { type Call, isRead, referenceTo } from "../call.ts";
 import type { Experiment } from "../runner/runner.ts";
+import { authorizationSchemes, type Token, tokenCandidatesOf } from "./accounts/tokens.ts";
 import { type Bindings, bindingChoicesOf, type Knowledge, kindOfSlot, type Source, templateOf } from "./bindings.ts";
 import { type LogIn, SequenceBuilder } from "./builder.ts";
 import type { Api, Endpoint } from "./openapi.ts";
-import { outputsOf } from "./outputs.ts";
 import type { Trial, Trials } from "./trials.ts";
 import { isPassword, wordOf } from "./values.ts";
 
@@ -40,14 +40,10 @@ function* firstSuccess(trials: Trials, bindingChoices: readonly Bindings[]): Exp
   return undefined;
 }
 
-/** Where in its response a request has a token. */
-function tokenOf({ added, response }: Trial): string | undefined {
-  const outputs = outputsOf(added.call.f, response!).filter(
-    ({ value, place }) => typeof value === "string" && !/refresh|csrf|xsrf|type/i.test(place),
-  );
-  const isToken = ({ place }: (typeof outputs)[number]): boolean =>
-    /token|jwt|api_?key|:authorization/i.test(place.split(".").at(-1)!);
-  return (outputs.find(isToken) ?? outputs.find(({ place }) => /session(?:_?id)?$/i.test(place)))?.place;
+/** Only named tokens, since the document may have no protected operation on which to test another. */
+function tokensOf({ keyHeaders }: Api, { response }: Trial): Token[] {
+  const carriers = [...keyHeaders.map((header) => ({ header, prefix: "" })), ...authorizationSchemes];
+  return tokenCandidatesOf(response!, carriers).filter(({ isNamed }) => isNamed);
 }
 
 /** The log-in with the values that the sign-up sent. `nameAs`: the field of the sign-up that serves as the user's name. */
@@ -91,7 +87,7 @@ export function* findLogin(api: Api, trials: Trials, knowledge: Knowledge): Expe
   ];
   const loggedIn = yield* firstSuccess(trials, endpoints.filter(isLogin).slice(0, 2).flatMap(loginCandidates));
   const granting = [loggedIn, signedUp].find(
-    (trial) => trial !== undefined && (tokenOf(trial) !== undefined || trial.response!.cookies !== undefined),
+    (trial) => trial !== undefined && (tokensOf(api, trial).length > 0 || trial.response!.cookies !== undefined),
   );
   if (granting === undefined) return undefined;
   const grants = yield* findGrants(api, trials, knowledge, granting);
@@ -116,17 +112,15 @@ const asExample = (endpoint: Endpoint, knowledge: Knowledge): Bindings =>
 
 /** The headers that carry the token: the first of the usual forms with which a protected operation no longer refuses. */
 function* findGrants(
-  { endpoints, keyHeaders }: Api,
+  api: Api,
   trials: Trials,
   knowledge: Knowledge,
   granting: Trial,
 ): Experiment<Readonly<Record<string, string>>> {
-  const place = tokenOf(granting);
-  if (place === undefined) return {};
-  const forms = (id: string): Readonly<Record<string, string>>[] => [
-    ...keyHeaders.map((name) => ({ [name]: referenceTo(id, place) })),
-    ...["Bearer ", "Token ", ""].map((scheme) => ({ authorization: scheme + referenceTo(id, place) })),
-  ];
+  const tokens = tokensOf(api, granting);
+  if (tokens.length === 0) return {};
+  const forms = (id: string): Readonly<Record<string, string>>[] =>
+    tokens.map(({ header, prefix, place }) => ({ [header]: prefix + referenceTo(id, place) }));
   function* isRefused(call: Call, form?: number): Experiment<boolean> {
     const builder = new SequenceBuilder();
     const { id, template } = builder.send(granting.added.template, visitor);
@@ -137,7 +131,7 @@ function* findGrants(
     const status = (yield* trials.send(builder)).response?.status;
     return status === 401 || status === 403;
   }
-  const probes = endpoints
+  const probes = api.endpoints
     .filter((one) => !one.f.includes("{") && !isAboutSessions(one) && !isLogin(one) && !one.f.startsWith("DELETE "))
     .sort((a, b) => Number(isRead(b)) - Number(isRead(a)))
     .slice(0, 12);

@@ -212,7 +212,7 @@ export function follow(document: Node, value: unknown): Node {
 const flattened = new WeakMap<object, Schema[]>();
 
 /** Resolves $ref and merges allOf. For oneOf and anyOf, uses the first alternative that is neither null nor recursive. */
-function flatten(document: Node, raw: unknown, depth = 0): Schema {
+export function flatten(document: Node, raw: unknown, depth = 0): Schema {
   const node = nodeOf(raw);
   const byDepth = flattened.get(node) ?? [];
   flattened.set(node, byDepth);

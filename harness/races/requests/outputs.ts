@@ -67,7 +67,7 @@ export function outputsOf(f: string, response: ApiResponse, title = ""): Output[
   return all;
 }
 
-export const typeOfOutput = ({ value }: Output): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
+export const typeOfOutput = ({ value }: Pick<Output, "value">): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
 
 export const hasNoun = ({ noun, aliases }: Pick<Output, "noun" | "aliases">, wanted: string): boolean =>
   noun === wanted || aliases.includes(wanted);

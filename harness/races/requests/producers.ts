@@ -2,20 +2,12 @@
 
 import { isRead, pathOf } from "../call.ts";
 import { isIdName, looksVolatile, nounOfPath } from "../names.ts";
-import {
-  type Bindings,
-  isAmount,
-  type Knowledge,
-  keyOfLink,
-  kindOfSlot,
-  type ProducedValue,
-  withoutIndexes,
-} from "./bindings.ts";
+import { type Bindings, type Knowledge, keyOfLink, kindOfSlot, type ProducedValue, withoutIndexes } from "./bindings.ts";
 import type { RequestTemplate } from "./builder.ts";
 import { isSameInput, type LinkedValue } from "./links.ts";
 import type { Endpoint } from "./openapi.ts";
 import { kindOf, nounsOf, type Output, typeOfOutput } from "./outputs.ts";
-import { isNumeric } from "./values.ts";
+import { isAmount, isNumeric } from "./values.ts";
 
 const maxAmounts = 6;
 

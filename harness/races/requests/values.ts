@@ -1,8 +1,9 @@
-/** The values of parameters and fields. There are few of each, so that requests collide. */
+/** Generates the values of parameters and fields, for `init` and for the search. There are few of each, so that requests collide. */
 
 import * as fc from "fast-check";
 import { isIdempotencyKey } from "../call.ts";
-import { wordsOf } from "../names.ts";
+import { isIdName, wordsOf } from "../names.ts";
+import { isParty } from "./inputs/link-score.ts";
 import { type Schema, type Slot, typeOf } from "./openapi.ts";
 
 const names = ["ann", "bob", "cat", "dan", "eve", "fay", "gus", "hal", "ida", "joe", "kim", "lou", "max", "ned", "ora", "pam"];
@@ -16,6 +17,50 @@ export const slotType = ({ schema, example }: Slot): string => typeOf(schema, ex
 export const isNumeric = (slot: Slot): boolean => /^(?:integer|number)$/.test(slotType(slot));
 export const isPassword = ({ name, schema }: Slot): boolean =>
   /pass(?:word|wd|phrase)|^pass$/i.test(name) || schema.format === "password";
+
+/** Whether a number in this slot is an amount, which may be varied. */
+export const isAmount = (slot: Slot): boolean =>
+  slot.in === "body" &&
+  isNumeric(slot) &&
+  listedValues(slot) === undefined &&
+  !isIdName(slot.name) &&
+  !wordsOf(slot.name).some(isParty);
+
+/** Whether a field of this name holds free text, so that its example is only an illustration. */
+export const isFreeText = (name: string): boolean =>
+  /^(?:name|username|title|email|mail|login|handle|nickname|text|description|body|note|content|message|comment|label|subject|url|bio|value)$/.test(
+    wordsOf(name).at(-1) ?? "",
+  );
+
+/** Whether a generated text is tried before the example. */
+export const isVariedText = ({ name, example, schema }: Slot): boolean =>
+  isFreeText(name) || example === undefined || /date/.test(schema.format ?? "");
+
+export interface ValueOptions {
+  /** Selects the text. Each request has its own. */
+  readonly word: number;
+  /** The value differs from word to word. Otherwise it is the example or a default. */
+  readonly isUnique: boolean;
+  /** A text or an amount in the body differs from its example. */
+  readonly avoidsExample?: boolean | undefined;
+  /** An amount is as near to this as its schema allows. */
+  readonly amount?: number | undefined;
+  /** Numbers from the app's responses, such as a stock or a balance. */
+  readonly seenAmounts?: readonly number[];
+}
+
+/** The value of an input that is not taken from another request. */
+export function generateValue(slot: Slot, { word, isUnique, avoidsExample, amount, seenAmounts = [] }: ValueOptions): unknown {
+  const listed = listedValues(slot);
+  if (listed !== undefined) return listed[0];
+  if (slotType(slot) === "object") return slot.example ?? {};
+  const isVaried = avoidsExample === true && slot.in === "body" && !isPassword(slot);
+  if (!isNumeric(slot)) return textFor(slot, isUnique || isVaried ? word : undefined);
+  const usual = numbersFor(slot, seenAmounts)[0]!;
+  if (isVaried && isAmount(slot)) return nearestAllowed(slot, usual + 1);
+  if (isUnique) return usual + word;
+  return isAmount(slot) && amount !== undefined ? nearestAllowed(slot, amount) : usual;
+}
 
 /** The values that the schema lists, the example first. */
 export function listedValues(slot: Slot): readonly unknown[] | undefined {
@@ -52,7 +97,7 @@ export function numbersFor({ schema, example }: Slot, seen: readonly number[]): 
 }
 
 /** The number that the schema allows and that is nearest to this one. */
-export function nearestAllowed(slot: Slot, wanted: number): number {
+function nearestAllowed(slot: Slot, wanted: number): number {
   const distance = (number: number): number => Math.abs(number - wanted);
   return numbersFor(slot, [wanted]).reduce((best, number) => (distance(number) < distance(best) ? number : best));
 }

@@ -1,11 +1,12 @@
 /** Gets the test users an account: by signing up, with verification if need be, or from the accounts that the app starts with. */
 
 import type { HttpRequest } from "../../http.ts";
+import { type Carrier, mayCarryToken } from "../../requests/accounts/tokens.ts";
 import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts";
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
 import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";
 import { Pool } from "../pool.ts";
-import { type Carrier, findCredential, type ProtectedRequest } from "./credentials.ts";
+import { findCredential, type ProtectedRequest } from "./credentials.ts";
 import { type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
 import type { Account } from "./seeded.ts";
 import { type Proposal, UsersTable } from "./users-table.ts";
@@ -58,7 +59,7 @@ export class AccountFinder {
     }));
     const reads = refused.flatMap(({ last }) => last!.observation.reads);
     const namesIn = (place: string): string[] => [...new Set(reads.flatMap(([root, name]) => (root === place ? [name!] : [])))];
-    const headers = namesIn("header").filter((name) => /token|auth|key|session|jwt/.test(name) && name !== "authorization");
+    const headers = namesIn("header").filter((name) => mayCarryToken(name) && name !== "authorization");
     this.carriers = [
       ...headers.slice(0, 3).map((header) => ({ header, prefix: "" })),
       ...namesIn("cookie")

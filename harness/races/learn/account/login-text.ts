@@ -25,11 +25,7 @@ export function isUsual({ steps, token, gate }: Login): boolean {
     /^POST [^#]*\/(?:register|sign-?up|users)$/.test(signUp.requests[0]!.f) &&
     /^POST [^#]*\/(?:log-?in|sign-?in)$/.test(logIn.requests[0]!.f) &&
     fieldsOf(logIn).every((field) => fieldsOf(signUp).includes(field)) &&
-    (token === undefined ||
-      (gate.status === 401 &&
-        token.in === "body" &&
-        /^(?:access_?)?token$/i.test(token.path.at(-1) ?? "") &&
-        token.prefix === "Bearer "))
+    (token === undefined || (gate.status === 401 && /\.(?:access_?)?token$/i.test(token.place) && token.prefix === "Bearer "))
   );
 }
 
@@ -95,9 +91,14 @@ export function loginText({ steps, token }: Login): string {
         : `${call};`;
   });
   if (token !== undefined) {
-    const steps = token.path.map((key) => (isName(key) ? `.${key}` : `[${JSON.stringify(key)}]`)).join("");
-    const value =
-      token.in === "body" ? `(await response.json())${steps}` : `response.headers.get(${JSON.stringify(token.path[0])})`;
+    const steps = token.place
+      .split(".")
+      .slice(1)
+      .map((key) => (isName(key) ? `.${key}` : `[${JSON.stringify(key)}]`))
+      .join("");
+    const value = token.place.startsWith(":")
+      ? `response.headers.get(${JSON.stringify(token.place.slice(1))})`
+      : `(await response.json())${steps}`;
     statements.push(`return { ${keyText(token.header)}: \`${token.prefix}\${${value}}\` };`);
   }
   const body = statements.join("\n");

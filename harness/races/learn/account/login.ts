@@ -1,6 +1,8 @@
 /** The steps by which the test users get a session, and how they are performed while requests are learned. */
 
+import { valueAt } from "../../call.ts";
 import type { HttpRequest } from "../../http.ts";
+import type { Token } from "../../requests/accounts/tokens.ts";
 import { type Client, type Exchange, newSession, type Session } from "../client.ts";
 import type { Operation } from "../operation.ts";
 
@@ -15,15 +17,6 @@ export interface Step {
   readonly operation?: Operation;
   /** A sentence for the comment in the app file, if the step is unusual. */
   readonly comment?: string;
-}
-
-/** Where a response has the token, and how requests carry it. */
-export interface Token {
-  readonly in: "body" | "header";
-  readonly path: readonly string[];
-  readonly header: string;
-  /** "Bearer ", or empty. */
-  readonly prefix: string;
 }
 
 export interface Login {
@@ -43,13 +36,6 @@ export interface SignedIn {
 export const grantingIndex = (steps: readonly Step[]): number =>
   steps.findLastIndex(({ purpose }) => purpose !== "sql" && purpose !== "mail");
 
-export function tokenIn({ response }: Exchange, token: Token): unknown {
-  return token.path.reduce<unknown>(
-    (at, key) => Reflect.get(Object(at), key),
-    token.in === "body" ? response?.body : response?.headers,
-  );
-}
-
 /** Performs the steps as the nth user. A step that fails does not stop the others, as a user may exist already. */
 export function signIn(client: Client, { steps, token }: Pick<Login, "steps" | "token">, nth: number): SignedIn {
   const session = newSession();
@@ -63,7 +49,8 @@ export function signIn(client: Client, { steps, token }: Pick<Login, "steps" | "
     if (purpose === "mail") mail = Object(exchange.response?.body);
     return exchange;
   });
-  const value = token && tokenIn(exchanges[grantingIndex(steps)]!, token);
+  const response = exchanges[grantingIndex(steps)]?.response;
+  const value = token && response && valueAt(response, token.place);
   if (token !== undefined && typeof value === "string") session.headers = { [token.header]: token.prefix + value };
   return { session, exchanges };
 }
