@@ -164,14 +164,17 @@ export function hasLiteralId({ slots }: Endpoint, bindings: readonly Source[]): 
   );
 }
 
-/** The bindings with each other value of the first fields whose values the schema lists. */
-export function valueVariantsOf({ slots }: Endpoint, bindings: readonly Source[]): Source[][] {
-  const listed = slots.flatMap((slot, i) => (bindings[i]!.from === "usual" && (listedValues(slot)?.length ?? 0) > 1 ? [i] : []));
-  return listed.slice(0, 2).flatMap((i) =>
-    listedValues(slots[i]!)!
-      .slice(1, 4)
-      .map((value) => bindings.with(i, { from: "list", value })),
-  );
+/** The bindings with one listed value replaced by another. Three values of the first two fields come first; `includesAll` adds the rest. */
+export function valueVariantsOf({ slots }: Endpoint, bindings: readonly Source[], includesAll: boolean): Source[][] {
+  const byField = slots
+    .map((slot, i) =>
+      (bindings[i]!.from === "usual" ? (listedValues(slot) ?? []) : [])
+        .slice(1)
+        .map((value) => bindings.with(i, { from: "list", value })),
+    )
+    .filter((variants) => variants.length > 0);
+  const first = byField.slice(0, 2).flatMap((variants) => variants.slice(0, 3));
+  return includesAll ? [...new Set([...first, ...byField.sort((a, b) => a.length - b.length).flat()])] : first;
 }
 
 /** The bindings with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */

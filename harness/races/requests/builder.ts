@@ -12,6 +12,8 @@ export interface RequestTemplate {
   after: readonly RequestTemplate[];
   /** Its sources and those writes belong to another user, as with a purchase or an approval. */
   buildsOnOthers?: boolean;
+  /** The accounts that may send it. Undefined if all may. */
+  senders?: readonly string[] | undefined;
   /** It was recorded, and so has the same values every time. `context`: the writes that came before it then. */
   readonly recorded?: { readonly context: readonly RequestTemplate[] };
   /** The template from which it differs only in a value. What it creates serves wherever that one's would. */
@@ -66,10 +68,31 @@ export interface Added extends Request {
   readonly user: string | undefined;
 }
 
-/** Adds the requests by which the nth user signs up and logs in. */
-export type LogIn = (builder: SequenceBuilder, nth: number) => void;
+export interface LogIn {
+  /** Adds the requests by which the nth account signs up and logs in. */
+  (builder: SequenceBuilder, nth: number): void;
+  /** Set if accounts may have different rights: `users`, followed by the app file's `accounts`. */
+  readonly accounts?: readonly string[];
+}
 
 export const users = [0, 1, 2].map(wordOf);
+
+/** The preferred user if that account may send the request, and otherwise the first account that may. */
+export function senderOf({ senders }: RequestTemplate, preferred: string | undefined): string | undefined {
+  return preferred === undefined || senders === undefined || senders.includes(preferred) ? preferred : senders[0];
+}
+
+/** The senders of two overlapping requests: one account for both or, with `areDistinct`, two accounts, as far as their rights allow. */
+export function sendersOfPair(
+  first: RequestTemplate,
+  second: RequestTemplate,
+  preferred: string | undefined,
+  areDistinct: boolean,
+): [string | undefined, string | undefined] {
+  const user = senderOf(first, senderOf(second, preferred));
+  const other = areDistinct ? (second.senders ?? users).find((one) => one !== user) : undefined;
+  return [user, other ?? senderOf(second, user)];
+}
 
 /** Whether `template` is `other`, or needs it first. */
 export function dependsOn(template: RequestTemplate, other: RequestTemplate): boolean {
@@ -125,18 +148,20 @@ export class SequenceBuilder {
 
   /** Adds the user's log-in, unless the sequence has it. */
   logIn(user: string | undefined): void {
-    if (user === undefined || !users.includes(user) || this.known.has(user)) return;
+    const accounts = this.addLogIn?.accounts ?? users;
+    if (user === undefined || !accounts.includes(user) || this.known.has(user)) return;
     this.known.add(user);
     const { all, shares } = this;
     const from = all.length;
     this.shares = () => false;
-    this.addLogIn?.(this, users.indexOf(user));
+    this.addLogIn?.(this, accounts.indexOf(user));
     this.shares = shares;
     for (const added of all.slice(from)) this.logIns.add(added);
   }
 
   /** Adds the writes that must come before the template. Returns the user who owns the resources that it works on. */
-  prepare(template: RequestTemplate, user: string | undefined): string | undefined {
+  prepare(template: RequestTemplate, preferred: string | undefined): string | undefined {
+    const user = senderOf(template, preferred);
     this.logIn(user);
     const owner = template.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
     for (const [i, first] of template.after.entries()) this.use(first, owner, i - template.after.indexOf(first), true);
@@ -146,10 +171,16 @@ export class SequenceBuilder {
   /** The request itself is not added. */
   make(template: RequestTemplate, user: string | undefined, style: Style): Request {
     const owner = this.prepare(template, user);
-    return template.make({ ...style, user, pick: this.pick, use: (source, nth) => this.use(source, owner, nth, false) });
+    return template.make({
+      ...style,
+      user: senderOf(template, user),
+      pick: this.pick,
+      use: (source, nth) => this.use(source, owner, nth, false),
+    });
   }
 
-  add(template: RequestTemplate, user: string | undefined, { call, resources }: Request): Added {
+  add(template: RequestTemplate, preferred: string | undefined, { call, resources }: Request): Added {
+    const user = senderOf(template, preferred);
     this.logIn(user);
     const id = `o${this.all.length + 1}`;
     const headers = { ...this.grants.get(user), ...call.headers };
@@ -175,7 +206,8 @@ export class SequenceBuilder {
     return this.add(template, user, this.make(template, user, { ...style, word: this.word() }));
   }
 
-  private use(template: RequestTemplate, user: string | undefined, nth: number, isExact: boolean): Added {
+  private use(template: RequestTemplate, preferred: string | undefined, nth: number, isExact: boolean): Added {
+    const user = senderOf(template, preferred);
     this.logIn(user);
     for (;;) {
       const made = this.current.filter((one) => one.template === template || (!isExact && one.template.base === template));

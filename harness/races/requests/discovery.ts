@@ -3,10 +3,13 @@
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { warning } from "../../text/notes.ts";
-import { describeCall, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
+import { describeCall, describeResponse, isRead, isServerError } from "../call.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { isListed } from "../settings.ts";
-import { type LogIn, type RequestTemplate, users } from "./builder.ts";
+import { isEnabled } from "../test-kinds.ts";
+import { loginStepsOf, recordedLogIn, withAllAccounts } from "./accounts/recorded-login.ts";
+import { findSenders } from "./accounts/senders.ts";
+import { type RequestTemplate, users } from "./builder.ts";
 import { readApi } from "./document.ts";
 import { explore } from "./explore.ts";
 import { reachDatabase } from "./first-contact.ts";
@@ -73,6 +76,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
     readonly flows: readonly string[];
     readonly hasLogin: boolean;
+    readonly accounts?: readonly string[];
   };
   const read = yield* readApi(reruns);
   if (typeof read === "string") notes.push(warning(read));
@@ -84,16 +88,16 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   const recordings: Takes[] = [];
   let logIns: Takes = new Map();
   for (const [i, flow] of (own.flows.length === 0 && own.hasLogin ? [undefined] : own.flows).entries()) {
-    const recorded = yield* record(own.hasLogin, flow);
+    const recorded = yield* record(own.hasLogin, flow, i === 0 ? own.accounts : []);
     if (i === 0) logIns = recorded.logIns;
     if (flow !== undefined) recordings.push(recorded.takes);
     notes.push(...[...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns))].map(warning));
   }
-  const loginSteps = templatesOf(logIns).map((template, i) =>
-    isSuccess(logIns.get(users[0])!.exchanges[i]!.response) ? template : undefined,
-  );
+  const loginSteps = loginStepsOf(logIns);
   const login = own.hasLogin || api === undefined ? undefined : yield* findLogin(api, trials, knowledge);
   trials.logIn = login?.logIn ?? recordedLogIn(loginSteps, logIns);
+  const variesInputs = isEnabled(settings, "inputs");
+  if (own.hasLogin && (variesInputs || own.accounts !== undefined)) trials.logIn = withAllAccounts(trials.logIn, logIns);
   trials.user = own.hasLogin || own.flows.length > 0 || login !== undefined ? users[0] : undefined;
   for (const template of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.template)])
     if (template !== undefined) authentication.add(template.f);
@@ -105,7 +109,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
       const { request, response } = first!.exchanges[i]!;
       if (i < known.length || !isWanted(template ?? request)) continue;
       const trial = template && (yield* findState(trials, template, failed));
-      if (trial?.succeeded === true) successes.push(trial);
+      if (trial?.succeeded === true) successes.push(yield* findSenders(trials, trial));
       else
         failures.set(
           (template ?? request).f,
@@ -129,7 +133,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   }
 
   if (api !== undefined) {
-    trials.allow(allowance.base + allowance.perOperation * api.endpoints.length);
+    trials.allow((allowance.base + allowance.perOperation * api.endpoints.length) * (trials.logIn.accounts?.length ?? 1));
     for (const { f, body } of api.endpoints)
       failures.set(
         f,
@@ -142,7 +146,9 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
       api.endpoints.filter(({ body }) => typeof body !== "object"),
       knowledge,
       login?.steps ?? [],
+      variesInputs,
     );
+    notes.push(...explored.notes);
     successes.push(...explored.successes);
     for (const [f, trial] of explored.failures) failures.set(f, trial);
     if (own.hasLogin) for (const endpoint of api.endpoints.filter(isLogin)) authentication.add(endpoint.f);
@@ -190,20 +196,4 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
 function errorsOf(logIns: Takes): string[] {
   const { error } = (logIns.get(users[0]) ?? {}) as { readonly error?: string };
   return error === undefined ? [] : [`the log-in threw: ${error}`];
-}
-
-/** A recorded request may name another user by a literal, so the second user is always there. */
-function recordedLogIn(steps: readonly (RequestTemplate | undefined)[], logIns: Takes): LogIn {
-  // A step may succeed only for the first user, as the creation of an account that all of them share does.
-  const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.response.status ?? 0) >= 400);
-  for (const step of steps) if (step !== undefined) step.after = step.after.filter((one) => !shared.includes(one));
-  return (builder, nth) => {
-    const user = users[nth]!;
-    if (shared.some((step) => step !== undefined)) builder.logIn(users[0]);
-    for (const step of steps)
-      if (step !== undefined && (nth === 0 || !shared.includes(step)))
-        builder.add(step, user, builder.make(step, user, { word: nth }));
-    if (steps.length === 0) builder.grants.set(user, logIns.get(user)?.grants ?? {});
-    builder.logIn(users[1]);
-  };
 }

@@ -1,7 +1,9 @@
 /** Learns by trial how each operation of a schema is sent with success: which values it takes, from which responses, and after which writes. */
 
+import { notTested } from "../../text/notes.ts";
 import { isRead, isServerError, pathOf } from "../call.ts";
 import type { Experiment } from "../runner/runner.ts";
+import { findSenders } from "./accounts/senders.ts";
 import {
   awaitedProducersOf,
   type Bindings,
@@ -15,6 +17,7 @@ import {
   valueVariantsOf,
 } from "./bindings.ts";
 import { dependsOn, type RequestTemplate, SequenceBuilder } from "./builder.ts";
+import { withChangingValues } from "./inputs/changing-values.ts";
 import type { Endpoint } from "./openapi.ts";
 import { outputsOf } from "./outputs.ts";
 import { addProducer, noteStart, type OpenKnowledge } from "./producers.ts";
@@ -25,11 +28,14 @@ export interface Explored {
   readonly successes: readonly Trial[];
   /** By operation, for those that never succeeded: the most telling trial. One that the budget did not reach is missing. */
   readonly failures: ReadonlyMap<string, Trial>;
+  readonly notes: readonly string[];
 }
 
 /** Each pass can make every chain of requests one longer. */
 const maxPasses = 8;
 const maxRelated = 8;
+/** Per operation. A list of countries would otherwise use up the budget. */
+const maxValueVariants = 24;
 
 /** The writes that may have to come before this one, the likeliest first. */
 export function relatedTo(template: RequestTemplate, all: readonly RequestTemplate[]): RequestTemplate[] {
@@ -52,15 +58,17 @@ export function relatedTo(template: RequestTemplate, all: readonly RequestTempla
     .slice(0, maxRelated);
 }
 
-/** `known`: successful trials of the sign-up and the log-in. */
+/** `known`: successful trials of the sign-up and the log-in. `variesInputs`: the scenario has `also: [inputs]`. */
 export function* explore(
   trials: Trials,
   endpoints: readonly Endpoint[],
   knowledge: OpenKnowledge,
   known: readonly Trial[],
+  variesInputs: boolean,
 ): Experiment<Explored> {
   const successes: Trial[] = [];
   const failures = new Map<string, Trial>();
+  const notes: string[] = [];
   const templates = (): Bindings[] => successes.map(({ added }) => added.template as Bindings);
   const templatesFor = ({ f }: Endpoint): Bindings[] => templates().filter((one) => one.f === f);
   const keep = (trial: Trial): void => {
@@ -69,6 +77,12 @@ export function* explore(
     if (templatesFor(template.endpoint).length === 0) addProducer(knowledge, template);
     successes.push(trial);
   };
+
+  /** Keeps a successful trial, after choosing its senders and values that change something. */
+  function* refineAndKeep(success: Trial): Experiment<void> {
+    const trial = yield* findSenders(trials, success);
+    keep(variesInputs && trial.added.template.base === undefined ? yield* withChangingValues(trials, trial, knowledge) : trial);
+  }
 
   /** Tries the template in the states that other writes lead to: after each of them, after all of them, and on another user's things. */
   function* attemptInOtherStates(template: Bindings, needsEffect = false): Experiment<Trial | undefined> {
@@ -102,7 +116,7 @@ export function* explore(
       if (trials.isExhausted) return false;
       const trial = yield* trials.attempt(templateOf(endpoint, bindings, knowledge, base));
       if (trial.succeeded) {
-        keep(trial);
+        yield* refineAndKeep(trial);
         return true;
       }
       const earlier = failures.get(endpoint.f);
@@ -115,7 +129,7 @@ export function* explore(
     for (const bindings of triesStates ? bindingChoices.filter((one) => !hasLiteralId(endpoint, one)).slice(0, 2) : []) {
       const trial = yield* attemptInOtherStates(templateOf(endpoint, bindings, knowledge, base));
       if (trial === undefined) continue;
-      keep(trial);
+      yield* refineAndKeep(trial);
       return true;
     }
     return false;
@@ -124,13 +138,20 @@ export function* explore(
   /** Further templates for a write that has succeeded: with each value that its schema lists, and on things of another origin. */
   function* vary(first: Bindings): Experiment<void> {
     const { endpoint, bindings } = first;
-    for (const other of valueVariantsOf(endpoint, bindings)) {
+    const variants = valueVariantsOf(endpoint, bindings, variesInputs);
+    if (variants.length > maxValueVariants)
+      notes.push(
+        notTested(
+          `${variants.length - maxValueVariants} of the allowed values of ${endpoint.f}, because only ${maxValueVariants} are tried; put those that matter first in \`enum\``,
+        ),
+      );
+    for (const other of variants.slice(0, maxValueVariants)) {
       const template = Object.assign(templateOf(endpoint, other, knowledge, first), {
         after: first.after,
         buildsOnOthers: first.buildsOnOthers === true,
       });
       const trial = yield* trials.attempt(template);
-      if (trial.succeeded) keep(trial);
+      if (trial.succeeded) yield* refineAndKeep(trial);
       else if (!isServerError(trial.response)) yield* learn(endpoint, [other], true, first);
     }
   }
@@ -198,7 +219,7 @@ export function* explore(
     if (!isRead(template) && !effective.has(template.f) && template.base === undefined && !isNeeded) yield* findEffect(trial);
   }
   for (const { f } of templates()) failures.delete(f);
-  return { successes, failures };
+  return { successes, notes, failures };
 }
 
 /** Those that need no other come first. */

@@ -20,10 +20,10 @@ export interface Recorded {
   readonly notes: readonly string[];
 }
 
-/** Runs the login, if there is one, and then the named flow, once for each user. */
-export function* record(hasLogin: boolean, flow: string | undefined): Experiment<Recorded> {
+/** Runs the login, if there is one, and then the named flow, once for each user. The further `accounts` only log in. */
+export function* record(hasLogin: boolean, flow: string | undefined, accounts: readonly string[] = []): Experiment<Recorded> {
   const commands = new Map<string, Command>([["list-flows", { kind: "list-flows" }]]);
-  for (const user of hasLogin ? users : []) commands.set(`login-${user}`, { kind: "run-flow", user });
+  for (const user of hasLogin ? [...users, ...accounts] : []) commands.set(`login-${user}`, { kind: "run-flow", user });
   for (const user of flow === undefined ? [] : users) commands.set(`flow-${user}`, { kind: "run-flow", user, flow: flow! });
   const actions = [...commands].map(([id, command]) => ({ id, command }));
   const { attempts, stop } = yield* execute({ actions, last: [] }, { isTrial: true, hasGaps: true });
@@ -36,9 +36,13 @@ export function* record(hasLogin: boolean, flow: string | undefined): Experiment
   else if (first.error !== undefined) notes.push(`${name} threw: ${first.error}`);
   else if (flow !== undefined && first.exchanges.length === 0)
     notes.push(`${name} made no request with the \`fetch\` that it is given`);
+  for (const account of accounts) {
+    const error = outputOf(`login-${account}`)?.error;
+    if (error !== undefined) notes.push(`the log-in of the account ${account} threw: ${error}`);
+  }
   const exchangesOf = (id: string): readonly Exchange[] => outputOf(id)?.exchanges ?? [];
   return {
-    logIns: new Map(users.map((user) => [user, outputOf(`login-${user}`) ?? { exchanges: [] }])),
+    logIns: new Map([...users, ...accounts].map((user) => [user, outputOf(`login-${user}`) ?? { exchanges: [] }])),
     takes: new Map(users.map((user) => [user, { exchanges: [...exchangesOf(`login-${user}`), ...exchangesOf(`flow-${user}`)] }])),
     notes,
   };

@@ -38,6 +38,8 @@ function targetOf({ response }: Trial): string | undefined {
   return location?.replace(/[?#].*/s, "").replace(/[^/]*\d[^/]*/g, "");
 }
 
+const isDenied = ({ response }: Trial): boolean => response?.status === 401 || response?.status === 403;
+
 export class Trials {
   /** The user whose requests are tried; undefined if the app has none. */
   user: string | undefined;
@@ -94,10 +96,31 @@ export class Trials {
     return { added, builder, execution, response, succeeded: isSuccess(response) };
   }
 
-  /** Sends one request with all that it needs. */
+  /** Sends one request with its set-up. If it fails and another account succeeds, that account becomes the template's sender. */
   *attempt(template: RequestTemplate, style: Omit<Style, "word"> = {}): Experiment<Trial> {
+    let trial = yield* this.attemptAs(this.user, template, style);
+    if (trial.succeeded || template.senders !== undefined || trial.execution.stop !== undefined) return trial;
+    for (const account of this.accountsToTry(trial)) {
+      const other = yield* this.attemptAs(account, template, style);
+      if (other.succeeded) {
+        template.senders = [account];
+        return other;
+      }
+      if (isDenied(trial) && !isDenied(other)) trial = other;
+    }
+    return trial;
+  }
+
+  /** After a denial, or without earlier writes, all other accounts. Otherwise only those that had to send a part of the set-up. */
+  private accountsToTry(failed: Trial): string[] {
+    const others = (this.logIn?.accounts ?? []).filter((account) => account !== this.user);
+    if (isDenied(failed) || failed.added.template.after.length === 0) return others;
+    return others.filter((account) => failed.builder.all.some(({ template }) => template.senders?.[0] === account));
+  }
+
+  *attemptAs(user: string | undefined, template: RequestTemplate, style: Omit<Style, "word"> = {}): Experiment<Trial> {
     const builder = this.newBuilder();
-    builder.send(template, this.user, style);
+    builder.send(template, user, style);
     return yield* this.send(builder);
   }
 

@@ -3,7 +3,15 @@
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type Call, isRead } from "../call.ts";
-import { dependsOn, type Request, type RequestTemplate, type SequenceBuilder, type Style, users } from "../requests/builder.ts";
+import {
+  dependsOn,
+  type Request,
+  type RequestTemplate,
+  type SequenceBuilder,
+  type Style,
+  senderOf,
+  sendersOfPair,
+} from "../requests/builder.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { relatedTo } from "../requests/explore.ts";
 import { isAboutSessions } from "../requests/login.ts";
@@ -79,7 +87,7 @@ export class Candidates {
   /** The plan of one request that overlaps nothing. */
   alone(known: WorkingRequest): RacePlan {
     const builder = this.discovery.trials.newBuilder();
-    const { user } = this.discovery.trials;
+    const user = senderOf(known.template, this.discovery.trials.user);
     const request = builder.make(known.template, user, { word: builder.word() });
     return this.finish(builder, [{ known, user, request }]);
   }
@@ -167,8 +175,7 @@ export class Candidates {
 
   private build(first: WorkingRequest, second: WorkingRequest, variant: Variant): RacePlan | undefined {
     const { trials } = this.discovery;
-    const { user } = trials;
-    const otherUser = variant.isOtherUser === true ? users[1] : user;
+    const [user, otherUser] = sendersOfPair(first.template, second.template, trials.user, variant.isOtherUser === true);
     const builder = trials.newBuilder();
     builder.logIn(user);
     const limit = variant.state === "limit" ? first.limit : undefined;

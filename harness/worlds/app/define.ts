@@ -195,6 +195,11 @@ export interface App<Op = Operation, Session = unknown> {
    */
   login?(visit: Visit): Promise<Readonly<Record<string, string>> | undefined> | Promise<void>;
   /**
+   * For the workload `api`: accounts besides ann, bob and cat, such as `["seller", "courier"]`. `login` is also run with each of these
+   * names as `user`, and each request is sent by an account that may send it.
+   */
+  readonly accounts?: readonly string[];
+  /**
    * For the workload `api`: returns headers that are added to a request, such as the HMAC of a webhook, or nothing. It is called each time
    * that any request is sent. If it throws, the request is not sent.
    */

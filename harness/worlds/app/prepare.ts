@@ -220,6 +220,7 @@ const appFields = [
   "setup",
   "operate",
   "login",
+  "accounts",
   "sign",
   "flows",
   "facts",
@@ -241,7 +242,7 @@ const roleFields = [
 ] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
-function checkFields(name: string, { roles, facts = {}, ready, setup, login, sign, flows = {} }: App): void {
+function checkFields(name: string, { roles, facts = {}, ready, setup, login, accounts, sign, flows = {} }: App): void {
   if (sign !== undefined && typeof sign !== "function")
     throw new BundleError(
       `${name}: expected a function as \`sign\` of the app, found a ${typeof sign}; write sign({ url, body }) { return { "x-signature": ... }; }`,
@@ -252,6 +253,16 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, login, sig
       `${name}: expected a function as "${flow}", found a ${typeof run}; write async ${flow}({ fetch, user }) { ... }`,
     );
   }
+  const isNewName = (one: unknown, i: number, all: readonly unknown[]): boolean =>
+    typeof one === "string" && /^(?!(?:ann|bob|cat)$)[\w-]+$/.test(one) && all.indexOf(one) === i;
+  if (accounts !== undefined && !(Array.isArray(accounts) && accounts.every(isNewName)))
+    throw new BundleError(
+      `${name}: expected distinct one-word names other than ann, bob and cat as \`accounts\`, found ${JSON.stringify(accounts)}; write accounts: ["seller"]`,
+    );
+  if (accounts !== undefined && login === undefined)
+    throw new BundleError(
+      `${name}: expected a function \`login\` that logs the \`accounts\` in, found none; write async login({ fetch, user }) { ... }`,
+    );
   for (const [field, value] of Object.entries({ ready, setup })) {
     if (value === undefined || typeof value === "function") continue;
     throw new BundleError(

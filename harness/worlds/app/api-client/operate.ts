@@ -34,7 +34,11 @@ export async function operateApi(op: Operation, { proc, app, signal, portOf, clo
   if (command?.kind === "list-flows") {
     // Each recording begins with this command, and the app may have been rewound since the last.
     visitors.delete(proc);
-    return { flows: Object.keys(app.flows ?? {}), hasLogin: app.login !== undefined };
+    return {
+      flows: Object.keys(app.flows ?? {}),
+      hasLogin: app.login !== undefined,
+      ...(app.accounts && { accounts: app.accounts }),
+    };
   }
   if (command?.kind === "start") throw new NotDone("a plan can start nodes only in the simulation");
   const host = String(op["host"]);
