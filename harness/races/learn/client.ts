@@ -15,7 +15,6 @@ import type { LiveWorld } from "../../worlds/live/host.ts";
 import { isRecord } from "../call.ts";
 import { storeCookies } from "../cookies.ts";
 import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../http.ts";
-import { wordOf } from "../requests/values.ts";
 import { rateLimitWaitsUs } from "../retries.ts";
 import { RemoteObserver } from "./live/remote-observer.ts";
 import { fieldsNamedIn, messagesOf } from "./messages.ts";
@@ -36,6 +35,8 @@ export interface Exchange {
   readonly response: ApiResponse | undefined;
   /** 0 without a response. For GraphQL and for a refusal with 200, the status that a usual API would have given. */
   readonly status: number;
+  /** The names of the headers that the log-in added to the request. */
+  readonly sessionHeaders?: readonly string[];
   readonly observation: Observation;
   readonly statements: readonly Statement[];
   /** The tables and keys that it changed, apart from those that reads change too. */
@@ -166,9 +167,14 @@ export class Client {
     return Object(this.command({ kind: "list-flows" })).hasLogin === true;
   }
 
-  /** Runs the app file's `login` for the nth user. */
-  runOwnLogin(nth: number): { readonly session: Session; readonly exchanges: readonly Exchange[] } {
-    const { exchanges = [], grants = {} } = Object(this.command({ kind: "run-flow", user: wordOf(nth) })) as {
+  /** The names under `accounts` in the app file. */
+  ownAccounts(): readonly string[] {
+    return Object(this.command({ kind: "list-flows" })).accounts ?? [];
+  }
+
+  /** Runs the app file's `login` for a user. */
+  runOwnLogin(user: string): { readonly session: Session; readonly exchanges: readonly Exchange[] } {
+    const { exchanges = [], grants = {} } = Object(this.command({ kind: "run-flow", user })) as {
       readonly exchanges?: readonly { readonly request: HttpRequest; readonly response: ApiResponse }[];
       readonly grants?: Session["headers"];
     };
@@ -234,7 +240,7 @@ export class Client {
     // A handler may log an error and respond as if nothing had happened.
     const logged = status >= 500 || changed.length === 0 ? loggedErrors(records) : [];
     const errors = [...statements.flatMap(({ error }) => error ?? []), ...observation.errors, ...logged];
-    return { request, response, status, observation, statements, changed, errors };
+    return { request, response, status, observation, statements, changed, errors, sessionHeaders: Object.keys(session.headers) };
   }
 
   private newRecords(): readonly TraceRecord[] {

@@ -182,6 +182,23 @@ export class LearnedDocument {
     this.document.setIn([checksumsKey, f], checksumOf(entry));
   }
 
+  /** Removes an operation and the links to it, except where the user has edited the file. */
+  remove(f: string): void {
+    if (this.entryOf(f) === undefined || this.isEdited(f)) return;
+    const { document } = this;
+    const path = pathIn(f);
+    const item = document.getIn(path.slice(0, -1));
+    document.deleteIn(isMap(item) && item.items.length === 1 ? path.slice(0, -1) : path);
+    document.deleteIn([checksumsKey, f]);
+    for (const producer of Object.keys(document.toJS()[checksumsKey]).filter((one) => !this.isEdited(one))) {
+      for (const [status, { links }] of Object.entries(this.entryOf(producer)?.responses ?? {}))
+        for (const [name, link] of Object.entries(Object(links)))
+          if (Object(link).operationRef === pointerTo(path))
+            document.deleteIn([...pathIn(producer), "responses", status, "links", name]);
+      document.setIn([checksumsKey, producer], checksumOf(this.entryOf(producer)));
+    }
+  }
+
   /**
    * Adds a link to a response of the producer, or replaces the one of that name. `definition`: its `parameters` and `requestBody`.
    * Returns false if the file lacks one of the operations, or the user has edited the producer.

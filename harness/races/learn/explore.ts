@@ -1,8 +1,10 @@
 /** The phases of learning: operations are listed, tried without a session, and then learned in rounds as a signed-in user. */
 
+import { users } from "../requests/builder.ts";
 import type { Endpoint } from "../requests/openapi.ts";
 import { AccountFinder, checksPassword, hasPassword, type Resources } from "./account/find.ts";
-import { type Login, type SignedIn, signIn } from "./account/login.ts";
+import { type Login, loginOperationsOf, type SignedIn, signIn } from "./account/login.ts";
+import { TestUser } from "./account/test-user.ts";
 import { type Client, type Host, isDenied, isOk, realNowMs } from "./client.ts";
 import { isIdentity, isPassword } from "./fields.ts";
 import { introspect } from "./graphql.ts";
@@ -49,7 +51,23 @@ export function listOperations(
   const all = new Map<string, Operation>();
   for (const operation of [...known.filter(({ f }) => !isStuck(f)), ...routed, ...(graphql?.operations ?? []), ...known])
     if (operation.path !== graphql?.path && !all.has(shapeOf(operation))) all.set(shapeOf(operation), operation);
-  return [...all.values()];
+  const operations = [...all.values()];
+  compareWithRouter(operations, routed);
+  return operations;
+}
+
+/** Marks the operations that the router lacks, and those that repeat an earlier one under another path. */
+function compareWithRouter(operations: readonly Operation[], routed: readonly Operation[]): void {
+  const routes = new Map(routed.map((route) => [shapeOf(route), route]));
+  const firsts = new Map<string, Operation>();
+  for (const operation of operations) {
+    const route = routes.get(shapeOf(operation));
+    operation.isUnrouted = routes.size > 0 && route === undefined && !isGraphql(operation);
+    const identities = route?.identities ?? [];
+    const [first] = identities.flatMap((identity) => firsts.get(identity) ?? []);
+    if (first !== undefined) operation.duplicateOf = first;
+    for (const identity of identities) firsts.set(identity, first ?? operation);
+  }
 }
 
 /** Creates come before what needs them, and the deepest things are deleted first. */
@@ -77,6 +95,9 @@ export class Explorer {
   private readonly suspects = new Set<Operation>();
   private readonly beganMs = realNowMs();
   private restarts = 0;
+  private hasOwnLogin = false;
+  /** Whether the first user has been given more rights, after which some requests may need an ordinary user. */
+  private isElevated = false;
 
   constructor(host: Host, resources: Resources, progress: (line: string) => void) {
     this.host = host;
@@ -85,11 +106,12 @@ export class Explorer {
     this.progress = progress;
   }
 
-  /** Leaves the outcome in each operation. `ownLogin`: signs a user in with the app file's `login`, if it has one. */
-  async explore(ownLogin?: (client: Client, nth: number) => SignedIn): Promise<void> {
+  /** Leaves the outcome in each operation. `hasOwnLogin`: the app file has a function `login`. */
+  async explore(hasOwnLogin: boolean): Promise<void> {
+    this.hasOwnLogin = hasOwnLogin;
     for (const operation of this.operations.filter(isLogOut)) operation.skipped = "it ends the user's session";
     let finder: AccountFinder | undefined;
-    if (ownLogin === undefined) {
+    if (!hasOwnLogin) {
       await this.tryAnonymously();
       finder = new AccountFinder(this.resources);
       this.login = await finder.find(this.host);
@@ -98,27 +120,24 @@ export class Explorer {
     const working = (): number => this.operations.filter(({ outcome }) => outcome === "works").length;
     for (let round = 0, before = -1; round < limits.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
       before = round === 0 ? -1 : working();
-      const ordinary = this.login;
-      await this.round(true, ownLogin, round === 0 ? finder : undefined);
-      if (this.login !== ordinary) {
-        const count = working();
-        await this.round(true, ownLogin);
-        // An administrator may be denied what other users do.
-        if (working() < count) this.login = ordinary;
-        if (working() < count) before = -1;
-      }
+      // The round is repeated after the first user has got more rights, and after accounts have been added.
+      let login: Login | undefined;
+      do {
+        ({ login } = this);
+        await this.round(true, round === 0 ? finder : undefined);
+      } while (this.login !== login);
       const writes = this.open().filter((one) => !isRead(one));
       this.progress(
         `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
       );
       if (this.open().every(({ outcome }) => outcome === "works")) break;
     }
-    await this.round(false, ownLogin);
+    await this.round(false);
   }
 
   private open(): Operation[] {
-    const steps = this.login?.steps.filter(({ purpose, comment }) => purpose !== "sign-up" || comment !== undefined) ?? [];
-    return this.operations.filter((one) => one.skipped === undefined && !steps.some(({ operation }) => operation === one));
+    const inLogin = loginOperationsOf(this.login);
+    return this.operations.filter((one) => one.skipped === undefined && !inLogin.includes(one));
   }
 
   /** Runs `work` for each operation. One that ends the run or returns false is skipped from then on, and the app is started again. */
@@ -159,7 +178,7 @@ export class Explorer {
         const learner = new Learner(client, this.operations);
         return {
           work: (operation) => {
-            learner.session.cookies.clear();
+            learner.anonymous.cookies.clear();
             if (operation.method === "POST" && !hasParameters(operation) && this.hasTime()) learner.learn(operation);
             else learner.probe(operation);
             if (operation.outcome === "works" && hasPassword(operation)) learner.minimize(operation);
@@ -170,39 +189,35 @@ export class Explorer {
     );
   }
 
+  /** Gives the learner its accounts, and returns the log-ins of ann and bob. */
+  private signInAll(learner: Learner): SignedIn[] {
+    const { login, hasOwnLogin } = this;
+    const { client, accounts, pool } = learner;
+    if (login === undefined && !hasOwnLogin) return [];
+    const ownAccounts = hasOwnLogin ? client.ownAccounts() : [];
+    const names = users.slice(0, hasOwnLogin || this.isElevated ? 3 : 2);
+    const signedIn = names.map((name, nth) => (login === undefined ? client.runOwnLogin(name) : signIn(client, login, nth)));
+    // Requests that name a user get bob's values first. They may block or delete him, so cat is the ordinary sender.
+    for (const [nth, { exchanges }] of signedIn.entries())
+      for (const exchange of exchanges.filter(isOk))
+        for (const part of ["request", "response"] as const) pool.add(exchange, part, "user", undefined, nth < 2 ? 0.45 : 0.42);
+    for (const nth of hasOwnLogin ? [0, 2, 1] : this.isElevated ? [0, 2] : [0])
+      accounts.set(names[nth]!, new TestUser(client, signedIn[nth]!, login, nth));
+    for (const name of ownAccounts) accounts.set(name, new TestUser(client, client.runOwnLogin(name)));
+    for (const account of login?.accounts ?? [])
+      accounts.set(account.name, new TestUser(client, signIn(client, account, 0), { ...login!, ...account }));
+    return signedIn;
+  }
+
   /** Repeats what works, without proxies. `isLearning`: also searches for the other requests. With a `finder`, it ends by looking for more rights. */
-  private round(
-    isLearning: boolean,
-    ownLogin?: (client: Client, nth: number) => SignedIn,
-    finder?: AccountFinder,
-  ): Promise<void> {
+  private round(isLearning: boolean, finder?: AccountFinder): Promise<void> {
     const { login } = this;
-    const signInAs = ownLogin ?? (login && ((client: Client, nth: number) => signIn(client, login, nth)));
     return this.inRun(
       () => this.open(),
       (client) => {
         const learner = new Learner(client, this.operations);
-        const [ann, bob] = signInAs === undefined ? [] : [signInAs(client, 0), signInAs(client, 1)];
-        // Most operations that name a user are meant for another than the sender.
-        for (const exchange of [...(ann?.exchanges ?? []), ...(bob?.exchanges ?? [])].filter(isOk))
-          for (const part of ["request", "response"] as const) learner.pool.add(exchange, part, "user", undefined, 0.45);
-        if (ann !== undefined) [learner.session, learner.isSignedIn] = [ann.session, true];
+        const signedIn = this.signInAll(learner);
         learner.signUp = login?.steps.find(({ purpose }) => purpose === "sign-up")?.operation;
-        const gateStatus = (): number =>
-          login?.gate.isRead === true ? client.send(login.gate.request, learner.session).status : 0;
-        const openStatus = gateStatus();
-        const isSignedIn = (): boolean => {
-          const status = gateStatus();
-          return status === openStatus || (status !== login?.gate.status && !isDenied({ status }));
-        };
-        const logIn = login?.steps.filter(({ purpose }) => purpose === "log-in") ?? [];
-        const canLogIn = (): boolean => {
-          const fresh = logIn.length === 0 ? undefined : signIn(client, { steps: logIn, token: login!.token }, 0);
-          if (fresh === undefined || fresh.exchanges[0]!.status >= 400) return false;
-          learner.session = fresh.session;
-          return true;
-        };
-        learner.renew = () => !isSignedIn() && canLogIn();
         const work = (operation: Operation): boolean => {
           const wasKnown = this.minimized.has(operation);
           if (wasKnown && (operation.outcome === "works" || !isLearning)) learner.replay(operation);
@@ -218,7 +233,8 @@ export class Explorer {
           const touchesAccount =
             operation !== learner.signUp &&
             (isDeletion(operation) || sentFieldsOf(operation).some((field) => isPassword(field) || isIdentity(field)));
-          if (isSignedIn() && !(touchesAccount && logIn.length > 0 && !canLogIn())) return true;
+          const account = learner.accountOf(operation.sender)!;
+          if (account.isSignedIn() && !(touchesAccount && account.logInAgain() === false)) return true;
           // The search may have sent more than the final request does, so the operation gets a second chance.
           if (this.suspects.has(operation)) operation.skipped = "it ends the user's session";
           this.suspects.add(operation);
@@ -227,8 +243,10 @@ export class Explorer {
         };
         const end = (): void => {
           const denied = this.open().filter((one) => one.outcome === "refused" && isDenied(one.last!) && !checksPassword(one));
-          if (finder !== undefined && login !== undefined && denied.length > 0)
-            this.login = finder.elevate(client, login, ann!, denied) ?? login;
+          if (finder === undefined || login === undefined || login.accounts !== undefined || denied.length === 0) return;
+          const elevated = this.isElevated ? undefined : finder.elevate(client, login, signedIn[0]!, denied);
+          this.isElevated ||= elevated !== undefined;
+          this.login = elevated ?? finder.addAccounts(client, login, signedIn, denied) ?? login;
         };
         return { work, end };
       },

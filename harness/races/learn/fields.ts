@@ -95,6 +95,7 @@ function choicesByName(field: Field): Choice[] {
   const words = phrase(field.name);
   const isItem = field.place.at(-1) === "0";
   if (field.place[0] === "path") return [...links(5, false), constant(1), text];
+  if (words === "if match") return [...links(3, false), constant("*"), constant(1)];
   if (isPassword(field)) return [text, ...otherPasswords.map(constant), omit];
   if (isEmail(field)) return [generated({ type: "string", format: "email" }), ...links(1, false), omit];
   if (!isItem && /(?:^| )(?:ids|list|tags|items)$/.test(words)) return [array, omit, text];

@@ -103,6 +103,35 @@ describe("bodies", () => {
     });
   });
 
+  it("sends values that change the row, and every allowed value, with `also: [inputs]`", async () => {
+    const handlers = {
+      "POST /teams": `return [201, (await query("INSERT INTO teams DEFAULT VALUES RETURNING id"))[0]];`,
+      "PUT /teams/{id}": `const { plan, seats } = body;
+        if (!/^[a-f]$/.test(plan)) return [400, { error: "plan must be one of: a, b, c, d, e, f" }];
+        return [200, await query("UPDATE teams SET plan = $1, seats = $2, version = version + 1 WHERE id = $3", plan, seats, id)];`,
+    };
+    const table =
+      "CREATE TABLE teams (id INTEGER PRIMARY KEY, plan TEXT DEFAULT 'a', seats INTEGER DEFAULT 1, version INTEGER DEFAULT 0)";
+    const { known, trials } = await (await learnFrom(serverFiles(handlers, table), { also: ["inputs"] })).discovery();
+    const updates = known.filter(({ template }) => template.f.startsWith("PUT"));
+    expect(updates.map(({ template }) => trials.newBuilder().send(template, undefined).call.body)).toEqual(
+      [..."bacdef"].map((plan) => ({ plan, seats: 2 })),
+    );
+  });
+
+  it("sends the headers that a handler requires, and no others", async () => {
+    const handlers = {
+      "POST /shops": `return [201, (await query("INSERT INTO shops VALUES ($1) RETURNING id", randomUUID()))[0]];`,
+      "POST /items": `const debug = headers["x-debug"];
+        if (!headers["x-device"] || (await query("SELECT 1 FROM shops WHERE id = $1", headers["x-shop-id"])).length === 0) return [400, {}];
+        if (headers["x-api-version"] !== "v2.1") return [400, { error: "X-Api-Version must be one of: v2.1" }];
+        ${insert('headers["idempotency-key"]')}`,
+    };
+    const { text, needed } = await learnFrom(serverFiles(handlers, `${tables}; CREATE TABLE shops (id TEXT)`));
+    const names = parse(text).paths["/items"].post.parameters.map(({ name }: { name: string }) => name);
+    expect([needed, names]).toEqual([[], ["x-device", "x-shop-id", "x-api-version", "idempotency-key"]]);
+  });
+
   it("confirms a password where a message asks for that", async () => {
     const handler = `const { confirmPassword } = { ...body };
       if (!body.password || body.password !== confirmPassword) return [422, { error: "password does not match its confirmation" }];
@@ -289,6 +318,43 @@ describe("accounts", () => {
     expect(lesson.fields).toContain("// ann logs in as boss@example.com, from the variables BOSS_EMAIL and BOSS_PASSWORD");
     expect(lesson.text).not.toContain("hunter-2");
     await expectToSend(lesson, "POST /purge");
+  });
+
+  it("sends each write as an account that may do it, and finds a race between customers", async () => {
+    const only = (role: string): string =>
+      `if (user?.role !== "${role}") return user ? [403, { error: "only for ${role}s" }] : [401, {}];`;
+    const handlers = {
+      "POST /register": accounts["POST /register"],
+      "POST /login": accounts["POST /login"],
+      "POST /seats": `${only("admin")} return [201, (await query("INSERT INTO seats DEFAULT VALUES RETURNING id"))[0]];`,
+      "POST /seats/{id}/book": `${only("customer")}
+        const [seat] = await query("SELECT * FROM seats WHERE id = $1", id);
+        if (seat === undefined || seat.owner !== null) return [seat ? 409 : 404, {}];
+        return [200, await query("UPDATE seats SET owner = $1 WHERE id = $2", user.id, id)];`,
+      "POST /audits": `${only("auditor")} return [201, await query("INSERT INTO notes (text) VALUES ('audit')")];`,
+      "POST /trips": `${only("driver")} return [201, await query("INSERT INTO notes (text) VALUES ('trip')")];`,
+    };
+    const tables = `${accountTables(", role TEXT DEFAULT 'customer'")}; CREATE TABLE seats (id INTEGER PRIMARY KEY, owner INTEGER);
+      INSERT INTO users VALUES (1, 'admin@example.com', 'pass-1', 'admin'), (2, 'books@example.com', 'pass-2', 'auditor')`;
+    const env = {
+      ADMIN_EMAIL: "admin@example.com",
+      ADMIN_PASSWORD: "pass-1",
+      BOOKS_EMAIL: "books@example.com",
+      BOOKS_PASSWORD: "pass-2",
+    };
+    const lesson = await learnFrom(serverFiles(handlers, tables), { env });
+    expect(lesson.needed).toEqual([]);
+    const { known } = await lesson.discovery();
+    expect(Object.fromEntries(known.map(({ template }) => [template.f, template.senders]))).toMatchObject({
+      "POST /seats": ["ann"],
+      "POST /seats/{id}/book": ["bob", "cat"],
+      "POST /audits": ["books"],
+      "POST /trips": ["driver"],
+    });
+    expect((await lesson.run(1)).coverage?.pairs).toContainEqual(
+      expect.objectContaining({ first: "POST /seats/{id}/book", status: "failed" }),
+    );
+    expect((await learn(project, { document: "../openapi.json", env, fields: lesson.fields })).needed).toEqual([]);
   });
 
   it("uses a seeded user where nobody can sign up", async () => {

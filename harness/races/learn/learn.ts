@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import type { Prepared } from "../../run/prepared.ts";
 import { countOf as count } from "../../text/count.ts";
 import { type Api, readOpenApi, whyNoOpenApi } from "../requests/openapi.ts";
-import type { Login } from "./account/login.ts";
+import { commentsOf, type Login, loginOperationsOf } from "./account/login.ts";
 import { isUsual, loginText } from "./account/login-text.ts";
 import { type ProjectFiles, seededAccounts } from "./account/seeded.ts";
 import { type Client, Host, isDenied } from "./client.ts";
@@ -107,6 +107,8 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     const body = operation.documented?.body;
     if (typeof body === "object" || body === "text") operation.skipped = unsupportedBody;
   }
+  const duplicates = operations.filter((one) => one.duplicateOf !== undefined && !one.isEdited);
+  operations = operations.filter((one) => !duplicates.includes(one));
   progress(`learning ${count(operations.length, "operation")}`);
   const fieldsBefore = new Map(operations.map((one) => [one, signatureOf(one)]));
   const valuesBefore = new Map(operations.flatMap(fieldsOf).map((field) => [field, JSON.stringify(unlinked(field))]));
@@ -126,17 +128,16 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   };
   host.deadlineMs = options.deadlineMs ?? host.deadlineMs;
   const explorer = new Explorer(host, resources, progress);
-  await explorer.explore(hasLogin ? (client, nth) => client.runOwnLogin(nth) : undefined);
+  await explorer.explore(hasLogin);
 
   const { login } = explorer;
   // The workload can find a log-in only among the operations of its document.
   const isUndocumented = api !== undefined && login?.steps.some(({ operation }) => operation?.documented === undefined) === true;
   const needsLogin = login !== undefined && (!isUsual(login) || isUndocumented);
-  const inLogin =
-    login?.steps.flatMap(({ purpose, operation, comment }) =>
-      purpose === "sign-up" && comment === undefined ? [] : (operation ?? []),
-    ) ?? [];
-  const existing = withoutAbsent(operations);
+  const inLogin = loginOperationsOf(login);
+  const unserved = operations.filter(isUnserved);
+  const existing = withoutAbsent(operations).filter((one) => !unserved.includes(one));
+  const obsolete = [...unserved, ...duplicates].filter(({ documented }) => documented !== undefined);
   const tested = existing.filter((one) => !inLogin.includes(one));
   // A write that is stuck needs an entry that the user can edit, unless it only lacks a right.
   const addsToDocument = (one: Operation): boolean =>
@@ -155,7 +156,11 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     // Runs have their own rules for the values of accounts, which give each user another user's id.
     .filter(({ producer, isGuessable }) => !isGuessable || !login?.steps.some(({ operation }) => operation === producer));
   const writesFile =
-    before !== undefined || api === undefined || tested.some(addsToDocument) || links.some(({ isGuessable }) => !isGuessable);
+    before !== undefined ||
+    api === undefined ||
+    obsolete.some((one) => !isRead(one)) ||
+    tested.some(addsToDocument) ||
+    links.some(({ isGuessable }) => !isGuessable);
   const entryFor = (one: Operation): object => {
     const isAsDocumented =
       one.documented !== undefined &&
@@ -177,6 +182,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         document.wasStuck(one.f) ||
         (one.outcome === "works" && addsToDocument(one)),
     );
+    for (const { f } of obsolete) document.remove(f);
     for (const one of updated) document.set(one.f, entryFor(one));
     // The project's own links name their targets by an operationId or a path that the copy may not have.
     if (before === undefined) for (const link of api?.links ?? []) document.setLink(link);
@@ -207,6 +213,11 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     found: [
       summaryOf(tested, host.hasDatabase),
       ...(login === undefined ? [] : [accountOf(login)]),
+      ...listOf("in the document, but not served by the app", unserved),
+      ...listOf(
+        "left out, because the same route is tested under another path",
+        duplicates.filter((one) => !isRead(one)),
+      ),
       ...skipped.map(({ f, skipped: why }) =>
         isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
       ),
@@ -241,6 +252,16 @@ function signatureOf(operation: Operation): string {
       .map(({ place }) => place)
       .filter(([root]) => root !== "path"),
   );
+}
+
+/** Middleware may serve a path that the router does not list, so the response must confirm that the operation does not exist. */
+const isUnserved = ({ isUnrouted, isEdited, outcome, last }: Operation): boolean =>
+  isUnrouted === true && !isEdited && outcome === "refused" && [404, 405].includes(last!.status);
+
+function listOf(heading: string, operations: readonly Operation[]): string[] {
+  const shown = operations.slice(0, 5).map(({ f }) => f);
+  const more = operations.length > shown.length ? `, and ${operations.length - shown.length} more` : "";
+  return shown.length === 0 ? [] : [`${heading}: ${shown.join(", ")}${more}`];
 }
 
 /** A route for any method stands for those methods only that the app does not refuse. */
@@ -283,10 +304,10 @@ function summaryOf(operations: readonly Operation[], hasDatabase: boolean): stri
   return `requests: ${working(writes)} of ${count(writes.length, "write")} ${effect}, and ${working(reads)} of ${count(reads.length, "read")} succeeded`;
 }
 
-function accountOf({ steps, token }: Login): string {
+function accountOf(login: Login): string {
+  const { steps, token } = login;
   const operations = steps.flatMap(({ operation }) => operation?.f ?? []).join(", then ");
-  const comments = steps
-    .flatMap(({ comment }) => comment ?? [])
+  const comments = commentsOf(login)
     .map((comment) => `\n${comment}`)
     .join("");
   return `account: ${operations}, with ${token === undefined ? "a cookie" : `a token in the header ${token.header}`}${comments}`;

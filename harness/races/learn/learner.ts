@@ -1,8 +1,10 @@
 /** Learns one operation at a time in a run: finds a request that works, and then the smallest one. */
 
+import { isIdempotencyKey } from "../call.ts";
 import { withoutVolatile, wordsOf } from "../names.ts";
 import { nounsOf } from "../requests/outputs.ts";
-import { type Client, type Exchange, isDenied, isOk, newSession, type Session } from "./client.ts";
+import type { TestUser } from "./account/test-user.ts";
+import { type Client, type Exchange, isDenied, isOk, newSession } from "./client.ts";
 import { applyColumns, enumeratedColumns } from "./columns.ts";
 import { Database } from "./database.ts";
 import {
@@ -51,12 +53,12 @@ interface Best {
 export class Learner {
   readonly client: Client;
   readonly pool: Pool<Operation>;
-  session: Session = newSession();
+  /** The accounts that are logged in, by name. The first is the default sender. */
+  readonly accounts = new Map<string, TestUser>();
+  /** The session while there is no account. */
+  readonly anonymous = newSession();
   /** It is sent without a session, which it would replace. */
   signUp: Operation | undefined;
-  /** Called after a 401. Returns true if the session had ended and there is a new one. */
-  renew: () => boolean = () => false;
-  isSignedIn = false;
   private readonly operations: readonly Operation[];
   private word = firstWord;
 
@@ -66,17 +68,36 @@ export class Learner {
     this.pool = new Pool(nounsOf(operations.map(({ path }) => path)));
   }
 
-  /** Sends the operation with its present choices. */
-  send(operation: Operation, isTracked = false): Attempt {
+  /** Undefined if no account is logged in. */
+  accountOf(sender: string | undefined): TestUser | undefined {
+    return this.accounts.get(sender ?? "") ?? this.accounts.values().next().value;
+  }
+
+  private otherSenders(sender: string | undefined): string[] {
+    return [...this.accounts.keys()].filter((name) => this.accounts.get(name) !== this.accountOf(sender));
+  }
+
+  /** Sends the operation with its current choices. If the `preferred` account is denied, the others are tried. */
+  send(operation: Operation, isTracked = false, preferred = operation.sender): Attempt {
     const { request, values, linked } = build(operation, this.pool, this.word++);
-    const once = (): Exchange =>
-      this.client.send(
-        request,
-        operation === this.signUp ? newSession() : this.session,
-        isTracked && operation.isUntracked !== true && !isGraphql(operation),
-      );
-    let exchange = once();
-    if (exchange.status === 401 && this.renew()) exchange = once();
+    const sendAs = (name: string | undefined): Exchange => {
+      const account = this.accountOf(name);
+      const once = (): Exchange =>
+        this.client.send(
+          request,
+          operation === this.signUp ? newSession() : (account?.session ?? this.anonymous),
+          isTracked && operation.isUntracked !== true && !isGraphql(operation),
+        );
+      const first = once();
+      return first.status === 401 && account?.isSignedIn() === false && account.logInAgain() === true ? once() : first;
+    };
+    let [sender, exchange] = [preferred, sendAs(preferred)];
+    for (const name of this.otherSenders(preferred)) {
+      if (!isDenied(exchange)) break;
+      const other = sendAs(name);
+      if (!isDenied(other)) [sender, exchange] = [name, other];
+    }
+    if (preferred === operation.sender) operation.sender = sender;
     if (isRead(operation) && !operation.f.includes("{")) this.client.ignoreChanges(exchange);
     const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
     if (this.outcomeOf(operation, exchange) !== "refused" && !isDeletion(operation) && !hasProbes) {
@@ -85,7 +106,7 @@ export class Learner {
       this.pool.add(exchange, "response", noun, source, undefined, linked);
       for (const header of ["location", "etag"] as const) this.pool.add(exchange, header, noun, source, 0);
     }
-    return { ...exchange, values, linked };
+    return { ...exchange, values, linked, sender };
   }
 
   /** Sends the operation once, to see whether it needs a session. */
@@ -133,7 +154,7 @@ export class Learner {
 
   /** Searches for a request that works. Without one, it keeps the request that came furthest. */
   learn(operation: Operation): void {
-    if (operation.method !== "POST" && operation.isEdited !== true && this.isSignedIn) spareAccount(operation, true);
+    if (operation.method !== "POST" && operation.isEdited !== true && this.accounts.size > 0) spareAccount(operation, true);
     // Only other links can help a request that gets the same response as before.
     const repeated = operation.stuckAt === undefined ? undefined : this.send(operation);
     const isAsBefore =
@@ -145,11 +166,11 @@ export class Learner {
       return;
     }
     let best = this.search(operation, isAsBefore ? maxAttempts / 3 : maxAttempts);
-    const again = (change: () => boolean): void => {
+    const again = (change: () => boolean, limit = maxAttempts): void => {
       if (isAsBefore || this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status))
         return;
       restore(operation, best.choices);
-      const next = change() ? this.search(operation) : best;
+      const next = change() ? this.search(operation, limit) : best;
       if (next.score > best.score) best = next;
     };
     if (!isRead(operation)) {
@@ -167,6 +188,14 @@ export class Learner {
           return this.prepare(operation, best.attempt, siblings);
         });
     }
+    // The resource may have to be the sender's own, and an app may refuse a role with any status.
+    for (const sender of this.otherSenders(best.attempt.sender))
+      again(() => {
+        operation.sender = sender;
+        this.prepare(operation, best.attempt, isDeletion(operation) ? 0 : 5);
+        return true;
+      }, maxAttempts / 4);
+    operation.sender = best.attempt.sender;
     restore(operation, best.choices);
     operation.outcome = this.outcomeOf(operation, best.attempt);
     operation.last = best.attempt;
@@ -228,7 +257,7 @@ export class Learner {
         const hasComplaint = outcome === "refused" || messagesOf(attempt).some((message) => fieldsNamedIn(message).length > 0);
         if (hasComplaint && ![401, 403, 404].includes(attempt.status) && repair.followMessages(attempt)) continue;
       }
-      const [move] = attempt.status === 401 ? [] : repair.guesses(attempt);
+      const [move] = attempt.status === 401 ? repair.missingHeaders() : repair.guesses(attempt);
       if (move === undefined) break;
       base = { ...(base ?? { attempt, choices, score }), guessed: [...move.keys()] };
       repair.apply(move);
@@ -273,7 +302,10 @@ export class Learner {
       .slice(0, maxSiblings);
     const creates = this.operations.filter(({ f }) => f.startsWith("POST ") && `POST ${operation.path}`.startsWith(`${f}/{`));
     const needed = [...new Set([...creates, ...sources, ...siblings])].filter(isUsable);
-    for (const one of needed.slice(0, 5)) this.send(one);
+    for (const one of needed.slice(0, 5)) {
+      const attempt = this.send(one, false, operation.sender ?? one.sender);
+      if (attempt.sender !== one.sender && this.outcomeOf(one, attempt) !== "works") this.send(one);
+    }
     return needed.length > 0;
   }
 
@@ -302,14 +334,21 @@ export class Learner {
     const spellings = sentFieldsOf(operation).map(({ place }) => wordsOf(place.join(" ")).join());
     const isSpelledTwice = ({ place, stated }: Field): boolean =>
       stated === undefined && spellings.filter((one) => one === wordsOf(place.join(" ")).join()).length > 1;
-    // A documented request is kept as it is, except where a column was added in two spellings.
+    // A documented request is kept as it is, except for added headers and for a column that was added in two spellings.
+    const isAdded = (field: Field): boolean =>
+      isSpelledTwice(field) || (field.place[0] === "header" && field.stated === undefined);
     const optional = sentFieldsOf(operation).filter(
-      (field) => !field.isRequired && isLeaf(field) && (operation.documented === undefined || isSpelledTwice(field)),
+      (field) => !field.isRequired && isLeaf(field) && (operation.documented === undefined || isAdded(field)),
     );
     const isUpdate = operation.method !== "POST" || /#mutation\.(?:update|edit|set)/.test(operation.f);
     const plain = optional.filter(
       (field) =>
-        !isIdentity(field) && !isPassword(field) && !isReference(field) && !isServerOwned(field) && !full.linked.has(field),
+        field.place[0] !== "header" &&
+        !isIdentity(field) &&
+        !isPassword(field) &&
+        !isReference(field) &&
+        !isServerOwned(field) &&
+        !full.linked.has(field),
     );
     const isUseful = (field: Field): boolean =>
       (keepsLists && allowedValuesOf(field).length > 1) ||
@@ -317,11 +356,15 @@ export class Learner {
       (isUpdate
         ? plain.slice(0, 2).includes(field)
         : isIdentity(field) || isPassword(field) || (full.linked.has(field) && field.stated === undefined));
-    const kept = optional.filter((field) => isUseful(field) && !isSpelledTwice(field));
+    const kept = optional.filter((field) =>
+      field.place[0] === "header" ? isIdempotencyKey(field.name) : isUseful(field) && !isSpelledTwice(field),
+    );
     const isEmptyWithout = sentFieldsOf(operation)
       .filter((field) => isLeaf(field) && field.place[0] === "body")
       .every((field) => optional.includes(field));
-    if (kept.length === 0 && isEmptyWithout && optional.length > 0) kept.push(plain[0] ?? optional[0]!);
+    const content = optional.filter(({ place }) => place[0] !== "header");
+    if (isEmptyWithout && content.length > 0 && !content.some((field) => kept.includes(field)))
+      kept.push(plain[0] ?? content[0]!);
     const worksWithout = (fields: readonly Field[]): boolean => {
       const before = choicesOf(operation);
       for (const field of fields) field.choice = omit;

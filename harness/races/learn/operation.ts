@@ -38,6 +38,14 @@ export interface Operation {
   isEdited?: boolean;
   /** Its route takes any method, so the app may not have it. */
   isGuessed?: boolean;
+  /** The document lists it, and the running router does not. */
+  isUnrouted?: boolean;
+  /** Operations that share one of these are one route that is mounted twice. */
+  identities?: readonly string[];
+  /** The operation that is learned in its place, for that reason. */
+  duplicateOf?: Operation;
+  /** The account that sends it. Default: the first user. */
+  sender?: string | undefined;
   /** Proxies make its handler fail. */
   isUntracked?: boolean;
   /** For GraphQL: leaves a field that failed out of the selection. False if there is none. */
@@ -53,6 +61,7 @@ export interface Operation {
 }
 
 export interface Attempt extends Exchange {
+  readonly sender: string | undefined;
   readonly values: Built["values"];
   readonly linked: Built["linked"];
 }
@@ -103,14 +112,15 @@ export function pathsOf(pattern: string): string[] {
 }
 
 export function operationsOfRoutes(routes: readonly RawRoute[]): Operation[] {
-  return routes.flatMap(({ method, path: pattern, body }) =>
+  return routes.flatMap(({ method, path: pattern, body, identities = [] }) =>
     methods
       .filter((one) => method === "ALL" || one === method.toUpperCase())
       // A wildcard stands for an id in a write, and otherwise mostly for pages or a 404.
       .flatMap((one) =>
-        pathsOf(one === "GET" || method === "ALL" ? pattern : pattern.replace(lastWildcard, "/:path")).map((path) => ({
+        pathsOf(one === "GET" || method === "ALL" ? pattern : pattern.replace(lastWildcard, "/:path")).map((path, form) => ({
           ...newOperation(one, path),
           isGuessed: method === "ALL",
+          identities: identities.map((identity) => `${one} ${form} ${identity}`),
         })),
       )
       .map((operation) => {

@@ -1,5 +1,6 @@
 /** Decides what to change in a request after a response: by what the app was seen to do, then by its messages, and last by trial. */
 
+import { isIdempotencyKey } from "../call.ts";
 import { allowedValuesIn } from "./allowed-values.ts";
 import type { Exchange } from "./client.ts";
 import {
@@ -7,6 +8,7 @@ import {
   type Choice,
   childOf,
   type Field,
+  generated,
   isCredential,
   isLeaf,
   isPassword,
@@ -15,8 +17,9 @@ import {
   oneOf,
   state,
 } from "./fields.ts";
+import { addHeaders } from "./headers.ts";
 import { choicesAskedIn, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
-import { fieldAt, fieldsOf, isGraphql, type Operation, sentFieldsOf } from "./operation.ts";
+import { fieldAt, fieldsOf, isGraphql, isRead, type Operation, sentFieldsOf } from "./operation.ts";
 
 const maxFields = 60;
 const deepest = 5;
@@ -56,6 +59,11 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
       choose(field, omit);
     isChanged ||= field.choice !== omit;
   }
+  // An idempotency key is sent even if it is optional, because the code that handles it can race.
+  for (const field of addHeaders(operation, exchange).filter(({ name }) => isIdempotencyKey(name) && !isRead(operation))) {
+    choose(field, generated({ type: "string" }));
+    isChanged = true;
+  }
   for (const field of probes.filter(({ choice }) => choice.kind === "probe")) {
     const type = types.find(({ place }) => fieldAt(operation, place) === field)?.type;
     field.isListed = listed.some((place) => fieldAt(operation, place) === field);
@@ -70,10 +78,14 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
 /** One change to a request. */
 export type RepairAction = ReadonlyMap<Field, Choice>;
 
+const keyOf = (action: RepairAction): string => JSON.stringify([...action.keys()].map(({ place }) => place));
+
 export class Repair {
   private readonly operation: Operation;
   private readonly isUsable: (field: Field, choice: Choice) => boolean;
   private readonly tried = new Map<Field, Set<string>>();
+  /** The sets of headers that have been added together. */
+  private readonly triedHeaders = new Set<string>();
 
   /** `isUsable`: false for a link that leads to nothing. */
   constructor(operation: Operation, isUsable: (field: Field, choice: Choice) => boolean) {
@@ -136,13 +148,21 @@ export class Repair {
     return isChanged;
   }
 
+  /** Adds all omitted headers at once, since an app may give the same response until it has each of them. */
+  missingHeaders(): RepairAction[] {
+    const omitted = [...this.operation.roots.header.children.values()].filter(({ choice }) => choice === omit);
+    const firstValueOf = (field: Field): Choice => field.choices.find((one) => one !== omit && this.isUsable(field, one)) ?? omit;
+    const action = new Map(omitted.map((field) => [field, firstValueOf(field)]));
+    return action.size === 0 || this.triedHeaders.has(keyOf(action)) ? [] : [action];
+  }
+
   /** Single changes that may help where no message says what is wrong, the likeliest first. */
   guesses(exchange: Exchange): RepairAction[] {
     const { operation } = this;
     const sent = sentFieldsOf(operation).filter(isLeaf);
     const lastRead = exchange.observation.reads
       .map((place) => fieldAt(operation, place))
-      .findLast((field) => field !== undefined && isLeaf(field));
+      .findLast((field) => field !== undefined && isLeaf(field) && (field.place[0] !== "header" || field.choice !== omit));
     const others = (field: Field): Choice[] => field.choices.filter((choice) => this.isUntried(field, choice));
     const single = (field: Field, choices: readonly Choice[]): RepairAction[] =>
       choices.map((choice) => new Map([[field, choice]]));
@@ -153,7 +173,7 @@ export class Repair {
         others(field).filter(({ kind }) => kind === "link" || kind === "constant"),
       ),
     );
-    if ([401, 403, 404].includes(exchange.status)) return relinked;
+    if ([401, 403, 404].includes(exchange.status)) return [...relinked, ...this.missingHeaders()];
     const messages = messagesOf(exchange);
     const hinted = sent.flatMap((field) =>
       single(
@@ -174,6 +194,7 @@ export class Repair {
       sent.flatMap((field) => single(field, others(field).slice(rank, rank + 1))),
     );
     return [
+      ...this.missingHeaders(),
       ...hinted.slice(0, 4),
       ...relinked,
       ...(lastRead === undefined ? [] : single(lastRead, others(lastRead).slice(0, 3))),
@@ -183,6 +204,7 @@ export class Repair {
   }
 
   apply(move: RepairAction): void {
+    this.triedHeaders.add(keyOf(move));
     for (const [field, choice] of move) {
       this.markTried(field, field.choice);
       this.markTried(field, choice);

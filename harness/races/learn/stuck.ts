@@ -84,7 +84,7 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
   });
   if (denied.length > 0) {
     const advice = isSignedIn
-      ? "let `login` sign ann in with an account that may do this"
+      ? "let `login` sign in an account that may do this (docs/guides/api-races.md#several-accounts)"
       : "add a function `login` that signs a user in (docs/guides/api-races.md#flows-and-log-in)";
     const lines = [
       `${denied.map(({ f }) => f).join(", ")}: denied ${isSignedIn ? "to the test user" : "without an account"}`,

@@ -1,13 +1,17 @@
 /** Gets the test users an account: by signing up, with verification if need be, or from the accounts that the app starts with. */
 
 import type { HttpRequest } from "../../http.ts";
+import { wordsOf } from "../../names.ts";
 import { type Carrier, mayCarryToken } from "../../requests/accounts/tokens.ts";
+import { wordOf } from "../../requests/values.ts";
 import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts";
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
+import { messagesOf } from "../messages.ts";
 import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";
 import { Pool } from "../pool.ts";
 import { findCredential, type ProtectedRequest } from "./credentials.ts";
-import { type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
+import { type FurtherAccount, type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
+import { type ProposedAccount, proposeRoles } from "./roles.ts";
 import type { Account } from "./seeded.ts";
 import { type Proposal, UsersTable } from "./users-table.ts";
 
@@ -311,5 +315,51 @@ export class AccountFinder {
       }
     if (closed.length > 0) tryProposals(table?.promotions() ?? []);
     return best === login ? undefined : best;
+  }
+
+  /**
+   * Adds each account that may send one of the `denied` operations: a seeded one, or a new one with another role.
+   * `ann` and `bob`: their log-ins in this run. Returns undefined if there is no such account.
+   */
+  addAccounts(client: Client, login: Login, [ann, bob]: readonly SignedIn[], denied: readonly Operation[]): Login | undefined {
+    const deniedTo = ({ session }: SignedIn, operations: readonly Operation[]): Operation[] =>
+      operations.filter(({ last }) => {
+        const exchange = client.send(last!.request, session);
+        return isDenied(exchange) || exchange.status === 0;
+      });
+    // A request that only the resource's owner may not send, such as a bid, needs no role.
+    let remaining = deniedTo(bob!, denied);
+    const accounts: FurtherAccount[] = [];
+    const tryAccount = ({ role, steps, description }: ProposedAccount): void => {
+      if (remaining.length === 0) return;
+      let { token } = login;
+      let signedIn = signIn(client, { steps, token }, 0);
+      if (signedIn.exchanges.some(({ status }) => status === 0 || status >= 400)) return;
+      if (!login.steps.some(({ operation }) => operation === steps[0]!.operation)) {
+        // Another log-in operation may have its own kind of token.
+        const gates = remaining.slice(0, most.gates).map(({ last }) => ({ ...last!, isRead: false }));
+        token = findCredential(client, steps, signedIn, gates, this.carriers)?.token;
+        signedIn = signIn(client, { steps, token }, 0);
+      }
+      const stillDenied = deniedTo(signedIn, remaining);
+      if (stillDenied.length === remaining.length) return;
+      remaining = stillDenied;
+      const word = wordsOf(role).join("-");
+      const isTaken = [...users.map(wordOf), ...accounts.map(({ name }) => name)].includes(word);
+      const name = isTaken || !/^[a-z]/.test(word) ? `account-${users.length + accounts.length + 1}` : word;
+      accounts.push({ name, steps, token, comment: `The account ${name} ${description}.` });
+    };
+    for (const account of this.resources.seeded)
+      for (const step of this.seededSteps(account)) {
+        const { identity, source } = account;
+        tryAccount({ role: identity.split("@")[0]!, steps: [step], description: `logs in as ${identity}, from ${source}` });
+      }
+    const [signUp] = login.steps;
+    if (remaining.length > 0 && signUp?.purpose === "sign-up" && signUp.comment === undefined) {
+      const denials = remaining.flatMap(({ last }) => (last!.status === 403 ? messagesOf(last!) : []));
+      for (const proposal of proposeRoles(login.steps, new UsersTable(client, signUp, ann!.exchanges[0]!), denials))
+        tryAccount(proposal);
+    }
+    return accounts.length === 0 ? undefined : { ...login, accounts };
   }
 }

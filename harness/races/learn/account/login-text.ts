@@ -4,18 +4,19 @@ import { isRecord } from "../../call.ts";
 import type { HttpRequest } from "../../http.ts";
 import { wordOf } from "../../requests/values.ts";
 import { leavesOf } from "../pool.ts";
-import { grantingIndex, type Login, type Step, users } from "./login.ts";
+import { commentsOf, grantingIndex, type Login, type Step, users } from "./login.ts";
 
 const isName = (key: string): boolean => /^[a-z_]\w*$/i.test(key);
 const keyText = (key: string): string => (isName(key) ? key : JSON.stringify(key));
 
 /** Whether the workload finds this log-in in an OpenAPI document by itself: usual paths, usual fields, and a usual token or cookies. */
-export function isUsual({ steps, token, gate }: Login): boolean {
+export function isUsual({ steps, token, gate, accounts }: Login): boolean {
   const [signUp, logIn, third] = steps;
   if (
     signUp?.purpose !== "sign-up" ||
     logIn?.purpose !== "log-in" ||
     third !== undefined ||
+    accounts !== undefined ||
     steps.some(({ comment }) => comment !== undefined)
   )
     return false;
@@ -79,8 +80,8 @@ function fetchText(requests: readonly HttpRequest[]): string {
     : `fetch(${of("url")}, {\n${options.map((option) => `  ${option},\n`).join("")}})`;
 }
 
-/** The lines for inside `defineApp({ ... })`, indented. */
-export function loginText({ steps, token }: Login): string {
+/** The statements that log one account in. */
+function statementsOf({ steps, token }: Pick<Login, "steps" | "token">): string {
   const granting = token === undefined ? -1 : grantingIndex(steps);
   const statements = steps.map(({ purpose, requests }, i) => {
     const call = `await ${fetchText(requests)}`;
@@ -101,16 +102,27 @@ export function loginText({ steps, token }: Login): string {
       : `(await response.json())${steps}`;
     statements.push(`return { ${keyText(token.header)}: \`${token.prefix}\${${value}}\` };`);
   }
-  const body = statements.join("\n");
+  return statements.join("\n");
+}
+
+/** The lines for inside `defineApp({ ... })`, indented. */
+export function loginText(login: Login): string {
+  const { token, accounts = [] } = login;
+  const branches = accounts.map((account) => {
+    const statements = `${statementsOf(account)}${account.token === undefined ? "\nreturn;" : ""}`;
+    return `if (user === ${JSON.stringify(account.name)}) {\n${statements.replace(/^/gm, "  ")}\n}`;
+  });
+  const body = [...branches, statementsOf(login)].join("\n");
   const comments = [
-    `Called once for each of the users ann, bob and cat. ${token === undefined ? "Their cookies are kept" : "Their requests carry the headers that it returns"}.`,
-    ...steps.flatMap(({ comment }) => comment?.replace(/\s+/g, " ") ?? []),
+    `Called once for each of the users ann, bob and cat${accounts.length > 0 ? ", and for each of `accounts`" : ""}. ${token === undefined ? "Their cookies are kept" : "Their requests carry the headers that it returns"}.`,
+    ...commentsOf(login).map((comment) => comment.replace(/\s+/g, " ")),
   ];
   const lines = [
     ...comments.map((comment) => `// ${comment}`),
     `async login({ fetch${/\$\{user\}|\buser ===|: user\b/.test(body) ? ", user" : ""} }) {`,
     ...body.split("\n").map((line) => `  ${line}`),
     "},",
+    ...(accounts.length > 0 ? [`accounts: [${accounts.map(({ name }) => JSON.stringify(name)).join(", ")}],`] : []),
   ];
   return lines.map((line) => `  ${line}\n`).join("");
 }

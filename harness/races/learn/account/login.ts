@@ -25,6 +25,27 @@ export interface Login {
   readonly token?: Token | undefined;
   /** A request that is refused without a session, and its status then. */
   readonly gate: { readonly request: HttpRequest; readonly status: number; readonly isRead: boolean };
+  /** Accounts for the requests that are denied to all test users. */
+  readonly accounts?: readonly FurtherAccount[];
+}
+
+/** Its steps have the same request for every user. */
+export interface FurtherAccount extends Pick<Login, "steps" | "token"> {
+  readonly name: string;
+  /** A sentence for the app file. */
+  readonly comment: string;
+}
+
+/** The operations that only serve to get a session, and so are not tested. A sign-up that can be repeated is not among them. */
+export function loginOperationsOf(login: Login | undefined): Operation[] {
+  return [...(login?.steps ?? []), ...(login?.accounts ?? []).flatMap(({ steps }) => steps)].flatMap(
+    ({ purpose, operation, comment }) => (purpose === "sign-up" && comment === undefined ? [] : (operation ?? [])),
+  );
+}
+
+/** The sentences that describe what is unusual about a log-in. */
+export function commentsOf({ steps, accounts = [] }: Login): string[] {
+  return [...steps, ...accounts].flatMap(({ comment }) => comment ?? []);
 }
 
 export interface SignedIn {

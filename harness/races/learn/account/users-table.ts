@@ -13,6 +13,11 @@ export interface Proposal {
   undo(): void;
 }
 
+const roleColumn = /\b(?:roles?|type|level)(?: id)?$/;
+/** The words of a denial that cannot be the role that it requires. */
+const denialWords =
+  /^(?:only|for|the|this|you|are|not|can|may|must|have|roles?|require[sd]?|access|denied|allowed|forbidden|(?:un)?authori[sz]ed|insufficient|permissions?|resource)$/i;
+
 export class UsersTable {
   private readonly database: Database;
   private table = "";
@@ -60,12 +65,36 @@ export class UsersTable {
 
   promotions(): Proposal[] {
     const flags = this.matching(/\b(?:admin|superadmin|superuser|staff)$/).map(({ name }) => [name, "'1'"] as const);
-    const roles = this.matching(/\b(?:roles?|type|level)(?: id)?$/).flatMap(({ name }) =>
+    const roles = this.matching(roleColumn).flatMap(({ name }) =>
       this.valuesFor(name, /admin|owner|root|manager/i, "admin").map((value) => [[name, value] as const]),
     );
     return [...(flags.length > 0 ? [flags] : []), ...roles]
       .map((changes) => this.proposal(changes, true))
       .concat(this.memberships());
+  }
+
+  /** Steps that give each user another role: a value that the column allows or that another row has, or else a word of the `denials`. */
+  roleAssignments(denials: readonly string[]): { readonly role: string; readonly step: Step; readonly description: string }[] {
+    const table = identifier(this.table);
+    const words = denials.flatMap((message) => message.match(/[a-z][\w-]{2,}/gi) ?? []).filter((word) => !denialWords.test(word));
+    return this.matching(roleColumn).flatMap((column) => {
+      const name = identifier(column.name);
+      const allowed = this.database.allowedIn(this.table, column);
+      const stored = this.database.values(`SELECT DISTINCT ${name} FROM ${table} ORDER BY 1 LIMIT 10`);
+      const mentioned = words.flatMap((word) => [
+        /[a-z]/.test(column.value ?? "a") ? nounOf(word) : nounOf(word).toUpperCase(),
+        word,
+      ]);
+      return [...new Set(allowed.length > 0 ? allowed : [...stored, ...mentioned])]
+        .filter((role) => role !== column.value)
+        .map((role) => {
+          const requests = this.conditions.map((where) =>
+            this.request(`UPDATE ${table} SET ${name} = ${literal(role)} WHERE ${where}`),
+          );
+          const description = `gets the ${column.name} ${role} in the table ${this.table}`;
+          return { role, step: { purpose: "sql" as const, requests }, description };
+        });
+    });
   }
 
   /** For roles that a table of their own joins to users. */

@@ -8,6 +8,26 @@ export interface RawRoute {
   readonly path: string;
   /** What the framework itself knows about the body. */
   readonly body?: Schema;
+  /** Routes with the same method that share one of these are one route, mounted twice. */
+  readonly identities?: readonly string[];
+}
+
+const objectIds = new WeakMap<object, number>();
+let objectCount = 0;
+
+/** A text that is equal only for the same object, or for equal primitive values. */
+export function idOf(value: unknown): string {
+  if (Object(value) !== value) return String(value);
+  if (!objectIds.has(value as object)) objectIds.set(value as object, ++objectCount);
+  return `#${objectIds.get(value as object)}`;
+}
+
+/** Equal for the same handlers under paths that differ only in a prefix, such as /orders/:id and /api/v1/orders/:id. */
+export function identityOf(path: string, handlers: readonly unknown[]): string {
+  const segments = path.split("/").filter((segment) => segment !== "");
+  const firstParameter = segments.findIndex((segment) => /[:{*]/.test(segment));
+  const suffix = segments.slice(firstParameter < 0 ? -1 : Math.max(0, firstParameter - 1));
+  return `${suffix.join("/")} ${handlers.map(idOf)}`;
 }
 
 /** What an adapter reports to. There is one for each hosted process. */

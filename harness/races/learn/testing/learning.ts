@@ -4,13 +4,12 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { learnProject } from "../../../cli/init/learn-project.ts";
-import { rerunsOf } from "../../../run/reruns.ts";
 import type { TracedRun } from "../../../run/run.ts";
-import { record, runTraced } from "../../../run/simulate.ts";
+import { runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
 import { prepareFile, writeFiles } from "../../../worlds/app/testing/project.ts";
-import { discoverRequests } from "../../requests/discovery.ts";
-import { ScriptedRunner } from "../../runner/scripted-runner.ts";
+import type { Discovery } from "../../requests/discovery.ts";
+import { discover, lostOperations } from "../../testing/discovering.ts";
 import type { Learned } from "../learn.ts";
 
 export interface Setting {
@@ -22,6 +21,8 @@ export interface Setting {
   readonly document?: string;
   /** What the user has put into the app file. */
   readonly fields?: string;
+  /** The setting `also` of the scenario. */
+  readonly also?: readonly string[];
 }
 
 export interface Lesson extends Learned {
@@ -34,11 +35,12 @@ export interface Lesson extends Learned {
   run(seed: number): Promise<TracedRun>;
   /** The operations that learning reported as working and that the scenario's discovery cannot send, each with the reason. */
   lost(): Promise<string[]>;
+  discovery(): Promise<Discovery>;
 }
 
 export async function learn(
   project: string,
-  { entry = "server.js", env = {}, roles = "", document, fields: own = "" }: Setting = {},
+  { entry = "server.js", env = {}, roles = "", document, also, fields: own = "" }: Setting = {},
 ): Promise<Lesson> {
   const appText = (fields: string): string => `import { defineApp, postgres, smtp } from "seedquake/app";
     export default defineApp({ roles: { api: ${JSON.stringify({ entry: `../${entry}`, env })}, ${roles} },\n${own}${fields} });`;
@@ -54,7 +56,7 @@ export async function learn(
   );
   let prepared: ReturnType<typeof prepareFile> | undefined;
   const prepare = (): ReturnType<typeof prepareFile> => {
-    const workload = { api: { openapi: learned.openapi, skip: learned.skip } };
+    const workload = { api: { openapi: learned.openapi, skip: learned.skip, also } };
     writeFiles(project, {
       "scenarios/app.app.ts": appText(learned.fields),
       "scenarios/app.yaml": JSON.stringify({ app: "./app.app.ts", clients: 3, workload, check: ["as-if-serial"] }),
@@ -62,16 +64,14 @@ export async function learn(
     prepared ??= prepareFile(join(project, "scenarios/app.yaml"));
     return prepared;
   };
+  let discovered: Promise<Discovery> | undefined;
+  const discovery = (): Promise<Discovery> => (discovered ??= prepare().then(discover));
   return {
     ...learned,
+    discovery,
     async lost() {
       const { working = [] } = learned;
-      if (working.length === 0) return [];
-      const reruns = rerunsOf(await prepare(), record);
-      const runner = new ScriptedRunner(reruns);
-      const { known, unreached } = await inMacrotask(() => runner.run(discoverRequests(runner, reruns)));
-      const missing = working.filter((f) => !known.some(({ template }) => template.f === f));
-      return missing.map((f) => `${f}: ${unreached.get(f) ?? "it is not in the document"}`);
+      return working.length === 0 ? [] : lostOperations(await discovery(), working);
     },
     text,
     operations: [...entries.keys()].sort(),

@@ -1,11 +1,11 @@
 /** Reads the routes of Express 4 and 5, and so of NestJS on Express. */
 
-import { type Adapter, before, type RawRoute, stringsIn, wrap } from "../adapter.ts";
+import { type Adapter, before, identityOf, idOf, type RawRoute, stringsIn, wrap } from "../adapter.ts";
 
 interface Layer {
   readonly name: string;
   readonly handle: Partial<Router>;
-  readonly route?: { readonly path: unknown; readonly methods: Readonly<Record<string, boolean>> };
+  readonly route?: Router & { readonly path: unknown; readonly methods: Readonly<Record<string, boolean>> };
 }
 interface Router {
   readonly stack: readonly Layer[];
@@ -26,22 +26,27 @@ const routerOf = (app: Application): Router | undefined => (app.lazyrouter === u
 const isApplication = (value: unknown): value is Application =>
   typeof value === "function" && "handle" in value && "set" in value;
 
-/** A router that is mounted twice, as under /api and /api/v2, counts once. */
-function routesOf(router: Partial<Router> | undefined, prefix: string, seen = new Set<unknown>()): RawRoute[] {
-  if (seen.has(router) && !prefix.includes(":")) return [];
-  seen.add(router);
+/** `parents`: the routers in which this one is mounted. */
+function routesOf(router: Partial<Router> | undefined, prefix: string, parents: readonly unknown[] = []): RawRoute[] {
+  if (parents.includes(router)) return [];
   return (router?.stack ?? []).flatMap((layer): RawRoute[] => {
     if (layer.route !== undefined) {
       const named = Object.keys(layer.route.methods).filter((method) => method !== "_all");
       const methods = named.length === 0 || named.length > 20 ? ["ALL"] : named;
-      return stringsIn(layer.route.path).flatMap((path) => methods.map((method) => ({ method, path: `${prefix}/${path}` })));
+      const handlers = layer.route.stack.map(({ handle }) => handle);
+      return stringsIn(layer.route.path).flatMap((own) => {
+        const path = `${prefix}/${own}`;
+        // Under a prefix with a parameter, the same router may work on another resource.
+        const identities = [identityOf(path, handlers), ...(prefix.includes(":") ? [] : [`${own} ${idOf(layer)}`])];
+        return methods.map((method) => ({ method, path, identities }));
+      });
     }
     const app = mountedApps.get(layer) ?? (isApplication(layer.handle) ? layer.handle : undefined);
     const inner = app === undefined ? layer.handle : routerOf(app);
     return (mountPaths.get(layer) ?? []).flatMap((path) =>
       /graphql|gql/i.test(path) && inner?.stack === undefined
         ? [{ method: "POST", path: `${prefix}/${path}` }]
-        : routesOf(inner, `${prefix}/${path}`, seen),
+        : routesOf(inner, `${prefix}/${path}`, [...parents, router]),
     );
   });
 }

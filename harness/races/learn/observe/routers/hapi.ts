@@ -1,14 +1,15 @@
 /** Reads the routes of hapi. */
 
-import { type Adapter, before, prototypeOf, type RawRoute } from "../adapter.ts";
+import { type Adapter, before, identityOf, prototypeOf, type RawRoute } from "../adapter.ts";
 
 export const hapi: Adapter = {
   file: /\/@hapi\/call\/lib\/index\.js$/,
   attach(module, reporter) {
     const routes: RawRoute[] = [];
-    before(prototypeOf(module, "Router"), "add", (_, [config]) => {
+    before(prototypeOf(module, "Router"), "add", (_, [config, record]) => {
       const { method, path } = config as RawRoute;
-      routes.push({ method: method === "*" ? "ALL" : method, path: path.replace(/\{(\w+)(\??)\}/g, ":$1$2") });
+      const identities = [identityOf(path, [Object(record).settings?.handler ?? config])];
+      routes.push({ method: method === "*" ? "ALL" : method, path: path.replace(/\{(\w+)(\??)\}/g, ":$1$2"), identities });
     });
     reporter.routes(() => routes);
   },

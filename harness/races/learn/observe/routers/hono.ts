@@ -1,6 +1,6 @@
 /** Reads the routes of Hono. */
 
-import { type Adapter, before, type RawRoute, type Reporter } from "../adapter.ts";
+import { type Adapter, before, identityOf, type RawRoute, type Reporter } from "../adapter.ts";
 
 /** Each application has a router, which may delegate to others. The outermost is the first that is asked for a match. */
 const roots = new WeakMap<Reporter, readonly RawRoute[]>();
@@ -11,8 +11,11 @@ export const hono: Adapter = {
     const added = new Map<object, RawRoute[]>();
     for (const exported of Object.values(exports as object)) {
       const { prototype } = Object(exported) as { readonly prototype?: object };
-      before<object>(prototype, "add", (self, [method, path]) => {
-        added.set(self, [...(added.get(self) ?? []), { method: String(method), path: String(path) }]);
+      before<object>(prototype, "add", (self, [method, path, entry]) => {
+        // Each middleware of a route is added by itself, and the handler last.
+        const others = (added.get(self) ?? []).filter((route) => route.method !== method || route.path !== path);
+        const identities = [identityOf(String(path), [entry].flat().slice(0, 1))];
+        added.set(self, [...others, { method: String(method), path: String(path), identities }]);
       });
       before<object>(prototype, "match", (self) => {
         if (!roots.has(reporter)) roots.set(reporter, added.get(self) ?? []);

@@ -1,9 +1,9 @@
 /** Reads the routes of koa-router and @koa/router, also behind koa-mount. */
 
-import { type Adapter, before, prototypeOf, stringsIn } from "../adapter.ts";
+import { type Adapter, before, identityOf, prototypeOf, stringsIn } from "../adapter.ts";
 
 interface Router {
-  readonly stack: readonly { readonly path: unknown; readonly methods: readonly string[] }[];
+  readonly stack: readonly { readonly path: unknown; readonly methods: readonly string[]; readonly stack: readonly unknown[] }[];
 }
 interface Middleware {
   readonly router?: Router;
@@ -27,9 +27,13 @@ const router: Adapter = {
       [...used]
         .filter((one) => !nested.has(one))
         .flatMap((one) =>
-          one.stack.flatMap(({ path, methods }) =>
+          one.stack.flatMap(({ path, methods, stack }) =>
             stringsIn(path).flatMap((own) =>
-              (methods.length > 20 ? ["ALL"] : methods).map((method) => ({ method, path: `${prefixes.get(one) ?? ""}/${own}` })),
+              (methods.length > 20 ? ["ALL"] : methods).map((method) => ({
+                method,
+                path: `${prefixes.get(one) ?? ""}/${own}`,
+                identities: [identityOf(`${prefixes.get(one) ?? ""}/${own}`, stack)],
+              })),
             ),
           ),
         ),
