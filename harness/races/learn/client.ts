@@ -22,7 +22,7 @@ import type { RawRoute } from "./observe/adapter.ts";
 import { HostedObserver } from "./observe/hosted.ts";
 import { emptyObservation, type Observation } from "./observe/tracking.ts";
 
-/** What a user's requests carry. */
+/** The headers and cookies of a user's requests. */
 export interface Session {
   headers: Readonly<Record<string, string>>;
   readonly cookies: Map<string, string>;
@@ -53,7 +53,7 @@ export const realNowMs = performance.now.bind(performance);
 
 const pauseUs = 30_000;
 const quietUs = 500_000;
-/** A wait ends after so many events, as an app that polls makes virtual time costly. */
+/** A wait ends after this many events, because an app that polls makes virtual time costly. */
 const maxEventsOfWait = 50_000;
 
 /** Thrown through the work of a run at the deadline. */
@@ -83,7 +83,7 @@ export class Host {
     return realNowMs() >= this.deadlineMs;
   }
 
-  /** Starts the app anew without faults, and lets `work` use it. Returns why the run ended early, if it did. */
+  /** Starts the app from scratch without faults, and lets `work` use it. Returns why the run ended early, if it did. */
   run(work: (client: Client) => void): Promise<string | undefined> {
     if (this.isOutOfTime) return Promise.resolve(undefined);
     let trace: readonly TraceRecord[] = [];
@@ -212,7 +212,7 @@ export class Client {
     while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1e6, untilUs - driver.nowUs));
   }
 
-  /** Marks what a read, or a request for no route, changed as no sign of a write's effect. */
+  /** Records the writes of a read or of a request to an unknown path. They no longer count as the effect of any request. */
   ignoreChanges({ statements }: Exchange): void {
     for (const statement of committedWrites(statements)) this.host.incidental.add(shapeOf(statement));
   }

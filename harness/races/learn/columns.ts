@@ -81,7 +81,7 @@ export function applyColumns(operation: Operation, exchange: Exchange, database:
   const holder = known.some(isColumn) ? undefined : known.find(({ isListed }) => isListed === true);
   const parent = holder ?? (second === undefined && only?.choice === object ? only : operation.roots.body);
   if (holder !== undefined) choose(holder, object);
-  const isValidated = known.some(({ stated }) => stated !== undefined);
+  const isValidated = known.some(({ declared }) => declared !== undefined);
   let isChanged = false;
   for (const stored of columns) {
     const column = /^(?:password(?:hash|digest)|(?:hashed|encrypted)password)$/.test(joined(stored.name))
@@ -92,9 +92,9 @@ export function applyColumns(operation: Operation, exchange: Exchange, database:
     // An ORM may spell the column either way. The spelling that it ignores is dropped when the body is minimized.
     const fields = isAdded ? [...new Set([column.name, camelCase(column.name)])].map((name) => childOf(parent, name)) : own;
     for (const field of fields) {
-      const isFree = field.stated?.enum === undefined && !isReference(field) && !isPassword(field) && !isServerOwned(field);
+      const isFree = field.declared?.enum === undefined && !isReference(field) && !isPassword(field) && !isServerOwned(field);
       const typed = isFree ? choiceFor(column) : undefined;
-      const fits = field.stated?.type === undefined || typed?.kind === "constant";
+      const fits = field.declared?.type === undefined || typed?.kind === "constant";
       const choice =
         (fits ? typed : undefined) ?? (isAdded ? field.choices.find((one) => one.kind !== "probe" && one !== omit) : undefined);
       if (choice === undefined || (!isAdded && JSON.stringify(choice) === JSON.stringify(field.choice))) continue;

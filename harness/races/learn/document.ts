@@ -44,7 +44,7 @@ function schemaOf(field: Field, attempt: Attempt | undefined): Schema {
   const choice = attempt?.linked.has(field) === true ? field.choice : unlinked(field);
   const sent = activeChildren(field).filter((child) => child.choice !== omit);
   if (choice.kind === "array")
-    return { ...keywordsOf(field.stated), type: "array", items: sent[0] === undefined ? {} : schemaOf(sent[0], attempt) };
+    return { ...keywordsOf(field.declared), type: "array", items: sent[0] === undefined ? {} : schemaOf(sent[0], attempt) };
   if (choice.kind === "object") {
     // Of an object's fields that are not required, the workload may send any number. Those of an update are meant so.
     const required = sent.filter(
@@ -69,7 +69,7 @@ function schemaOf(field: Field, attempt: Attempt | undefined): Schema {
       : typeof (value ?? "") === "object"
         ? "string"
         : typeof (value ?? "");
-  const schema = { type, ...keywordsOf(field.stated), ...(choice.kind === "generated" && keywordsOf(choice.schema)) };
+  const schema = { type, ...keywordsOf(field.declared), ...(choice.kind === "generated" && keywordsOf(choice.schema)) };
   if (schema.const !== undefined) return { const: schema.const };
   if (Array.isArray(value)) return { const: value };
   if (choice.kind === "constant") {
@@ -236,7 +236,7 @@ export class LearnedDocument {
     return node;
   }
 
-  /** What the entries that are copied from another document refer to. */
+  /** Sets the `components` to which copied operations refer. */
   setComponents(components: unknown): void {
     if (components !== undefined) this.document.set("components", this.document.createNode(components));
   }

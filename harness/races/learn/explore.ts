@@ -28,7 +28,7 @@ const searchShare = 0.8;
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
 const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
 
-/** The operations of a document, then those that only the router or GraphQL's introspection has. `isStuck`: an entry that is learned anew. */
+/** The operations of a document, then those that only the router or GraphQL's introspection has. `isStuck`: an entry that is learned again. */
 export function listOperations(
   client: Client,
   documented: readonly Endpoint[],
@@ -70,7 +70,7 @@ function compareWithRouter(operations: readonly Operation[], routed: readonly Op
   }
 }
 
-/** Creates come before what needs them, and the deepest things are deleted first. */
+/** Creates come before what needs them, and the deepest resources are deleted first. */
 function inOrder(operations: readonly Operation[]): Operation[] {
   const rankOf = (operation: Operation): number => {
     const depth = operation.roots.path.children.size * 10 + (isGraphql(operation) ? 0 : operation.path.split("/").length);
@@ -126,16 +126,16 @@ export class Explorer {
         ({ login } = this);
         await this.round(true, round === 0 ? finder : undefined);
       } while (this.login !== login);
-      const writes = this.open().filter((one) => !isRead(one));
+      const writes = this.testable().filter((one) => !isRead(one));
       this.progress(
         `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
       );
-      if (this.open().every(({ outcome }) => outcome === "works")) break;
+      if (this.testable().every(({ outcome }) => outcome === "works")) break;
     }
     await this.round(false);
   }
 
-  private open(): Operation[] {
+  private testable(): Operation[] {
     const inLogin = loginOperationsOf(this.login);
     return this.operations.filter((one) => one.skipped === undefined && !inLogin.includes(one));
   }
@@ -173,7 +173,7 @@ export class Explorer {
   /** Shows which operations need a session, and learns those that may give one. */
   private tryAnonymously(): Promise<void> {
     return this.inRun(
-      () => this.open().filter((one) => !isDeletion(one)),
+      () => this.testable().filter((one) => !isDeletion(one)),
       (client) => {
         const learner = new Learner(client, this.operations);
         return {
@@ -213,7 +213,7 @@ export class Explorer {
   private round(isLearning: boolean, finder?: AccountFinder): Promise<void> {
     const { login } = this;
     return this.inRun(
-      () => this.open(),
+      () => this.testable(),
       (client) => {
         const learner = new Learner(client, this.operations);
         const signedIn = this.signInAll(learner);
@@ -242,7 +242,9 @@ export class Explorer {
           return false;
         };
         const end = (): void => {
-          const denied = this.open().filter((one) => one.outcome === "refused" && isDenied(one.last!) && !checksPassword(one));
+          const denied = this.testable().filter(
+            (one) => one.outcome === "refused" && isDenied(one.last!) && !checksPassword(one),
+          );
           if (finder === undefined || login === undefined || login.accounts !== undefined || denied.length === 0) return;
           const elevated = this.isElevated ? undefined : finder.elevate(client, login, signedIn[0]!, denied);
           this.isElevated ||= elevated !== undefined;

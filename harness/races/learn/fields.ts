@@ -28,7 +28,7 @@ export interface Field {
   choices: Choice[];
   choice: Choice;
   /** What a validator or a document says about it. Its type is then never changed. */
-  stated?: Schema;
+  declared?: Schema;
   /** What the links of a document give it. */
   links?: readonly LinkedValue[];
   isRequired: boolean;
@@ -70,9 +70,9 @@ export const slotOf = ({ name, isRequired }: Pick<Field, "name" | "isRequired">,
   isRequired,
 });
 export const isPassword = (field: Field): boolean =>
-  isPasswordSlot(slotOf(field, field.stated ?? {})) && !/token|code/i.test(field.name);
-export const isEmail = ({ name, stated }: Field): boolean =>
-  /e ?mail(?: address)?$/.test(phrase(name)) || stated?.format === "email";
+  isPasswordSlot(slotOf(field, field.declared ?? {})) && !/token|code/i.test(field.name);
+export const isEmail = ({ name, declared }: Field): boolean =>
+  /e ?mail(?: address)?$/.test(phrase(name)) || declared?.format === "email";
 /** Whether it may name an account at log-in. */
 export const isIdentity = (field: Field): boolean =>
   isEmail(field) ||
@@ -150,8 +150,8 @@ function choicesBySchema(field: Field, schema: Schema): Choice[] {
 function isSentAtFirst(field: Field): boolean {
   if (field.place[0] === "query" || field.place[0] === "header" || isServerOwned(field)) return false;
   if (field.place.at(-1) === "0") return true;
-  if (field.stated === undefined) return !isCredential(field);
-  return !isReference(field) && !/^(?:object|array)$/.test(typeOf(field.stated));
+  if (field.declared === undefined) return !isCredential(field);
+  return !isReference(field) && !/^(?:object|array)$/.test(typeOf(field.declared));
 }
 
 function setChoices(field: Field, choices: readonly Choice[]): void {
@@ -183,20 +183,20 @@ export function childOf(parent: Field, key: string): Field {
   return field;
 }
 
-const deepest = 6;
+const maxDepth = 6;
 
 /** Gives a field and those inside it the schema that a validator or a document states. */
-export function state(field: Field, given: Schema, isRequired: boolean, root = given): void {
+export function applySchema(field: Field, given: Schema, isRequired: boolean, root = given): void {
   const schema = flatten({ ...root }, given);
-  field.stated = schema;
+  field.declared = schema;
   field.isRequired = isRequired;
   if (field.place.length > 1) setChoices(field, choicesBySchema(field, schema));
   else setChoices(field, [typeOf(schema) === "array" ? array : object]);
-  if (field.place.length > deepest) return;
-  if (schema.items !== undefined) state(childOf(field, "0"), schema.items, true, root);
+  if (field.place.length > maxDepth) return;
+  if (schema.items !== undefined) applySchema(childOf(field, "0"), schema.items, true, root);
   for (const [key, own] of Object.entries(schema.properties ?? {})) {
     const needed = schema.required?.includes(key) === true || field.place[0] === "path";
-    if (own?.readOnly !== true && (needed || field.place.length < 4)) state(childOf(field, key), own, needed, root);
+    if (own?.readOnly !== true && (needed || field.place.length < 4)) applySchema(childOf(field, key), own, needed, root);
   }
 }
 
@@ -219,7 +219,7 @@ export const unlinked = ({ choices, choice }: Field): Choice =>
 export const descendants = (field: Field): Field[] =>
   [...field.children.values()].flatMap((child) => [child, ...descendants(child)]);
 
-/** The children that the field's present choice is made of. */
+/** The children that the field's current choice is made of. */
 export function activeChildren(field: Field): Field[] {
   if (field.choice.kind === "array") return [childOf(field, "0")];
   return field.choice.kind === "object" ? [...field.children].flatMap(([key, child]) => (key === "0" ? [] : [child])) : [];

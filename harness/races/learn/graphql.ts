@@ -2,7 +2,7 @@
 
 import type { Schema } from "../requests/openapi.ts";
 import type { Client, Exchange } from "./client.ts";
-import { constant, state } from "./fields.ts";
+import { applySchema, constant } from "./fields.ts";
 import { introspectionName } from "./observe/routers/graphql.ts";
 import { newOperation, type Operation } from "./operation.ts";
 
@@ -39,7 +39,7 @@ const introspection = `query ${introspectionName} { __schema { queryType { name 
   fields { name ${reference} args { name defaultValue ${reference} } } inputFields { name defaultValue ${reference} }
   enumValues { name } possibleTypes { name } } } }`;
 const usualPaths = ["/graphql", "/api/graphql", "/"];
-const deepest = { input: 4, selection: 3 };
+const maxDepth = { input: 4, selection: 3 };
 
 const named = (type: TypeRef): TypeRef => (type.ofType ? named(type.ofType) : type);
 const isNeeded = ({ type, defaultValue }: Input): boolean => type.kind === "NON_NULL" && defaultValue === null;
@@ -62,7 +62,7 @@ function schemaOfInputs(inputs: readonly Input[], types: Types, depth: number): 
     if (type.ofType) return type.kind === "LIST" ? { type: "array", items: schemaOf(type.ofType) } : schemaOf(type.ofType);
     const { inputFields, enumValues } = types.get(type.name)!;
     if (enumValues !== null) return { enum: enumValues.map(({ name }) => name) };
-    if (inputFields !== null) return schemaOfInputs(depth < deepest.input ? inputFields : [], types, depth + 1);
+    if (inputFields !== null) return schemaOfInputs(depth < maxDepth.input ? inputFields : [], types, depth + 1);
     return scalars.find(([pattern]) => pattern.test(type.name!))?.[1] ?? { type: "string" };
   };
   return {
@@ -72,7 +72,7 @@ function schemaOfInputs(inputs: readonly Input[], types: Types, depth: number): 
   };
 }
 
-/** The fields to ask for. `path`: the types above, which are not entered again. */
+/** The selection set for a type. `path`: the types above, which are not entered again. */
 function selectionOf(type: TypeRef, types: Types, failing: ReadonlySet<string>, path: readonly Type[] = []): string {
   const own = types.get(named(type).name)!;
   if (own.kind === "SCALAR" || own.kind === "ENUM") return "";
@@ -83,7 +83,7 @@ function selectionOf(type: TypeRef, types: Types, failing: ReadonlySet<string>, 
   const fields = (own.fields ?? []).flatMap(({ name, type: inner, args }) => {
     const target = types.get(named(inner).name)!;
     const isScalar = target.kind === "SCALAR" || target.kind === "ENUM";
-    const isTooDeep = path.length + 1 >= deepest.selection || target === own || path.includes(target);
+    const isTooDeep = path.length + 1 >= maxDepth.selection || target === own || path.includes(target);
     return failing.has(name) || args.some(isNeeded) || (!isScalar && isTooDeep)
       ? []
       : [name + selectionOf(inner, types, failing, [...path, own])];
@@ -105,14 +105,14 @@ function operationOf(path: string, kind: string, { name, type, args }: Output, t
     ([key]) => kind === "mutation" || variables.required!.includes(key) || /id$/i.test(key),
   );
   const properties = { query: { const: query() }, variables: { ...variables, properties: Object.fromEntries(wanted) } };
-  state(operation.roots.body, { type: "object", properties, required: ["query", "variables"] }, true);
+  applySchema(operation.roots.body, { type: "object", properties, required: ["query", "variables"] }, true);
   operation.narrow = ({ response }: Exchange) => {
     const errors = (Object(response?.body).errors ?? []) as readonly { readonly path?: readonly unknown[] }[];
     const count = failing.size;
     for (const { path: steps = [] } of errors)
       if (steps.length > 1) failing.add(String(steps.findLast((step) => typeof step === "string")));
     const field = operation.roots.body.children.get("query")!;
-    field.stated = { const: query() };
+    field.declared = { const: query() };
     field.choice = constant(query());
     field.choices = [field.choice];
     return failing.size > count;

@@ -441,7 +441,7 @@ describe("accounts", () => {
     await expectToSend(lesson, "POST /notes");
   });
 
-  it("asks for a login where none can be had, and then uses the user's", async () => {
+  it("asks for a login where none could be obtained, and then uses the user's", async () => {
     const handlers = { "POST /notes": accounts["POST /notes"].replace("user ?", 'headers["x-staff"] === "yes" ?') };
     const first = await learnFrom(serverFiles(handlers, accountTables()));
     expect(first.needed).toEqual([

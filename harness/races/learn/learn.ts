@@ -103,7 +103,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     operation.isEdited = before !== undefined && document.isEdited(operation.f);
     // The user's example is what runs will send, so no other value may take its place here.
     for (const field of operation.isEdited ? fieldsOf(operation) : [])
-      if (field.stated?.example !== undefined && field.choice.kind === "constant") field.choices = [field.choice];
+      if (field.declared?.example !== undefined && field.choice.kind === "constant") field.choices = [field.choice];
     const body = operation.documented?.body;
     if (typeof body === "object" || body === "text") operation.skipped = unsupportedBody;
   }
@@ -248,7 +248,7 @@ const unsupportedBody = "its body is neither JSON nor a form";
 function signatureOf(operation: Operation): string {
   return JSON.stringify(
     sentFieldsOf(operation)
-      .filter((field) => field.stated?.type === undefined || isPassword(field) || isIdentity(field))
+      .filter((field) => field.declared?.type === undefined || isPassword(field) || isIdentity(field))
       .map(({ place }) => place)
       .filter(([root]) => root !== "path"),
   );
@@ -268,7 +268,7 @@ function listOf(heading: string, operations: readonly Operation[]): string[] {
 function withoutAbsent(operations: readonly Operation[]): Operation[] {
   const isAbsent = ({ isGuessed, outcome, last }: Operation): boolean =>
     isGuessed === true && outcome !== "works" && (outcome === "accepted" || [0, 404, 405, 501].includes(last?.status ?? 0));
-  // A GET whose path sounds like an order and that changes nothing is usually the page with the form.
+  // A GET whose path names an action and that changes nothing is usually the page with the form.
   const isPage = (one: Operation): boolean => one.method === "GET" && !isRead(one) && one.outcome !== "works";
   return operations.filter((one) => !isAbsent(one) && !isPage(one));
 }
@@ -288,7 +288,7 @@ function asLogIn(operation: Operation, { steps }: Login): Operation {
   for (const field of fieldsOf(operation)) {
     const value = field.place.slice(1).reduce<unknown>((at, key) => Reflect.get(Object(at), key), body ?? form);
     if (value === undefined) field.choice = omit;
-    else if (isLeaf(field) && field.stated?.const === undefined)
+    else if (isLeaf(field) && field.declared?.const === undefined)
       [field.choice, field.isRequired] = [generated({ type: "string" }), true];
   }
   const { last: _, ...rest } = operation;

@@ -119,7 +119,7 @@ export class Learner {
   outcomeOf(operation: Operation, exchange: Exchange): NonNullable<Operation["outcome"]> {
     const { status, changed } = exchange;
     if (isRead(operation)) return isOk(exchange) ? "works" : "refused";
-    // A GraphQL mutation may return null, and a form is answered with a redirect.
+    // A GraphQL mutation may return null, and a form gets a redirect.
     const mayHaveWorked =
       isOk(exchange) || (status >= 300 && status < 400) || (status === 404 && exchange.response?.status === 200);
     const { ok, success } = Object(exchange.response?.body) as Readonly<Record<string, unknown>>;
@@ -130,7 +130,7 @@ export class Learner {
     return !isOk(exchange) ? "refused" : this.client.host.hasDatabase ? "accepted" : "works";
   }
 
-  /** Sends what was learned before, without proxies. If that fails, it first makes the things that the operation needs. */
+  /** Sends what was learned before, without proxies. If that fails, it first makes the resources that the operation needs. */
   replay(operation: Operation): void {
     let attempt = this.send(operation);
     if (this.outcomeOf(operation, attempt) !== "works" && operation.outcome === "works") {
@@ -138,12 +138,12 @@ export class Learner {
       for (const siblings of siblingCounts(operation))
         if (this.outcomeOf(operation, attempt) !== "works" && this.prepare(operation, operation.last, siblings))
           attempt = this.send(operation);
-      // In this run, the right thing may have another rank.
+      // In this run, the right resource may have another rank.
       const repair = this.repairOf(operation);
-      for (const move of repair.guesses({ ...attempt, status: 404 })) {
+      for (const action of repair.guesses({ ...attempt, status: 404 })) {
         if (this.outcomeOf(operation, attempt) === "works") break;
         restore(operation, before);
-        repair.apply(move);
+        repair.apply(action);
         attempt = this.send(operation);
       }
       if (this.outcomeOf(operation, attempt) !== "works") restore(operation, before);
@@ -152,9 +152,9 @@ export class Learner {
     operation.last = attempt;
   }
 
-  /** Searches for a request that works. Without one, it keeps the request that came furthest. */
+  /** Searches for a request that works. Without one, it keeps the request that got furthest. */
   learn(operation: Operation): void {
-    if (operation.method !== "POST" && operation.isEdited !== true && this.accounts.size > 0) spareAccount(operation, true);
+    if (operation.method !== "POST" && operation.isEdited !== true && this.accounts.size > 0) omitCredentials(operation, true);
     // Only other links can help a request that gets the same response as before.
     const repeated = operation.stuckAt === undefined ? undefined : this.send(operation);
     const isAsBefore =
@@ -166,7 +166,7 @@ export class Learner {
       return;
     }
     let best = this.search(operation, isAsBefore ? maxAttempts / 3 : maxAttempts);
-    const again = (change: () => boolean, limit = maxAttempts): void => {
+    const retryWith = (change: () => boolean, limit = maxAttempts): void => {
       if (isAsBefore || this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status))
         return;
       restore(operation, best.choices);
@@ -174,15 +174,15 @@ export class Learner {
       if (next.score > best.score) best = next;
     };
     if (!isRead(operation)) {
-      again(() => !isDenied(best.attempt) && this.tryForm(operation, best.attempt));
+      retryWith(() => !isDenied(best.attempt) && this.tryForm(operation, best.attempt));
       if (best.attempt.request.form === undefined && operation.documented === undefined) operation.encoding = "body";
-      again(() => this.borrowFields(operation));
-      again(() => mayLackFields(operation, best.attempt) && applyColumns(operation, best.attempt, new Database(this.client)));
-      again(
+      retryWith(() => this.borrowFields(operation));
+      retryWith(() => mayLackFields(operation, best.attempt) && applyColumns(operation, best.attempt, new Database(this.client)));
+      retryWith(
         () => best.attempt.status >= 400 && !isDenied(best.attempt) && best.attempt.status !== 404 && omitOptional(operation),
       );
       for (const siblings of siblingCounts(operation))
-        again(() => {
+        retryWith(() => {
           for (const field of sentFieldsOf(operation))
             if (field.place[0] === "path" && field.choices[0]!.kind === "link") field.choice = field.choices[0]!;
           return this.prepare(operation, best.attempt, siblings);
@@ -190,7 +190,7 @@ export class Learner {
     }
     // The resource may have to be the sender's own, and an app may refuse a role with any status.
     for (const sender of this.otherSenders(best.attempt.sender))
-      again(() => {
+      retryWith(() => {
         operation.sender = sender;
         this.prepare(operation, best.attempt, isDeletion(operation) ? 0 : 5);
         return true;
@@ -226,19 +226,19 @@ export class Learner {
       if (messagesOf(attempt).some((message) => message.includes("could not be cloned"))) operation.isUntracked = true;
 
       const outcome = this.outcomeOf(operation, attempt);
-      // A request about a thing that does not exist can never work, although many handlers accept it.
+      // A request about a resource that does not exist can never work, although many handlers accept it.
       const links = [...attempt.linked.keys()].filter(({ place }) => place[0] === "path").length;
       const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6 + links, refused: progressOf(attempt) + links / 10 }[outcome];
-      const isNews = !signatures.has(signatureOf(attempt));
+      const isNewResponse = !signatures.has(signatureOf(attempt));
       signatures.add(signatureOf(attempt));
-      if (best === undefined || score > best.score || (score === best.score && (isNews || outcome !== "refused")))
+      if (best === undefined || score > best.score || (score === best.score && (isNewResponse || outcome !== "refused")))
         best = { attempt, choices, score };
-      // An empty object in place of a text may have spoiled the thing that it was written to.
+      // An empty object in place of a text may have spoiled the resource that it was written to.
       if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, 0);
       // The app has read further fields in a request that worked. They are worth a few more tries.
       if (outcome === "works" && !hasProbes) tries = Math.max(tries, maxAttempts - 8);
       if (applyObservation(operation, attempt)) {
-        if (operation.method !== "POST") spareAccount(operation);
+        if (operation.method !== "POST") omitCredentials(operation);
         base = undefined;
         continue;
       }
@@ -248,19 +248,19 @@ export class Learner {
         score <= base.score &&
         (score < base.score ||
           signatureOf(attempt) === signatureOf(base.attempt) ||
-          base.guessed.some((field) => field.choice === omit || repair.blamed(attempt).includes(field)));
+          base.guessed.some((field) => field.choice === omit || repair.fieldsNamedBy(attempt).includes(field)));
       if (base !== undefined && isWorse) {
         restore(operation, base.choices);
         ({ attempt } = base);
       } else {
         base = undefined;
-        const hasComplaint = outcome === "refused" || messagesOf(attempt).some((message) => fieldsNamedIn(message).length > 0);
-        if (hasComplaint && ![401, 403, 404].includes(attempt.status) && repair.followMessages(attempt)) continue;
+        const hasError = outcome === "refused" || messagesOf(attempt).some((message) => fieldsNamedIn(message).length > 0);
+        if (hasError && ![401, 403, 404].includes(attempt.status) && repair.followMessages(attempt)) continue;
       }
-      const [move] = attempt.status === 401 ? repair.missingHeaders() : repair.guesses(attempt);
-      if (move === undefined) break;
-      base = { ...(base ?? { attempt, choices, score }), guessed: [...move.keys()] };
-      repair.apply(move);
+      const [action] = attempt.status === 401 ? repair.missingHeaders() : repair.guesses(attempt);
+      if (action === undefined) break;
+      base = { ...(base ?? { attempt, choices, score }), guessed: [...action.keys()] };
+      repair.apply(action);
     }
     return best!;
   }
@@ -290,7 +290,7 @@ export class Learner {
     return missing.length > 0;
   }
 
-  /** Makes new things for the operation's links. `maxSiblings`: how many of the other writes to those things it repeats. */
+  /** Makes new resources for the operation's links. `maxSiblings`: how many of the other writes to those resources it repeats. */
   private prepare(operation: Operation, attempt: Attempt | undefined, maxSiblings: number): boolean {
     const isUsable = (one: Operation): boolean =>
       one !== operation && one.outcome === "works" && one.skipped === undefined && !isRead(one) && !isDeletion(one);
@@ -332,11 +332,11 @@ export class Learner {
     if (keepsLists) this.addColumnValues(operation);
     const full = operation.last!;
     const spellings = sentFieldsOf(operation).map(({ place }) => wordsOf(place.join(" ")).join());
-    const isSpelledTwice = ({ place, stated }: Field): boolean =>
-      stated === undefined && spellings.filter((one) => one === wordsOf(place.join(" ")).join()).length > 1;
+    const isSpelledTwice = ({ place, declared }: Field): boolean =>
+      declared === undefined && spellings.filter((one) => one === wordsOf(place.join(" ")).join()).length > 1;
     // A documented request is kept as it is, except for added headers and for a column that was added in two spellings.
     const isAdded = (field: Field): boolean =>
-      isSpelledTwice(field) || (field.place[0] === "header" && field.stated === undefined);
+      isSpelledTwice(field) || (field.place[0] === "header" && field.declared === undefined);
     const optional = sentFieldsOf(operation).filter(
       (field) => !field.isRequired && isLeaf(field) && (operation.documented === undefined || isAdded(field)),
     );
@@ -355,7 +355,7 @@ export class Learner {
       (isAmount(field) && !isServerOwned(field)) ||
       (isUpdate
         ? plain.slice(0, 2).includes(field)
-        : isIdentity(field) || isPassword(field) || (full.linked.has(field) && field.stated === undefined));
+        : isIdentity(field) || isPassword(field) || (full.linked.has(field) && field.declared === undefined));
     const kept = optional.filter((field) =>
       field.place[0] === "header" ? isIdempotencyKey(field.name) : isUseful(field) && !isSpelledTwice(field),
     );
@@ -381,7 +381,7 @@ export class Learner {
   }
 }
 
-/** An undo needs a thing to which the other writes were made, and a cancellation one that has not come that far. */
+/** How many other writes to repeat first. An undo needs them; a cancellation may be refused after them. */
 const siblingCounts = (operation: Operation): number[] => (isDeletion(operation) ? [5, 0, 1] : [5]);
 
 /** Whether a request may have failed for a field that is missing or has the wrong type. */
@@ -396,7 +396,7 @@ function omitOptional(operation: Operation): boolean {
 }
 
 /** A new password or address may lock the test user out, so an update changes other fields if it has any. */
-function spareAccount(operation: Operation, onlyOptional = false): void {
+function omitCredentials(operation: Operation, onlyOptional = false): void {
   const leaves = sentFieldsOf(operation).filter((field) => isLeaf(field) && field.place[0] === "body");
   const risky = leaves.filter(
     (field) => (isPassword(field) || isIdentity(field)) && field.choice.kind !== "probe" && !(onlyOptional && field.isRequired),
@@ -404,7 +404,7 @@ function spareAccount(operation: Operation, onlyOptional = false): void {
   if (risky.length < leaves.length) for (const field of risky) field.choice = omit;
 }
 
-/** How far the handler came. */
+/** Scores how far the handler got before it refused the request. */
 function progressOf({ status, statements, observation }: Exchange): number {
   const reads = new Set(observation.reads.filter(([root]) => root !== "header").map(String)).size;
   return (status === 0 ? 0 : 1e3) + 10 * Math.min(50, statements.filter(({ error }) => error === undefined).length) + reads;

@@ -33,7 +33,7 @@ export function foundLinksOf(consumer: Operation, all: readonly Operation[], has
     if (documented?.links !== undefined || !origin.path.every(isSelectable)) return [];
     const slot = documented ?? slotOf(field, last.values.get(field));
     const guessable = isGuessable(consumer.f, slot, outputOf(origin, value, producer), nouns);
-    // A small number may be the id of another thing by chance.
+    // A small number may be the id of another resource by chance.
     const mayBeChance = !guessable && /^\d{1,6}$/.test(String(value)) && hasDatabase && !sharesStore(origin.exchange, last);
     return mayBeChance ? [] : [{ producer, consumer, input, origin, isGuessable: guessable }];
   });

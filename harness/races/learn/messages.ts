@@ -1,4 +1,4 @@
-/** Reads error messages: which fields they name, and what they ask for. This is the last resort, as messages also mislead. */
+/** Reads error messages: which fields they name, and which values they require. This is the last resort, as messages also mislead. */
 
 import { type ApiResponse, isRecord } from "../call.ts";
 import { wordsOf, wordsOfPage } from "../names.ts";
@@ -116,19 +116,19 @@ const hints: readonly (readonly [RegExp, Choice])[] = [
 ];
 
 /** The values that would satisfy a message. */
-export function choicesAskedIn(whole: string): Choice[] {
+export function choicesRequiredBy(whole: string): Choice[] {
   const allowed = allowedValuesIn(whole);
   if (allowed !== undefined) return oneOf(allowed.values);
   const message = whole.replace(/(?:,? but |,? received |\(was |, got ).*/i, "");
-  const least = /(?:at least|minimum(?: length)?(?: of| is)?|longer than(?: or equal to)?|between|>=?|exactly) ?(\d+)/i.exec(
+  const min = /(?:at least|minimum(?: length)?(?: of| is)?|longer than(?: or equal to)?|between|>=?|exactly) ?(\d+)/i.exec(
     message,
   )?.[1];
-  if (least !== undefined)
+  if (min !== undefined)
     return [
       generated(
         /char|length|long/i.test(message)
-          ? { type: "string", minLength: Number(least) }
-          : { type: "integer", minimum: Number(least) + Number(/> ?\d/.test(message)) },
+          ? { type: "string", minLength: Number(min) }
+          : { type: "integer", minimum: Number(min) + Number(/> ?\d/.test(message)) },
       ),
     ];
   return hints

@@ -1,4 +1,4 @@
-/** An operation while it is learned: where it comes from, and how its present choices become a request. */
+/** Creates the operations to learn from routes or from a document, and builds a request from an operation's current choices. */
 
 import { isRead as isReadByName } from "../call.ts";
 import type { HttpRequest } from "../http.ts";
@@ -11,6 +11,7 @@ import {
   activeChildren,
   activeFields,
   applyLinks,
+  applySchema,
   type Choice,
   childOf,
   descendants,
@@ -18,7 +19,6 @@ import {
   omit,
   rootField,
   slotOf,
-  state,
   unlinked,
 } from "./fields.ts";
 import type { RawRoute } from "./observe/adapter.ts";
@@ -46,7 +46,7 @@ export interface Operation {
   duplicateOf?: Operation;
   /** The account that sends it. Default: the first user. */
   sender?: string | undefined;
-  /** Proxies make its handler fail. */
+  /** Its handler fails on the proxies that track reads, so it is sent without them. */
   isUntracked?: boolean;
   /** For GraphQL: leaves a field that failed out of the selection. False if there is none. */
   narrow?(exchange: Exchange): boolean;
@@ -70,7 +70,7 @@ export const isGraphql = ({ path }: Operation): boolean => path.includes("#");
 export const isRead = (operation: Operation): boolean => operation.path.includes("#query.") || isReadByName(operation);
 export const hasParameters = ({ roots }: Operation): boolean => roots.path.children.size > 0;
 export const isDeletion = ({ f }: Operation): boolean => /^DELETE |[/.](?:delete|remove|cancel)/.test(f);
-/** The last part of a path that may name a kind of thing. */
+/** The last part of a path that may name a kind of resource. */
 const nounIn = (path: string): string =>
   nounOfPath(path.replace(/(?:\/(?:admin|new|create|add|all|list|my|me|get|edit|update|delete|remove))+\/?$/, ""));
 /** The name of a GraphQL field ends with its noun, as in "createPost". */
@@ -124,7 +124,7 @@ export function operationsOfRoutes(routes: readonly RawRoute[]): Operation[] {
         })),
       )
       .map((operation) => {
-        if (body !== undefined) state(operation.roots.body, body, true);
+        if (body !== undefined) applySchema(operation.roots.body, body, true);
         return operation;
       }),
   );
@@ -136,7 +136,7 @@ export function operationOfEndpoint(endpoint: Endpoint): Operation {
   if (endpoint.body === "form") operation.encoding = "form";
   for (const root of Object.values(operation.roots)) {
     const slots = endpoint.slots.filter((slot) => slot.in === root.place[0] && slot.path.length > 0);
-    if (slots.length > 0) state(root, schemaOfSlots(slots, 0), true);
+    if (slots.length > 0) applySchema(root, schemaOfSlots(slots, 0), true);
   }
   for (const { in: root, path: keys, links } of endpoint.slots) {
     const field = links && fieldAt(operation, [root, ...keys.map(String)]);
@@ -145,7 +145,7 @@ export function operationOfEndpoint(endpoint: Endpoint): Operation {
   return operation;
 }
 
-/** Puts the fields that a document's reader lists one by one together again. */
+/** Rebuilds a nested schema from the flat list of slots. */
 function schemaOfSlots(slots: readonly Slot[], depth: number): Schema {
   const { path, schema, example } = slots[0]!;
   if (path.length === depth) return { ...schema, ...(example !== undefined && { example }) };
@@ -209,7 +209,7 @@ export function build(
     const known = linkOf(operation, field, choice, pool);
     if (known === undefined) return leafValue(field, unlinked(field));
     linked.set(field, known);
-    const type = field.stated?.type;
+    const type = field.declared?.type;
     return type === "string" ? String(known.value) : type === "integer" || type === "number" ? Number(known.value) : known.value;
   };
   const valueFor = (field: Field): unknown => {
@@ -227,7 +227,7 @@ export function build(
   const [path, query, headers] = [roots.path, roots.query, roots.header].map((root) =>
     Object.fromEntries(Object.entries(valueFor(root) as object).map(([name, value]) => [name, String(value)])),
   );
-  // Parsers of forms pass over an empty body, so that gets a field without meaning.
+  // Form parsers skip an empty body, so it gets a dummy field.
   const body = method === "GET" ? {} : valueFor(roots.body);
   const search = new URLSearchParams(query).toString();
   const url = operation.path

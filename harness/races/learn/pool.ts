@@ -1,4 +1,4 @@
-/** The values that responses of one run have shown, and which of them fit a field. */
+/** Collects the values in the requests and responses of one run, and ranks them as links for a field. */
 
 import { isRecord } from "../call.ts";
 import { looksVolatile, nounOf, wordsOf } from "../names.ts";
@@ -21,10 +21,10 @@ export interface Known<Source> {
   readonly value: string | number;
   /** The words of its name, joined: "id", "userid". */
   readonly name: string;
-  /** What the thing that has it may be called. */
+  /** The possible names of the resource that it belongs to. */
   readonly nouns: readonly string[];
   readonly candidate: LinkCandidate;
-  /** Higher for things that the test users made, and for values near the top of a response. */
+  /** Higher for resources that the test users made, and for values near the top of a response. */
   readonly weight: number;
   /** The write that made it. */
   readonly source: Source | undefined;
@@ -54,7 +54,7 @@ function dataOf({ request, response }: Exchange, part: Origin["in"]): unknown {
 
 type Named = Pick<Known<unknown>, "value" | "name" | "nouns">;
 
-/** A random value names one thing. Other values may be equal by chance, so their names must agree too. */
+/** A random value names one resource. Other values may be equal by chance, so their names must agree too. */
 function isSameResource(earlier: Named, later: Named): boolean {
   if (String(earlier.value) !== String(later.value)) return false;
   if (looksVolatile(later.value)) return true;
@@ -131,8 +131,8 @@ export class Pool<Source> {
    * The values that fit a field, the best and then the latest first. `context`: the noun of the path before the field.
    * `isExact`: only keys of the resource that the field is named after.
    */
-  candidates({ name, place, stated }: Field, context: string, isExact: boolean): Known<Source>[] {
-    const isNumeric = stated?.type === "integer" || stated?.type === "number";
+  candidates({ name, place, declared }: Field, context: string, isExact: boolean): Known<Source>[] {
+    const isNumeric = declared?.type === "integer" || declared?.type === "number";
     const target = { ...kindOf(name, context), in: place[0] as InputLocation, name, isNumeric };
     const isNamedAfter = ({ name: key, nouns }: Known<Source>): boolean =>
       keyFields.includes(key) &&

@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { secretsIn } from "../../worlds/app/api-client/role-requests.ts";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
 import { generated, omit, oneOf } from "./fields.ts";
-import { choicesAskedIn, fieldsNamedIn, messagesOf } from "./messages.ts";
+import { choicesRequiredBy, fieldsNamedIn, messagesOf } from "./messages.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
 import { pathsOf } from "./operation.ts";
 
@@ -43,13 +43,13 @@ it.each([
   ["label needs at least 12 characters", [generated({ type: "string", minLength: 12 })]],
   ["property role should not exist", [omit]],
 ])("finds what %j asks for", (message, choices) => {
-  expect(choicesAskedIn(message)).toEqual(choices);
+  expect(choicesRequiredBy(message)).toEqual(choices);
 });
 
 it("finds the allowed values that an error lists as data", () => {
   const body = { error: "unknown plan", allowedPlans: ["v1.free", "v1.team"] };
   const messages = messagesOf({ response: { status: 400, body }, errors: [] });
-  expect(messages.flatMap(choicesAskedIn)).toEqual(oneOf(["v1.free", "v1.team"]));
+  expect(messages.flatMap(choicesRequiredBy)).toEqual(oneOf(["v1.free", "v1.team"]));
 });
 
 it("finds a mail's link among its other addresses, and its code", () => {

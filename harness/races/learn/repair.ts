@@ -4,6 +4,7 @@ import { isIdempotencyKey } from "../call.ts";
 import { allowedValuesIn } from "./allowed-values.ts";
 import type { Exchange } from "./client.ts";
 import {
+  applySchema,
   array,
   type Choice,
   childOf,
@@ -15,14 +16,13 @@ import {
   object,
   omit,
   oneOf,
-  state,
 } from "./fields.ts";
 import { addHeaders } from "./headers.ts";
-import { choicesAskedIn, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
+import { choicesRequiredBy, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
 import { fieldAt, fieldsOf, isGraphql, isRead, type Operation, sentFieldsOf } from "./operation.ts";
 
 const maxFields = 60;
-const deepest = 5;
+const maxDepth = 5;
 
 export function choose(field: Field, choice: Choice): void {
   if (!field.choices.includes(choice)) {
@@ -43,19 +43,19 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
   for (const { place, schema } of schemas) {
     const field = fieldAt(operation, place);
     if (field === undefined || place[0] === "header" || field.children.size > maxFields) continue;
-    const before = [...field.children.values()].filter(({ stated }) => stated !== undefined).length;
+    const before = [...field.children.values()].filter(({ declared }) => declared !== undefined).length;
     if (before > 0) continue;
     // Validators check what the handler has added, too, so a field that it only read is not lost.
-    state(field, schema, true);
-    isChanged ||= [...field.children.values()].some(({ stated }) => stated !== undefined);
+    applySchema(field, schema, true);
+    isChanged ||= [...field.children.values()].some(({ declared }) => declared !== undefined);
   }
   for (const place of reads) {
     const parent = place[0] === "header" ? undefined : fieldAt(operation, place.slice(0, -1));
-    if (parent === undefined || place.length > deepest || fieldsOf(operation).length > maxFields) continue;
+    if (parent === undefined || place.length > maxDepth || fieldsOf(operation).length > maxFields) continue;
     if (parent.choice.kind === "probe") choose(parent, object);
     if (parent.children.has(place.at(-1)!)) continue;
     const field = childOf(parent, place.at(-1)!);
-    if (parent.stated?.properties !== undefined && Object.keys(parent.stated.properties).length > 0 && place.length > 2)
+    if (parent.declared?.properties !== undefined && Object.keys(parent.declared.properties).length > 0 && place.length > 2)
       choose(field, omit);
     isChanged ||= field.choice !== omit;
   }
@@ -94,7 +94,7 @@ export class Repair {
   }
 
   /** The fields that the response's messages name. */
-  blamed(exchange: Exchange): Field[] {
+  fieldsNamedBy(exchange: Exchange): Field[] {
     const messages = messagesOf(exchange);
     const named = fieldsOf(this.operation).filter(
       (field) => field.place[0] !== "path" && messages.some((message) => this.isAbout(message, field)),
@@ -110,23 +110,25 @@ export class Repair {
     const messages = messagesOf(exchange);
     let isChanged = false;
     const [password, confirmation] = sentFieldsOf(operation).filter(isPassword);
-    const isAskedFor = messages.some((message) => /password.*confirm|confirm.*password/i.test(message));
+    const needsConfirmation = messages.some((message) => /password.*confirm|confirm.*password/i.test(message));
     if (
-      isAskedFor &&
+      needsConfirmation &&
       password !== undefined &&
       confirmation === undefined &&
-      password.stated === undefined &&
+      password.declared === undefined &&
       !operation.isEdited
     ) {
       const parent = fieldAt(operation, password.place.slice(0, -1))!;
       for (const name of ["passwordConfirmation", "confirmPassword"]) choose(childOf(parent, name), password.choice);
       return true;
     }
-    for (const field of this.blamed(exchange)) {
-      const asked = messages.filter((message) => this.isAbout(message, field)).flatMap((message) => this.asked(field, message));
+    for (const field of this.fieldsNamedBy(exchange)) {
+      const requiredChoices = messages
+        .filter((message) => this.isAbout(message, field))
+        .flatMap((message) => this.requiredChoices(field, message));
       // An object that is named is usually named for something inside it.
       const others = isLeaf(field) || field.children.size === 0 ? field.choices : [];
-      const next = [...asked, ...others].find(
+      const next = [...requiredChoices, ...others].find(
         (choice) => this.isUntried(field, choice) && (choice !== omit || field.choice !== omit),
       );
       if (next === undefined) continue;
@@ -178,7 +180,9 @@ export class Repair {
     const hinted = sent.flatMap((field) =>
       single(
         field,
-        messages.flatMap((message) => this.asked(field, message).slice(0, 1)).filter((choice) => this.isUntried(field, choice)),
+        messages
+          .flatMap((message) => this.requiredChoices(field, message).slice(0, 1))
+          .filter((choice) => this.isUntried(field, choice)),
       ),
     );
     const omitted = fieldsOf(operation).filter((field) => field.choice === omit && !isCredential(field));
@@ -203,9 +207,9 @@ export class Repair {
     ];
   }
 
-  apply(move: RepairAction): void {
-    this.triedHeaders.add(keyOf(move));
-    for (const [field, choice] of move) {
+  apply(action: RepairAction): void {
+    this.triedHeaders.add(keyOf(action));
+    for (const [field, choice] of action) {
       this.markTried(field, field.choice);
       this.markTried(field, choice);
       choose(field, choice);
@@ -222,10 +226,10 @@ export class Repair {
     return mentions(hasSubject ? subject : message, field.name);
   }
 
-  private asked(field: Field, message: string): Choice[] {
+  private requiredChoices(field: Field, message: string): Choice[] {
     if (this.operation.isEdited === true || isPassword(field) || field.place[0] === "path") return [];
-    const type = field.stated?.type;
-    return choicesAskedIn(message).filter((choice) =>
+    const type = field.declared?.type;
+    return choicesRequiredBy(message).filter((choice) =>
       choice === omit
         ? !field.isRequired
         : type === undefined || choice.kind === "constant" || (choice.kind === "generated" && choice.schema.type === type),

@@ -3,7 +3,7 @@
 import { countOf as count } from "../../text/count.ts";
 import { cut } from "../../text/data.ts";
 import { wordsOf, wordsOfPage } from "../names.ts";
-import { checksPassword, hasPassword, soundsLikeLogIn, soundsLikeSignUp } from "./account/find.ts";
+import { checksPassword, hasLogInPath, hasPassword, hasSignUpPath } from "./account/find.ts";
 import { isDenied } from "./client.ts";
 import { type Field, isIdentity } from "./fields.ts";
 import { mentions, messagesOf } from "./messages.ts";
@@ -39,7 +39,7 @@ function exchangeLines({ request, response, errors, changed, status }: Attempt):
   ];
 }
 
-/** Whether the first operation may need a thing that the second creates. */
+/** Whether the first operation may need a resource that the second creates. */
 function needs(one: Operation, create: Operation): boolean {
   if (one === create || create.method !== "POST") return false;
   const noun = nounOfOperation(create);
@@ -56,11 +56,11 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
   const stuck = operations.filter(
     (one) => !isRead(one) && one.outcome !== "works" && one.skipped === undefined && one.last !== undefined,
   );
-  const isWayIn = (one: Operation): boolean =>
+  const isSignUp = (one: Operation): boolean =>
     !isSignedIn &&
-    (soundsLikeSignUp(one) ||
-      (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !soundsLikeLogIn(one) && !isDenied(one.last!)));
-  const denied = stuck.filter((one) => isDenied(one.last!) && !isWayIn(one) && !checksPassword(one));
+    (hasSignUpPath(one) ||
+      (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !hasLogInPath(one) && !isDenied(one.last!)));
+  const denied = stuck.filter((one) => isDenied(one.last!) && !isSignUp(one) && !checksPassword(one));
   const others = stuck.filter((one) => !denied.includes(one));
   const byCause = new Map<unknown, Operation[]>();
   for (const one of others) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
@@ -71,7 +71,7 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
       const advice = `correct the app, or what ${places.appFile} gives it`;
       return { weight: alike.length, lines: [head, ...exchangeLines(operation.last!), advice] };
     }
-    const blocked = stuck.filter((one) => needs(one, operation) || (isWayIn(operation) && denied.includes(one))).length;
+    const blocked = stuck.filter((one) => needs(one, operation) || (isSignUp(operation) && denied.includes(one))).length;
     const messages = operation.outcome === "accepted" ? [] : messagesOf(operation.last!);
     const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));
     const what = field === undefined ? "correct the request" : `give ${field.name} an \`example\` that the app accepts`;

@@ -9,7 +9,7 @@ import type { Endpoint, Slot } from "./openapi.ts";
 import { hasNoun, type Kind, kindOf, type Output, typeOfOutput } from "./outputs.ts";
 import { generateValue, isNumeric, isPassword, isVariedText, listedValues, slotType } from "./values.ts";
 
-/** Where values of one kind can be had. */
+/** A source of values of one kind. */
 export type ProducedValue = Pick<Output, "noun" | "field" | "aliases" | "isForeign"> & {
   readonly type: string;
   /** The text that a link puts before and after the value. */
@@ -36,7 +36,7 @@ export type Source =
 /** What is known of the app while bindings are tried. */
 export interface Knowledge {
   readonly producedValues: readonly ProducedValue[];
-  /** By `keyOfLink`: the supplies of the links whose producers have succeeded. */
+  /** By `keyOfLink`: the values of the links whose producers have succeeded. */
   readonly linked: ReadonlyMap<string, readonly ProducedValue[]>;
   /** The nouns of the resources that paths name. */
   readonly nouns: ReadonlySet<string>;
@@ -44,7 +44,7 @@ export interface Knowledge {
   readonly amounts: readonly number[];
 }
 
-const isSupply = (source: Source): source is ProducedValue => "field" in source;
+const isProduced = (source: Source): source is ProducedValue => "field" in source;
 const maxGuesses = 3;
 const maxBindingChoices = 10;
 const maxReads = 6;
@@ -113,7 +113,7 @@ function guessedSourcesOf(
   const words = wordsOf(slot.name);
   const isOwnField = slot.in === "body" && noun === nounOfPath(pathOf(endpoint));
   const isKey = isIdName(slot.name) || field === "sku";
-  const namesThing = words.some(
+  const namesResource = words.some(
     (one) => isParty(one) || (nouns.has(nounOf(one)) && nounOf(one) !== nounOfPath(pathOf(endpoint))),
   );
   const isNew = isOwnField && endpoint.f.startsWith("POST ") && links.every((link) => hasNoun(link, noun));
@@ -123,7 +123,7 @@ function guessedSourcesOf(
   if (isChosen) return [word, usual];
   if (slot.in === "path" || field === "version" || /^if-match$/i.test(slot.name)) return [...links, usual];
   if (slot.in === "body" && field === "id" && isOwnField && !slot.isRequired) return [{ from: "nowhere" }];
-  if ((isKey && !isNew) || (namesThing && (links.length > 0 || isKey)))
+  if ((isKey && !isNew) || (namesResource && (links.length > 0 || isKey)))
     return [...links, slot.isRequired ? usual : { from: "nowhere" }, usual];
   if (isNumeric(slot)) return isKey ? [word] : [usual, ...links.filter(({ field }) => field === "id")];
   if (slot.in === "body" && (isKey || isVariedText(slot)))
@@ -139,12 +139,12 @@ export function bindingChoicesOf(endpoint: Endpoint, knowledge: Knowledge): Sour
     all.map((sources, i) => (which(i) ? (sources[rank] ?? sources.at(-1)!) : sources[0]!));
   const bare = (bindings: readonly Source[]): Source[] =>
     bindings.map((source, i) => (endpoint.slots[i]!.isRequired ? source : { from: "nowhere" }));
-  const linked = [1, 2, 3].map((rank) => at(rank, (i) => isSupply(first[i]!)));
+  const linked = [1, 2, 3].map((rank) => at(rank, (i) => isProduced(first[i]!)));
   const single = [1, 2].flatMap((rank) => all.map((_, changed) => at(rank, (i) => i === changed)));
   const bindingChoices: Source[][] = [];
   for (const bindings of [first, linked[0]!, bare(first), at(1, () => true), ...linked, ...single, bare(linked[0]!)]) {
     const isSame = (other: readonly Source[]): boolean =>
-      other.every((source, i) => source === bindings[i] || (!isSupply(source) && source.from === bindings[i]!.from));
+      other.every((source, i) => source === bindings[i] || (!isProduced(source) && source.from === bindings[i]!.from));
     if (!bindingChoices.some(isSame)) bindingChoices.push(bindings);
   }
   return bindingChoices.slice(0, maxBindingChoices);
@@ -152,7 +152,7 @@ export function bindingChoicesOf(endpoint: Endpoint, knowledge: Knowledge): Sour
 
 /** Which resources the bindings use: those that the app has from the start, or those that requests create. */
 export const originOf = (bindings: readonly Source[]): string =>
-  [...new Set(bindings.filter(isSupply).map(({ from }) => from === "start"))].sort().join();
+  [...new Set(bindings.filter(isProduced).map(({ from }) => from === "start"))].sort().join();
 
 /** Whether the bindings name a resource by an example, and not by what the app has shown. */
 export function hasLiteralId({ slots }: Endpoint, bindings: readonly Source[]): boolean {
@@ -177,15 +177,15 @@ export function valueVariantsOf({ slots }: Endpoint, bindings: readonly Source[]
   return includesAll ? [...new Set([...first, ...byField.sort((a, b) => a.length - b.length).flat()])] : first;
 }
 
-/** The bindings with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */
+/** The bindings with the last resource in its path taken from another response, as a team's founder is beside a member who was added. */
 export function otherTargetsOf(endpoint: Endpoint, bindings: readonly Source[], knowledge: Knowledge): Source[][] {
   const i = endpoint.slots.findLastIndex((slot) => slot.in === "path");
   const own = bindings[i];
-  if (own === undefined || !isSupply(own)) return [];
+  if (own === undefined || !isProduced(own)) return [];
   const { noun } = kindOfSlot(endpoint, endpoint.slots[i]!);
   const others = sourcesOf(endpoint, endpoint.slots[i]!, knowledge).filter(
     (one) =>
-      isSupply(one) &&
+      isProduced(one) &&
       one.from === "response" &&
       one.template !== own.template &&
       !isRead(one.template) &&
@@ -218,7 +218,7 @@ export function templateOf(
     f: endpoint.f,
     endpoint,
     bindings,
-    sources: bindings.flatMap((source) => (isSupply(source) && source.template !== undefined ? [source.template] : [])),
+    sources: bindings.flatMap((source) => (isProduced(source) && source.template !== undefined ? [source.template] : [])),
     after: [],
     outputs: [],
     make: (buildContext) => requestOf(endpoint, valuesOf(endpoint, bindings, buildContext, knowledge), bindings),
@@ -228,7 +228,7 @@ export function templateOf(
         .flatMap(({ noun, aliases, field, place }) =>
           [noun, ...aliases].map((one) => ({ noun: one, field, value: referenceTo(id, place) })),
         ),
-    lookAt: (builder, _user, isEarly) => looksOf(endpoint, bindings, isEarly ? builder.current : builder.all, builder, knowledge),
+    lookAt: (builder, _user, isEarly) => readsOf(endpoint, bindings, isEarly ? builder.current : builder.all, builder, knowledge),
   };
   return template;
 }
@@ -241,7 +241,7 @@ function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext:
     const source = bindings[i]!;
     if (source.from === "nowhere" || left.includes(slot)) return undefined;
     if (source.from === "list") return source.value;
-    if (!isSupply(source)) return ownValue(slot, source.from, buildContext, knowledge);
+    if (!isProduced(source)) return ownValue(slot, source.from, buildContext, knowledge);
     const mayBeContent =
       slot.in === "body" &&
       slot.links === undefined &&
@@ -258,7 +258,7 @@ function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext:
 }
 
 const withAffixes = (source: Source, value: unknown): unknown =>
-  isSupply(source) && source.affixes !== undefined && value !== undefined ? source.affixes.join(String(value)) : value;
+  isProduced(source) && source.affixes !== undefined && value !== undefined ? source.affixes.join(String(value)) : value;
 
 function producedValueFor(produced: ProducedValue, nth: number, buildContext: BuildContext): unknown {
   if (produced.from === "response")
@@ -298,7 +298,7 @@ function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: rea
     else if (slot.in === "query") query.push(`${encodeURIComponent(slot.name)}=${inUrl(value)}`);
     else if (slot.in === "header") headers[slot.name.toLowerCase()] = String(value);
     else setAt(holder, ["body", ...slot.path], value);
-    const { noun, field } = isSupply(source) && source.affixes === undefined ? source : kindOfSlot(endpoint, slot);
+    const { noun, field } = isProduced(source) && source.affixes === undefined ? source : kindOfSlot(endpoint, slot);
     resources.push({ noun, field, value }, { ...kindOfSlot(endpoint, slot), value, ...(endpoint.outputs && { slot: i }) });
   }
   const payload =
@@ -325,8 +325,8 @@ function setAt(holder: object, [step, ...rest]: Slot["path"], value: unknown): v
   }
 }
 
-/** The read for each thing of its slots' kinds that the sequence has touched, the latest first. */
-function looksOf(
+/** The read for each resource of its slots' kinds that the sequence has touched, the latest first. */
+function readsOf(
   endpoint: Endpoint,
   bindings: readonly Source[],
   made: readonly Added[],
@@ -340,7 +340,7 @@ function looksOf(
   let rows: unknown[][] = [[]];
   for (const [i, slot] of endpoint.slots.entries()) {
     const source = bindings[i]!;
-    const kinds = !isSupply(source)
+    const kinds = !isProduced(source)
       ? [kindOfSlot(endpoint, slot)]
       : source.affixes
         ? [source]
@@ -350,7 +350,7 @@ function looksOf(
     );
     const own =
       source.from === "start" && source.template === undefined ? [source.values[builder.pick % source.values.length]] : [];
-    const fallback = isSupply(source)
+    const fallback = isProduced(source)
       ? own
       : source.from === "list"
         ? [source.value]

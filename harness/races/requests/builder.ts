@@ -1,4 +1,4 @@
-/** Builds a request sequence. Adding a request adds what it needs first: its user's log-in, and the request that creates the thing in its path. */
+/** Builds a request sequence. Adding a request adds what it needs first: its user's log-in, and the request that creates the resource in its path. */
 
 import type { Call } from "../call.ts";
 import { wordOf } from "./values.ts";
@@ -40,7 +40,7 @@ export interface Resource {
   readonly slot?: number;
 }
 
-/** What decides the values of a request that are not taken from another. */
+/** Options for generating the values that a request does not take from another. */
 export interface Style {
   /** Chooses its texts. */
   readonly word: number;
@@ -104,40 +104,40 @@ export function dependsOn(template: RequestTemplate, other: RequestTemplate): bo
 
 export class SequenceBuilder {
   readonly all: Added[] = [];
-  /** What later requests may build on. */
+  /** The requests whose resources later requests may use. */
   current: Added[] = [];
-  /** The values of a request that is made, and not added yet. */
+  /** The values of a request that has been built but not yet added. */
   coming: readonly Resource[] = [];
   /** By user: the headers of a log-in that needs no request. */
   readonly grants = new Map<string | undefined, Readonly<Record<string, string>>>();
   /** By operation: the one whose jobs must still be pending for it to succeed. */
   pending: ReadonlyMap<string, string> = new Map();
   pick = 0;
-  /** The style of the requests that are added because another needs them. */
+  /** The options of the requests that are added because another needs them. */
   style: Omit<Style, "word"> = {};
   /** Whether a user builds on what another user has made with this template. */
   shares: (template: RequestTemplate) => boolean = () => false;
   /**
-   * When a request needs one thing of this template, this many are made at once, before later writes can make that impossible. Of three,
+   * When a request needs one resource of this template, this many are made at once, before later writes can make that impossible. Of three,
    * the middle one is used first.
    */
   several: { readonly template: RequestTemplate; readonly count: 2 | 3 } | undefined;
   private readonly logIns = new Set<Added>();
   private readonly known = new Set<string>();
   private readonly addLogIn: LogIn | undefined;
-  /** The words of the users come first. */
+  /** The index of the next unused word. The first words are the users' names. */
   private words = users.length;
 
   constructor(logIn?: LogIn) {
     this.addLogIn = logIn;
   }
 
-  /** A word that no request has had. */
+  /** Returns the index of an unused word, from which a request's texts are generated. */
   word(): number {
     return this.words++;
   }
 
-  /** Later requests make their own resources in the place of those that `isUsedUp`. Log-ins stay. */
+  /** Makes later requests create new resources instead of reusing those for which `isUsedUp` holds. Log-ins are kept. */
   forget(isUsedUp: (template: RequestTemplate) => boolean = () => true): void {
     this.current = this.current.filter((added) => this.logIns.has(added) || !isUsedUp(added.template));
   }
@@ -168,7 +168,7 @@ export class SequenceBuilder {
     return owner;
   }
 
-  /** The request itself is not added. */
+  /** Builds a request and adds its set-up, but not the request itself. */
   make(template: RequestTemplate, user: string | undefined, style: Style): Request {
     const owner = this.prepare(template, user);
     return template.make({

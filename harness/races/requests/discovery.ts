@@ -18,7 +18,7 @@ import { describeRecording, omittedWritesOf, type Recording, withBasePath } from
 import { type Limit, limitOf } from "./limits.ts";
 import { findLogin, isLogin } from "./login.ts";
 import { knowledgeOf } from "./producers.ts";
-import { type Takes, templatesOf, withAuthorization } from "./recorded.ts";
+import { templatesOf, type UserRecordings, withAuthorization } from "./recorded.ts";
 import { activityOf, describeFailure, hasEffect, type Trial, Trials } from "./trials.ts";
 
 /** A template that has succeeded. */
@@ -36,7 +36,7 @@ export interface Discovery {
   readonly skipped: ReadonlySet<string>;
   /** The operations by which users sign up and log in. */
   readonly authentication: ReadonlySet<string>;
-  /** The trials of operations that only ever met with a 5xx or a crash. */
+  /** The trials of operations that only ever got a 5xx or a crash. */
   readonly broken: readonly Trial[];
   /** The templates of operations that never succeeded, and still stored something. */
   readonly refused: readonly RequestTemplate[];
@@ -85,12 +85,12 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   const knowledge = knowledgeOf(api?.endpoints ?? []);
   if (!runner.can.seeInside) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
 
-  const recordings: Takes[] = [];
-  let logIns: Takes = new Map();
+  const recordings: UserRecordings[] = [];
+  let logIns: UserRecordings = new Map();
   for (const [i, flow] of (own.flows.length === 0 && own.hasLogin ? [undefined] : own.flows).entries()) {
     const recorded = yield* record(own.hasLogin, flow, i === 0 ? own.accounts : []);
     if (i === 0) logIns = recorded.logIns;
-    if (flow !== undefined) recordings.push(recorded.takes);
+    if (flow !== undefined) recordings.push(recorded.byUser);
     notes.push(...[...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns))].map(warning));
   }
   const loginSteps = loginStepsOf(logIns);
@@ -102,10 +102,10 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   for (const template of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.template)])
     if (template !== undefined) authentication.add(template.f);
 
-  function* addRecorded(takes: Takes, known: typeof loginSteps): Experiment<void> {
-    const [first] = takes.values();
+  function* addRecorded(byUser: UserRecordings, known: typeof loginSteps): Experiment<void> {
+    const [first] = byUser.values();
     const failed = new Set<RequestTemplate>();
-    for (const [i, template] of templatesOf(takes, known, isWanted).entries()) {
+    for (const [i, template] of templatesOf(byUser, known, isWanted).entries()) {
       const { request, response } = first!.exchanges[i]!;
       if (i < known.length || !isWanted(template ?? request)) continue;
       const trial = template && (yield* findState(trials, template, failed));
@@ -118,7 +118,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
       if (trial?.succeeded === false) failed.add(template!);
     }
   }
-  for (const takes of recordings) yield* addRecorded(takes, loginSteps);
+  for (const byUser of recordings) yield* addRecorded(byUser, loginSteps);
   if (settings.har !== undefined) {
     const recording = reruns.document(settings.har) as Recording;
     const exchanges = withAuthorization(withBasePath(recording.exchanges, settings.base));
@@ -193,7 +193,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   };
 }
 
-function errorsOf(logIns: Takes): string[] {
+function errorsOf(logIns: UserRecordings): string[] {
   const { error } = (logIns.get(users[0]) ?? {}) as { readonly error?: string };
   return error === undefined ? [] : [`the log-in threw: ${error}`];
 }

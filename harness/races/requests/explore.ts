@@ -20,13 +20,13 @@ import { dependsOn, type RequestTemplate, SequenceBuilder } from "./builder.ts";
 import { withChangingValues } from "./inputs/changing-values.ts";
 import type { Endpoint } from "./openapi.ts";
 import { outputsOf } from "./outputs.ts";
-import { addProducer, noteStart, type OpenKnowledge } from "./producers.ts";
+import { addInitialValues, addProducer, type MutableKnowledge } from "./producers.ts";
 import { activityOf, hasEffect, type Trial, type Trials } from "./trials.ts";
 
 export interface Explored {
   /** A trial for each template that succeeded. */
   readonly successes: readonly Trial[];
-  /** By operation, for those that never succeeded: the most telling trial. One that the budget did not reach is missing. */
+  /** By operation, for those that never succeeded: the most informative trial. One that the budget did not reach is missing. */
   readonly failures: ReadonlyMap<string, Trial>;
   readonly notes: readonly string[];
 }
@@ -62,7 +62,7 @@ export function relatedTo(template: RequestTemplate, all: readonly RequestTempla
 export function* explore(
   trials: Trials,
   endpoints: readonly Endpoint[],
-  knowledge: OpenKnowledge,
+  knowledge: MutableKnowledge,
   known: readonly Trial[],
   variesInputs: boolean,
 ): Experiment<Explored> {
@@ -84,7 +84,7 @@ export function* explore(
     keep(variesInputs && trial.added.template.base === undefined ? yield* withChangingValues(trials, trial, knowledge) : trial);
   }
 
-  /** Tries the template in the states that other writes lead to: after each of them, after all of them, and on another user's things. */
+  /** Tries the template in the states that other writes lead to: after each of them, after all of them, and on another user's resources. */
   function* attemptInOtherStates(template: Bindings, needsEffect = false): Experiment<Trial | undefined> {
     const related = relatedTo(template, templates());
     const together = templates().filter((one) => related.includes(one) && one.base === undefined && one.f !== template.f);
@@ -121,8 +121,9 @@ export function* explore(
       }
       const earlier = failures.get(endpoint.f);
       if (i === 0 && (earlier === undefined || !hasLiteralId(endpoint, bindings))) failures.set(endpoint.f, trial);
-      const isHopeless = trial.execution.stop !== undefined || trial.response?.status === 405 || trial.response?.status === 501;
-      if (isHopeless) return false;
+      const cannotSucceed =
+        trial.execution.stop !== undefined || trial.response?.status === 405 || trial.response?.status === 501;
+      if (cannotSucceed) return false;
       if (trial.response?.status === 401 && i >= 2) break;
     }
     // After another write, a literal id may name what that write created.
@@ -135,7 +136,7 @@ export function* explore(
     return false;
   }
 
-  /** Further templates for a write that has succeeded: with each value that its schema lists, and on things of another origin. */
+  /** Further templates for a write that has succeeded: with each value that its schema lists, and on resources of another origin. */
   function* vary(first: Bindings): Experiment<void> {
     const { endpoint, bindings } = first;
     const variants = valueVariantsOf(endpoint, bindings, variesInputs);
@@ -184,9 +185,10 @@ export function* explore(
     const builder = new SequenceBuilder();
     builder.send(templateOf(endpoint, bindings!, knowledge), undefined);
     const open = yield* trials.send(builder);
-    if (open.succeeded) noteStart(knowledge, outputsOf(endpoint.f, open.response!, endpoint.title), open.added.template, true);
+    if (open.succeeded)
+      addInitialValues(knowledge, outputsOf(endpoint.f, open.response!, endpoint.title), open.added.template, true);
     if (!isWaiting(endpoint) && (yield* learn(endpoint, [bindings!], false)) && !open.succeeded)
-      noteStart(knowledge, templates().at(-1)!.outputs, templates().at(-1)!, false);
+      addInitialValues(knowledge, templates().at(-1)!.outputs, templates().at(-1)!, false);
   }
   const writes = endpoints.filter((one) => !isRead(one)).sort((a, b) => rankOf(a) - rankOf(b));
   const isDeletion = ({ f }: Endpoint): boolean => f.startsWith("DELETE ");
@@ -222,7 +224,7 @@ export function* explore(
   return { successes, notes, failures };
 }
 
-/** Those that need no other come first. */
+/** Operations that need no id from another come first. */
 function rankOf(endpoint: Endpoint): number {
   const needs = endpoint.slots.filter(
     (slot) => slot.in === "path" || (slot.isRequired && kindOfSlot(endpoint, slot).field === "id"),

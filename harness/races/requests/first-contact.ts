@@ -1,4 +1,4 @@
-/** A live run sends no change until the app has been seen to use seedquake's database. This gives the app a harmless chance to show that. */
+/** Sends harmless requests until the app uses seedquake's database. Before that, a live run sends nothing that could change existing data. */
 
 import { isRead } from "../call.ts";
 import { harmOf } from "../harm.ts";
@@ -12,7 +12,7 @@ const maxReads = 20;
 
 /** Sends reads, and then one request that creates something, until one of them executes an SQL statement or another database command. */
 export function* reachDatabase(trials: Trials, endpoints: readonly Endpoint[], knowledge: Knowledge): Experiment<void> {
-  const drafts = endpoints
+  const requests = endpoints
     .filter(({ body }) => typeof body !== "object")
     .flatMap((endpoint) => {
       const [bindings] = bindingChoicesOf(endpoint, knowledge);
@@ -20,8 +20,8 @@ export function* reachDatabase(trials: Trials, endpoints: readonly Endpoint[], k
       const builder = new SequenceBuilder();
       return [{ builder, call: builder.send(templateOf(endpoint, bindings, knowledge), undefined).call }];
     });
-  const reads = drafts.filter(({ call }) => isRead(call)).slice(0, maxReads);
-  for (const { builder } of [...reads, ...drafts.filter(({ call }) => harmOf(call) === "create").slice(0, 1)]) {
+  const reads = requests.filter(({ call }) => isRead(call)).slice(0, maxReads);
+  for (const { builder } of [...reads, ...requests.filter(({ call }) => harmOf(call) === "create").slice(0, 1)]) {
     const trial = yield* trials.send(builder);
     if (trial.execution.stop !== undefined || activityOf(trial).steps.length > 0) return;
   }

@@ -4,7 +4,7 @@ import type { Command } from "../http.ts";
 import { type Experiment, execute } from "../runner/runner.ts";
 import { type RequestTemplate, users } from "./builder.ts";
 import type { Exchange } from "./har.ts";
-import type { Takes } from "./recorded.ts";
+import type { UserRecordings } from "./recorded.ts";
 import type { Trial, Trials } from "./trials.ts";
 
 interface FlowOutput {
@@ -15,8 +15,8 @@ interface FlowOutput {
 
 export interface Recorded {
   /** For each user: the exchanges of the login, and those of the login followed by the flow. */
-  readonly logIns: Takes;
-  readonly takes: Takes;
+  readonly logIns: UserRecordings;
+  readonly byUser: UserRecordings;
   readonly notes: readonly string[];
 }
 
@@ -43,7 +43,9 @@ export function* record(hasLogin: boolean, flow: string | undefined, accounts: r
   const exchangesOf = (id: string): readonly Exchange[] => outputOf(id)?.exchanges ?? [];
   return {
     logIns: new Map([...users, ...accounts].map((user) => [user, outputOf(`login-${user}`) ?? { exchanges: [] }])),
-    takes: new Map(users.map((user) => [user, { exchanges: [...exchangesOf(`login-${user}`), ...exchangesOf(`flow-${user}`)] }])),
+    byUser: new Map(
+      users.map((user) => [user, { exchanges: [...exchangesOf(`login-${user}`), ...exchangesOf(`flow-${user}`)] }]),
+    ),
     notes,
   };
 }

@@ -8,7 +8,7 @@ import type { RequestTemplate } from "./builder.ts";
 import type { Trials } from "./trials.ts";
 import { isAmount } from "./values.ts";
 
-/** With this amount, and on the nth of the things that the app has from the start, a request succeeds `times` times and is then refused. */
+/** With this amount, and on the nth of the resources that the app has from the start, a request succeeds `times` times and is then refused. */
 export interface Limit {
   readonly amount: number | undefined;
   readonly pick: number;
@@ -23,10 +23,10 @@ export function* limitOf(trials: Trials, template: RequestTemplate, seen: readon
   const amounts = hasAmount ? [undefined, ...new Set([...seen, 10, 100, 1_000, 10_000].sort((a, b) => a - b))] : [undefined];
   const usesStart = (one: RequestTemplate): boolean =>
     (hasBindings(one) && one.bindings.some(({ from }) => from === "start")) || [...one.sources, ...one.after].some(usesStart);
-  function* timesWith(amount: number | undefined, pick: number, most: number): Experiment<number> {
+  function* timesWith(amount: number | undefined, pick: number, count: number): Experiment<number> {
     const builder = trials.newBuilder();
     builder.pick = pick;
-    const sent = Array.from({ length: most }, () => builder.send(template, trials.user, { amount }));
+    const sent = Array.from({ length: count }, () => builder.send(template, trials.user, { amount }));
     const { execution } = yield* trials.send(builder);
     return sent.filter(({ id }) => isSuccess(responseTo(execution, id))).length;
   }

@@ -1,4 +1,4 @@
-/** The values in a response that later requests can use, each with the kind of thing that it may name. */
+/** The values in a response that later requests can use, each with the kind of resource that it may name. */
 
 import { type ApiResponse, isRecord, pathOf, type Scalar, valueAt } from "../call.ts";
 import { inSteadyOrder, isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
@@ -15,12 +15,12 @@ export interface Output extends Kind {
   readonly value: Scalar;
   /** Other nouns that it may have, such as the name of its schema. */
   readonly aliases: readonly string[];
-  /** It names a thing that the response only refers to. */
+  /** It names a resource that the response only refers to. */
   readonly isForeign: boolean;
 }
 
 const wrappers = /^(?:data|result|results|payload|rows|records|list|content|value|body|response|doc|docs|node|edges)$/;
-const [deepest, itemsOfAList] = [5, 4];
+const [maxDepth, maxListItems] = [5, 4];
 
 /** `within`: the noun of what has the field. */
 export function kindOf(name: string, within: string): Kind {
@@ -33,7 +33,7 @@ export function outputsOf(f: string, response: ApiResponse, title = ""): Output[
   const noun = nounOfPath(pathOf({ f }));
   const outputs: Output[] = [];
   const walk = (value: unknown, place: string, name: string, within: string, aliases: readonly string[], depth: number): void => {
-    if (depth > deepest || value === null || value === undefined) return;
+    if (depth > maxDepth || value === null || value === undefined) return;
     if (typeof value !== "object") {
       const kind = kindOf(name, within);
       const isOwn = kind.noun === within;
@@ -45,7 +45,7 @@ export function outputsOf(f: string, response: ApiResponse, title = ""): Output[
         isForeign: !isOwn && !aliases.includes(kind.noun),
       });
     } else if (Array.isArray(value)) {
-      for (const [i, item] of inSteadyOrder(value).slice(0, itemsOfAList).entries())
+      for (const [i, item] of inSteadyOrder(value).slice(0, maxListItems).entries())
         walk(item, `${place}.${i}`, name, within, aliases, depth + 1);
     } else if (isRecord(value)) {
       const isWrapper = name === "" || wrappers.test(name) || (name === "items" && f.startsWith("GET ") && !f.endsWith("}"));
@@ -72,7 +72,7 @@ export const typeOfOutput = ({ value }: Pick<Output, "value">): string => (/^\d+
 export const hasNoun = ({ noun, aliases }: Pick<Output, "noun" | "aliases">, wanted: string): boolean =>
   noun === wanted || aliases.includes(wanted);
 
-/** The nouns of the things that these paths name by a parameter. */
+/** The nouns of the resources that these paths name by a parameter. */
 export function nounsOf(paths: readonly string[]): ReadonlySet<string> {
   return new Set(paths.flatMap((path) => [...path.matchAll(/([^/{}]+)\/\{/g)].map(([, part]) => nounOf(part!))));
 }

@@ -11,13 +11,13 @@ import { isAmount, isNumeric } from "./values.ts";
 
 const maxAmounts = 6;
 
-export type OpenKnowledge = Knowledge & {
+export type MutableKnowledge = Knowledge & {
   readonly producedValues: ProducedValue[];
   readonly linked: Map<string, ProducedValue[]>;
   readonly amounts: number[];
 };
 
-export function knowledgeOf(endpoints: readonly Endpoint[]): OpenKnowledge {
+export function knowledgeOf(endpoints: readonly Endpoint[]): MutableKnowledge {
   const examples = endpoints.flatMap(({ slots }) => slots.filter(isAmount).map(({ example }) => example));
   const amounts = new Set(examples.filter((value): value is number => typeof value === "number" && value > 0));
   return {
@@ -29,14 +29,14 @@ export function knowledgeOf(endpoints: readonly Endpoint[]): OpenKnowledge {
 }
 
 /** Records what the first successful template of an operation supplies, to guesses and to links. */
-export function addProducer(knowledge: OpenKnowledge, template: Bindings): void {
+export function addProducer(knowledge: MutableKnowledge, template: Bindings): void {
   const producedValues = producedValuesOf(template);
   knowledge.producedValues.push(...producedValues);
   for (const link of template.endpoint.outputs ?? [])
     knowledge.linked.set(keyOfLink(link), linkedValuesOf(link, template, producedValues));
 }
 
-/** Reuses the supplies in `guessable` that the link names, so that no value is tried twice. */
+/** Reuses the values in `guessable` that the link names, so that no value is tried twice. */
 function linkedValuesOf(link: LinkedValue, template: Bindings, guessable: readonly ProducedValue[]): ProducedValue[] {
   if (link.from === "constant") return [];
   const { endpoint, bindings, outputs } = template;
@@ -66,7 +66,7 @@ function producedValuesOf(template: Bindings): ProducedValue[] {
     template,
     skips,
   });
-  // A read supplies what belongs to one thing, such as its version or the ids of its parts.
+  // A read supplies what belongs to one resource, such as its version or the ids of its parts.
   if (isRead(template)) {
     const parts = firsts.filter(
       ({ field, place }) => /^(?:version|etag)$/.test(field) || (isIdName(field) && place.includes(".0")),
@@ -83,7 +83,7 @@ function producedValuesOf(template: Bindings): ProducedValue[] {
   const sentFields = endpoint.slots
     .filter((_, i) => bindings[i]!.from === "word")
     .map((slot) => kindOfSlot(endpoint, slot).field);
-  // The second user's name is needed where nobody may name himself, as in following.
+  // Some operations, such as following a user, need the name of another user than the sender.
   const isSignUp = /user|regist|sign-?up/i.test(template.f);
   const others = isSignUp
     ? firsts.filter(({ field }) => field === "id" || sentFields.includes(field)).map((one) => responses(one, 1))
@@ -91,12 +91,12 @@ function producedValuesOf(template: Bindings): ProducedValue[] {
   return [...firsts.map((one) => responses(one)), ...others, ...sent];
 }
 
-/** Notes what a read shows before any write. `isSteady`: its ids are the same in every run, unless they look random. */
-export function noteStart(
-  { producedValues, amounts }: OpenKnowledge,
+/** Records the values that a read returns before any write. `hasStableIds`: its ids are the same in every run, unless they look random. */
+export function addInitialValues(
+  { producedValues, amounts }: MutableKnowledge,
   outputs: readonly Output[],
   template: RequestTemplate,
-  isSteady: boolean,
+  hasStableIds: boolean,
 ): void {
   const kinds = new Map<string, Output[]>();
   for (const output of outputs) {
@@ -117,7 +117,7 @@ export function noteStart(
     const own = all.filter((output, i) => all.findIndex(({ value }) => value === output.value) === i);
     const { noun, field, aliases, isForeign } = own[0]!;
     const where =
-      isSteady && !own.some(({ value }) => looksVolatile(value))
+      hasStableIds && !own.some(({ value }) => looksVolatile(value))
         ? { values: own.map(({ value }) => value) }
         : { values: own.map(({ place }) => place), template };
     producedValues.push({

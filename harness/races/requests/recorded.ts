@@ -21,7 +21,7 @@ import { placeholderPattern } from "./postman-variables.ts";
 import { wordOf } from "./values.ts";
 
 /** The recording of one flow for each user. */
-export type Takes = ReadonlyMap<
+export type UserRecordings = ReadonlyMap<
   string | undefined,
   { readonly exchanges: readonly Exchange[]; readonly grants?: Readonly<Record<string, string>> }
 >;
@@ -36,12 +36,12 @@ const minUniqueLength = 12;
  * `known` has the templates of the first exchanges, which belong to the login.
  */
 export function templatesOf(
-  takes: Takes,
+  byUser: UserRecordings,
   known: readonly (RequestTemplate | undefined)[] = [],
   isWanted: (call: Call) => boolean = () => true,
 ): (RequestTemplate | undefined)[] {
-  const all = [...takes.values()].map(({ exchanges }) => exchanges);
-  const calls = new Map([...takes].map(([user, { exchanges, grants }]) => [user, linkExchanges(exchanges, all, grants)]));
+  const all = [...byUser.values()].map(({ exchanges }) => exchanges);
+  const calls = new Map([...byUser].map(([user, { exchanges, grants }]) => [user, linkExchanges(exchanges, all, grants)]));
   const [first = []] = calls.values();
   const templates = [...known];
   for (const [i, defaultCall] of first.entries()) {

@@ -1,4 +1,4 @@
-/** Tries requests out. Each trial begins at the state of the start, so no request succeeds because of an earlier trial. */
+/** Sends trial requests. Each trial begins in the app's initial state, so no request succeeds because of an earlier trial. */
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { type ApiResponse, describeCall, describeResponse, isRead, isSuccess } from "../call.ts";
@@ -124,7 +124,7 @@ export class Trials {
     return yield* this.send(builder);
   }
 
-  /** Drops each of the writes before a successful template that it can do without, the last first. Returns the trial of what is left. */
+  /** Removes each set-up write that a successful template does not need, the last first. Returns the trial of what is left. */
   *minimize(template: RequestTemplate, trial: Trial): Experiment<Trial> {
     for (const dropped of template.after.toReversed()) {
       const { after } = template;

@@ -77,21 +77,21 @@ export function listedValues(slot: Slot): readonly unknown[] | undefined {
 /** The numbers that a slot may get, the usual one first. `seen`: numbers from the app's responses, such as a stock or a balance. */
 export function numbersFor({ schema, example }: Slot, seen: readonly number[]): number[] {
   const step = schema.multipleOf ?? 1;
-  const least =
+  const min =
     schema.minimum ?? (schema.exclusiveMinimum === undefined ? Number.NEGATIVE_INFINITY : schema.exclusiveMinimum + step);
-  const most =
+  const max =
     schema.maximum ?? (schema.exclusiveMaximum === undefined ? Number.POSITIVE_INFINITY : schema.exclusiveMaximum - step);
-  const small = Math.min(most, Math.max(least, step));
+  const small = Math.min(max, Math.max(min, step));
   const all = [
     example,
     schema.default === 0 ? undefined : schema.default,
     small,
     small + step,
     ...seen,
-    ...(most <= 1_000 ? [most] : []),
+    ...(max <= 1_000 ? [max] : []),
   ];
   const isAllowed = (value: unknown): value is number =>
-    typeof value === "number" && value >= least && value <= most && (schema.type !== "integer" || Number.isInteger(value));
+    typeof value === "number" && value >= min && value <= max && (schema.type !== "integer" || Number.isInteger(value));
   const allowed = [...new Set(all.filter(isAllowed))];
   return allowed.length > 0 ? allowed : [schema.minimum ?? 1];
 }

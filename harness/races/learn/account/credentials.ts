@@ -6,14 +6,14 @@ import { type Client, newSession } from "../client.ts";
 import { leavesOf } from "../pool.ts";
 import { grantingIndex, type Login, type SignedIn, type Step } from "./login.ts";
 
-export type ProtectedRequest = Login["gate"];
+export type ProtectedRequest = Login["protectedRequest"];
 
 /** Returns undefined if no token or cookie authorizes a protected request. `carriers`: where the app looks for a token, besides Authorization. */
 export function findCredential(
   client: Client,
   steps: readonly Step[],
   { session, exchanges }: SignedIn,
-  gates: readonly ProtectedRequest[],
+  protectedRequests: readonly ProtectedRequest[],
   carriers: readonly Carrier[],
 ): Login | undefined {
   const granting = exchanges[grantingIndex(steps)]!;
@@ -24,20 +24,24 @@ export function findCredential(
     cookies = new Map<string, string>(),
   ): number => client.send(request, { ...newSession(), headers: own, cookies: new Map(cookies) }).status;
   // 403 counts, as the only guarded request may be for administrators.
-  const isOpen = (gate: ProtectedRequest, status: number): boolean =>
-    status !== gate.status && status !== 401 && status > 0 && status < 500;
+  const isAuthorized = (protectedRequest: ProtectedRequest, status: number): boolean =>
+    status !== protectedRequest.status && status !== 401 && status > 0 && status < 500;
   const sent = leavesOf(granting.request.body ?? granting.request.form).map(([, value]) => value);
   const tokens = tokenCandidatesOf(granting.response!, [...authorizationSchemes, ...carriers], sent);
-  for (const gate of gates) {
+  for (const protectedRequest of protectedRequests) {
     // A token outlasts a restart of the server more often than a session does.
     for (const token of tokens) {
       const value = String(valueAt(granting.response!, token.place));
-      const status = statusOf(gate, { [token.header]: token.prefix + value });
+      const status = statusOf(protectedRequest, { [token.header]: token.prefix + value });
       // Some apps only have another status for a wrong token than for none.
-      if (isOpen(gate, status) && statusOf(gate, { [token.header]: token.prefix + [...value].reverse().join("") }) !== status)
-        return { steps, token, gate };
+      if (
+        isAuthorized(protectedRequest, status) &&
+        statusOf(protectedRequest, { [token.header]: token.prefix + [...value].reverse().join("") }) !== status
+      )
+        return { steps, token, protectedRequest };
     }
-    if (session.cookies.size > 0 && isOpen(gate, statusOf(gate, {}, session.cookies))) return { steps, gate };
+    if (session.cookies.size > 0 && isAuthorized(protectedRequest, statusOf(protectedRequest, {}, session.cookies)))
+      return { steps, protectedRequest };
   }
   return undefined;
 }

@@ -22,25 +22,25 @@ export interface Resources {
   readonly mailRoles: readonly string[];
 }
 
-const most = { signUps: 4, logIns: 3, gates: 6 };
+const limits = { signUps: 4, logIns: 3, protectedRequests: 6 };
 const leavesIn = (operation: Operation): Field[] =>
   fieldsOf(operation).filter((field) => isLeaf(field) && field.place[0] === "body");
 export const hasPassword = (operation: Operation): boolean => leavesIn(operation).some(isPassword);
 /** Whether a 401 from it may be about the password in its body, and not about a session. */
 export const checksPassword = (operation: Operation): boolean =>
-  operation.method === "POST" && (hasPassword(operation) || soundsLikeLogIn(operation));
+  operation.method === "POST" && (hasPassword(operation) || hasLogInPath(operation));
 /** Names only decide what is tried first. */
-export const soundsLikeLogIn = ({ path }: Operation): boolean =>
+export const hasLogInPath = ({ path }: Operation): boolean =>
   /(?:log-?_?in|sign-?_?in|sessions?|tokens?|auth(?!ors?\b)\w*)(?:\/(?:email|local|password|credentials))?\/?$/i.test(path) &&
-  !soundsLikeSignUp({ path });
-export const soundsLikeSignUp = ({ path }: Pick<Operation, "path">): boolean => /regist|sign-?_?up/i.test(path);
+  !hasSignUpPath({ path });
+export const hasSignUpPath = ({ path }: Pick<Operation, "path">): boolean => /regist|sign-?_?up/i.test(path);
 const byRank = <T>(items: readonly T[], rankOf: (item: T) => number): T[] => items.toSorted((a, b) => rankOf(a) - rankOf(b));
 const isPlainPost = (operation: Operation): boolean =>
   operation.method === "POST" && !isRead(operation) && !hasParameters(operation);
 
 export class AccountFinder {
   private readonly resources: Resources;
-  private readonly gates: readonly ProtectedRequest[];
+  private readonly protectedRequests: readonly ProtectedRequest[];
   private readonly carriers: readonly Carrier[];
 
   /** Each operation must have been tried without a session. */
@@ -53,9 +53,9 @@ export class AccountFinder {
     );
     const rankOf = (one: Operation): number =>
       Number(!isRead(one)) * 2 + Number(hasParameters(one)) + Number(/admin|refresh/i.test(one.path)) * 4;
-    this.gates = [
-      ...byRank(denied, rankOf).slice(0, most.gates),
-      ...byRank(others, rankOf).slice(0, denied.length === 0 ? most.gates : 2),
+    this.protectedRequests = [
+      ...byRank(denied, rankOf).slice(0, limits.protectedRequests),
+      ...byRank(others, rankOf).slice(0, denied.length === 0 ? limits.protectedRequests : 2),
     ].map((one) => ({
       request: one.last!.request,
       status: one.last!.status,
@@ -72,9 +72,9 @@ export class AccountFinder {
     ];
   }
 
-  /** Undefined if the app needs no account, or none can be had. */
+  /** Undefined if the app needs no account, or none could be obtained. */
   async find(host: Host): Promise<Login | undefined> {
-    if (this.gates.length === 0) return undefined;
+    if (this.protectedRequests.length === 0) return undefined;
     const signUps = this.resources.operations.filter(
       (one) =>
         isPlainPost(one) &&
@@ -83,9 +83,9 @@ export class AccountFinder {
         leavesIn(one).some((field) => isPassword(field) || isIdentity(field) || /name/i.test(field.name)),
     );
     const rankOf = (one: Operation): number =>
-      Number(!hasPassword(one)) * 4 + Number(one.outcome !== "works") * 2 + Number(!soundsLikeSignUp(one));
+      Number(!hasPassword(one)) * 4 + Number(one.outcome !== "works") * 2 + Number(!hasSignUpPath(one));
     let login: Login | undefined;
-    for (const operation of byRank(signUps, rankOf).slice(0, most.signUps)) {
+    for (const operation of byRank(signUps, rankOf).slice(0, limits.signUps)) {
       await host.run((client) => {
         login = this.bySignUp(client, operation);
       });
@@ -124,10 +124,16 @@ export class AccountFinder {
     });
     const attempt = (more: readonly Step[]): Login | undefined => {
       for (const logIn of logIns) {
-        const login = findCredential(client, [logIn], signIn(client, { steps: [logIn] }, 0), this.gates, this.carriers);
+        const login = findCredential(
+          client,
+          [logIn],
+          signIn(client, { steps: [logIn] }, 0),
+          this.protectedRequests,
+          this.carriers,
+        );
         if (login !== undefined) return { ...login, steps: [signUp, ...more, logIn] };
       }
-      const login = findCredential(client, [signUp], first, this.gates, this.carriers);
+      const login = findCredential(client, [signUp], first, this.protectedRequests, this.carriers);
       return login && { ...login, steps: [signUp, ...more] };
     };
     const plain = attempt([]);
@@ -135,13 +141,13 @@ export class AccountFinder {
     for (const steps of this.verifications(client, signUp)) {
       const verified = signIn(client, { steps }, 0);
       if (verified.exchanges.at(-1)!.status >= 400) continue;
-      // A link may also be all that there is of a log-in.
+      // The link may itself log the user in.
       const direct = (): Login | undefined =>
         findCredential(
           client,
           [signUp, ...steps],
           { ...verified, exchanges: [exchange, ...verified.exchanges] },
-          this.gates,
+          this.protectedRequests,
           this.carriers,
         );
       const login = attempt(steps) ?? direct();
@@ -160,7 +166,7 @@ export class AccountFinder {
     for (const account of this.resources.seeded)
       for (const step of this.seededSteps(account)) {
         const steps = [{ ...step, comment: `All users log in as ${account.identity}, from ${account.source}.` }];
-        const login = findCredential(client, steps, signIn(client, { steps }, 0), this.gates, this.carriers);
+        const login = findCredential(client, steps, signIn(client, { steps }, 0), this.protectedRequests, this.carriers);
         if (login !== undefined) return login;
       }
     return undefined;
@@ -179,19 +185,19 @@ export class AccountFinder {
       (one) =>
         one !== signUp &&
         isPlainPost(one) &&
-        !soundsLikeSignUp(one) &&
-        (soundsLikeLogIn(one) || (hasPassword(one) && one.outcome !== "works" && leavesIn(one).some(isIdentity))),
+        !hasSignUpPath(one) &&
+        (hasLogInPath(one) || (hasPassword(one) && one.outcome !== "works" && leavesIn(one).some(isIdentity))),
     );
     const rankOf = (one: Operation): number =>
-      Number(!hasPassword(one)) * 4 + Number(!soundsLikeLogIn(one)) * 2 + Number(!/log-?in|sign-?in/i.test(one.path));
+      Number(!hasPassword(one)) * 4 + Number(!hasLogInPath(one)) * 2 + Number(!/log-?in|sign-?in/i.test(one.path));
     const steps = byRank(candidates, rankOf)
-      .slice(0, most.logIns)
+      .slice(0, limits.logIns)
       .flatMap((operation) => {
         // A handler that copies the body before it reads it shows no fields.
         if (
           !hasPassword(operation) &&
           !isGraphql(operation) &&
-          leavesIn(operation).every(({ stated }) => stated?.const !== undefined)
+          leavesIn(operation).every(({ declared }) => declared?.const !== undefined)
         )
           for (const name of ["email", "username", "password"]) childOf(operation.roots.body, name);
         // One that stops at an unknown name never reads the password.
@@ -274,7 +280,7 @@ export class AccountFinder {
    * `signedUp`: what the first user's log-in did in this run. Undefined if there is none.
    */
   elevate(client: Client, login: Login, signedUp: SignedIn, denied: readonly Operation[]): Login | undefined {
-    let closed = byRank(denied, (one) => Number(isDeletion(one)))
+    let stillDenied = byRank(denied, (one) => Number(isDeletion(one)))
       .slice(0, 12)
       .map(({ last }) => last!.request);
     let best = login;
@@ -284,17 +290,17 @@ export class AccountFinder {
       const fresh = signIn(client, { steps: [...added, ...again], token: again.length > 0 ? login.token : undefined }, 0);
       if (fresh.exchanges.some(({ status }) => status >= 400)) return false;
       const { session } = again.length > 0 ? fresh : signedUp;
-      const left = closed.filter((request) => {
+      const left = stillDenied.filter((request) => {
         const exchange = client.send(request, session);
         return isDenied(exchange) || exchange.status === 0;
       });
-      if (left.length === closed.length) return false;
-      [closed, best] = [left, { ...best, steps }];
+      if (left.length === stillDenied.length) return false;
+      [stillDenied, best] = [left, { ...best, steps }];
       return true;
     };
     const tryProposals = (proposals: readonly Proposal[]): void => {
       for (const { step, undo } of proposals) {
-        if (closed.length === 0 || improves(withSteps(best.steps, [step]), [step])) return;
+        if (stillDenied.length === 0 || improves(withSteps(best.steps, [step]), [step])) return;
         undo();
       }
     };
@@ -304,7 +310,7 @@ export class AccountFinder {
       if (!isVerified) tryProposals(table!.verifications());
     }
     const logIn = best.steps.find(({ purpose }) => purpose === "log-in");
-    for (const account of closed.length === 0 || logIn === undefined ? [] : this.resources.seeded)
+    for (const account of stillDenied.length === 0 || logIn === undefined ? [] : this.resources.seeded)
       for (const { operation, requests } of this.seededSteps(account)) {
         const step = {
           ...logIn!,
@@ -313,7 +319,7 @@ export class AccountFinder {
         };
         if (operation === logIn!.operation && improves(best.steps.with(best.steps.indexOf(logIn!), step), [])) return best;
       }
-    if (closed.length > 0) tryProposals(table?.promotions() ?? []);
+    if (stillDenied.length > 0) tryProposals(table?.promotions() ?? []);
     return best === login ? undefined : best;
   }
 
@@ -337,8 +343,8 @@ export class AccountFinder {
       if (signedIn.exchanges.some(({ status }) => status === 0 || status >= 400)) return;
       if (!login.steps.some(({ operation }) => operation === steps[0]!.operation)) {
         // Another log-in operation may have its own kind of token.
-        const gates = remaining.slice(0, most.gates).map(({ last }) => ({ ...last!, isRead: false }));
-        token = findCredential(client, steps, signedIn, gates, this.carriers)?.token;
+        const protectedRequests = remaining.slice(0, limits.protectedRequests).map(({ last }) => ({ ...last!, isRead: false }));
+        token = findCredential(client, steps, signedIn, protectedRequests, this.carriers)?.token;
         signedIn = signIn(client, { steps, token }, 0);
       }
       const stillDenied = deniedTo(signedIn, remaining);

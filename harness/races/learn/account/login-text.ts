@@ -10,7 +10,7 @@ const isName = (key: string): boolean => /^[a-z_]\w*$/i.test(key);
 const keyText = (key: string): string => (isName(key) ? key : JSON.stringify(key));
 
 /** Whether the workload finds this log-in in an OpenAPI document by itself: usual paths, usual fields, and a usual token or cookies. */
-export function isUsual({ steps, token, gate, accounts }: Login): boolean {
+export function isUsual({ steps, token, protectedRequest, accounts }: Login): boolean {
   const [signUp, logIn, third] = steps;
   if (
     signUp?.purpose !== "sign-up" ||
@@ -26,7 +26,8 @@ export function isUsual({ steps, token, gate, accounts }: Login): boolean {
     /^POST [^#]*\/(?:register|sign-?up|users)$/.test(signUp.requests[0]!.f) &&
     /^POST [^#]*\/(?:log-?in|sign-?in)$/.test(logIn.requests[0]!.f) &&
     fieldsOf(logIn).every((field) => fieldsOf(signUp).includes(field)) &&
-    (token === undefined || (gate.status === 401 && /\.(?:access_?)?token$/i.test(token.place) && token.prefix === "Bearer "))
+    (token === undefined ||
+      (protectedRequest.status === 401 && /\.(?:access_?)?token$/i.test(token.place) && token.prefix === "Bearer "))
   );
 }
 

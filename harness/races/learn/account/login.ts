@@ -24,7 +24,7 @@ export interface Login {
   /** In the response to the last step that signs up, verifies or logs in. Without it, cookies hold the session. */
   readonly token?: Token | undefined;
   /** A request that is refused without a session, and its status then. */
-  readonly gate: { readonly request: HttpRequest; readonly status: number; readonly isRead: boolean };
+  readonly protectedRequest: { readonly request: HttpRequest; readonly status: number; readonly isRead: boolean };
   /** Accounts for the requests that are denied to all test users. */
   readonly accounts?: readonly FurtherAccount[];
 }

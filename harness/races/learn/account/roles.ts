@@ -49,7 +49,7 @@ export function proposeRoles(steps: readonly Step[], table: UsersTable, denials:
 
 function knownValuesOf(field: Field): readonly unknown[] {
   const listed = field.choices.flatMap((choice) => (choice.kind === "constant" && choice.allowed) || []);
-  const values = [...new Set([...listed, ...(listedValues(slotOf(field, field.stated ?? {})) ?? [])])];
+  const values = [...new Set([...listed, ...(listedValues(slotOf(field, field.declared ?? {})) ?? [])])];
   return values.length > 1 ? values.slice(0, 6) : [];
 }
 

@@ -22,7 +22,7 @@ export class TestUser {
 
   isSignedIn(): boolean {
     const status = this.protectedStatus();
-    return status === this.authorizedStatus || (status !== this.login?.gate.status && !isDenied({ status }));
+    return status === this.authorizedStatus || (status !== this.login?.protectedRequest.status && !isDenied({ status }));
   }
 
   /** Replaces the session. Returns false if the app refuses, and undefined if the account has no log-in step. */
@@ -36,6 +36,8 @@ export class TestUser {
   }
 
   private protectedStatus(): number {
-    return this.login?.gate.isRead === true ? this.client.send(this.login.gate.request, this.session).status : 0;
+    return this.login?.protectedRequest.isRead === true
+      ? this.client.send(this.login.protectedRequest.request, this.session).status
+      : 0;
   }
 }

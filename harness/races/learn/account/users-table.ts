@@ -9,7 +9,7 @@ import { type Step, users } from "./login.ts";
 
 export interface Proposal {
   readonly step: Step;
-  /** Takes the change back for the first user. */
+  /** Reverts the change for the first user. */
   undo(): void;
 }
 
@@ -136,7 +136,7 @@ export class UsersTable {
     return this.columns.filter(({ name }) => pattern.test(wordsOf(name).join(" ")));
   }
 
-  /** Other values for a column, as SQL: those of its enum type, those of other rows, and the usual word in the style of the present value. */
+  /** Other values for a column, as SQL: those of its enum type, those of other rows, and the usual word in the style of the current value. */
   private valuesFor(column: string, wanted: RegExp, usual: string): string[] {
     const { type, value } = this.columns.find(({ name }) => name === column)!;
     const others = this.database.values(`SELECT DISTINCT ${identifier(column)} FROM ${identifier(this.table)} LIMIT 10`);

@@ -2,19 +2,19 @@
 
 import { isSuccess } from "../../call.ts";
 import { type LogIn, type RequestTemplate, users } from "../builder.ts";
-import { type Takes, templatesOf } from "../recorded.ts";
+import { templatesOf, type UserRecordings } from "../recorded.ts";
 
 /** The template of each recorded request, or undefined for one that failed. */
 type Steps = readonly (RequestTemplate | undefined)[];
 
 /** The steps of the first account in `logIns`. The others send the same steps with their own values. */
-export function loginStepsOf(logIns: Takes): Steps {
+export function loginStepsOf(logIns: UserRecordings): Steps {
   const [first] = logIns.values();
   return templatesOf(logIns).map((template, i) => (isSuccess(first!.exchanges[i]!.response) ? template : undefined));
 }
 
 /** A recorded request may name another user by a literal, so the second user always logs in too. */
-export function recordedLogIn(steps: Steps, logIns: Takes): LogIn {
+export function recordedLogIn(steps: Steps, logIns: UserRecordings): LogIn {
   // A step may succeed only for the first user, such as creating an account that all of them share.
   const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.response.status ?? 0) >= 400);
   for (const step of steps) if (step !== undefined) step.after = step.after.filter((one) => !shared.includes(one));
@@ -30,7 +30,7 @@ export function recordedLogIn(steps: Steps, logIns: Takes): LogIn {
 }
 
 /** Extends a log-in to all accounts in `logIns`. A further account, or a user who calls other operations than the first, has its own steps. */
-export function withAllAccounts(common: LogIn, logIns: Takes): LogIn {
+export function withAllAccounts(common: LogIn, logIns: UserRecordings): LogIn {
   const accounts = [...logIns.keys()].filter((name) => name !== undefined);
   const steps = accounts.map((name) => loginStepsOf(new Map([[name, logIns.get(name)!]])).filter((step) => step !== undefined));
   for (const step of steps.flat()) step.after = [];

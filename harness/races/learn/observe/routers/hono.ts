@@ -2,7 +2,7 @@
 
 import { type Adapter, before, identityOf, type RawRoute, type Reporter } from "../adapter.ts";
 
-/** Each application has a router, which may delegate to others. The outermost is the first that is asked for a match. */
+/** Each application has a router, which may delegate to others. The outermost is the first that matches a request. */
 const roots = new WeakMap<Reporter, readonly RawRoute[]>();
 
 export const hono: Adapter = {
