@@ -98,6 +98,8 @@ export interface Snapshot {
   readonly background?: BackgroundJobs;
   /** The tables that background work updates and requests only append to, as with an outbox. */
   readonly outboxes?: readonly string[];
+  /** Where background work is tested: the host names of the servers, of which any may take a job. */
+  readonly hostNames?: readonly string[];
 }
 
 /** What an app on real processes repeats while it is idle. Such statements are never held, and are no steps. */

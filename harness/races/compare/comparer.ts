@@ -99,6 +99,7 @@ export class Comparer {
         (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
       areEqual: (field, own, other) => {
         const rule = this.evidence.rules.get(placeOf({ source, field }));
+        if (nameReplicas(found.state?.hostNames ?? [], own, other)) return true;
         if (rule === undefined && mayBeTime && typeof own === "string" && Number.isNaN(Number(own)))
           return areEqualBy({ kind: "time" }, own, other, spans);
         if (rule?.kind !== "reference" || own == null || other == null) return areEqualBy(rule, own, other, spans);
@@ -135,6 +136,13 @@ export class Comparer {
       )
     );
   }
+}
+
+/** Whether two values name replicas of one role, as a column does that records which worker took a job. They may include a process id. */
+function nameReplicas(hostNames: readonly string[], own: Scalar, other: Scalar): boolean {
+  if (typeof own !== "string" || typeof other !== "string") return false;
+  const [first, second] = [own, other].map((text) => hostNames.find((name) => text.includes(name)));
+  return first !== undefined && second !== undefined && first !== second && own.replace(/\d+/g, "") === other.replace(/\d+/g, "");
 }
 
 /** The rows of a table by their keys. */

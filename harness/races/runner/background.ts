@@ -33,6 +33,7 @@ export class BackgroundDirector {
   readonly control: BackgroundControl;
   private readonly driver: RunDriver;
   private deadlineMs = 0;
+  private isReversed = false;
 
   constructor(driver: RunDriver, control: BackgroundControl) {
     this.driver = driver;
@@ -47,7 +48,9 @@ export class BackgroundDirector {
   }
 
   /** Gives the slow timers the same phase in every execution. `jobs`: those that it plans. */
-  begin(jobs: readonly Call[]): void {
+  begin(jobs: readonly Call[], variation: number): void {
+    // Another worker then gets the work, which shows the columns that only record who did it.
+    this.isReversed = variation % 2 === 1;
     for (const timer of this.control.timers())
       if (timer.kind === "project" && timer.delayMs > maxPollMs) timer.reschedule(timer.delayMs);
     this.repeat(jobs.filter(({ job }) => job!.source === "cron"));
@@ -158,7 +161,7 @@ export class BackgroundDirector {
   /** Sets the clocks ahead to a time in ms since 1970, unless it has passed. */
   advanceTo(timeMs: number): void {
     const byMs = Math.ceil(timeMs - this.control.clockMs);
-    if (byMs <= 0) return;
+    if (!(byMs > 0)) return;
     this.driver.jumpClocks(byMs * 1_000);
     this.control.advancedMs += byMs;
   }
@@ -171,11 +174,11 @@ export class BackgroundDirector {
     }
   }
 
-  /** In the order of their nodes and names, which unlike the order of their due times is the same in every execution. */
+  /** In the order of their names and nodes, which unlike the order of their due times is the same in every execution. */
   private fireAll(isWanted: (timer: IdleTimer) => boolean): void {
-    const keyOf = ({ node, name }: IdleTimer): string => `${node} ${name}`;
+    const compare = (a: string, b: string): number => Number(a > b) - Number(a < b);
     const timers = this.control.timers().filter(isWanted);
-    for (const timer of timers.sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)))) {
+    for (const timer of timers.sort((a, b) => compare(a.name, b.name) || compare(a.node, b.node) * (this.isReversed ? -1 : 1))) {
       timer.reschedule(0);
       this.runWaiting();
     }

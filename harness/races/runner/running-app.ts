@@ -103,7 +103,7 @@ export class RunningApp {
       this.checkpoints.clear();
     }
     driver.instruments?.vary({ random: options.random, ...(variation > 0 && { delayMs: 2 + variation }) });
-    director?.begin(jobs);
+    director?.begin(jobs, variation);
     this.jobLog = director && new JobLog(director, driver.instruments!, from?.jobs ?? []);
 
     for (const [i, action] of actions.entries()) {

@@ -15,6 +15,7 @@ import { isListed } from "../settings.ts";
 import { isEnabled } from "../test-kinds.ts";
 import { type Candidates, planOf, type RacePlan } from "./candidates.ts";
 import { conflict, footprintOf } from "./conflicts.ts";
+import { suspicionOf } from "./priority.ts";
 import type { OperationPair } from "./races.ts";
 
 /** A job that has changed something, with the request that gave it its work. */
@@ -49,31 +50,42 @@ export function* backgroundPairsOf(
   const requests = discovery.known.filter(
     ({ template, activity }) => !isRead(template) || activity.steps.some(({ commits }) => commits),
   );
-  const { seen, known } = yield* surveyJobs(discovery, requests);
+  const { seen, known, stops } = yield* surveyJobs(discovery, requests);
   const jobs = known.filter(({ name }) => isWanted(name));
   const plans = new JobPlans(discovery, candidates, clients, seen);
   const byPair = new Map<
     string,
-    { readonly first: string; readonly second: string; readonly builds: (() => RacePlan | undefined)[] }
+    {
+      readonly first: string;
+      readonly second: string;
+      readonly suspicion: number;
+      readonly builds: (() => RacePlan | undefined)[];
+    }
   >();
-  const add = (first: string, second: string, build: () => RacePlan | undefined): void => {
+  const add = (first: string, second: string, suspicion: number, build: () => RacePlan | undefined): void => {
     const key = [first, second].sort().join("\n");
-    byPair.set(key, { first, second, builds: [...(byPair.get(key)?.builds ?? []), build] });
+    byPair.set(key, {
+      first,
+      second,
+      suspicion: Math.max(suspicion, byPair.get(key)?.suspicion ?? 0),
+      builds: [...(byPair.get(key)?.builds ?? []), build],
+    });
   };
   for (const [i, job] of jobs.entries()) {
     const { name, trigger, source, advance } = job;
+    const suspicion = ({ activity }: WorkingRequest | KnownJob): number =>
+      Math.max(suspicionOf(job.activity, activity), suspicionOf(activity, job.activity));
     if (source !== "response" && advance === undefined && isWanted(trigger.template.f))
-      add(name, trigger.template.f, () => plans.withTrigger(job));
+      add(name, trigger.template.f, suspicion(trigger), () => plans.withTrigger(job));
     for (const request of requests.filter((one) => isWanted(one.template.f) && areInConflict(job, one)))
-      add(name, request.template.f, () => plans.withRequest(job, request));
+      add(name, request.template.f, suspicion(request), () => plans.withRequest(job, request));
     for (const other of jobs.slice(i).filter((one) => areInConflict(job, one)))
       if (other.name !== name || !isPeriodic(job) || plans.nodesOf(job).length > 1)
-        add(name, other.name, () => plans.withJob(job, other));
+        add(name, other.name, suspicion(other), () => plans.withJob(job, other));
   }
   const pairs = [...byPair.values()].map(
-    ({ first, second, builds }): OperationPair => ({
-      first,
-      second,
+    ({ builds, ...pair }): OperationPair => ({
+      ...pair,
       *plans(withThird) {
         for (const build of withThird ? [] : builds) {
           const plan = build();
@@ -92,7 +104,10 @@ export function* backgroundPairsOf(
     return [notTested(`${describeJob(name)}, because ${why}`)];
   };
   const names = new Set([...seen.filter(({ source }) => source !== "response"), ...jobs].map(({ name }) => name));
-  return { pairs, notes: (searched) => [...names].filter(isWanted).flatMap((name) => noteOn(name, searched)) };
+  const stopped = [...stops].map((why) =>
+    notTested(`some background work, because the run ended when timers were fired: ${why}`),
+  );
+  return { pairs, notes: (searched) => [...stopped, ...[...names].filter(isWanted).flatMap((name) => noteOn(name, searched))] };
 }
 
 /** Runs with random timing cannot start a job, so they get only the other plans. */
@@ -102,13 +117,18 @@ export function withoutJobs(plans: readonly (readonly RacePlan[])[]): (readonly 
 
 const isPeriodic = ({ source }: ObservedJob): boolean => source === "timer" || source === "cron";
 
-/** Sends each request, and lets time pass if a queue or a periodic job uses what it writes. `seen`: every run of a job. */
+/** Sends each request, and lets time pass if a queue or a periodic job uses what it writes. `seen`: every run of a job. `stops`: why executions ended early. */
 function* surveyJobs(
   { trials }: Discovery,
   requests: readonly WorkingRequest[],
-): Experiment<{ readonly seen: ObservedJob[]; readonly known: KnownJob[] }> {
-  const { background: idle = [], queues = [] } = yield* execute({ actions: [], last: [] }, { isTrial: true, survey: "idle" });
+): Experiment<{ readonly seen: ObservedJob[]; readonly known: KnownJob[]; readonly stops: ReadonlySet<string> }> {
+  const {
+    background: idle = [],
+    queues = [],
+    stop,
+  } = yield* execute({ actions: [], last: [] }, { isTrial: true, survey: "idle" });
   const seen = [...idle];
+  const stops = new Set(stop === undefined ? [] : [stop.sentence]);
   const known: KnownJob[] = [];
   const sequences = requests
     .filter(
@@ -130,8 +150,9 @@ function* surveyJobs(
       ...(readers.some(({ source }) => source === "cron") ? (["cron"] as const) : []),
     ];
     for (const survey of surveys) {
-      const { background = [] } = yield* execute({ actions, last: [] }, { isTrial: true, ...(survey && { survey }) });
+      const { background = [], stop } = yield* execute({ actions, last: [] }, { isTrial: true, ...(survey && { survey }) });
       seen.push(...background);
+      if (stop !== undefined) stops.add(stop.sentence);
       for (const job of background.filter(
         ({ activity, after }) => hasEffect(activity) && (after ?? trigger.template.f) === trigger.template.f,
       )) {
@@ -144,7 +165,7 @@ function* surveyJobs(
       }
     }
   }
-  return { seen, known };
+  return { seen, known, stops };
 }
 
 /** Builds the plans in which a job overlaps something. */

@@ -208,13 +208,16 @@ export class Background implements BackgroundControl {
   }
 
   /** Returns what the trace records about the statement's origin. */
-  statement(context: string | undefined, statement: Statement, node: string): Pick<Statement, "job" | "queues"> {
+  statement(context: string | undefined, statement: Statement, node: string): Pick<Statement, "job" | "queues" | "operation"> {
     const sender = statement.from === node ? undefined : this.senders.get(statement.connection);
     if (statement.blocked === true && sender !== undefined) this.stopAwaiting(statement.connection);
     const job = this.jobs.get(context ?? "");
     if (job !== undefined && job.id !== context) {
-      if (statement.blocked === true && statement.language === "command" && job.source !== "response")
+      if (statement.blocked === true && statement.language === "command" && job.source !== "response") {
         this.jobs.set(context!, this.newJob(job.name.replace(/^TIMER/, "JOB"), "queue", job.proc));
+        // The read waits for the next job, and is no part of this one.
+        return { operation: this.actorOf(context!) };
+      }
       return { job: job.name };
     }
     if (context !== undefined || sender?.job?.name !== "") return {};
@@ -342,6 +345,7 @@ export class Background implements BackgroundControl {
   private loopOf(job: Job, proc: AppProcess, site: TimerSite | undefined, ms: number): TimerSite | undefined {
     if (site?.isProject !== true || job.source === "response" || job.proc !== proc) return undefined;
     const { timer, steps, commits } = job;
+    if (site === timer?.site) return site;
     const before = job.sleptAt.get(site);
     job.sleptAt.set(site, { steps, commits });
     const hasSuccessor = this.idleTimers.all().some((other) => other.site === timer?.site && other.proc === proc);

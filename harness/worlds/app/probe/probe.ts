@@ -280,6 +280,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const snapshot = {
       clockMs: this.clockMs(),
       outboxes: this.outboxes.tables,
+      ...(this.background && { hostNames: [...this.processes.keys()] }),
       tables,
       omitted,
       hasDatabase: this.stores.size > 0,

@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { Outboxes, Queues } from "./queues.ts";
+
+const sent = { text: "", from: "worker", connection: 1 };
+
+it("takes the keys beside those of a library's script for its queue, and no others", () => {
+  const queues = new Queues();
+  const script = { ...sent, language: "command", verb: "EVALSHA" } as const;
+  queues.learn({ ...script, writes: ["bull:mail:wait", "bull:mail:7:lock", "bull:mail:events"] }, false);
+  queues.learn({ ...script, writes: ["cart:1", "stock:1", "user:1"] }, false);
+  expect(["redis bull:mail:*", "redis bull:other", "redis cart:*"].filter((one) => queues.has(one))).toEqual([
+    "redis bull:mail:*",
+  ]);
+});
+
+it("takes a table for a queue if a library polls it, but not if it only prunes it", () => {
+  const queues = new Queues();
+  queues.learn({ ...sent, language: "sql", verb: "WITH", writes: ["job"] }, true);
+  queues.learn({ ...sent, language: "sql", verb: "DELETE", writes: ["session"] }, true);
+  queues.learn({ ...sent, language: "sql", verb: "UPDATE", writes: ["orders"] }, false);
+  expect(["job", "session", "orders"].filter((one) => queues.has(one))).toEqual(["job"]);
+});
+
+it("takes a table for an outbox only as long as no request reads it", () => {
+  const outboxes = new Outboxes();
+  const step = { ...sent, kind: "sql", to: "db", reads: [], writes: ["events"], commits: true } as const;
+  outboxes.note({ ...step, verb: "INSERT" }, true);
+  expect(outboxes.tables).toEqual([]);
+  outboxes.note({ ...step, verb: "UPDATE" }, false);
+  expect(outboxes.tables).toEqual(["events"]);
+  outboxes.note({ ...step, verb: "SELECT", reads: ["events"], writes: [] }, true);
+  expect(outboxes.tables).toEqual([]);
+});
