@@ -170,7 +170,7 @@ export abstract class Election<State, Op> extends Server<State, Op> {
   }
 
   private others(): readonly NodeId[] {
-    return allMembers(this.configurations.latest).filter((id) => id !== this.ctx.id);
+    return [...allMembers(this.configurations.latest)].filter((id) => id !== this.ctx.id); // V8 filters frozen arrays slowly.
   }
 
   // ---- Pre-vote (thesis §9.6) -----------------------------------------------------------------------------------

@@ -6,6 +6,7 @@ import type { Params, PlannedFault } from "../../faults/fault.ts";
 import { formatLink, type Links, splitParams } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Scenario } from "../../scenario/scenario.ts";
+import { merge } from "../../sim/core/merge.ts";
 import type { Chance } from "./chance.ts";
 import { holds } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
@@ -43,7 +44,7 @@ export const fates: Strategy = (site) => (plan, chance) => {
     if (what === undefined) continue;
     const moment = generateMoment("before", kind, by, profile.runs, chance);
     if (what.fault === "loss" && losses-- <= 0) continue;
-    faults.push({ id: `${fateName}.${i}`, ...what, atUs: 0, moment, forUs: momentUs });
+    faults.push({ id: `${fateName}.${i}`, fault: what.fault, params: what.params, atUs: 0, moment, forUs: momentUs });
   }
   return withFaults(plan, [...plan.faults, ...faults]);
 };
@@ -95,7 +96,7 @@ function delayMessage(site: Site, by: NodeId, item: FaultItem, chance: Chance): 
   for (let i = 0; i < 6; i++) {
     const links = site.source.params(chance.next, item.id);
     if (mayMeet(links, by))
-      return { fault: "slow-lane", params: { ...splitParams(links as Links & Params).links, ppm: allPpm, extraUs } };
+      return { fault: "slow-lane", params: merge(splitParams(links as Links & Params).links, { ppm: allPpm, extraUs }) };
   }
   return undefined;
 }

@@ -24,7 +24,8 @@ export function groupFaults(
   for (const fault of plan.faults) {
     const id = itemOf(fault.id);
     if (!free.has(id)) rest.push(fault);
-    else byItem.set(id, [...(byItem.get(id) ?? []), fault]);
+    else if (byItem.has(id)) byItem.get(id)!.push(fault);
+    else byItem.set(id, [fault]);
   }
   return { groups: [...byItem].map(([id, faults]) => ({ item: free.get(id)!, faults })), rest };
 }

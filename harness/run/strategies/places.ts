@@ -7,6 +7,7 @@ import type { Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts"
 import { hindersNode } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
+import { merge } from "../../sim/core/merge.ts";
 import type { Chance } from "./chance.ts";
 import { type Group, groupFaults, withFaults } from "./groups.ts";
 import { type Cut, generateMoment, type Kind, type Profile } from "./profile.ts";
@@ -131,5 +132,5 @@ function nodesOf(params: Params): readonly NodeId[] | undefined {
 }
 
 function at(fault: PlannedFault, begins: PlannedMoment): PlannedFault {
-  return { ...fault, atUs: 0, moment: begins };
+  return merge(fault, { atUs: 0, moment: begins });
 }

@@ -19,7 +19,16 @@ interface Hook<Source> {
   readonly listener: Listener;
   readonly callback: Callback<Source>;
 }
-type Hooks<Source> = Map<string, Hook<Source>[]>;
+
+/** The hooks for one name of a fact, type of message or goal. */
+interface Subscription<Source> {
+  readonly hooks: Hook<Source>[];
+  /** Whether it has occurred in this run. Saves adding its name to a set at each event. */
+  hasOccurred: boolean;
+}
+type Hooks<Source> = Map<string, Subscription<Source>>;
+
+type NodeEvent = "onStart" | "onCrash" | "onRestart" | "onClientCrash" | "onClientRestart" | "onWipe" | "onDataLoss";
 
 /** An invariant whose monitor observed none of the facts, messages and answers that it waits for. */
 export interface SilentCheck {
@@ -70,6 +79,8 @@ export class Monitors {
   private readonly receiveHooks: Hooks<Receiving> = new Map();
   private readonly goalHooks: Hooks<FactSource> = new Map();
   private readonly all: Listener[] = [];
+  /** The monitors that have a hook for the event, from its first occurrence on. */
+  private readonly nodeListeners = new Map<NodeEvent, readonly Listener[]>();
   private readonly responseListeners: Listener[] = [];
   private readonly replied: Listener[] = [];
   private readonly everyFact: Listener[] = [];
@@ -138,6 +149,7 @@ export class Monitors {
     this.sendHooks.clear();
     this.receiveHooks.clear();
     this.goalHooks.clear();
+    this.nodeListeners.clear();
     this.tracked.clear();
     for (const list of [this.all, this.responseListeners, this.replied, this.judges]) list.length = 0;
   }
@@ -211,9 +223,9 @@ export class Monitors {
     const type = (message as { readonly type?: string } | null)?.type ?? "";
     const observers = this.sendHooks.get(type);
     if (observers === undefined) return;
-    this.observedMessages.add(type);
+    markOccurred(observers, this.observedMessages, type);
     const sending = { from, to, atMs };
-    for (const { listener, callback } of observers) {
+    for (const { listener, callback } of observers.hooks) {
       try {
         callback(message as never, sending);
       } catch (error) {
@@ -232,9 +244,9 @@ export class Monitors {
   receive(type: string, message: unknown, receiving: Receiving): Afterwards[] | undefined {
     const receivers = this.receiveHooks.get(type);
     if (receivers === undefined) return undefined;
-    this.observedMessages.add(type);
+    markOccurred(receivers, this.observedMessages, type);
     let afterwards: Afterwards[] | undefined;
-    for (const { listener, callback } of receivers) {
+    for (const { listener, callback } of receivers.hooks) {
       try {
         const check = callback(message as never, receiving);
         if (typeof check !== "function") continue;
@@ -259,10 +271,12 @@ export class Monitors {
   }
 
   fact(name: string, data: unknown, source: () => FactSource): void {
-    this.statedFacts.add(name);
+    const subscription = this.factHooks.get(name);
+    if (subscription === undefined) this.statedFacts.add(name);
+    else markOccurred(subscription, this.statedFacts, name);
     if (this.everyFact.length > 0)
       this.notify(`the fact "${name}"`, (monitor) => monitor.onFact?.(name, data, source()), this.everyFact);
-    this.callHooks(this.factHooks.get(name), data, source, "fact", name);
+    this.callHooks(subscription?.hooks, data, source, "fact", name);
   }
 
   factAhead(name: string, data: unknown, source: FactSource): void {
@@ -271,7 +285,7 @@ export class Monitors {
 
   goal(name: string, source: () => FactSource): void {
     this.reachedGoals.add(name);
-    this.callHooks(this.goalHooks.get(name), undefined, source, "goal", name);
+    this.callHooks(this.goalHooks.get(name)?.hooks, undefined, source, "goal", name);
   }
 
   private callHooks(
@@ -292,11 +306,13 @@ export class Monitors {
     }
   }
 
-  node(
-    what: "onStart" | "onCrash" | "onRestart" | "onClientCrash" | "onClientRestart" | "onWipe" | "onDataLoss",
-    node: NodeId,
-  ): void {
-    this.notify(`${what} of ${node}`, (monitor) => monitor[what]?.(node));
+  node(what: NodeEvent, node: NodeId): void {
+    let listeners = this.nodeListeners.get(what);
+    if (listeners === undefined) {
+      listeners = this.all.filter(({ monitor }) => monitor[what] !== undefined);
+      this.nodeListeners.set(what, listeners);
+    }
+    this.notify(`${what} of ${node}`, (monitor) => monitor[what]?.(node), listeners);
   }
 
   returned(what: () => Returned): void {
@@ -345,8 +361,14 @@ export class Monitors {
   }
 }
 
-function add<Entry>(entries: Map<string, Entry[]>, name: string, entry: Entry): void {
-  const known = entries.get(name);
-  if (known === undefined) entries.set(name, [entry]);
-  else known.push(entry);
+function add<Source>(hooks: Hooks<Source>, name: string, hook: Hook<Source>): void {
+  const known = hooks.get(name);
+  if (known === undefined) hooks.set(name, { hooks: [hook], hasOccurred: false });
+  else known.hooks.push(hook);
+}
+
+function markOccurred<Source>(subscription: Subscription<Source>, occurred: Set<string>, name: string): void {
+  if (subscription.hasOccurred) return;
+  subscription.hasOccurred = true;
+  occurred.add(name);
 }

@@ -1,7 +1,8 @@
 /** Figure 2, the rules for leaders; check-quorum (thesis §6.2) and changes of members (§6). */
 
 import type { FactSource, Invariant, Ms, NodeId, Receiving, Request, Sending } from "../../../harness/protocol.ts";
-import { allMembers, formatMembers, isMember, parseMembers } from "../configuration.ts";
+import { isSame } from "../../monitoring/index.ts";
+import { allMembers, isMember, parseMembers } from "../configuration.ts";
 import type { Fact, Recovered } from "../logs-of-facts.ts";
 import { withKnowledge } from "./knowledge.ts";
 
@@ -73,7 +74,7 @@ export const leadersKeepWorking: Invariant = {
           if (code !== undefined) fail(`${node} has led for ${Math.round(lastedMs)} ms ${what}.`, code, { node, what });
         }
         const index = commits.get(node);
-        const isSettled = index !== undefined && formatMembers(members.of(node, index)) === formatMembers(members.of(node));
+        const isSettled = index !== undefined && isSame(members.of(node, index), members.of(node));
         periods.set(node, { beganAt: now, sentTo: new Set(), isSettled });
       });
       const send = (_: object, { from, to }: Sending): void => void periods.get(from)?.sentTo.add(to);
