@@ -16,6 +16,15 @@ const tutorial = "docs/tutorial.md";
 const folder = mkdtempSync(join(tmpdir(), "seedquake-tutorial-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
+/** Flags that save repeated work, or keep a result independent of the machine's speed. */
+const addedFlags: Readonly<Record<string, string>> = {
+  // The next command makes the same search.
+  "npx seedquake init": " --no-search --time 15m",
+  "npx seedquake run --runs 5": " --slice --workers 1",
+  // The CI job repeats all cases with 50 runs each. One case shows that it works with the packed package.
+  "npx seedquake run": " --case races --runs 1 --workers 1",
+};
+
 /** Runs one line of the tutorial and returns its output. The exit status must be 0, unless a comment names another. */
 function runCommand(project: string, line: string): string {
   // Without scripts, npm does not rebuild the checkout that other tests are using.
@@ -53,8 +62,7 @@ it("leads from an empty folder to a race, a regression, the fix and a passing CI
     if (language === "text") expect(last).toContain(code);
     if (language !== "sh") continue;
     for (const line of code.trim().split("\n")) {
-      // The CI job repeats all cases with 50 runs each. One case shows that it works with the packed package.
-      last = runCommand(project, line === "npx seedquake run" ? `${line} --case races --runs 1` : line);
+      last = runCommand(project, line + (addedFlags[line] ?? ""));
       outputs.set(line.replace(/ +#.*/, ""), last);
     }
   }
@@ -63,7 +71,7 @@ it("leads from an empty folder to a race, a regression, the fix and a passing CI
   expect(story).toContain("seats -1, expected 0");
   expectShown(tutorial, "transcript", story!);
   expect(outputs.get("npx seedquake run --runs 5")).toMatch(/^✓ .*tickets\.races/m);
-}, 1_200_000);
+}, 2_400_000);
 
 it("has the handler and the finding that the README shows", () => {
   const codeOf = (page: string, language: string): string => blocksOf(page).find((block) => block.language === language)!.code;

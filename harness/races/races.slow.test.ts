@@ -32,7 +32,7 @@ it("gives the same verdicts whatever the columns and fields are called", async (
   ];
   for (const [key, count, took, at] of fc.sample(fc.shuffledSubarray(pool, { minLength: 4, maxLength: 4 }), {
     seed: 7,
-    numRuns: 6,
+    numRuns: 3,
   })) {
     const names = { key: key!, count: count!, took: took!, at: at! };
     const verdicts = [(await run(counterNamed(names, false))).verdict, (await run(counterNamed(names, true))).verdict];

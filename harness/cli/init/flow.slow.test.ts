@@ -36,7 +36,10 @@ function project(before: string): string {
 const init = (cwd: string, ...args: string[]): string => initWithStatus(0, cwd, ...args);
 
 function initWithStatus(expected: number, cwd: string, ...args: string[]): string {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", ...args], { cwd, encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", "--time", "10m", ...args], {
+    cwd,
+    encoding: "utf8",
+  });
   expect(status, stderr).toBe(expected);
   return `${stdout} ${stderr}`.replace(/\s+/g, " ");
 }

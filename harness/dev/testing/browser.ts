@@ -185,6 +185,7 @@ async function open(name: string, how: How = {}): Promise<Opened> {
     viewport: how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 800 },
     colorScheme: how.dark === true ? "dark" : "light",
   });
+  page.setDefaultTimeout(180_000);
   const complaints: string[] = [];
   // What this file does with a canvas is no doing of the page.
   page.on("console", (message) => {
@@ -461,9 +462,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.getByText("nodes, messages and events that are shown").click();
     await page.getByRole("group", { name: "also", exact: true }).getByRole("button", { name: "timers" }).click();
     await page.locator("#diagram").getByLabel("zoom in").click();
-    await expect
-      .poll(() => page.evaluate("location.hash"), { timeout: 10_000 })
-      .toMatch(/event=\d+.*from=\d+&to=\d+.*without-kind=timers/);
+    await expect.poll(() => page.evaluate("location.hash")).toMatch(/event=\d+.*from=\d+&to=\d+.*without-kind=timers/);
     await page.waitForTimeout(300);
     const hash = String(await page.evaluate("location.hash"));
     const seen = [await page.locator("#event-title").innerText(), await windowOf(page)] as const;

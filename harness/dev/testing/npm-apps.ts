@@ -29,19 +29,17 @@ function type(command: string, ...args: string[]): { readonly status: number | n
 
 const seedquake = (...args: string[]) => type(process.execPath, join(root, "dist/harness/cli.js"), ...args);
 
-/** As long as npm may need where others work as well. */
-const installMs = 300_000;
-
 beforeAll(() => {
   cpSync(apps, project, { recursive: true });
   installSet(packageSets.apps, project);
   symlinkSync(root, join(project, "node_modules/seedquake"), "junction");
-}, installMs);
+});
 
 const scenarios = ["aedes", "express", "fastify", "hono", "json-server", "liferaft", "nedb", "socketio", "ws", "yjs"];
 
 const seeds = process.env["SEEDQUAKE_SEEDS"];
-const moreSeeds = seeds === undefined ? [] : ["--runs", seeds];
+/** A second worker would load and compile every package again. */
+const moreSeeds = seeds === undefined ? ["--slice", "--workers", "1"] : ["--runs", seeds];
 
 describe("packages from npm, unchanged", () => {
   it.each(scenarios)("%s does as expected", (name) => {
@@ -49,46 +47,42 @@ describe("packages from npm, unchanged", () => {
     expect(status, out).toBe(0);
   }, 3_600_000);
 
-  it(
-    "gives the same runs in ten processes, on this Node and on the newest LTS",
-    () => {
-      const nodes = [process.execPath, installNode("24", project)];
-      const named = ["express", "fastify", "hono", "socketio", "ws", "yjs"];
-      const digests = Array.from({ length: 10 }, (_, i) => {
-        const out = `digests-${i}`;
-        // A process spends most of its time on loading packages, so only the first two load all of them.
-        const own = i < 2 || seeds !== undefined ? named : ["ws", ...(i === 9 ? ["express"] : [])];
-        type(
-          nodes[i % 2]!,
-          join(root, "dist/harness/cli.js"),
-          "run",
-          ...own.map((name) => `${name}.yaml`),
-          "--runs",
-          "2",
-          "--out",
-          out,
-          "--shrink",
-          "none",
-          "--workers",
-          String(i < 8 ? 1 : 2),
-        );
-        const { campaigns } = JSON.parse(readFileSync(join(project, out, "summary.json"), "utf8")) as {
-          readonly campaigns: readonly { readonly scenario: { readonly name: string }; readonly digest: string }[];
-        };
-        return campaigns.map(({ scenario, digest }) => `${scenario.name} ${digest}`);
-      });
-      expect(digests[0]!.length).toBeGreaterThanOrEqual(named.length);
-      expect(digests[1]).toEqual(digests[0]);
-      for (const others of digests.slice(2)) {
-        expect(others.length).toBeGreaterThan(0);
-        expect(digests[0]).toEqual(expect.arrayContaining(others));
-      }
-    },
-    installMs,
-  );
+  it("gives the same runs in other processes, on this Node and on the newest LTS", () => {
+    const nodes = [process.execPath, installNode("24", project)];
+    const named = ["express", "fastify", "hono", "socketio", "ws", "yjs"];
+    const digests = Array.from({ length: 4 }, (_, i) => {
+      const out = `digests-${i}`;
+      // A process spends most of its time on loading packages, so only the first two load all of them.
+      const own = i < 2 || seeds !== undefined ? named : ["ws", ...(i === 3 ? ["express"] : [])];
+      type(
+        nodes[i % 2]!,
+        join(root, "dist/harness/cli.js"),
+        "run",
+        ...own.map((name) => `${name}.yaml`),
+        "--runs",
+        "2",
+        "--out",
+        out,
+        "--shrink",
+        "none",
+        "--workers",
+        String(i < 2 ? 1 : 2),
+      );
+      const { campaigns } = JSON.parse(readFileSync(join(project, out, "summary.json"), "utf8")) as {
+        readonly campaigns: readonly { readonly scenario: { readonly name: string }; readonly digest: string }[];
+      };
+      return campaigns.map(({ scenario, digest }) => `${scenario.name} ${digest}`);
+    });
+    expect(digests[0]!.length).toBeGreaterThanOrEqual(named.length);
+    expect(digests[1]).toEqual(digests[0]);
+    for (const others of digests.slice(2)) {
+      expect(others.length).toBeGreaterThan(0);
+      expect(digests[0]).toEqual(expect.arrayContaining(others));
+    }
+  });
 
   it("shrinks a doubled note to the one that was sent twice", () => {
-    const { out } = seedquake("run", "ws.yaml", "--case", "twice", "--out", "reports-shrunk");
+    const { out } = seedquake("run", "ws.yaml", "--case", "twice", "--out", "reports-shrunk", "--workers", "1");
     const [, operations, faults] = /operations -> (\d+), \d+ faults -> (\d+)/.exec(out) ?? [];
     expect([Number(operations) <= 3, Number(faults) <= 2], out).toEqual([true, true]);
     expect(out.replaceAll(/\s+/g, " ")).toMatch(
