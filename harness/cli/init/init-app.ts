@@ -38,6 +38,8 @@ export interface Written {
   readonly packages: Readonly<Record<string, string>>;
   /** Whether requests succeeded in the trial run, so that a search makes sense. */
   readonly isRunnable: boolean;
+  /** The operations that are reported as working, such as "POST /orders". */
+  readonly working?: readonly string[];
   /** Whether the server was meant to be started, and did not start. */
   readonly hasFailed?: boolean;
   /** Whether the scenario runs on real processes. */
@@ -148,6 +150,7 @@ export async function initApp(
     scenario,
     packages: missingPackages(project, base, config),
     isRunnable,
+    working: requests?.working ?? [],
     isLive,
     hasFailed: !hasStarted || lacksWrites,
   };

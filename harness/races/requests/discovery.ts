@@ -45,7 +45,7 @@ export interface Discovery {
 }
 
 /** Reads whose responses are about the server, and not about its data. */
-const aboutTheServer =
+export const aboutTheServer =
   /^GET (?:\/[^/{]+){0,2}\/(?:_?health\w*|ready\w*|live\w*|metrics|ping|docs?(?:-json)?|openapi(?:\.\w+)?|swagger[\w.-]*)(?:\/\w+)?$/;
 
 /** The work that exploring may take, in the unit of `AppRunner.cost`: in all, and for each operation. */
