@@ -21,6 +21,9 @@ export interface Impact {
 
 export const wrongData: Impact = { severity: "wrong-data", tables: [] };
 
+/** Whether the database aborted the statement to break a deadlock. */
+export const isDeadlock = ({ error = "" }: Pick<Step, "error">): boolean => /\bdeadlock\b/i.test(error);
+
 /** The tables that at least `minAppenders` operations append to, and that none reads or changes. `activities`: pairs of an operation and what it did. */
 export function logTablesOf(
   activities: Iterable<readonly [operation: string, Pick<Activity, "steps">]>,

@@ -20,24 +20,27 @@ import { type Difference, GeneratedValues } from "../compare/generated-values.ts
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { type RequestSequence, responseOf, responseTo } from "../runner/sequence.ts";
-import type { Settings } from "../settings.ts";
+import { ranksFindings, type Settings } from "../settings.ts";
 import { asIfSerial, observedIn } from "./as-if-serial.ts";
 import { type ObservedRequest, overlaps, serialSequence } from "./observed.ts";
+import { isDeadlock } from "./severity.ts";
 
 type Found =
   | { readonly sentence: string; readonly operations: readonly RecordedOperation[]; readonly remedy?: string }
   | undefined;
 
-/** The last of the operations that `find` returns is the one whose response is wrong. */
+/** The last of the operations that `find` returns is the one whose response is wrong. Without `allowedAs`, `find` applies `allow` itself. */
 export function sideCheck(
   name: string,
   demands: string,
-  allowedAs: NonNullable<Settings["allow"]>[number],
+  allowedAs: NonNullable<Settings["allow"]>[number] | undefined,
   find: (recording: Recording, reruns: Reruns) => Found | { readonly notes: readonly string[] },
 ): Checker {
   const judge = (recording: Recording, reruns?: Reruns): Finding => {
     const found =
-      reruns === undefined || (reruns.settings as Settings).allow?.includes(allowedAs) ? undefined : find(recording, reruns);
+      reruns === undefined || (reruns.settings as Settings).allow?.some((one) => one === allowedAs)
+        ? undefined
+        : find(recording, reruns);
     if (found === undefined) return valid;
     if ("notes" in found) return { verdict: "valid", notes: found.notes };
     const { input, returnedAtUs } = found.operations.at(-1)!;
@@ -63,10 +66,18 @@ export const describeRequest = ({ input }: RecordedOperation): string => describ
 export const noServerErrors = sideCheck(
   "no-server-errors",
   "No request gets a 5xx other than 501 or 503 before the first fault.",
-  "server-errors",
+  undefined,
   (recording, reruns) => {
+    const settings = reruns.settings as Settings;
+    const isAllowed = settings.allow?.includes("server-errors") === true;
+    // Where findings are accepted by their severity, a deadlock counts as wrong data.
+    if (isAllowed && !ranksFindings(settings)) return undefined;
+    const hasDeadlocked = ({ id }: RecordedOperation): boolean =>
+      recording.observations?.activities.get(id)?.steps.some(isDeadlock) === true;
     const { execution, requests } = observedIn(recording, reruns);
-    const failed = recording.history.find((one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)));
+    const failed = recording.history.find(
+      (one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)) && (!isAllowed || hasDeadlocked(one)),
+    );
     if (failed === undefined) return undefined;
     const what = `${describeRequest(failed)} got ${describeResponse(responseOf(failed)!, 80)}`;
     const observedRequest = requests.find(({ operation }) => operation === failed);
@@ -89,7 +100,7 @@ export const noServerErrors = sideCheck(
     const partner = beside.reduce((best, one) => (likeness(one) > likeness(best) ? one : best));
     const name =
       describeRequest(partner.operation) === describeRequest(failed) ? "the same request" : describeRequest(partner.operation);
-    if (execution.activities.get(observedRequest!.id)?.steps.some(({ error }) => /\bdeadlock\b/i.test(error ?? "")) === true)
+    if (hasDeadlocked(failed))
       return {
         sentence: `${what} while ${name} was in progress, because the two deadlocked`,
         operations: [partner.operation, failed],

@@ -46,7 +46,16 @@ it("finds an exhausted pool and opposite lock orders, and accepts parallel queri
     "GET /nested": null,
     "GET /parallel": null,
   };
-  expect(await findings({ ...withPostgres(items, server), operations, settings: "budget: 1, also: [deadlocks]" }, 2)).toEqual([
+  expect(
+    await findings(
+      {
+        ...withPostgres(items, server),
+        operations,
+        settings: "budget: 1, also: [deadlocks], allow: [server-errors, extra-rows]",
+      },
+      2,
+    ),
+  ).toEqual([
     expect.stringMatching(/^POST \/sales .* got 500 .* while POST \/sales .* because the two deadlocked$/),
     expect.stringMatching(/^exhausted pool: GET \/nested \(4 at once\) never got a response; .* the pool has 4 connections/),
   ]);

@@ -22,8 +22,9 @@ const slowUs = 8_000_000;
 export const connectionCountOf = (activity: Activity | undefined): number =>
   Math.max(0, ...Object.values(activity?.connections ?? {}).map(({ length }) => length));
 
+/** With 503 an app sheds load on purpose. A 5xx that is blamed on a stub counts, since the request has succeeded alone. */
 const hasFailed = (execution: Execution, id: string): boolean =>
-  execution.attempts.get(id)?.timedOut === true || isServerError(responseTo(execution, id));
+  execution.attempts.get(id)?.timedOut === true || isServerError({ status: responseTo(execution, id)?.status ?? 0 });
 
 /** `single`: a plan with one request under test, which has used more than one connection. */
 export function* searchPool(runner: AppRunner, findings: Findings, single: RacePlan): Experiment<void> {
@@ -67,7 +68,10 @@ export function* judgeBurst(_runner: AppRunner, plan: RacePlan, execution: Execu
   // Identical requests may also get a 5xx from a unique index, which does not explain a hang.
   if ((response !== undefined && hasFailed(control, id)) || connectionCountOf(control.activities.get(id)) <= fewer)
     return undefined;
-  const outcome = response === undefined ? "never got a response" : `got ${describeResponse(response, 80)}`;
+  const outcome =
+    response === undefined
+      ? "never got a response"
+      : `got ${describeResponse({ status: response.status, body: response.body }, 80)}`;
   return {
     kind: "no-response",
     sentence: `exhausted pool: ${describeSent(subject, execution)} ${outcome}; each request takes a second connection while it holds one, and the pool has ${countOf(poolSize, "connection")}; with ${fewer} at once, that does not happen`,

@@ -1,11 +1,11 @@
 /** Checks the attempts of a search, and confirms each finding from a fresh start, with only the requests that it needs. */
 
 import type { Violation } from "../../check/checkers/checker.ts";
-import { describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
+import { type Call, describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
 import { SerialChecker } from "../checks/serial-checker.ts";
-import { covers, type Impact, impactOf, severityOf, wrongData } from "../checks/severity.ts";
+import { covers, type Impact, impactOf, isDeadlock, severityOf, wrongData } from "../checks/severity.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "../checks/verdicts.ts";
 import type { GeneratedValues } from "../compare/generated-values.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -221,10 +221,10 @@ export class Findings {
       this.has({ kind: "serial-error", f: callOf(failed).f, impact: serverError })
     )
       return undefined;
-    const sentence = `${describeCall(callOf(failed), 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
+    const sentence = `${describeCall(execution.attempts.get(failed.id)!.input as Call, 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
     const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
     const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
-    const isDeadlock = execution.activities.get(failed.id)?.steps.some(({ error }) => /\bdeadlock\b/i.test(error ?? "")) === true;
+    const hasDeadlocked = execution.activities.get(failed.id)?.steps.some(isDeadlock) === true;
     // `allow: [server-errors]` alone has always accepted a deadlock too.
     const isRanked = settings.allow?.includes("server-errors") !== true || ranksFindings(settings);
     return {
@@ -232,7 +232,7 @@ export class Findings {
       f: callOf(failed).f,
       sentence,
       violation,
-      impact: isDeadlock && isRanked ? wrongData : serverError,
+      impact: hasDeadlocked && isRanked ? wrongData : serverError,
     };
   }
 }

@@ -146,7 +146,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     const idle = runner.rewinds && seeInside ? idleWritesOf(discovery) : [];
     if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
     // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
-    const operations = operationsOf(discovery, races.pairs, settings).map(
+    const operations = operationsOf(discovery, races.pairs, findings.all, settings).map(
       (one): OperationCoverage =>
         one.status === "exercised" && idle.includes(one.name)
           ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
@@ -262,6 +262,7 @@ function notesOnPairs({ pairs, cutShortBy }: Races): string[] {
 function operationsOf(
   { known, unreached, skipped, authentication }: Discovery,
   pairs: readonly PairCoverage[],
+  findings: readonly Finding[],
   { exempt }: Settings,
 ): OperationCoverage[] {
   const names = new Set([...known.map(({ template }) => template.f), ...unreached.keys(), ...skipped]);
@@ -271,7 +272,9 @@ function operationsOf(
       const own = pairs.filter(({ first, second }) => first === name || second === name);
       const about = { name, ...(authentication.has(name) && ({ isAuthentication: true } as const)) };
       if (skipped.has(name) || (isListed(exempt, name) && !unreached.has(name))) return { ...about, status: "skipped" };
-      if (own.some(({ status }) => status === "held" || status === "failed")) return { ...about, status: "exercised" };
+      const hasFinding = findings.some(({ f, kind }) => f === name && kind !== "serial-error");
+      if (hasFinding || own.some(({ status }) => status === "held" || status === "failed"))
+        return { ...about, status: "exercised" };
       return { ...about, status: "not-reached", reason: unreached.get(name) ?? own[0]?.reason };
     });
 }

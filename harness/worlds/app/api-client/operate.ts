@@ -7,7 +7,7 @@ import { type ApiResponse, type Command, type HttpRequest, withCookies } from ".
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
 import { lastNotice, notice } from "../diagnostics/notices.ts";
-import { lastInvented } from "../stubs/invented.ts";
+import { lastInvented, otherCauseCount } from "../stubs/invented.ts";
 import type { ClientProcess } from "./client-process.ts";
 import { type Address, dataOf, type Exchange, exchange, payloadOf, withoutRaw } from "./send.ts";
 
@@ -85,7 +85,7 @@ async function ask(
   request: HttpRequest,
   { around = (_, send) => send(), sign, ...address }: Target,
 ): Promise<Exchange> {
-  const [before, inventedBefore] = [lastNotice(), lastInvented()];
+  const [before, inventedBefore, causesBefore] = [lastNotice(), lastInvented(), otherCauseCount()];
   const sent = sign === undefined ? request : await sign(request);
   const received = await around(request, () => sendCopies(proc, sent, address));
   const response: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
@@ -94,7 +94,8 @@ async function ask(
   const hasThrown =
     response.status >= 500 ||
     (response.hasErrors === true && /Cannot read prop| is not (?:a function|iterable)/.test(JSON.stringify(response.body)));
-  if (hasThrown && lastInvented() !== inventedBefore) return { ...response, lacked: lastInvented()!.sentence };
+  if (hasThrown && lastInvented() !== inventedBefore && otherCauseCount() === causesBefore)
+    return { ...response, lacked: lastInvented()!.sentence };
   return response.status < 400 || lastNotice() === before ? response : { ...response, lacked: lastNotice()!.sentence };
 }
 

@@ -22,6 +22,7 @@ import { coverageRecorder } from "../coverage/recorder.ts";
 import type { Connection } from "../kernel/tcp.ts";
 import type { Task } from "../loop.ts";
 import { awaitStart, type DirectedStart, type StartWatcher } from "../startup/directed-starts.ts";
+import { noteOtherCause } from "../stubs/invented.ts";
 import { Activities } from "./activities.ts";
 import { Background } from "./background.ts";
 import { asRequest, currentRequest } from "./context.ts";
@@ -35,6 +36,7 @@ const dataVerbs =
   /^(?:SELECT|INSERT|UPDATE|DELETE|WITH|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|SHOW|DEALLOCATE|LOCK|LISTEN|NOTIFY|)$/;
 /** Loading this many modules takes about as long as one try of a small app. */
 const modulesPerTry = 30;
+const deadlockCode = "40P01";
 /** A request that has taken this long may be waiting for a job. One that a schedule holds gets longer. */
 const stalledUs = { alone: 1_000_000, scheduled: 5_000_000 } as const;
 
@@ -124,7 +126,8 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     if (start === undefined) throw new Error(`there is no node "${node}" to start`);
     const operation = this.requestsOfClients.get(client)!;
     start.operation = operation;
-    return awaitStart(start, { ...watcher, stepCount: () => this.activities.of(operation).steps.length });
+    // Turns also count statements that are no steps, such as CREATE TABLE.
+    return awaitStart(start, { ...watcher, stepCount: () => this.activities.of(operation).turn });
   }
 
   wallClockUs(node: NodeId): number {
@@ -361,6 +364,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     activity.steps.push(step);
     const { schedule } = this.gate;
     schedule?.stepped(request, step);
+    if (schedule?.fault?.kind === "timeout" || step.error?.startsWith(deadlockCode) === true) noteOtherCause();
     if (schedule?.fault === undefined) return;
     this.firstInterruptionUs ??= this.cluster.nowUs;
     // SQLite would make its next statement before the script gets control.

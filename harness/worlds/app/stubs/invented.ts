@@ -21,6 +21,16 @@ let last: Invented | undefined;
 /** Returns a different object after each invented response of this run. */
 export const lastInvented = (): Invented | undefined => last;
 
+let otherCauses = 0;
+
+/** Changes whenever something else explains a failure. Only a difference between two readings has a meaning. */
+export const otherCauseCount = (): number => otherCauses;
+
+/** A deadlock or a withheld response has happened, so a stub is not to blame for the requests in progress. */
+export function noteOtherCause(): void {
+  otherCauses++;
+}
+
 export function noteInvented(invented: Invented): void {
   if (last === undefined)
     afterRun(() => {
