@@ -238,11 +238,15 @@ export class RunningApp {
 }
 
 /** A key for the state after each of the leading moves that are plain requests of the set-up. */
-function keysOf(actions: readonly Action[], { pace = "usual", hasGaps, isTrial }: ExecutionOptions): string[] {
+function keysOf(actions: readonly Action[], { pace = "usual", hasGaps, isTrial, maxCheckpoints }: ExecutionOptions): string[] {
   const keys: string[] = [];
+  const tried = isTrial === true ? actions.flatMap(callsOf).at(-1)?.f : undefined;
+  let repeats = 0;
   // A trial's own request is always sent, since its steps are wanted.
   for (const action of isTrial === true ? actions.slice(0, -1) : actions) {
     if (!isSetUp(action)) break;
+    // A snapshot costs as much as a request, and nothing builds on a trial that repeats its request to find a limit.
+    if (keys.length === maxCheckpoints || (action.call.f === tried && ++repeats > 2)) break;
     keys.push(`${keys.at(-1) ?? `${pace} ${hasGaps}`}\n${action.id} ${JSON.stringify(action.call)}`);
   }
   return keys;

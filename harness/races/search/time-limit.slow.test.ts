@@ -94,6 +94,6 @@ describe("a search with a time limit", { timeout: 300_000 }, () => {
     expect(first.notes[0]).toContain("run the command again");
     const second = await search("parts", whole.executions / 2);
     expect(second.executions).toBeGreaterThanOrEqual(5);
-    expect(second.shared).toEqual(whole.shared);
+    expect([...second.shared.values()]).toEqual([...whole.shared.values()]);
   });
 });

@@ -37,7 +37,7 @@ export interface Failure {
   readonly necessity?: readonly Need[];
   /** From when on it was lost; absent when nothing was taken away, or nothing led to it. */
   readonly noReturn?: NoReturn;
-  /** A search saw it and was interrupted before it could confirm it. Its run has no trace, and its digest is all zeros. */
+  /** A search found it and was interrupted before it could be replayed. Its run has no trace, and its digest is all zeros. */
   readonly unconfirmed?: true;
   /** Equal for failures that are the same bug, as far as their stories tell. */
   readonly signature: string;
