@@ -79,7 +79,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   faults: ["sim", "text", "protocol.ts"],
   "check/checkers": ["check", "sim", "text", "protocol.ts"],
   "alerts/monitoring": ["check/checkers", "alerts/promql", "sim", "text", "protocol.ts"],
-  races: ["check/checkers", "check", "sim/model/trace.ts", "text", "protocol.ts"],
+  races: ["check/checkers", "check", "sim/model/trace.ts", "sim/model/rollout.ts", "text", "protocol.ts"],
   workloads: ["races", "check/checkers", "check", "sim/model/trace.ts", "text", "protocol.ts"],
   // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
   worlds: ["scenario/scenario.ts", "alerts/monitoring", "workloads", "check/checkers", "faults", "sim", "text", "protocol.ts"],
@@ -174,6 +174,9 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/executors/threads.ts": "threads",
   "harness/campaign/executors/worker.ts": "threads",
   "harness/campaign/project/documents.ts": "files",
+  "harness/campaign/project/git-export.ts": "git",
+  "harness/campaign/project/old-versions.ts": "files",
+  "harness/campaign/project/shared-packages.ts": "files",
   "harness/campaign/project/load.ts": "files",
   "harness/campaign/project/places.ts": "the working directory",
   "harness/campaign/project/foreign-code.ts": "bounds the time of users' code, and keeps it from ending the process",

@@ -9,10 +9,12 @@ import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
 import { replacesFaults } from "../run/strategies/index.ts";
 import type { Scenario, When } from "../scenario/scenario.ts";
+import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
 import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
 import type { Campaign, Failure } from "./campaign.ts";
+import { upgradeNotes, whyUpgradeUntested } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { holdsBySilence } from "./never.ts";
 import { notesOf } from "./notes.ts";
@@ -88,7 +90,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     reason: `${reason}${cutShort}${exceeded}`,
     ...(isCutShort && { cutShortOf: end.cutShortOf }),
     ...results,
-    ...notesOf(prepared, results),
+    ...notesOf(prepared, { ...results, notes: [...upgradeNotes(scenario, totals), ...(results.notes ?? [])] }),
     ...(thoroughness === undefined ? {} : { thoroughness }),
     ...(forecast === undefined ? {} : { forecast }),
     failures,
@@ -169,6 +171,7 @@ function verdictOf(
 
 /** What `seedquake explain` explains of a violation. */
 export function codeOf({ family, check, code, data }: Violation): Code | undefined {
+  if (check === upgradeCheck) return upgradeCheck;
   if (family !== "contract" && family !== "checker") return family;
   return data?.["anomaly"] === undefined
     ? (codes.find((one) => one === code) ?? codes.find((one) => family === "checker" && one === check))
@@ -213,6 +216,8 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
   if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)
     return { code: "not-answered", reason: `none of ${countOf(asked, "operation")} succeeded, so the runs show nothing` };
+  const untested = whyUpgradeUntested(scenario, totals);
+  if (untested !== undefined) return { code: "not-answered", reason: untested };
   const unchecked = uncheckedOf(prepared, totals);
   if (unchecked !== undefined) return { code: "nothing-checked", reason: unchecked };
   // Such a strategy puts other faults in the place of those that recur.

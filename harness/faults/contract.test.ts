@@ -14,6 +14,7 @@ const cluster: Cluster = {
   zones: { east: ["coordinator", "participant1"], west: ["participant2", "c1"], south: ["participant3"] },
   selectors: ["leader", "holder"],
   orders: ["hand-over"],
+  versions: { services: [] },
 };
 
 /** Items of each fault, drawn once for all tests: most of what its schema allows is refused, which takes its time. */

@@ -21,6 +21,8 @@ export interface Cluster {
   readonly transport?: "datagram" | "stream";
   /** Whether its nodes, clients too, communicate over TCP. */
   readonly usesTcp?: boolean;
+  /** Only in a scenario with `old`. `services`: the nodes that seedquake provides, which an upgrade does not restart. */
+  readonly versions?: { readonly services: readonly NodeId[] };
   /** Whether its nodes can receive SIGTERM. */
   readonly hasSignals?: boolean;
   /** Whether the system does not declare how many servers it can lose. */
@@ -90,6 +92,8 @@ export interface Traits {
    * a crash before any effect of a node.
    */
   readonly stopsNode?: "once" | "repeatedly";
+  /** Nodes change between the old and the new version. */
+  readonly changesVersion?: true;
   /** Servers stay away after the heal. Its parameters name them in `nodes`, or one by a selector. */
   readonly removesNodes?: true;
   /** Nodes lose durable state, in whatever way its parameters say. */

@@ -41,6 +41,7 @@ import { swizzle } from "./swizzle.ts";
 import { syncError } from "./sync-error.ts";
 import { terminate } from "./terminate.ts";
 import { tornWrite } from "./torn-write.ts";
+import { downgrade, upgrade } from "./upgrade.ts";
 
 export const faults: readonly Fault[] = [
   bandwidth,
@@ -54,6 +55,7 @@ export const faults: readonly Fault[] = [
   crash,
   crashLoop,
   disconnect,
+  downgrade,
   duplicate,
   equivocate,
   failOver,
@@ -83,4 +85,5 @@ export const faults: readonly Fault[] = [
   syncError,
   terminate,
   tornWrite,
+  upgrade,
 ];

@@ -1,4 +1,4 @@
-/** rolling-restart: one node after the other is stopped and started again, each back before the next goes. */
+/** rolling-restart: one node after the other is stopped and started again, each ready before the next goes. */
 
 import * as fc from "fast-check";
 import type { NodeId } from "../protocol.ts";
@@ -12,6 +12,7 @@ import { grace, usualGrace } from "./terminate.ts";
 
 const usual = { down: "10ms..500ms", pace: "10ms..1s" };
 const minUs = 1_000;
+const pollUs = 5_000;
 
 interface Options {
   readonly down?: string | undefined;
@@ -23,7 +24,7 @@ type Pace = { readonly downUs: number; readonly paceUs: number; readonly graceUs
 
 export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   word: "rolling-restart",
-  doc: "Nodes restart one after the other, as when a new version is rolled out. Each is back before the next one stops. The processes of an app are stopped as by terminate.",
+  doc: "Nodes restart one after the other, with the same code. Each is ready before the next one stops. The processes of an app are stopped as by terminate.",
   effect: "a node that was up went down",
   traits: { stopsNode: "repeatedly" },
   whose: "who is restarted",
@@ -75,6 +76,10 @@ function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[],
   const next = (i: number): void => {
     const node = nodes[i];
     if (over || node === undefined) return;
+    const nextWhenReady = (): void => {
+      if (!over && world.isUp(node) && world.isReady?.(node) === false) world.later(pollUs, nextWhenReady);
+      else next(i + 1);
+    };
     const stopped = (isOwn: boolean): void => {
       if (!isOwn) {
         world.later(paceUs, () => next(i + 1));
@@ -83,7 +88,7 @@ function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[],
       down = node;
       world.later(downUs, () => {
         restartNode();
-        if (!over) world.later(paceUs, () => next(i + 1));
+        if (!over) world.later(paceUs, nextWhenReady);
       });
     };
     if (graceUs === undefined) stopped(world.crash(id, node));

@@ -13,10 +13,12 @@ import { responses, responsesCheck } from "../check/checkers/responses.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
+import { warning } from "../text/notes.ts";
 import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { givesOrders } from "./strategies/orders.ts";
+import { unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
 
@@ -33,14 +35,20 @@ export function judgeRun(
   const staleness: number[] = [];
   const notes: string[] = [];
   let coverage: Finding["coverage"];
-  const finding = verdictOf(prepared, plan, recording, (checker) => {
+  const own = verdictOf(prepared, plan, recording, (checker) => {
     const found = findingOf(checker);
     if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
     notes.push(...(found.notes ?? []));
     coverage ??= found.coverage;
     return found;
   });
-  const figures = figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs);
+  const finding = unlessUnstartable(own, recording, reruns);
+  const { migrationWaits } = recording;
+  notes.push(...new Set(migrationWaits?.map(({ lock }) => warning(`requests waited for the migration's ${lock}`))));
+  const figures = {
+    ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs),
+    ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
+  };
   const operations = { asked: plan.operations.length, ok: 0, fail: 0, info: 0 };
   for (const { id, outcome } of history) if (!id.startsWith("probe-")) operations[outcome]++;
   const alerts = prepared.assess?.(recording)?.scoresOf(seed);

@@ -9,6 +9,7 @@ import { formatOf } from "../scenario/format.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import { clusterOf, isBound, planGenerator, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
+import { oldSystemOf } from "../scenario/values/old.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { assessor } from "./alerts.ts";
@@ -62,6 +63,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     scenario,
     format: formatOf(scenario, catalogue),
     protocol,
+    old: oldSystemOf(scenario, catalogue),
     mutant,
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),
     workload,

@@ -8,6 +8,7 @@ import type { WorldOptions } from "../worlds/world.ts";
 import { cacheOf, keptOnDisk, keptStage } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
+import { upgradeReruns } from "./versions.ts";
 import { runWatchers } from "./watchers.ts";
 
 type Record = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => Recording;
@@ -40,7 +41,7 @@ export function rerunsOf(
   let cluster: string | undefined;
   const keyOf = (own: string): string => {
     const { servers, clients, options, policy, workload, settleUs } = scenario;
-    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, planted]);
+    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, planted, scenario.old]);
     return `${cluster}${own}`;
   };
   const reruns: Reruns = {
@@ -48,9 +49,14 @@ export function rerunsOf(
     clients: scenario.clients,
     servers: scenario.servers.filter(({ spare }) => spare !== true),
     operations: plan.operations,
+    upgrade: scenario.old && upgradeReruns({ ...prepared, scenario }, plan, record, (alone) => rerunsOf(alone, record)),
     firstFaultUs: ({ firstEffectsUs }) =>
       Math.min(
-        ...plan.faults.flatMap(({ id, fault }) => (faults.get(fault)?.ordinary === true ? [] : (firstEffectsUs?.get(id) ?? []))),
+        ...plan.faults.flatMap(({ id, fault }) =>
+          faults.get(fault)?.ordinary === true || faults.get(fault)?.traits?.changesVersion
+            ? []
+            : (firstEffectsUs?.get(id) ?? []),
+        ),
       ),
     isDrawn: scenario.explicit === undefined && planted === undefined,
     calm(script, { seed, trace = false, measuresCode = false, operations = [] }) {

@@ -72,6 +72,8 @@ export interface TracedRun extends Run {
   readonly observed?: Observed;
   /** For a report: the same run without the mutant or the planted bug, if it has one and failed. */
   readonly correct?: TracedRun;
+  /** For the report of a failure with `old`: the versions that fail in the same way by themselves. */
+  readonly failsAlone?: readonly ("old" | "new")[];
   /** For the report of an app that failed. */
   readonly nearest?: NearestRun;
 }

@@ -9,6 +9,7 @@ import type { Recording } from "../races/requests/har.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, protocolOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
+import { oldSystemOf } from "../scenario/values/old.ts";
 import { type Mask, Secrets } from "../text/secrets.ts";
 
 /** A counterexample refers to a secret that no longer exists. */
@@ -20,7 +21,11 @@ export function secretsOf(scenario: Scenario, catalogue: Catalogue): Secrets {
   const recording = scenario.workload.name === "api" && har !== undefined ? catalogue.documents?.[har] : undefined;
   const { secrets = [] } = worldOf(protocolOf(scenario, catalogue));
   const nodes = [...scenario.servers.map(({ id }) => id), ...scenario.clients];
-  const variables = [...secrets, ...credentialsOf((recording as Recording | undefined)?.exchanges ?? [])];
+  const variables = [
+    ...secrets,
+    ...(oldSystemOf(scenario, catalogue)?.world?.secrets ?? []),
+    ...credentialsOf((recording as Recording | undefined)?.exchanges ?? []),
+  ];
   return new Secrets(variables, (value) => nodes.some((id) => id.includes(value)));
 }
 

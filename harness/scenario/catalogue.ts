@@ -2,6 +2,7 @@
 
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
+import { apiUpgrade } from "../workloads/api/upgrade.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { simulated } from "../worlds/simulated.ts";
 import type { System, World } from "../worlds/world.ts";
@@ -31,8 +32,9 @@ export function worldOf({ world = simulated }: System): World {
   return world;
 }
 
-export function workloadOf(scenario: Pick<Scenario, "workload">, catalogue: Catalogue): Workload {
+export function workloadOf(scenario: Pick<Scenario, "workload" | "old">, catalogue: Catalogue): Workload {
   const { name } = scenario.workload;
+  if (scenario.old !== undefined && name === apiUpgrade.name) return apiUpgrade as Workload;
   return findOrThrow(catalogue.workloads, (workload) => workload.name === name, `workload ${name}`);
 }
 
@@ -42,7 +44,7 @@ export function faultOf(word: string, catalogue: Catalogue): Fault {
 
 /** The cluster of a scenario as faults see it before the run. */
 export function clusterOf(
-  scenario: Pick<Scenario, "protocol" | "servers" | "clients" | "zones" | "policy" | "options" | "observe">,
+  scenario: Pick<Scenario, "protocol" | "servers" | "clients" | "zones" | "policy" | "options" | "observe" | "old">,
   catalogue: Catalogue,
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
@@ -53,7 +55,8 @@ export function clusterOf(
     clients: scenario.clients,
     ...(scenario.observe && { monitor: scenario.observe.node }),
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
-    selectors: Object.keys(selectors ?? {}),
+    selectors: [...Object.keys(selectors ?? {}), ...(scenario.old ? ["old", "new"] : [])],
+    ...(scenario.old && { versions: { services: scenario.old.services } }),
     transport,
     usesTcp,
     hasSignals,

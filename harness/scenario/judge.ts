@@ -4,7 +4,9 @@ import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
 import { responsesCheck } from "../check/checkers/responses.ts";
 import type { Protocol } from "../protocol.ts";
+import { upgradeCheck } from "../sim/model/rollout.ts";
 import { didYouMean } from "../text/suggest.ts";
+import { api } from "../workloads/api/workload.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -36,7 +38,11 @@ export function compileChecks(
     ...checkerNames(workloads).map((check) => [check, checkers.some(({ name }) => name === check)] as const),
     ["invariants", invariants.length > 0],
   ]);
-  const named = typeof file.check === "string" ? [file.check] : file.check;
+  const written = typeof file.check === "string" ? [file.check] : file.check;
+  // With `old`, one check replaces those of the race finder, so that a case can add the key to an existing scenario.
+  const isReplaced = (check: string): boolean => check === upgradeCheck || api.checkers!.some(({ name }) => name === check);
+  const named =
+    written && file.old && workload.name === api.name ? [...written.filter((one) => !isReplaced(one)), upgradeCheck] : written;
   if (named === undefined) {
     const usual = checkers.filter(({ onRequest }) => onRequest !== true).map(({ name }) => name);
     return invariants.length > 0 ? [...usual, "invariants"] : usual;
@@ -45,6 +51,7 @@ export function compileChecks(
     const path = typeof file.check === "string" ? ["check"] : ["check", i];
     if (named.indexOf(check) < i) report(path, "named-twice", `"${check}" is listed twice; list it once`);
     if (paths.includes(check) || (check === alertsCheck && file.observe !== undefined)) return;
+    if (check === upgradeCheck && file.old !== undefined) return;
     if (check === responsesCheck) {
       const { runs, repeats } = worldOf(protocol);
       if (runs !== "app" || !repeats)
@@ -142,6 +149,7 @@ export function compileExpectation(
   const judged = [
     ...checkers.filter((name) => judging.includes(name)),
     ...judging.filter((name) => name === responsesCheck),
+    ...(file.old === undefined ? [] : [upgradeCheck]),
     ...stated,
     ...(file.alerts === undefined ? [] : [alertsCheck]),
     ...(stated.length > 0 ? ["invariants"] : []),

@@ -16,6 +16,7 @@ const keys = {
   mutation: "file",
   options: "case",
   env: "case",
+  old: "case",
   nodes: "case",
   spare: "case",
   clients: "case",

@@ -30,6 +30,7 @@ const work = "workload: { key-value: { operations: 9, within: 8s } }";
 /** A scenario of the protocol with these lines. */
 const of = (protocol: string, ...lines: string[]): string =>
   `protocol: ${protocol}\n${lines.some((line) => line.startsWith("workload")) ? "" : `${work}\n`}${lines.join("\n")}\n`;
+const withOld = (fault: string): string => of("all", "old: { protocol: all }", `faults: [{ ${fault} }]`);
 /** A scenario of an app. */
 const ofApp = (line: string): string => `app: hosted\n${work}\n${line}\n`;
 
@@ -92,6 +93,7 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("options: { heartbeat: 50 }"),
   ],
   env: [ofApp("env: { FSYNC: off }"), lines("env: { FSYNC: off }"), ofApp('env: { "MY PORT": 3000 }'), ofApp("env: FSYNC=off")],
+  old: [lines("old: { protocol: all }"), lines("old: main"), lines("old: { git: main }"), lines("old: { protocol: piped }")],
   nodes: [lines("nodes: 5"), lines("nodes: 2"), lines("nodes: many"), lines("nodes: { sever: 3 }")],
   spare: [
     lines("spare: 2"),
@@ -460,6 +462,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("disconnect: n1 <-> n1", "piped"),
     item("disconnect: any, heard: all", "piped"),
   ],
+  downgrade: [
+    withOld("downgrade: new"),
+    item("downgrade: any"),
+    withOld("downgrade: c1"),
+    withOld("downgrade: all, rollback: true"),
+  ],
   duplicate: [
     item("duplicate: any, share: 5%"),
     item("duplicate: any", "piped"),
@@ -613,6 +621,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("torn-write: nobody"),
     item("torn-write: any, beyond: 1"),
     item("torn-write: any, between: effects"),
+  ],
+  upgrade: [
+    withOld("upgrade: all, batch: 2, rollback: true"),
+    item("upgrade: all"),
+    withOld("upgrade: all, for: 1s"),
+    withOld("upgrade: all, grace: 1s"),
   ],
 };
 

@@ -8,7 +8,7 @@ import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import { type Variant, variants } from "./cases.ts";
-import { type Catalogue, clusterOf, protocolOf, worldOf } from "./catalogue.ts";
+import { type Catalogue, clusterOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
 import {
   checkNames,
   compileClients,
@@ -48,10 +48,13 @@ import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
+import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
 
 /** For a text that is not the id of a mutation. */
 export const mutationExpected = `expected the id of a mutation, as \`seedquake mutate\` prints it, such as no-sync@mine/queue.ts:88 (${operators.join(", ")})`;
 
+/** Each run of an upgrade under the workload `api` sends every request at every step, so few are needed. */
+const upgradeRuns = 12;
 const defaultSettleUs = 3_000_000;
 /** With more mistakes than this, the file is probably not a scenario. */
 const maxProblems = 50;
@@ -229,7 +232,9 @@ function compile(
 ): Scenario {
   const protocol = catalogue.protocols.find(({ name }) => name === file.protocol)!;
   const [serving, settings] = Object.entries(file.workload)[0]!;
-  const workload = catalogue.workloads.find((candidate) => candidate.name === serving)!;
+  const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
+  const old = compileOld(file, protocol, options, catalogue, report);
+  const workload = workloadOf({ workload: { name: serving, settings }, ...(old && { old }) }, catalogue);
   const world = worldOf(protocol);
   const { runs, settleUs: usualSettleUs = defaultSettleUs } = world;
   const writtenAs = ["app", "program"].find((key) => variant.origin(["protocol"]).includes(key)) ?? "protocol";
@@ -281,19 +286,25 @@ function compile(
       "the monitor is a simulated node, and this scenario runs real processes; remove the key",
       "key",
     );
-  const placed = { ...cluster, ...(zoned && { zones: zoned }), ...(observe && { observe }) };
+  const placed = { ...cluster, ...(zoned && { zones: zoned }), ...(observe && { observe }), ...(old && { old }) };
   const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
   const oneLiners = compileInvariants(file, protocol, check, report);
   const ownInvariants = oneLiners.map((shape) => invariant(shape));
   const mutant = mutantOf(file, protocol.mutants, report);
-  const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
 
-  // Without servers there is nothing to target. That has been reported already.
+  // Without servers, or without the old version, there is nothing to target. That has been reported already.
   const targets = clusterOf({ ...placed, servers: always, options }, catalogue);
   const withinUs = workload.withinUs(settings);
-  const aimed = always.length === 0 ? [] : [...items, ...readTolerated(file, catalogue, targets, withinUs, report)];
+  const aimed =
+    always.length === 0 || (file.old && !old)
+      ? []
+      : [
+          ...items,
+          ...readImpliedUpgrade(file, items, catalogue, targets, withinUs, report),
+          ...readTolerated(file, catalogue, targets, withinUs, report),
+        ];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
   const name = scenarioName(path);
@@ -312,7 +323,7 @@ function compile(
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
     options,
-    ...(explicit ? {} : openOptions(file.options, protocol)),
+    ...(explicit || old ? {} : openOptions(file.options, protocol)),
     workload: { name: serving, settings },
     weather: compileNetwork(file.network, cluster, protocol.transport, report),
     ...streamTimeout(file.network, protocol.transport, report),
@@ -322,7 +333,7 @@ function compile(
     check,
     ...(oneLiners.length === 0 ? {} : { promises: oneLiners }),
     ...compileExpectation(
-      file,
+      old && workload.script && !explicit && typeof file.expect !== "object" ? { ...file, runs: file.runs ?? upgradeRuns } : file,
       [...check, ...ownInvariants.map(({ name }) => name)],
       { ...protocol, invariants: [...protocol.invariants, ...ownInvariants] },
       catalogue,
@@ -333,7 +344,7 @@ function compile(
       ...(file.require?.exercised !== undefined && { exercisedPpm: parseShare(file.require.exercised)! }),
     },
     ...compileGoals(file, protocol, report),
-    limits: compileLimits(file.limits, check, report),
+    limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };

@@ -43,7 +43,7 @@ export interface FaultItem {
 }
 
 /** Figures that `limits` can bound, in virtual time or in messages. */
-export type FigureName = "failover" | "unavailable" | "latency" | "messages" | "staleness";
+export type FigureName = "failover" | "unavailable" | "latency" | "messages" | "staleness" | "blocked";
 
 /** An upper limit for one figure of a campaign. */
 export interface Limit {
@@ -82,6 +82,23 @@ export type Format = 1 | 2 | 3;
 /** A scenario's file (as in `Scenario.name`) and case. */
 export type ScenarioName = Pick<Scenario, "name" | "case">;
 
+/** The key `old`: the version with which the servers start. */
+export interface OldVersion {
+  /** The name of its system in the catalogue. */
+  readonly protocol: string;
+  /** The same, but for a version from git the path of its file in the working tree. */
+  readonly file: string;
+  readonly git?: { readonly commit: string; readonly build?: string };
+  /** All its options or environment variables. */
+  readonly options: Options;
+  /** The nodes that seedquake provides, and the databases among them for which the new version has a migration. */
+  readonly services: readonly NodeId[];
+  readonly migrated: readonly NodeId[];
+  readonly notes: readonly string[];
+  /** In a run that is made for comparison: every node has this version throughout, and an upgrade only restarts it. */
+  readonly only?: "old" | "new";
+}
+
 export interface Scenario {
   /** As the user wrote it, with forward slashes. */
   readonly file: string;
@@ -97,6 +114,7 @@ export interface Scenario {
   /** The claim that the cases of its file test. */
   readonly claim?: Claim;
   readonly protocol: string;
+  readonly old?: OldVersion;
   /** It runs on real processes, so its runs do not repeat exactly. */
   readonly live?: true;
   /** Set if it only stands for a test suite in the reports of `seedquake race`. It has no file and no seeds. */

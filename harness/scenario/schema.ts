@@ -14,6 +14,7 @@ import { invariants, invariantsAlias } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
 import { alerts, observe } from "./values/observe.ts";
+import { old } from "./values/old.ts";
 import { whenWords } from "./words.ts";
 
 /** Caches schemas: creating one takes longer than using it, and many files are read with one catalogue. */
@@ -139,6 +140,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "Environment variables of the app's servers. They override those in the app's file.",
       { FSYNC: "off" },
     ).optional(),
+    old: old.optional(),
     nodes: nodes.optional(),
     spare: spare.optional(),
     clients: clients.optional(),

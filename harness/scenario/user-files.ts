@@ -10,7 +10,21 @@ export interface OwnFiles {
   readonly sha256: string;
   /** For each scenario file, the module behind each path that it writes. Modules are named by their path from the working directory. */
   readonly names: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The old versions that come from git, by `exportKey`. */
+  readonly exported?: Readonly<Record<string, ExportedModule>>;
 }
+
+export interface ExportedModule {
+  /** The name of its module. */
+  readonly name: string;
+  readonly commit: string;
+  /** Whether the working tree has every file of the commit unchanged. */
+  readonly isUnchanged: boolean;
+  readonly notes: readonly string[];
+}
+
+/** `module`: the name of the file in the working tree. */
+export const exportKey = (module: string, ref: string, build: string | undefined): string => JSON.stringify([module, ref, build]);
 
 /** The form of a path to a user's own file in a scenario. */
 export const ownPath = /^\.{1,2}\/.*\.(?:ts|mts|js|mjs)$/;
@@ -42,5 +56,6 @@ export function programPaths(text: string): readonly string[] {
   const valuesOf = (value: unknown): unknown[] => (typeof value === "object" && value !== null ? Object.values(value) : [value]);
   const file = Object("data" in yaml ? yaml.data : {}) as Readonly<Record<string, unknown>>;
   const places = [file, file["matrix"], ...valuesOf(file["cases"])];
-  return places.flatMap((place) => valuesOf(Object(place).program)).filter((path) => typeof path === "string");
+  const olds = [...places.map((place) => Object(place).old), ...valuesOf(Object(file["matrix"]).old)];
+  return [...places, ...olds].flatMap((place) => valuesOf(Object(place).program)).filter((path) => typeof path === "string");
 }

@@ -22,6 +22,7 @@ import type {
   LinkChange,
   LinkGate,
   ProcessOnly,
+  Versions,
 } from "./model/fault-target.ts";
 import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
 import { type MutationSeen, Mutator } from "./mutation/mutator.ts";
@@ -51,6 +52,9 @@ const lookEveryUs = 20_000;
 
 export class Cluster implements FaultTarget {
   healed = false;
+  versions: Versions | undefined = undefined;
+  /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
+  takesRequests: (node: NodeId) => boolean = () => true;
   readonly monitor: NodeId | undefined;
   /** When each fault began and ended; kept only for a monitor. One whose node is still away ends at Infinity. */
   readonly faultPeriods = new Map<FaultId, { readonly fromUs: number; toUs: number }>();
@@ -332,9 +336,23 @@ export class Cluster implements FaultTarget {
     this.loop.finished = false;
   }
 
-  /** Ends the run from outside, with a violation of the contract. */
-  halt({ check, sentence, ...details }: Pick<Stop, "check" | "sentence" | "code" | "data">): void {
-    this.recorder.halt("contract", check, sentence, details);
+  /** Ends the run from outside, by default with a violation of the contract. */
+  halt(
+    { check, sentence, ...details }: Pick<Stop, "check" | "sentence" | "code" | "data">,
+    family: Stop["family"] = "contract",
+  ): void {
+    this.recorder.halt(family, check, sentence, details);
+  }
+
+  /** Records a fact about a node from outside its handlers. Monitors and waiting faults see it like any other. */
+  stateFact(id: NodeId, name: string): void {
+    const { recorder, watches } = this;
+    const node = this.find(id);
+    watches.trigger(node, "before", "fact", name);
+    recorder.addToDigest(digestKind.fact, node.key, hashText(name));
+    if (recorder.tracing) recorder.record(id, 0, { kind: "fact", name, data: {} });
+    this.monitors.fact(name, {}, () => ({ node: id, atMs: this.nowUs / 1000 }));
+    watches.trigger(node, "after", "fact", name);
   }
 
   // The results of a run
@@ -453,11 +471,11 @@ export class Cluster implements FaultTarget {
   }
 
   hasSelector(name: string): boolean {
-    return this.monitors.hasSelector(name);
+    return this.monitors.hasSelector(name) || (this.versions !== undefined && (name === "old" || name === "new"));
   }
 
   select(selector: string): NodeId | undefined {
-    return this.monitors.select(selector);
+    return this.monitors.select(selector) ?? this.versions?.select(selector);
   }
 
   cut(id: FaultId, { from, to }: Link): void {
@@ -516,6 +534,15 @@ export class Cluster implements FaultTarget {
   isUp(node: NodeId): boolean {
     const { up, killed } = this.find(node);
     return up && !killed;
+  }
+
+  isReady(node: NodeId): boolean {
+    return this.isUp(node) && !this.isTerminating(node) && this.takesRequests(node);
+  }
+
+  /** Whether its process has received SIGTERM and still runs. */
+  isTerminating(node: NodeId): boolean {
+    return this.find(node).terminating !== undefined;
   }
 
   isPaused(node: NodeId): boolean {

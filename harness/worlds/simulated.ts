@@ -10,6 +10,8 @@ import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.t
 import { scheduleFaults } from "./schedule-faults.ts";
 import { type Direction, playScript } from "./scripted-run.ts";
 import { settle } from "./settle.ts";
+import type { Deployment } from "./upgrades/rollouts.ts";
+import { attachRollouts, finishRollouts, pacing, withVersions } from "./upgrades/versioned-run.ts";
 import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
 
 /** The faults of apps, and what a protocol has in their place. */
@@ -25,6 +27,7 @@ export const simulated: World = {
   runs: "protocol",
   supportsMonitor: true,
   repeats: true,
+  compareVersions: () => ({}),
   refuses: (fault) =>
     Object.hasOwn(insteadOf, fault)
       ? `${fault} is for apps, whose processes run on machines; write ${insteadOf[fault]}`
@@ -44,6 +47,8 @@ export interface Variation {
   readonly cluster?: (options: ClusterOptions) => Cluster;
   /** Whether the program of a server takes requests. Default: as soon as it is up. */
   readonly listens?: (node: NodeId) => boolean;
+  /** Given if its nodes are processes. The world then starts each with the version that `cluster.versions` has for it. */
+  readonly deployment?: Deployment;
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
   readonly createMonitor?: CreateMonitor | undefined;
@@ -53,6 +58,9 @@ export interface Variation {
 
 /** The OpenTelemetry SDK exports its spans every five seconds. */
 const lastExportsUs = 6_000_000;
+
+/** A script that paces rollouts ends the faults itself, well before this. */
+const longestPacedUs = 36_000_000_000;
 
 /** Thrown out of the event loop in the place of the handler that `halt` names. */
 const halted = Symbol("halted");
@@ -68,8 +76,9 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
   lastRun = undefined;
   const monitoring = monitoringOf(setup, (): Cluster => cluster, variation.createMonitor);
   const cluster = createCluster(setup, plan, seed, options, monitoring, variation.cluster);
+  const rollouts = attachRollouts(setup, plan, cluster, variation.deployment);
   const recording = (settled?: ReturnType<typeof settle>): Recording => ({
-    ...recordingOf(setup, plan, cluster, settled),
+    ...withVersions(recordingOf(setup, plan, cluster, settled), setup.scenario, rollouts),
     ...(monitoring && { monitored: monitoring.resultOf(plan) }),
   });
   const release = setup.protocol.surround?.() ?? setGuards();
@@ -83,21 +92,24 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
     const endFaults = scheduleFaults(setup, cluster, plan);
     const heal = (): void => {
+      if (rollouts !== undefined) plan = { ...plan, healAtUs: cluster.nowUs };
       endFaults();
       cluster.heal();
     };
     let settled: ReturnType<typeof settle> | undefined;
     if (script !== undefined) {
       const { listens = () => true } = variation;
-      settled = playScript(setup, cluster, script, {
-        healAtUs: plan.healAtUs,
+      const isPaced = rollouts !== undefined && plan.operations.length + plan.faults.length > 0;
+      settled = playScript(setup, cluster, rollouts === undefined ? script : pacing(script, rollouts, plan.healAtUs, heal), {
+        healAtUs: plan.healAtUs + (isPaced ? longestPacedUs : 0),
         heal,
-        listens,
+        listens: isPaced ? (node) => listens(node) && cluster.isReady(node) : listens,
         recorded: recordedOperation,
         instruments: variation.instruments?.(),
       });
     } else {
       cluster.runUntil(plan.healAtUs);
+      if (rollouts !== undefined) finishRollouts(rollouts, cluster);
       if (cluster.stop === undefined) {
         heal();
         cluster.dropBacklog();
@@ -211,7 +223,10 @@ function createCluster(
     ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
     policy: scenario.policy,
     transport: protocol.transport,
-    create: (ctx) => servers.create(ctx, protocolOptions),
+    create: (ctx) =>
+      setup.old?.world === undefined && cluster.versions?.of(ctx.id) === "old"
+        ? setup.old!.create(ctx, scenario.old!.options)
+        : servers.create(ctx, protocolOptions),
     format: setup.format,
     ...(clients.createClient !== undefined && {
       createClient: (ctx) => clients.createClient!(ctx, protocolOptions, scenario.workload.settings, scenario.policy),
@@ -224,7 +239,7 @@ function createCluster(
       },
     })),
     selectors: protocol.selectors ?? {},
-    goals: protocol.goals ?? [],
+    goals: setup.old === undefined ? (protocol.goals ?? []) : [...(protocol.goals ?? []), ...(setup.old.goals ?? [])],
     tolerance: toleranceDuring(setup, plan),
     firstFaultUs: plan.faults.reduce(
       (first, { fault, atUs }) => (atUs < first && setup.faults.get(fault)?.ordinary !== true ? atUs : first),

@@ -5,11 +5,14 @@ import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
-import type { Format, Plan, Scenario } from "../scenario/scenario.ts";
+import type { Format, OldVersion, Plan, Scenario } from "../scenario/scenario.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
+
+/** See `OldVersion`. */
+export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
 
 export interface World {
   /** The key by which scenarios name its systems. To decide anything else, read the capability that is needed, below. */
@@ -53,6 +56,8 @@ export interface World {
   readonly secrets?: readonly Variables[];
   /** Why a workload with a script cannot run on this system; undefined if it can. */
   whyNoScripts?(): string | undefined;
+  /** What an upgrade from `old` involves under this workload, or why it cannot be tested. Absent if the world cannot run two versions. */
+  compareVersions?(old: System, workload: string): VersionComparison | string;
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
   /** Where results that depend only on its system and a key are kept across commands. Undefined if they cannot be kept safely. */
@@ -123,6 +128,8 @@ export interface Setup {
   /** See `formatOf`. */
   readonly format?: Format;
   readonly protocol: Protocol;
+  /** The system that `scenario.old` names. */
+  readonly old?: System | undefined;
   readonly mutant: Mutant | undefined;
   /** The scenario's, if it names one. */
   readonly mutation: Mutation | undefined;

@@ -10,7 +10,7 @@ import { CodedError } from "../../codes.ts";
 import type { Fault } from "../../faults/fault.ts";
 import type { Invariant, Selector } from "../../protocol.ts";
 import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../../scenario/index.ts";
-import { programPaths } from "../../scenario/user-files.ts";
+import { type ExportedModule, exportKey, programPaths } from "../../scenario/user-files.ts";
 import { importing } from "../../sim/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { App } from "../../worlds/app/define.ts";
@@ -19,7 +19,9 @@ import type { System } from "../../worlds/world.ts";
 import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { finishedImport } from "./foreign-code.ts";
+import { ExportError } from "./git-export.ts";
 import { importModule } from "./import-module.ts";
+import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { placesOf } from "./places.ts";
 import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
@@ -43,6 +45,7 @@ export async function bundleUserModules(files: readonly string[], isLive = false
   const names: Record<string, Record<string, string>> = {};
   const found = new Map<string, string>();
   const documents = new Map<string, string>();
+  const olds: OldModules = { exported: {}, byName: new Map() };
   for (const file of files) {
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
@@ -80,19 +83,72 @@ export async function bundleUserModules(files: readonly string[], isLive = false
       }
       names[file] = { ...names[file], [written]: name };
     }
+    addOldVersions(file, text, names[file] ?? {}, found, olds);
   }
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
     isLive,
+    olds,
   );
   const bundled = await bundle(
     [...found].sort(([a], [b]) => (a < b ? -1 : 1)),
     new Map([...documents, ...[...apps].map(([path, { module }]) => [path, module] as const)]),
-  );
+  ).catch((error: unknown) => {
+    const old = Object.values(olds.exported).find(({ commit }) => String(error).includes(`/${commit.slice(0, 7)}-`));
+    throw old === undefined ? error : oldVersionError(old, error as Error);
+  });
   // The bundle imports seedquake by its address, which differs from one checkout to the next.
   const code = bundled.code.replaceAll(new URL("../../../", import.meta.url).href, "");
-  return { url: keep(bundled, apps), sha256: createHash("sha256").update(code).digest("hex"), names };
+  return {
+    url: keep(bundled, apps),
+    sha256: createHash("sha256").update(code).digest("hex"),
+    names,
+    ...(olds.byName.size > 0 && { exported: olds.exported }),
+  };
+}
+
+interface OldModules {
+  readonly exported: Record<string, ExportedModule>;
+  /** For the module of each old version: those of its new versions, and whether its app file is a copy of the new one. */
+  readonly byName: Map<string, { readonly successors: readonly string[]; readonly isBorrowed: boolean }>;
+}
+
+/** Adds the old versions of a scenario file to `found` and `olds`. `names`: the modules of its paths. @throws UserModuleError */
+function addOldVersions(
+  file: string,
+  text: string,
+  names: Readonly<Record<string, string>>,
+  found: Map<string, string>,
+  olds: OldModules,
+): void {
+  for (const old of oldVersionsIn(text)) {
+    const [written, successor] = [names[old.file], names[old.current]];
+    if (written === undefined) continue;
+    const add = (name: string, isBorrowed: boolean): unknown =>
+      olds.byName.set(name, { successors: [...(olds.byName.get(name)?.successors ?? []), successor ?? ""], isBorrowed });
+    if (old.git === undefined) {
+      add(written, false);
+      continue;
+    }
+    try {
+      const { path, isBorrowed, ...rest } = exportOldFile(resolve(written), old);
+      const name = canonical(path);
+      found.set(name, old.kind === "program" ? `${asProgram}${path}` : path);
+      olds.exported[exportKey(written, old.git, old.build)] = { name, ...rest };
+      add(name, isBorrowed);
+    } catch (error) {
+      if (!(error instanceof ExportError)) throw error;
+      const line = text.split("\n").findIndex((one) => /^[^#]*\bgit\b/.test(one) && one.includes(old.git!)) + 1;
+      throw new UserModuleError(`${file}:${line || 1}: old.git: ${error.message}`, error.code);
+    }
+  }
+}
+
+function oldVersionError({ commit }: ExportedModule, { message }: Error): UserModuleError {
+  const short = commit.slice(0, 7);
+  const text = message.replace(new RegExp(`[^\\s"]*/${short}-\\w{6}/`, "g"), "");
+  return new UserModuleError(`the old version (commit ${short}) cannot be loaded: ${text}; ${buildAdvice}`, "old-version");
 }
 
 /** A file of code that is there, and is named in another way: by itself, or from the root. @throws UserModuleError */
@@ -141,13 +197,18 @@ interface Bundle {
 type Apps = ReadonlyMap<string, PreparedApp>;
 
 /** The apps among these files, by their paths. */
-async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean): Promise<Apps> {
+async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean, olds: OldModules): Promise<Apps> {
   // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
   const { definesApp, prepareApp } = await import("../../worlds/app/prepare.ts");
   const { BundleError } = await import("../../worlds/app/modules/bundle.ts");
   const { MigrationError } = await import("../../worlds/app/databases/postgres/sql-script.ts");
   const apps = new Map<string, PreparedApp>();
-  for (const [name, path] of files) {
+  const successors = [...olds.byName.values()].flatMap((old) => old.successors);
+  // An old version comes after the new one, whose database extensions it must load.
+  for (const [name, path] of [...files].sort(([a], [b]) => Number(successors.includes(b)) - Number(successors.includes(a)))) {
+    const old = olds.byName.get(name);
+    const later = (old?.successors ?? []).flatMap((one) => (existsSync(one) && apps.get(realpathSync(one))?.programs) || []);
+    const upgrade = old || successors.includes(name) ? { later, isBorrowed: old?.isBorrowed === true } : undefined;
     const isProgram = path.startsWith(asProgram);
     if (!isProgram && !definesApp(path)) continue;
     const live = async (app?: App) => (await import("../../worlds/live/prepare.ts")).prepareLive(name, path, app);
@@ -158,8 +219,10 @@ async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean):
         continue;
       }
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
-      apps.set(realpathSync(path), await (isLive ? live() : prepareApp(name, path, live)));
+      apps.set(realpathSync(path), await (isLive ? live() : prepareApp(name, path, live, upgrade)));
     } catch (error) {
+      const exported = Object.values(olds.exported).find((one) => one.name === name);
+      if (exported !== undefined) throw oldVersionError(exported, error as Error);
       throw error instanceof BundleError || error instanceof MigrationError
         ? new UserModuleError(error.message, "own-file")
         : error;

@@ -119,6 +119,12 @@ export interface HungRequest {
   readonly waitedUs: number;
 }
 
+/** A statement has waited for a migration. `lock`: "lock on items, of the statement ALTER TABLE ...". */
+export interface MigrationWait {
+  readonly lock: string;
+  readonly waitedUs: number;
+}
+
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
   /** The background jobs that the plan has started. No client performs them, so they are not in the history. */
@@ -157,6 +163,9 @@ export interface Recording {
   readonly overloaded?: string | undefined;
   /** Only for a workload that uses instruments, in a world that has them. */
   readonly observations?: Observations;
+  /** Only with `old`: when nodes changed their version, and for a simulated app what waited for its migrations. */
+  readonly versionChanges?: readonly { readonly node: NodeId; readonly to: "old" | "new"; readonly atUs: number }[];
+  readonly migrationWaits?: readonly MigrationWait[];
   /** Only with `observe`. */
   readonly monitored?: Monitored | undefined;
   readonly goals?: ReadonlySet<string>;

@@ -51,6 +51,8 @@ export interface RunDriver {
   pause(forUs: number): void;
   /** Waits until all faults have ended. */
   awaitHeal(): void;
+  /** Only for the plan of a scenario with `old`: lets its rollouts go on to this stage and no further. False if they end before it. */
+  awaitStage?(stage: number): boolean;
   /** Kills the process of a node, and starts it again. */
   restart(node: NodeId): void;
   /** Sets the wall clocks of all servers ahead. */
@@ -60,8 +62,24 @@ export interface RunDriver {
 /** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no response after the heal. */
 export type Script = (driver: RunDriver) => Settled["unanswered"];
 
+/** What a scenario with `old` adds to its reruns. */
+export interface UpgradeReruns {
+  /** Whether the judged run itself has only one version. */
+  readonly isAlone: boolean;
+  /** How many steps the scenario's rollouts can have, and how many servers take requests. */
+  readonly steps: number;
+  readonly servers: number;
+  /** The share of write operations that the scenario requires to be tested, in ppm. */
+  readonly exercisedPpm: number;
+  /** The reruns of one version by itself. */
+  alone(version: "old" | "new"): Reruns;
+  /** Runs a script with one version, the restarts of the judged run's rollouts, and no other fault. */
+  runAlone(version: "old" | "new", script: Script, seed: number): Recording;
+}
+
 /** What comes of a rerun depends on its arguments and the scenario alone, so a checker that makes them is still pure. */
 export interface Reruns {
+  readonly upgrade?: UpgradeReruns | undefined;
   /** The settings of the scenario's workload. */
   readonly settings: unknown;
   readonly clients: readonly NodeId[];

@@ -13,6 +13,7 @@ import type {
   Link,
   LinkChange,
   LinkGate,
+  Versions,
 } from "../../sim/model/fault-target.ts";
 import type { Cluster } from "../fault.ts";
 
@@ -46,6 +47,12 @@ export class FakeWorld implements FaultTarget {
   readonly calls: string[] = [];
   /** What the selectors point at; a test sets it. */
   readonly selected = new Map<string, NodeId>();
+  readonly versions: Versions = {
+    stage: 0,
+    of: () => "old",
+    select: () => undefined,
+    rollOut: (_id, { to, nodes }) => void this.calls.push(`roll out ${to} to ${nodes.join(", ")}`),
+  };
   private readonly roles: ReadonlyMap<NodeId, string>;
   private readonly open = new Map<string, number>();
   private readonly down = new Set<NodeId>();

@@ -17,6 +17,7 @@ import { type Departure, findDeparture } from "./right-code.ts";
 import { handlerOf, slice } from "./slice.ts";
 import { lastChangesOf, stateChanges } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
+import { versionsSentence, withVersionSteps } from "./versions.ts";
 
 /** Violations of these families do not show in the responses of clients. */
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
@@ -38,14 +39,15 @@ export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause 
   const said = headline(run, words);
   if (said === undefined) return undefined;
   const app = run.world === "app" ? appStory(run, words, said.operations, said.culprit) : undefined;
-  const steps = [
+  const steps = withVersionSteps(run, [
     ...(app?.steps ?? protocolSteps(run, words, said, right)),
     ...missedMessages(withoutFaultIds(run), run.violation?.atUs ?? Number.POSITIVE_INFINITY),
     ...repeatSteps(run),
-  ].sort((a, b) => a.atUs - b.atUs || a.n - b.n);
+  ]).sort((a, b) => a.atUs - b.atUs || a.n - b.n);
   if (steps.at(-1)?.weight !== "violation") steps.push(verdictStep(run));
   const departure = right && findDeparture(right, run);
   const { race, difference } = app ?? {};
+  const nearest = versionsSentence(run) ?? difference?.sentence;
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   return {
@@ -53,7 +55,7 @@ export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause 
     steps,
     ...(departure && { departure }),
     ...(race && { race }),
-    ...(difference && { nearest: difference.sentence }),
+    ...(nearest !== undefined && { nearest }),
     ...adviceOf(run.violation),
   };
 }

@@ -39,12 +39,14 @@ const breaks = { crash: "the other end crashed", "time-out": "timed out", fault:
 const stops = { crash: "crashes", "power-cut": "loses power", kill: "is killed", terminate: "has stopped" } as const;
 
 const say = (sign: string, text: string, label = text): EventWords => ({ sign, text, label });
+const versionText = ({ version }: RecordOf<"start" | "restart">): string =>
+  version === undefined ? "" : ` (${version} version)`;
 const withData = (text: string, data: unknown): string => (data === undefined ? text : `${text} ${formatData(data)}`);
 
 export function eventWords(record: TraceRecord, operations: OperationWords): EventWords {
   switch (record.kind) {
     case "start":
-      return say("^", "starts");
+      return say("^", `starts${versionText(record)}`);
     case "send": {
       const fate = fateText(record);
       const text = `sends ${messageName(record)} to ${record.to}${fate === "" ? "" : `, which ${fate}`}`;
@@ -100,7 +102,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       );
     }
     case "restart":
-      return say("^", "restarts");
+      return say("^", `restarts${versionText(record)}`);
     case "wipe":
       return say("X", "has its disk wiped");
     case "disk":

@@ -15,6 +15,7 @@ import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from ".
 import type { Watch } from "./shrink/search.ts";
 import { type Sizes, shrink, sizes } from "./shrink/shrink.ts";
 import { signature } from "./signature.ts";
+import { withSingleVersions } from "./single-versions.ts";
 import { violationShape } from "./violation-shape.ts";
 
 /** One failure of a campaign, shrunk. */
@@ -93,7 +94,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     foundDigest: run.digest,
     violation: traced.violation!,
     scenario: small.scenario,
-    run: stoppable(watch.interrupted, () => withNearest(left, traced)) ?? traced,
+    run: stoppable(watch.interrupted, () => withSingleVersions(left, withNearest(left, traced))) ?? traced,
     before: small.before,
     after: small.after,
     shrinkRuns: small.runs,
@@ -146,7 +147,7 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
 /** A seed's run with everything that its report draws. The search for the nearest run that passes takes several more runs. */
 export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, seeksNearest = true): TracedRun {
   const run = withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
-  return seeksNearest ? withNearest(prepared, run) : run;
+  return seeksNearest ? withSingleVersions(prepared, withNearest(prepared, run)) : run;
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */

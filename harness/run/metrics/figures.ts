@@ -7,9 +7,11 @@ import { formatUs } from "../../text/units.ts";
 import { Histogram, type HistogramData } from "./histogram.ts";
 
 /** One run's values of each figure, in microseconds (messages: a number). A figure may have none, one or many. */
-export type Figures = Readonly<Record<Exclude<FigureName, "staleness">, readonly number[]>> & {
+export type Figures = Readonly<Record<Exclude<FigureName, "staleness" | "blocked">, readonly number[]>> & {
   /** Only where the check bounded-staleness measured it. */
   readonly staleness?: readonly number[];
+  /** Only for a simulated app with `old`. */
+  readonly blocked?: readonly number[];
 };
 
 /** What is known of an operation for this. */
@@ -169,6 +171,7 @@ export class FigureTotals {
       }
     }
     for (const value of figures.staleness ?? []) this.consider("staleness", { value, seed });
+    for (const value of figures.blocked ?? []) this.consider("blocked", { value, seed });
     for (const [i, { figure, most }] of this.limits.entries())
       for (const value of figures[figure] ?? []) if (value > most) this.above[i]!++;
   }
@@ -197,7 +200,7 @@ export class FigureTotals {
   /** By the limit's name: what it came to. A figure without any value has none. Staleness needs no limit, as it is asked for by its check. */
   figures(): Readonly<Record<string, number>> {
     const reached = this.limits.map((limit) => [limitName(limit), this.value(limit)] as const);
-    reached.push(["staleness", this.worst.get("staleness")?.value]);
+    reached.push(["staleness", this.worst.get("staleness")?.value], ["blocked", this.worst.get("blocked")?.value]);
     return Object.fromEntries(reached.filter((entry): entry is [string, number] => entry[1] !== undefined));
   }
 

@@ -11,6 +11,7 @@ import { replacePathsWithNames } from "../user-modules.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
+import { explicitOld } from "../values/old.ts";
 import { explicitOptions } from "../values/options.ts";
 
 /**
@@ -47,6 +48,8 @@ export function writeExplicit(
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)
     add(hasProcesses ? "env" : "options", explicitOptions(scenario.options, protocol));
+  const { old } = scenario;
+  add("old", old && explicitOld(old, protocol, explicitOptions(old.options, protocolOf(old, catalogue))));
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));

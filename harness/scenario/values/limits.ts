@@ -15,6 +15,7 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
   latency: "From the invocation of an operation to its successful response",
   messages: "Messages of a run per answered operation",
   staleness: "The staleness of the reads of a run, as measured by the check bounded-staleness",
+  blocked: "The longest time in a run that a statement waited for a lock of a migration",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
@@ -39,12 +40,15 @@ export function compileLimits(
   written: Readonly<Record<string, string | number | undefined>> | undefined,
   check: readonly string[],
   report: Report,
+  hasMigrations = false,
 ): readonly Limit[] {
   return Object.entries(written ?? {}).flatMap(([key, max]): Limit[] => {
     if (max === undefined) return [];
     const [figure, quantile] = key.split(".") as [FigureName, Limit["quantile"] | undefined];
     if (figure === "staleness" && !check.includes(boundedStaleness))
       report(["limits", key], "check-does-not-apply", `nothing measures it; add ${boundedStaleness} to "check"`, "key");
+    if (figure === "blocked" && !hasMigrations)
+      report(["limits", key], "check-does-not-apply", 'it is measured only for a simulated app with "old"; remove it', "key");
     return [{ figure, quantile: quantile ?? "max", most: typeof max === "number" ? max : parseDuration(max)! }];
   });
 }

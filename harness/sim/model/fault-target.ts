@@ -1,6 +1,7 @@
 /** What faults can do to a simulated cluster. cluster.ts implements it. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { Rollout, Version } from "./rollout.ts";
 
 /** Identifies one planned fault. Its effects are counted under this id. */
 export type FaultId = string;
@@ -100,6 +101,18 @@ export type DiskFault =
 /** Which clocks of a node stand still. */
 export type Clocks = "wall" | "stop-watch" | "both";
 
+/** The versions of the nodes in a scenario with `old`. */
+export interface Versions {
+  /** Twice the number of finished steps of rollouts, plus one while a step is in progress. */
+  readonly stage: number;
+  /** The version with which the node's next process starts. */
+  of(node: NodeId): Version;
+  /** The selectors `old` and `new`: a server that runs this version. */
+  select(version: string): NodeId | undefined;
+  /** Begins the rollout, once those before it have finished. */
+  rollOut(id: FaultId, rollout: Rollout): void;
+}
+
 /**
  * The simulated cluster, as faults use it. Faults may overlap: each change is made and undone under the fault's id, and lasts as long as
  * any fault wants it. The cluster counts the effects of each fault, such as a message that was dropped, or a skewed clock that was read.
@@ -131,6 +144,10 @@ export interface FaultTarget {
 
   isUp(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
+  /** Whether a server is up and takes requests. Where this is absent, it does as soon as it is up. */
+  isReady?(node: NodeId): boolean;
+  /** Only in a scenario with `old`. */
+  readonly versions?: Versions | undefined;
   /**
    * Drops the node's object, and a random part of the writes that were not synced. False when the node is down already. `only`: see
    * ProcessOnly.

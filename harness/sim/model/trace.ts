@@ -73,8 +73,9 @@ export interface Statement {
 }
 
 export type TraceRecord = RecordBase &
+  /** `version`, here and in a restart: only in a scenario with `old`. */
   (
-    | { readonly kind: "start" }
+    | { readonly kind: "start"; readonly version?: "old" | "new" }
     /**
      * `fate`: what happened on the network. A doubled message arrives twice, a held one when it is released. `by`: the faults that had an
      * effect on it.
@@ -136,7 +137,7 @@ export type TraceRecord = RecordBase &
         readonly by: string;
         readonly why?: string;
       }
-    | { readonly kind: "restart" }
+    | { readonly kind: "restart"; readonly version?: "old" | "new" }
     | { readonly kind: "wipe" }
     /** What else a fault did to the disk, or what it was not allowed to do: "has the record "ballot" damaged". */
     | { readonly kind: "disk"; readonly says: string; readonly by: string }

@@ -53,6 +53,16 @@ export class ClientMachine extends Machine {
     );
   }
 
+  override onTimer(name: string): void {
+    const { proc, client, readiness, policy } = this;
+    const app = (this.exports as { readonly default?: App } | undefined)?.default;
+    if (readiness?.restarts.hasWork && app !== undefined) {
+      const asked = { servers: client.nodes(policy.role), client: this.id, nodes: (role?: string) => client.nodes(role) };
+      proc?.after(0, () => readiness.restarts.confirm(proc, app, asked, policy.timeoutMs));
+    }
+    super.onTimer(name);
+  }
+
   onRequest(request: Request): void {
     this.attend(() => this.act(() => this.operate(request)));
   }

@@ -79,7 +79,9 @@ export interface AppRole {
 export interface CommandNode extends AppNode {
   /** An empty folder, in which the process starts unless the role has `cwd`. It outlasts a kill, and is removed after the run. */
   readonly folder: string;
-  /** The scenario's `env`. */
+  /** Which version to start. Always "new" in a scenario without `old`. */
+  readonly version: "old" | "new";
+  /** The scenario's `env`, with that of `old` while the node has the old version. */
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The free port of 127.0.0.1 on which this node must listen, for one of its `ports`. Default: the first. */
   port(name?: string): number;
@@ -91,7 +93,7 @@ export interface CommandNode extends AppNode {
 export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"> {
   /**
    * The program and its arguments; it must stay in the foreground. A path counts from the file that defines the app. A function is called
-   * once for each node and run, and may write files into `node.folder`.
+   * once for each node and run, or with `old` at each start, and may write files into `node.folder`.
    */
   readonly command: readonly (string | number)[] | ((node: CommandNode) => readonly (string | number)[]);
   /** The folder in which it starts, relative to the file that defines the app, such as "..". Default: `node.folder`. */

@@ -3,14 +3,14 @@
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ClientContext, Context, NodeId } from "../../protocol.ts";
+import type { ClientContext, Context, NodeId, Options } from "../../protocol.ts";
 import { programsIn, type ResultCache, type System } from "../world.ts";
-import type { ProbeHooks } from "./app-process.ts";
+import type { AppProcess, ProbeHooks } from "./app-process.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
 import { scanProject } from "./coverage/scan.ts";
 import { services } from "./databases/index.ts";
 import { makeSetups } from "./databases/migration.ts";
-import type { Server } from "./databases/service.ts";
+import type { BuiltMigrations, Server } from "./databases/service.ts";
 import { ServiceMachine } from "./databases/service-machine.ts";
 import type { App, AppNode, AppRole } from "./define.ts";
 import { readDefinition } from "./describe.ts";
@@ -30,6 +30,9 @@ import { Discovery } from "./scraper/discovery.ts";
 import { maskOf, readEnvFile } from "./startup/env-files.ts";
 import type { HostName } from "./startup/hosts.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
+import { AppDeployment } from "./upgrades/app-deployment.ts";
+import { loadMigrations } from "./upgrades/database-release.ts";
+import { compareReleases, type DatabaseRelease, type Release } from "./upgrades/release.ts";
 import { type Hosting, worldOfApp } from "./world.ts";
 
 /** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
@@ -61,7 +64,12 @@ export interface HostedRole {
   readonly envFile?: string;
   readonly secretFiles: readonly string[];
   /** The program that prepares that disk. */
-  readonly setup?: { readonly program: string; readonly entry: string; readonly argv: readonly string[] };
+  readonly setup?: {
+    readonly program: string;
+    readonly entry: string;
+    readonly argv: readonly string[];
+    readonly fingerprint: string;
+  };
 }
 
 export interface HostedService {
@@ -71,6 +79,7 @@ export interface HostedService {
   readonly built: unknown;
   /** Whether it has a replica that can take over. */
   readonly hasReplica: boolean;
+  readonly migrations?: BuiltMigrations | undefined;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -93,9 +102,19 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   const world = worldOfApp({
     mask,
     createMonitor: (ctx, monitored) => discovery.createMonitor(ctx, monitored),
-    begin({ scenario }, onBoot, probe) {
+    begin(setup, onBoot, probe, cluster) {
+      const { scenario } = setup;
       const waits = isAwaited(definition!) && (probe?.directedStarts.size ?? 0) === 0;
-      run = { readiness: new Readiness(scenario.clients), waits, probe, onBoot };
+      run = {
+        readiness: new Readiness(scenario.clients),
+        waits,
+        probe,
+        onBoot,
+        deployment: setup.old && new AppDeployment(setup, cluster),
+      };
+      const { restarts } = run.readiness;
+      const wakeClient = definition!.ready && (() => cluster.wake(scenario.clients[0]!));
+      cluster.takesRequests = (node) => restarts.isReady(node, wakeClient);
       return run;
     },
   });
@@ -154,8 +173,55 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     clockOf: (host) => epochMs + Math.floor(run!.probe!.wallClockUs(host) / 1_000),
     began: (client) => run?.probe?.began(client) === true,
   };
-  return programsIn(
-    { ...world, cache: cacheOf, scanProject: (loadedFiles) => scanProject(root, from, loadedFiles), refuses, secrets },
+  const provided = hosted.roles.filter((role) => "service" in role);
+  const databases = new Map<string, DatabaseRelease>();
+  const release: Release = {
+    services: Object.fromEntries(provided.map(({ name, service }) => [name, service])),
+    define() {
+      definition ??= readDefinition(programOf(hosted.client));
+    },
+    serverOf: (role) => servers.get(role),
+    roleOf(ctx, env) {
+      const role = own.find(({ name }) => name === ctx.role);
+      if (role === undefined) return undefined;
+      const options = {
+        ...optionsFor(ctx, role.program, definition!.roles[ctx.role] as AppRole, env as Environment),
+        entry: role.entry,
+        missed: warnOfMissed(ctx.role, root, from),
+      };
+      const setup = role.setup && { ...role.setup, program: programOf(role.setup.program) };
+      return {
+        options,
+        setup,
+        firstDisk: () => (setup === undefined ? options.image : afterSetup(ctx, { ...options, ...setup })),
+      };
+    },
+    databaseOf(role) {
+      const built = provided.find(({ name }) => name === role)?.migrations;
+      if (built !== undefined && !databases.has(role)) databases.set(role, loadMigrations(built, folder, programOf));
+      return databases.get(role);
+    },
+  };
+  const machineOf = (ctx: Context, env: Options): Machine => {
+    const ofRun = {
+      onBoot: run?.onBoot,
+      probe: run?.probe,
+      onProcess: (proc: AppProcess) => run?.readiness.restarts.started(proc),
+    };
+    if (run?.deployment !== undefined)
+      return run.deployment.machineOf(ctx as Context<Segment>, { ...ofRun, discovery, facts: definition!.facts });
+    const { options, firstDisk } = release.roleOf(ctx, env)!;
+    return new Machine(ctx as Context<Segment>, { ...options, ...ofRun, image: firstDisk() });
+  };
+  const system = programsIn(
+    {
+      ...world,
+      cache: cacheOf,
+      scanProject: (loadedFiles) => scanProject(root, from, loadedFiles),
+      refuses,
+      secrets,
+      compareVersions: (old) => compareReleases(old, release),
+    },
     {
       name: hosted.name,
       description: hosted.description,
@@ -170,34 +236,34 @@ export function hostApp(hosted: HostedApp, folder: string): System {
         if (loaded === undefined)
           throw new Error(`${hosted.name} was imported only to be described, and cannot run in this thread`);
         if (!canDrain()) throw new Error(misplaced);
-        definition ??= readDefinition(programOf(hosted.client));
+        release.define();
         learnUsualHeaders();
         dropNotices();
         discovery.clear();
-        const release = leadGlobals();
+        const restoreGlobals = leadGlobals();
         return () => {
-          release();
+          restoreGlobals();
           printNotices(fileURLToPath(new URL(".", folder)), mask);
         };
       },
       create(ctx: Context, options) {
-        const server = servers.get(ctx.role);
+        const deployment = run?.deployment;
+        const server = deployment?.serverOf(ctx.role) ?? servers.get(ctx.role);
         if (server !== undefined)
           return new ServiceMachine(ctx as Context<Segment>, server, {
             ...shared,
             onBoot: run?.onBoot,
             probe: run?.probe,
+            onStatement: deployment && ((statement) => deployment.observe(ctx.id, statement)),
+            onProcess: () => deployment?.endWaits(),
             env: () => ({}),
             image: server.image ?? empty,
           });
-        const { program, entry, setup } = own.find(({ name }) => name === ctx.role)!;
-        const all = {
-          ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),
-          entry,
-          missed: warnOfMissed(ctx.role, root, from),
-        };
-        const image = setup === undefined ? all.image : afterSetup(ctx, { ...all, ...setup, program: programOf(setup.program) });
-        const machine = new Machine(ctx as Context<Segment>, { ...all, image, onBoot: run?.onBoot, probe: run?.probe });
+        const machine = machineOf(ctx, options);
+        run?.readiness.restarts.servers.set(ctx.id, {
+          isAsked: ctx.role === hosted.roles[0]!.name,
+          isFinished: () => machine.isFinished,
+        });
         run?.readiness.ports.set(ctx.id, () => machine.port);
         if (ctx.role === hosted.roles[0]!.name && !ctx.spares.includes(ctx.id))
           run?.readiness.servers.set(ctx.id, () => machine.isUp);
@@ -223,6 +289,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
       ),
     },
   );
+  return Object.assign(system, { release });
 }
 
 /** How long a client waits for a response, in ms, unless the app overrides it. */

@@ -28,6 +28,7 @@ import type { Discovery } from "./scraper/discovery.ts";
 import type { DirectedStart } from "./startup/directed-starts.ts";
 import type { Mask } from "./startup/env-files.ts";
 import { forwardedPorts, type HostName, isLoopback, roleOfHost } from "./startup/hosts.ts";
+import type { Overlay } from "./upgrades/overlay.ts";
 
 export { epochMs };
 export const home = "/app";
@@ -54,6 +55,10 @@ export interface MachineOptions {
   readonly probe?: ProbeHooks | undefined;
   /** The initial contents of the disk. */
   readonly image: Image;
+  /** In a scenario with `old`: the files of the version that starts. */
+  readonly overlay?: Overlay | undefined;
+  readonly onStatement?: ((statement: Statement) => void) | undefined;
+  readonly onProcess?: ((proc: AppProcess) => void) | undefined;
   readonly timeoutMs?: number;
   /** Called whenever the program starts. */
   readonly onBoot?: ((node: NodeId) => void) | undefined;
@@ -72,11 +77,11 @@ export class Machine implements Node<Segment>, Host {
   readonly tcp: TcpStack;
   readonly remainsOf: MachineNode["remainsOf"];
   protected readonly ctx: Context<Segment>;
-  protected readonly options: MachineOptions;
+  protected options: MachineOptions;
   protected proc: AppProcess | undefined;
   /** What the program's entry exports. */
   protected exports: object | undefined;
-  private readonly kernel: EventLoop;
+  protected readonly kernel: EventLoop;
   private armedMs = Number.POSITIVE_INFINITY;
   private readonly progress: Progress;
   /** When the timer of the kernel is due, which works while the process stands still. */
@@ -163,6 +168,7 @@ export class Machine implements Node<Segment>, Host {
     (this.ctx as MachineContext).answered(request, status, body);
   }
   statement(statement: Statement): void {
+    this.options.onStatement?.(statement);
     (this.ctx as MachineContext).statement(this.probe?.statement(this.id, statement) ?? statement);
   }
   continues(record: number): void {
@@ -426,6 +432,8 @@ export class Machine implements Node<Segment>, Host {
     if (missed !== undefined) proc.missed = missed;
     this.probe?.started(proc);
     this.files.home = home;
+    this.files.deploy(this.options.overlay);
+    this.options.onProcess?.(proc);
     this.proc = proc;
     this.exports = undefined;
     const keep = (module: object): void => {

@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../../text/suggest.ts";
 import { findReplacements } from "./add-ons/replace.ts";
 import { services } from "./databases/index.ts";
-import type { BundledRole, Service } from "./databases/service.ts";
+import type { BundledRole, Service, UpgradeSite } from "./databases/service.ts";
 import type { App, AppRole, ServiceRole } from "./define.ts";
 import { readDefinition } from "./describe.ts";
 import { inMacrotask } from "./drain.ts";
@@ -26,6 +26,7 @@ import {
 import { loadProgram } from "./program.ts";
 import { type HostName, readHosts } from "./startup/hosts.ts";
 import { listRoleFiles } from "./startup/role-files.ts";
+import { fingerprintOfSetup } from "./upgrades/fingerprint.ts";
 
 export interface PreparedApp {
   /** The text of a module that exports `protocol`. It imports "seedquake:app", which is host.ts. */
@@ -40,7 +41,12 @@ export function definesApp(path: string): boolean {
 }
 
 /** `name`: what the app is called, which is its path. `live` prepares an app that has a role with `command`. @throws BundleError */
-export async function prepareApp(name: string, path: string, live?: (app: App) => Promise<PreparedApp>): Promise<PreparedApp> {
+export async function prepareApp(
+  name: string,
+  path: string,
+  live?: (app: App) => Promise<PreparedApp>,
+  upgrade?: UpgradeSite,
+): Promise<PreparedApp> {
   const root = rootOf(path);
   const from = dirname(path);
   const client = await bundleProgram(path, { root, from });
@@ -67,17 +73,19 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
         files = [],
         notes: more = [],
         hasReplica = false,
+        migrations,
       } = await service.build(fields.options, {
         app: name,
         role,
         from,
         root,
         bundle,
-        programs: [...programs.values()].map(({ text }) => text),
+        upgrade,
+        programs: [...programs.values(), ...(upgrade?.later ?? [])].map(({ text }) => text),
       });
       for (const file of files) programs.set(file.name, file);
       notes.push(...more);
-      roles.push({ name: role, service: fields.service, built, hasReplica });
+      roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
       continue;
     }
     warnOfOthers(name, `the role ${role}`, fields, roleFields);
@@ -95,6 +103,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
           program: first.name,
           entry: toSimulatedPath(first.entry, root),
           argv: (typeof fields.setup === "object" && fields.setup.args) || [],
+          fingerprint: upgrade ? fingerprintOfSetup({ program: first, disk, entry }, Object(fields.setup).args) : "",
         },
       }),
     });

@@ -21,6 +21,8 @@ import { Probe } from "./probe/probe.ts";
 import { directedStartsOf } from "./startup/directed-starts.ts";
 import { type Mask, masked } from "./startup/env-files.ts";
 import { longestStartMs, type Readiness } from "./startup/readiness.ts";
+import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
+import { releaseOf } from "./upgrades/release.ts";
 
 const connections = "an app uses connections, which deliver every byte once and in order";
 const killOrCut = "an app crashes in one of two ways: its process is killed, or its machine loses power; write kill or power-cut";
@@ -48,7 +50,8 @@ export interface Hosting {
     setup: Setup,
     onBoot: (node: NodeId) => void,
     probe: Probe | undefined,
-  ) => { readonly readiness: Readiness; readonly waits: boolean };
+    cluster: Cluster,
+  ) => { readonly readiness: Readiness; readonly waits: boolean; readonly deployment?: AppDeployment | undefined };
   readonly mask?: Mask | undefined;
   readonly createMonitor?: CreateMonitor;
 }
@@ -79,7 +82,7 @@ export function worldOfApp(hosting?: Hosting): World {
           const { background } = probe;
           if (background !== undefined) afterRun(followJobs(() => background.enter()));
         }
-        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe);
+        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe, cluster);
       };
       const start = (cluster: Cluster): void => {
         if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
@@ -88,8 +91,9 @@ export function worldOfApp(hosting?: Hosting): World {
       const later: typeof observer =
         observer && ((...handled) => (app?.waits === true && readyAtUs === undefined ? undefined : observer(...handled)));
       const budgets = { ...(options.budgets ?? defaultBudgets), effects: maxEffects };
+      if (setup.old !== undefined) releaseOf(setup.old).define();
       const recording = simulate(
-        { ...setup, mutation: undefined },
+        { ...setup, scenario: withMigrators(setup.scenario), mutation: undefined },
         plan,
         seed,
         { ...options, observer: later, budgets },
@@ -99,6 +103,7 @@ export function worldOfApp(hosting?: Hosting): World {
           // A scripted run only serves to judge or plan another.
           ...(options.script === undefined && { finish: withHungRequests }),
           finalReads: true,
+          deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
           instruments: () => probe,
           createMonitor: hosting?.createMonitor,
           // A script must not wait for a node that it has to start itself.
@@ -111,6 +116,7 @@ export function worldOfApp(hosting?: Hosting): World {
         ...(readyAtUs !== undefined && { readyAtUs }),
         trace: options.trace === true ? withSenders(withRequestLines(withTranscript(recording.trace))) : [],
         mutationSeen: seen?.(),
+        ...(app?.deployment && { migrationWaits: app.deployment.endWaits() }),
         ...(probe && {
           jobs: probe.jobs,
           observations: {

@@ -38,7 +38,7 @@ function startSupervisor({ what }: Cast, stdio: (IOType | number)[]): ChildProce
 }
 
 /** The supervisor may have another working directory. */
-function withAbsolutePaths(cast: Cast): Cast {
+function withAbsolutePaths<Part extends Pick<Cast, "what">>(cast: Part): Part {
   const { what } = cast;
   return "command" in what ? cast : { ...cast, what: { ...what, from: resolve(what.from), root: resolve(what.root) } };
 }
@@ -69,7 +69,10 @@ export class Channel {
       rmSync(folder, { recursive: true });
     }
     try {
-      writeFileSync(this.writes, `${JSON.stringify(withAbsolutePaths(cast))}\n`);
+      writeFileSync(
+        this.writes,
+        `${JSON.stringify({ ...withAbsolutePaths(cast), old: cast.old && withAbsolutePaths(cast.old) })}\n`,
+      );
     } catch {
       // The supervisor has ended already, which the first exchange reports.
     }

@@ -25,23 +25,23 @@ export class LiveCluster extends Cluster {
   onNews: ((news: News) => void) | undefined;
   protected readonly remote: Remote;
   private readonly options: ClusterOptions;
-  private readonly isReady: () => boolean;
+  private readonly areNodesReady: () => boolean;
   private hasStarted = false;
   private zeroUs = 0;
   private offered = 0;
 
-  /** `isReady`: whether the nodes are, once their processes have started. */
-  constructor(options: ClusterOptions, remote: Remote, isReady: () => boolean = () => true) {
+  /** `areNodesReady`: whether the nodes are, once their processes have started. */
+  constructor(options: ClusterOptions, remote: Remote, areNodesReady: () => boolean = () => true) {
     super(options);
     this.options = options;
     this.remote = remote;
-    this.isReady = isReady;
+    this.areNodesReady = areNodesReady;
   }
 
   /** Time stands at 0 until everything is ready, so that the plan begins with a system that works. */
   override boot(): void {
     super.boot();
-    while (this.stop === undefined && !(this.hasStarted && this.isReady())) {
+    while (this.stop === undefined && !(this.hasStarted && this.areNodesReady())) {
       this.listen(longestWaitMs, () => 0);
       super.runUntil(0);
     }

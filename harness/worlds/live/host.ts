@@ -5,12 +5,14 @@ import { scanProject } from "../app/coverage/scan.ts";
 import { collectObservations, isObserving } from "../app/diagnostics/observations.ts";
 import { selectorOf } from "../app/facts.ts";
 import { masked, maskOf, readEnvFile } from "../app/startup/env-files.ts";
+import type { PendingMigration } from "../app/upgrades/pending.ts";
 import { appCapabilities, programsIn, type System, type World } from "../world.ts";
 import { ProxiedCluster } from "./cluster.ts";
 import { liveDatabases } from "./databases/index.ts";
 import { ClientNode, ProcessNode, starts } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
 import { runLive } from "./run.ts";
+import { compareLive, liveMigrationOf, type RoleShape } from "./upgrades/compare.ts";
 
 /** What is known of an app before any run: plain data, written into the bundle of the user's own files. */
 export interface LiveApp extends Omit<AppFiles, "kept"> {
@@ -18,6 +20,7 @@ export interface LiveApp extends Omit<AppFiles, "kept"> {
   readonly description: string;
   readonly timeoutMs: number;
   readonly roles: System["roles"];
+  readonly shapes: Readonly<Record<string, RoleShape>>;
   /** Whether its file has `operate`. */
   readonly operates: boolean;
   /** The name of the service of each role that is one. */
@@ -29,6 +32,7 @@ export interface LiveApp extends Omit<AppFiles, "kept"> {
 
 export interface LiveWorld extends World {
   readonly services: LiveApp["services"];
+  readonly app: LiveApp;
 }
 
 /** What signals and proxies can do. */
@@ -43,6 +47,8 @@ const offered = [
   "terminate",
   "pause",
   "rolling-restart",
+  "upgrade",
+  "downgrade",
 ];
 const nearest: Readonly<Record<string, string>> = {
   crash: "kill",
@@ -79,6 +85,11 @@ export function hostLive(app: LiveApp, folder: string): System {
   const secrets = app.envFiles.map((file) => readEnvFile(file));
   const mask = maskOf(secrets);
   const inspection = { services: app.services, timings: { pausesMs: {}, lagsMs: {} } };
+  const needsGuard =
+    isolation === undefined &&
+    Object.keys(app.services).length > 0 &&
+    Object.values(app.shapes).some(({ kind }) => kind === "command");
+  const guarded = new Set<string>();
   const world: LiveWorld = {
     ...appCapabilities,
     repeats: false,
@@ -87,13 +98,31 @@ export function hostLive(app: LiveApp, folder: string): System {
     settleUs: 10_000_000,
     secrets,
     refuses,
+    app,
+    compareVersions: (old, workload) => compareLive((old.world as LiveWorld).app, app, workload),
     whyNoScripts: () => whyNoScripts(app),
     scanProject: (loadedFiles) => scanProject(root, from, loadedFiles),
     moments: ["fact"],
     run(setup, plan, seed, options) {
+      const { scenario } = setup;
+      // The guard against a developer's own database checks the version that starts first. So the new one runs once by itself.
+      if (
+        needsGuard &&
+        scenario.old !== undefined &&
+        scenario.old.only === undefined &&
+        !guarded.has(JSON.stringify(scenario.options))
+      ) {
+        const alone = { ...setup, scenario: { ...scenario, old: { ...scenario.old, only: "new" as const } } };
+        const trial = world.run(alone, { ...plan, faults: [] }, seed, options);
+        if (trial.stop !== undefined) return trial;
+        guarded.add(JSON.stringify(scenario.options));
+      }
       const observations = isObserving() ? `${kept}observations.jsonl` : undefined;
+      const old = (setup.old?.world as LiveWorld | undefined)?.app;
       const recording = runLive(setup, plan, seed, options, {
         what: { bundle, from, root, kept, entries, isolation, observations },
+        old: old && { bundle: old.bundle, from: old.from, root: old.root, kept, entries: old.entries, isolation },
+        migrationOf: (database) => liveMigrationOf(database, old!, app) as PendingMigration,
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, probe) => ({
           create: (ctx) => new ProcessNode(ctx, remote, facts, probe()),

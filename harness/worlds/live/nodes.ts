@@ -66,9 +66,9 @@ export class ProcessNode implements MachineNode {
 
   onMessage(_from: NodeId, _message: unknown): void {}
 
-  onOrder(_order: string, what?: MachineOrder): void {
+  onOrder(order: string, what?: MachineOrder): void {
     const { ctx, remote } = this;
-    if (what === "start") this.start();
+    if (what === "start" || (order === "deploy" && this.isFinished)) this.start();
     else if (what === "terminate") {
       if (this.state === "down") this.terminated();
       else {
@@ -103,7 +103,8 @@ export class ProcessNode implements MachineNode {
     this.ctx.cancelTimer("restart");
     this.state = "up";
     this.probe?.restarted(this.ctx.id);
-    this.remote.order({ kind: "start", node: this.ctx.id });
+    this.isFinished = false;
+    this.remote.start(this.ctx.id);
   }
 
   protected stopped(): void {

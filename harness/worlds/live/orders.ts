@@ -2,7 +2,10 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Latency } from "../../sim/model/fault-target.ts";
+import type { Version } from "../../sim/model/rollout.ts";
 import type { Permit } from "../app/api-client/permits.ts";
+import type { PendingMigration } from "../app/upgrades/pending.ts";
+import type { MigrationOutcome } from "../upgrades/rollouts.ts";
 import type { GateNews, GateOrder, StatementNews, Timings } from "./gate/messages.ts";
 
 /** Where the program of a role with `entry` lies. Paths without a leading slash count from the project's folder. */
@@ -44,6 +47,8 @@ export interface Cast {
   readonly timeoutMs: number;
   /** What the scenario adds to the environment. */
   readonly env: Readonly<Record<string, string>>;
+  /** In a scenario with `old`: the version with which the servers first start. */
+  readonly old?: Pick<Cast, "what" | "env"> | undefined;
   /** Given for the workload `api`, whose connections to databases pass the gate. */
   readonly timings?: Timings | undefined;
 }
@@ -64,7 +69,9 @@ export interface LinkState {
 
 export type Order =
   | { readonly kind: "gate"; readonly order: GateOrder }
-  | { readonly kind: "start" | "kill" | "terminate" | "pause" | "resume"; readonly node: NodeId }
+  | { readonly kind: "start"; readonly node: NodeId; readonly version?: Version | undefined }
+  | { readonly kind: "migrate"; readonly node: NodeId; readonly migration: PendingMigration }
+  | { readonly kind: "kill" | "terminate" | "pause" | "resume"; readonly node: NodeId }
   /** A line for the process: for a client, or for the standard input of a program. */
   | { readonly kind: "write"; readonly node: NodeId; readonly line: string }
   | ({ readonly kind: "link"; readonly from: NodeId; readonly to: NodeId } & LinkState)
@@ -83,6 +90,7 @@ export type News =
   | GateNews
   /** Everything is ready for the first operation. */
   | { readonly kind: "started" }
+  | { readonly kind: "migrated"; readonly database: NodeId; readonly outcome: MigrationOutcome }
   /** The run cannot go on, and says nothing about the system under test. */
   | { readonly kind: "failed"; readonly sentence: string }
   | { readonly kind: "effect"; readonly by: string };

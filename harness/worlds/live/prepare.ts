@@ -25,6 +25,7 @@ import { ancestorsOf, isTooWide, isWithin } from "./isolation/visible.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
 import { isStub } from "./stubs.ts";
+import { shapeOf } from "./upgrades/compare.ts";
 
 const withRequire =
   'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);';
@@ -77,6 +78,7 @@ export async function prepareLive(name: string, path: string, definition?: App):
     description: app.description ?? "",
     timeoutMs: app.timeoutMs ?? defaultClientMs,
     roles: roles.map(([role, { nodes = 1, service }]) => ({ name: role, min: 1, default: nodes, ...(service && { max: 1 }) })),
+    shapes: Object.fromEntries(roles.map(([role, fields]) => [role, shapeOf(fields)])),
     operates: app.operate === true,
     services: Object.fromEntries(
       roles.flatMap(([role, { service }]) => (service === undefined || isStub(service) ? [] : [[role, service]])),

@@ -1,10 +1,16 @@
 /** The real processes of a run, as the nodes that stand for them in the cluster see them. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { Versions } from "../../sim/model/fault-target.ts";
+import type { MigrationOutcome } from "../upgrades/rollouts.ts";
 import { Channel } from "./channel.ts";
 import type { Cast, News, NodeNews, Order } from "./orders.ts";
 
 export class Remote {
+  versions: Versions | undefined;
+  /** The servers that have ever listened, and whether each has done so since its last start. */
+  readonly listening = new Map<NodeId, boolean>();
+  readonly migrations = new Map<NodeId, MigrationOutcome>();
   private readonly channel: Channel;
   private readonly orders: Order[] = [];
   private readonly unread = new Map<NodeId, NodeNews[]>();
@@ -18,6 +24,12 @@ export class Remote {
     this.orders.push(order);
   }
 
+  /** Starts the node's process with the version that it has now. */
+  start(node: NodeId): void {
+    if (this.listening.has(node)) this.listening.set(node, false);
+    this.order({ kind: "start", node, version: this.versions?.of(node) });
+  }
+
   /** What has come of this node's process since it last asked. */
   take(node: NodeId): readonly NodeNews[] {
     return this.unread.get(node)?.splice(0) ?? [];
@@ -27,6 +39,8 @@ export class Remote {
   exchange(waitMs: number): readonly News[] {
     const all = this.channel.exchange({ orders: this.orders.splice(0), waitMs });
     for (const news of all) {
+      if (news.kind === "listens") this.listening.set(news.server, true);
+      if (news.kind === "migrated") this.migrations.set(news.database, news.outcome);
       if (!("node" in news)) continue;
       if (!this.unread.has(news.node)) this.unread.set(news.node, []);
       this.unread.get(news.node)!.push(news);

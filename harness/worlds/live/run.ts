@@ -6,6 +6,7 @@ import type { Protocol } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import { defaultBudgets } from "../../sim/index.ts";
 import type { ClusterOptions } from "../../sim/options.ts";
+import type { PendingMigration } from "../app/upgrades/pending.ts";
 import { simulate } from "../simulated.ts";
 import type { Setup, WorldOptions } from "../world.ts";
 import type { LiveCluster } from "./cluster.ts";
@@ -17,6 +18,11 @@ import { Remote } from "./remote.ts";
 /** What a kind of system puts into its runs. */
 export interface Staging {
   readonly what: Cast["what"];
+  /** In a scenario with `old`: that version, and what migrates a database from it. */
+  readonly old?: Cast["what"] | undefined;
+  migrationOf?(database: string): PendingMigration;
+  /** Default: a server takes requests once it listens as it did before. */
+  takesRequests?(node: string): boolean;
   /** For the workload `api`: the name of the service of each role that is a database, and what earlier runs have measured. */
   readonly inspection?: { readonly services: Readonly<Record<string, string>>; readonly timings: Timings } | undefined;
   nodes(remote: Remote, probe: () => LiveProbe | undefined): Pick<Protocol, "create" | "createClient">;
@@ -45,7 +51,19 @@ export function runLive(
   const asked = policy.role ?? setup.protocol.roles[0]!.name;
   const env = options as Cast["env"];
   const { what, inspection } = staging;
-  const remote = new Remote({ what, servers, clients, asked, timeoutMs: policy.timeoutMs, env, timings: inspection?.timings });
+  const version = setup.scenario.old;
+  const old =
+    version === undefined || version.only === "new" ? undefined : { what: staging.old!, env: version.options as Cast["env"] };
+  const remote = new Remote({
+    what,
+    old,
+    servers,
+    clients,
+    asked,
+    timeoutMs: policy.timeoutMs,
+    env,
+    timings: inspection?.timings,
+  });
   let probe: LiveProbe | undefined;
   let cluster: LiveCluster | undefined;
   try {
@@ -67,6 +85,16 @@ export function runLive(
     const how = { trace: true, sites: false, budgets, ...(beat && { beat }), ...(script && { script }), ...(step && { step }) };
     const recording = simulate({ ...setup, protocol }, plan, seed, how, {
       finalReads: true,
+      begin(begun) {
+        remote.versions = begun.versions;
+        begun.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
+      },
+      deployment: {
+        migrate(_id, node) {
+          remote.order({ kind: "migrate", node, migration: staging.migrationOf!(node) });
+          return () => remote.migrations.get(node);
+        },
+      },
       cluster: create,
       instruments: () => probe,
       listens: (node) => probe?.listens(node) ?? true,

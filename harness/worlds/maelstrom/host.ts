@@ -6,12 +6,14 @@ import { fileURLToPath } from "node:url";
 import type { Recording } from "../../check/checkers/recording.ts";
 import { stableLatenciesUs } from "../../check/weak/stable-latency.ts";
 import type { Protocol } from "../../protocol.ts";
+import type { Cluster } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { dropNotices, printNotices } from "../app/diagnostics/notices.ts";
 import { leadGlobals } from "../app/globals.ts";
 import { decodeFiles, makeImage } from "../app/image.ts";
-import { usualFolders } from "../app/machine.ts";
+import { type MachineOptions, usualFolders } from "../app/machine.ts";
 import { loadProgram } from "../app/program.ts";
+import { overlayOf } from "../app/upgrades/overlay.ts";
 import { LiveCluster } from "../live/cluster.ts";
 import { runLive } from "../live/run.ts";
 import { simulate } from "../simulated.ts";
@@ -32,7 +34,7 @@ export interface HostedProgram {
 }
 
 const onMessages = "partition hold loss duplicate reorder slow-link slow-lane bandwidth jam bias swizzle".split(" ");
-const onProcesses = ["kill", "pause", "terminate"];
+const onProcesses = ["kill", "pause", "terminate", "upgrade", "downgrade"];
 const onMachines = "power-cut slow clock-jump clock-drift clock-offset clock-freeze".split(" ");
 /** How long time stands still at most for processes that start slowly, in ms. */
 const startMs = 10_000;
@@ -89,10 +91,11 @@ function withCauses(trace: readonly TraceRecord[]): TraceRecord[] {
 }
 
 function realWorld(name: string): Omit<World, "runs"> {
-  const command = /\.[cm]?js$/.test(name) ? [process.execPath, resolve(name)] : [name];
+  const commandOf = (path: string): string[] => (/\.[cm]?js$/.test(path) ? [process.execPath, resolve(path)] : [path]);
   return {
     repeats: false,
     isLive: true,
+    compareVersions: () => ({}),
     refuses: refusing([...onMessages, ...onProcesses]),
     moments: ["send", "receive", "command"],
     run(setup, plan, seed, options) {
@@ -106,7 +109,9 @@ function realWorld(name: string): Omit<World, "runs"> {
         return !shared.isStarting;
       };
       const recording = runLive(setup, plan, seed, options, {
-        what: { command },
+        what: { command: commandOf(name) },
+        old: setup.old && { command: commandOf(setup.old.name) },
+        takesRequests: (node) => nodes[setup.scenario.servers.findIndex(({ id }) => id === node)]?.wire.isReady !== false,
         nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
         cluster: (given, remote) => new LiveCluster(given, remote, isReady),
       });
@@ -115,10 +120,11 @@ function realWorld(name: string): Omit<World, "runs"> {
   };
 }
 
-function simulatedWorld(
-  { program: file, files, entry }: NonNullable<HostedProgram["bundled"]>,
-  folder: string,
-): Omit<World, "runs"> {
+interface SimulatedWorld extends Omit<World, "runs"> {
+  readonly code: Pick<MachineOptions, "program" | "image" | "entry">;
+}
+
+function simulatedWorld({ program: file, files, entry }: NonNullable<HostedProgram["bundled"]>, folder: string): SimulatedWorld {
   const program = loadProgram(fileURLToPath(new URL(file, folder)));
   const image = makeImage(usualFolders, decodeFiles(readFileSync(new URL(files, folder))));
   const surround = (): (() => void) => {
@@ -129,19 +135,35 @@ function simulatedWorld(
       printNotices(fileURLToPath(new URL(".", folder)));
     };
   };
+  const code = { program, image, entry };
   return {
     repeats: true,
+    code,
+    compareVersions: () => ({}),
     refuses: refusing([...onMessages, ...onProcesses, ...onMachines]),
     run(setup, plan, seed, options) {
       const { shared, createClient, named } = sharedOf(setup);
-      const create: Protocol["create"] = (ctx, env) =>
-        new SimulatedNode(
-          ctx,
-          { program, image, entry, env: () => ({ NODE_ENV: undefined, ...(env as Record<string, string>) }) },
-          shared,
-        );
+      const oldCode = (setup.old?.world as SimulatedWorld | undefined)?.code;
+      const nodes = new Map<string, SimulatedNode>();
+      let versions: Cluster["versions"];
+      const begin = (cluster: Cluster): void => {
+        ({ versions } = cluster);
+        cluster.takesRequests = (node) => nodes.get(node)?.wire.isReady !== false;
+      };
+      const create: Protocol["create"] = (ctx, variables) => {
+        const optionsNow = (): MachineOptions => {
+          const [own, other, env] =
+            versions?.of(ctx.id) === "old" ? [oldCode!, code, setup.scenario.old!.options] : [code, oldCode, variables];
+          return {
+            ...own,
+            overlay: other && overlayOf(own.image, other.image),
+            env: () => ({ NODE_ENV: undefined, ...(env as Record<string, string>) }),
+          };
+        };
+        return nodes.set(ctx.id, new SimulatedNode(ctx, optionsNow, shared)).get(ctx.id)!;
+      };
       const protocol = { ...setup.protocol, surround, create, createClient };
-      return named(simulate({ ...setup, protocol }, plan, seed, options, { finalReads: true }));
+      return named(simulate({ ...setup, protocol }, plan, seed, options, { finalReads: true, begin, deployment: {} }));
     },
   };
 }

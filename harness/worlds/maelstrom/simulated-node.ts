@@ -16,17 +16,15 @@ interface Streams {
 }
 
 export class SimulatedNode extends Machine {
-  private readonly wire: Wire;
+  readonly wire: Wire;
+  private readonly optionsNow: () => MachineOptions;
   private input: Readable | undefined;
   private hasSignal = false;
 
-  constructor(ctx: Context, options: MachineOptions, shared: Shared) {
-    const { program } = options;
-    const start = (values: readonly unknown[]): unknown => {
-      this.attach(values[parameters.indexOf("process")] as Streams, values[parameters.indexOf("console")] as object);
-      return program.start(values);
-    };
-    super(ctx as Context<Segment>, { ...options, program: { ...program, start } });
+  /** `optionsNow` is called at each start, as the node's version may have changed. */
+  constructor(ctx: Context, optionsNow: () => MachineOptions, shared: Shared) {
+    super(ctx as Context<Segment>, optionsNow());
+    this.optionsNow = optionsNow;
     // In a turn of its own, as a pipe gives no line in the middle of the program's code.
     this.wire = new Wire(ctx as MachineContext, shared, (line) => {
       const { input } = this;
@@ -58,6 +56,16 @@ export class SimulatedNode extends Machine {
     if (isUnasked && error === undefined) this.wire.exited(code);
     super.exited(proc, code, error);
     if (isUnasked && error !== undefined) this.escaped(error as Error);
+  }
+
+  protected override boot(): void {
+    const { program, ...options } = this.optionsNow();
+    const start = (values: readonly unknown[]): unknown => {
+      this.attach(values[parameters.indexOf("process")] as Streams, values[parameters.indexOf("console")] as object);
+      return program.start(values);
+    };
+    this.options = { ...options, program: { ...program, start } };
+    super.boot();
   }
 
   protected override stop(): void {

@@ -18,7 +18,9 @@ export interface Service<Options extends object = object, Built = unknown> {
     site: Site,
   ): Promise<{
     readonly built: Built;
-    readonly files?: readonly Bundle[];
+    readonly files?: readonly Bundle<string | Buffer>[];
+    /** Only for a database with migrations, in an app that takes part in an upgrade. */
+    readonly migrations?: BuiltMigrations | undefined;
     readonly notes?: readonly string[];
     /** Whether it has a replica that can take over. */
     readonly hasReplica?: boolean;
@@ -27,8 +29,33 @@ export interface Service<Options extends object = object, Built = unknown> {
   load(built: Built, folder: URL): Server | Promise<Server>;
 }
 
+/** How a database is prepared. Plain JSON; `scripts`, `program` and `files` name files of the build. */
+export interface BuiltMigrations {
+  readonly port: number;
+  readonly scripts: string;
+  readonly setup?: {
+    readonly program: string;
+    readonly files: string;
+    readonly secretFiles: readonly (readonly [simulated: string, real: string])[];
+    readonly entry: string;
+    readonly argv: readonly string[];
+    readonly env: Readonly<Record<string, string | undefined>>;
+    /** Equal for programs that do the same. */
+    readonly fingerprint: string;
+  };
+}
+
+/** Given for an app that is a version in some upgrade. */
+export interface UpgradeSite {
+  /** For an old version: the files of the new version's build. */
+  readonly later: readonly Bundle<string | Buffer>[];
+  /** Whether the app's file is a copy of the new version's, which may list migrations that this version lacks. */
+  readonly isBorrowed: boolean;
+}
+
 /** Where a role is defined. */
 export interface Site {
+  readonly upgrade?: UpgradeSite | undefined;
   /** The app's name, for messages. */
   readonly app: string;
   readonly role: string;

@@ -9,6 +9,7 @@
 import type { Disk } from "../../../protocol.ts";
 import type { Drive } from "../../../sim/contract/machine.ts";
 import type { Entry, Image } from "../image.ts";
+import { type Overlay, overlaid } from "../upgrades/overlay.ts";
 import type { Change } from "./power-cut.ts";
 
 type Names = Readonly<Record<string, Entry>>;
@@ -70,6 +71,7 @@ export class Files {
   private readonly unwritten = new Set<string>();
   /** The slow syncs of a call in the thread pool; undefined outside of one. */
   private slowSyncs: SlowSync[] | undefined;
+  private overlay: Overlay | undefined;
   /** The working directory of the process. */
   home: string;
   /** Hears of each read and each change of a file. */
@@ -106,7 +108,16 @@ export class Files {
   }
 
   names(directory: Entry): Names {
-    return this.disk.read<Names>(recordOf(directory)) ?? this.image.names.get(directory.id) ?? {};
+    const names = this.disk.read<Names>(recordOf(directory)) ?? this.image.names.get(directory.id) ?? {};
+    return overlaid(names, this.overlay?.names.get(directory.id));
+  }
+
+  /** Shows the files of another version in the place of the image's. A file that a program has changed stays as it is. */
+  deploy(overlay: Overlay | undefined): void {
+    if (overlay === this.overlay) return;
+    this.overlay = overlay;
+    this.named = undefined;
+    this.forget();
   }
 
   /**
@@ -278,7 +289,8 @@ export class Files {
   private load(file: Entry): Contents {
     let contents = this.contents.get(file.id);
     if (contents !== undefined) return contents;
-    const first = this.image.contents.get(file.id);
+    const deployed = file.ms === undefined ? this.overlay?.contents.get(file.id) : undefined;
+    const first = deployed && this.disk.log(file.id).length === 0 ? deployed : (this.image.contents.get(file.id) ?? deployed);
     const size = first?.length ?? 0;
     contents = { buffer: first ?? Buffer.alloc(0), size, changedMs: file.ms ?? 0, isShared: true, zeroFrom: size };
     for (const change of this.disk.log<Change>(file.id).entries()) {

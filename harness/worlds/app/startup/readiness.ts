@@ -7,6 +7,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { AppProcess } from "../app-process.ts";
 import type { App, Asked } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
+import { Restarts } from "./restarts.ts";
 import { watchSql } from "./sql-activity.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
@@ -24,6 +25,7 @@ export class Readiness {
   /** What each client's `setup` has returned. It outlives the client's process, as a second sign-up under one name would be refused. */
   readonly sessions = new Map<NodeId, unknown>();
   readonly clients: readonly NodeId[];
+  readonly restarts = new Restarts();
 
   constructor(clients: readonly NodeId[]) {
     this.clients = clients;

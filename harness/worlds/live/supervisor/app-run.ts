@@ -7,10 +7,13 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Version } from "../../../sim/model/rollout.ts";
+import { migratorOf } from "../../../sim/model/rollout.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { WriteNews } from "../../app/api-client/permits.ts";
 import type { App, AppNode, AppRole, CommandNode, CommandRole, PostgresOptions, SetupCommand } from "../../app/define.ts";
 import { readEnvFile } from "../../app/startup/env-files.ts";
+import type { PendingMigration } from "../../app/upgrades/pending.ts";
 import { liveDatabases } from "../databases/index.ts";
 import { DatabaseGate } from "../gate/gate.ts";
 import { dial, serve } from "../inside/guard.ts";
@@ -18,10 +21,11 @@ import type { Whereabouts } from "../inside/routes.ts";
 import { IsolatedNetwork, serviceNodesOf } from "../isolation/network.ts";
 import type { AppFiles, Cast, ClientResponse, NodeNews, Question } from "../orders.ts";
 import { isStub, withStubPrograms } from "../stubs.ts";
+import { applySql } from "../upgrades/apply-sql.ts";
 import type { Child, Launch } from "./child.ts";
 import { DatabaseUse } from "./database-use.ts";
 import { diallerAmong } from "./family.ts";
-import { copyProgram } from "./folders.ts";
+import { copyProgram, removeProgram } from "./folders.ts";
 import type { Destination } from "./links.ts";
 import { Processes } from "./processes.ts";
 import { findProgram } from "./programs.ts";
@@ -38,6 +42,14 @@ const patienceMs = { ready: 40_000, unasked: 1_500 };
 const lookEveryMs = 25;
 const setupTimeoutS = 600;
 
+/** One version of the app. */
+export interface Release {
+  readonly version: Version;
+  readonly app: App;
+  readonly files: AppFiles;
+  readonly env: Cast["env"];
+}
+
 /** A server of the run. */
 interface Member {
   readonly child: Child;
@@ -50,6 +62,8 @@ interface Member {
   /** Whatever must be done before its first start, and after it. */
   before?(): Promise<void>;
   after?(): Promise<void>;
+  /** For a database: runs the setup of this version. */
+  runSetup?(release: Release): Promise<void>;
   isReady?: boolean;
   hasListened?: boolean;
 }
@@ -60,6 +74,8 @@ export class AppRun {
   private readonly app: App;
   private readonly files: AppFiles;
   private readonly cast: Cast;
+  /** Servers first start with the old one. Without `old` in the scenario, both are the same. */
+  private readonly releases: Readonly<Record<Version, Release>>;
   private readonly members = new Map<string, Member>();
   private readonly guarded = new Map<string, string>();
   private readonly sessions = new Map<string, ClientResponse>();
@@ -76,12 +92,17 @@ export class AppRun {
   private claimed: ReadonlySet<number> = new Set();
   private control = 0;
 
-  constructor(supervisor: Supervisor, app: App, files: AppFiles, cast: Cast) {
+  constructor(supervisor: Supervisor, app: App, files: AppFiles, cast: Cast, old?: Release) {
     this.supervisor = supervisor;
     this.app = withStubPrograms(app, join(files.kept, files.bundle));
     this.files = files;
     this.cast = cast;
-    this.databaseUse = new DatabaseUse(this.app, cast, files, {
+    const current: Release = { version: "new", app: this.app, files, env: cast.env };
+    this.releases = {
+      new: current,
+      old: old ? { ...old, app: withStubPrograms(old.app, join(files.kept, files.bundle)) } : current,
+    };
+    this.databaseUse = new DatabaseUse(this.app, { ...cast, env: this.releases.old.env }, this.releases.old.files, {
       pids: () => supervisor.pidsExcept((id) => this.members.get(id)?.service !== undefined || cast.clients.includes(id)),
       isOwnPort: (port) => this.claimed.has(port),
       fail: (sentence) => supervisor.fail(sentence),
@@ -98,7 +119,7 @@ export class AppRun {
     const { cast, supervisor } = this;
     this.databaseUse.begin();
     await this.openPorts();
-    for (const { id, role } of cast.servers) this.members.set(id, this.memberOf(id, role, this.app.roles[role]!));
+    for (const { id, role } of cast.servers) this.members.set(id, this.memberOf(id, role, this.releases.old.app.roles[role]!));
     for (const { service } of this.members.values())
       for (const { child } of this.members.values()) service?.checkEnv?.(child.launch.env);
     const { servers, asked, timeoutMs } = cast;
@@ -136,6 +157,27 @@ export class AppRun {
     // A server may need its peers before it takes clients.
     for (const [port, real] of others) await this.proxies.open(id, port, real);
     if (first !== undefined && member.service === undefined) void this.openWhenListening(member, first);
+  }
+
+  async migrate(id: string, { scripts, runsSetup }: PendingMigration): Promise<void> {
+    const { ports, runSetup } = this.members.get(id)!;
+    let outcome = await applySql(ports![0]![1], scripts, (sql) => {
+      const text = sql.replace(/\s+/g, " ").slice(0, 300);
+      const statement = {
+        language: "sql",
+        verb: text.split(" ")[0]!.toUpperCase(),
+        text,
+        from: migratorOf(id),
+        connection: 0,
+      } as const;
+      this.supervisor.tell({ kind: "statement", node: id, statement });
+    });
+    if (outcome === "done" && runsSetup)
+      outcome = await runSetup!(this.releases.new).then(
+        () => "done" as const,
+        ({ message }: Error) => ({ error: message, isCertain: false }),
+      );
+    this.supervisor.tell({ kind: "migrated", database: id, outcome });
   }
 
   stopped(id: string): void {
@@ -189,7 +231,9 @@ export class AppRun {
     const { roles } = this.app;
     const needs = (role: Role): number => ("command" in role ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
     const underNode = [...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id), ...clients];
-    const setups = servers.filter(({ role }) => `${role} setup` in this.files.entries && "service" in roles[role]!);
+    const setups = servers.filter(
+      ({ role }) => `${role} setup` in { ...this.releases.old.files.entries, ...this.files.entries } && "service" in roles[role]!,
+    );
     for (const id of [...underNode, ...setups.map(({ id }) => id)])
       this.guarded.set(id, join(this.supervisor.folder, `${id}.routes`));
     const firsts = Object.keys(roles).flatMap((role) =>
@@ -266,18 +310,35 @@ export class AppRun {
     const node: AppNode = { id, role, peers: this.nodes(role), nodes: (name) => this.nodes(name) };
     if ("service" in fields) return this.serviceOf(node, folder, fields.service, fields.options);
     if ("command" in fields) return this.commandOf(node, folder, fields);
-    const launch = (key: string): Launch => this.launchOf(node, folder, key, fields);
+    let installed = this.releases.old;
+    const launch = (key: string): Launch => this.launchOf(installed, node, folder, key, installed.app.roles[role] as AppRole);
+    this.supervisor.launchers.set(id, (version) => {
+      if (this.releases[version] === installed) return child.launch;
+      removeProgram(installed.files.entries[role]!, installed.files, folder);
+      installed = this.releases[version];
+      return launch(role);
+    });
     const child = this.supervisor.add(id, launch(role));
     const before = () => this.supervisor.run(id, launch(`${role} setup`));
     return { child, role, ...(fields.setup !== undefined && { before }) };
   }
 
-  private launchOf(node: AppNode, folder: string, key: string, fields: Omit<AppRole, "entry">, more: Environment = {}): Launch {
-    const main = copyProgram(this.files.entries[key]!, this.files, folder);
+  private launchOf(
+    release: Release,
+    node: AppNode,
+    folder: string,
+    key: string,
+    fields: Omit<AppRole, "entry">,
+    more: Environment = {},
+  ): Launch {
+    const main = copyProgram(release.files.entries[key]!, release.files, folder);
     // The folders of a simulated machine.
     const moved = (text: string): string =>
       text.replace(/^(file:|sqlite:)?(?=\/(?:data|app|tmp)(?:\/|$))/, (scheme) => scheme + folder);
-    const env = Object.entries({ ...more, ...this.envOf(node, fields) }).map(([name, value]) => [name, value && moved(value)]);
+    const env = Object.entries({ ...more, ...this.envOf(release, node, fields) }).map(([name, value]) => [
+      name,
+      value && moved(value),
+    ]);
     const args = key === node.role || "DATABASE_URL" in more ? (fields.args ?? []) : [];
     const observations = isStub(Object(fields).entry) ? undefined : this.files.observations;
     const own = this.underNode(node.id, folder, { NODE_ENV: "production", ...Object.fromEntries(env) }, observations);
@@ -285,12 +346,13 @@ export class AppRun {
   }
 
   private envOf<Node extends AppNode>(
+    release: Release,
     node: Node,
     fields: { readonly env?: Environment | ((node: Node) => Environment); readonly envFile?: string },
   ): Environment {
     const { env, envFile } = fields;
-    const filed = envFile === undefined ? {} : readEnvFile(resolve(this.files.from, envFile));
-    return { ...filed, ...(typeof env === "function" ? env(node) : env), ...this.cast.env };
+    const filed = envFile === undefined ? {} : readEnvFile(resolve(release.files.from, envFile));
+    return { ...filed, ...(typeof env === "function" ? env(node) : env), ...release.env };
   }
 
   /** Nothing but PATH comes from our own environment, where real credentials and proxies may be. */
@@ -327,10 +389,9 @@ export class AppRun {
         port === undefined || Object.keys(named).length === 0 ? "write its number" : didYouMean(String(port), Object.keys(named));
       throw new Error(`${of} has no port ${port === undefined ? "under `ports`" : `"${port}"`}; ${hint}`);
     };
-    const node: CommandNode = {
+    const place: Omit<CommandNode, "version" | "env"> = {
       ...base,
       folder,
-      env: this.cast.env,
       port(name) {
         const real = ports.find(([port]) => port === numberOf(id, name))?.[1];
         if (real === undefined) throw new Error(`${id} has no port ${name}; list it under \`ports\``);
@@ -342,40 +403,54 @@ export class AppRun {
         return `127.0.0.1:${this.proxies.sharedPort(of, numberOf(of, port))}`;
       },
     };
-    const describe = (): Pick<Launch, "command" | "env"> => {
+    const describe = (release: Release, own: CommandRole): Pick<Launch, "command" | "env"> => {
+      const node = { ...place, version: release.version, env: release.env };
       try {
-        const words = typeof fields.command === "function" ? fields.command(node) : fields.command;
+        const words = typeof own.command === "function" ? own.command(node) : own.command;
         if (!Array.isArray(words) || words.length === 0)
           throw new Error(`expected a list of strings, found ${JSON.stringify(words)}`);
-        return { command: words.map(String), env: { ...this.plainEnv(id, folder), ...this.envOf(node, fields) } };
+        return { command: words.map(String), env: { ...this.plainEnv(id, folder), ...this.envOf(release, node, own) } };
       } catch (error) {
         throw new Error(`the command of the role ${role}: ${(error as Error).message}`);
       }
     };
-    const { command, env } = describe();
-    const program = findProgram(`the role ${role}`, command[0]!, this.files.from);
-    const cwd = this.folderOf(`the role ${role}`, fields.cwd) ?? folder;
-    return { child: this.supervisor.add(id, { command: [program, ...command.slice(1)], cwd, env }), role, ports };
+    const launchOf = (version: Version): Launch => {
+      const release = this.releases[version];
+      const own = release.app.roles[role] as CommandRole;
+      const { command, env } = withVariables(release.env, () => describe(release, own));
+      const program = findProgram(`the role ${role}`, command[0]!, release.files.from);
+      const cwd = this.folderOf(release, `the role ${role}`, own.cwd) ?? folder;
+      return { command: [program, ...command.slice(1)], cwd, env };
+    };
+    this.supervisor.launchers.set(id, launchOf);
+    return { child: this.supervisor.add(id, launchOf("old")), role, ports };
   }
 
-  private folderOf(whose: string, cwd: string | undefined): string | undefined {
-    const folder = cwd === undefined ? undefined : resolve(this.files.from, String(cwd));
+  private folderOf({ files }: Release, whose: string, cwd: string | undefined): string | undefined {
+    const folder = cwd === undefined ? undefined : resolve(files.from, String(cwd));
     if (folder !== undefined && !existsSync(folder))
       throw new Error(`${whose} starts in ${folder}, which does not exist; \`cwd\` counts from the file that defines the app`);
     return folder;
   }
 
   /** A setup command runs as a part of the app, so it gets the folder and the variables of the first role with `command`. */
-  private setupLaunchOf({ id, role }: AppNode, { command, cwd, env }: SetupCommand, server: Environment): Launch {
+  private setupLaunchOf(
+    release: Release,
+    { id, role }: AppNode,
+    { command, cwd, env }: SetupCommand,
+    server: Environment,
+  ): Launch {
     const whose = `the setup of the role ${role}`;
     const first = this.cast.servers.find((one) => "command" in this.app.roles[one.role]!);
-    const inherited = first && this.supervisor.child(first.id).launch;
+    const inherited =
+      first &&
+      (release === this.releases.old ? this.supervisor.child(first.id).launch : this.supervisor.launchers.get(first.id)!("new"));
     const place = this.supervisor.folderOf(`${id}.setup`);
     const [program, ...args] = command.map(String);
     return {
-      command: [findProgram(whose, program!, this.files.from), ...args],
-      cwd: this.folderOf(whose, cwd) ?? inherited?.cwd ?? place,
-      env: { ...this.plainEnv(id, place), ...server, ...inherited?.env, ...env, ...this.cast.env },
+      command: [findProgram(whose, program!, release.files.from), ...args],
+      cwd: this.folderOf(release, whose, cwd) ?? inherited?.cwd ?? place,
+      env: { ...this.plainEnv(id, place), ...server, ...inherited?.env, ...env, ...release.env },
     };
   }
 
@@ -390,12 +465,13 @@ export class AppRun {
 
   private serviceOf(node: AppNode, folder: string, name: string, options: PostgresOptions): Member {
     const { id, role } = node;
-    const { supervisor, files } = this;
+    const { supervisor, releases } = this;
+    const { files } = releases.old;
     const [real, env] = [this.takePort(), this.plainEnv(id, folder)];
     const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
     const { setup } = options;
     const isCommand = typeof setup === "object" && "command" in setup;
-    const inputs = createHash("sha256").update(JSON.stringify([files.bundle, role, this.cast.env]));
+    const inputs = createHash("sha256").update(JSON.stringify([files.bundle, files.from, role, releases.old.env]));
     const prepared = isCommand ? join(files.kept, `prepared-${inputs.digest("hex").slice(0, 16)}`) : undefined;
     const isPrepared = prepared !== undefined && existsSync(prepared);
     // Only PostgreSQL's prepared database is rewound, so the workload `api` needs every name to lead there.
@@ -408,22 +484,30 @@ export class AppRun {
       await service.after?.();
       if (this.network !== undefined) await service.addUsersFrom?.(this.configuration());
       if (setup === undefined || isPrepared) return;
-      if (isCommand) {
+      await runSetup(releases.old);
+      if (isCommand) await service.savePrepared?.();
+    };
+    const runSetup = async (release: Release): Promise<void> => {
+      const setup = (Object(release.app.roles[role]).options as PostgresOptions).setup!;
+      if (typeof setup === "object" && "command" in setup) {
         // PGPORT also applies to a URL of the project's own without a port, whose user only the proxy accepts.
         const variables = (port: number) =>
           this.network !== undefined && name === "postgres"
             ? service.clientEnv?.(id, service.port)
             : service.clientEnv?.("127.0.0.1", port);
         await this.databaseUse.runSetup(id, real, setup.command, (port) =>
-          supervisor.run(id, this.setupLaunchOf(node, setup, variables(port) ?? {}), setupTimeoutS),
+          supervisor.run(id, this.setupLaunchOf(release, node, setup, variables(port) ?? {}), setupTimeoutS),
         );
-        return service.savePrepared?.();
+        return;
       }
       // A program under Node gets what it gets in the simulation.
       const simulated = { DATABASE_URL: `postgres://postgres@${id}:${service.port}/postgres`, PGHOST: id, PGUSER: "postgres" };
       const server = name === "postgres" ? simulated : service.clientEnv?.(id, service.port);
-      const place = supervisor.folderOf(`${id}.setup`);
-      await supervisor.run(id, this.launchOf(node, place, `${role} setup`, typeof setup === "string" ? {} : setup, server));
+      const place = supervisor.folderOf(`${id}.${release === releases.old ? "setup" : "upgrade"}`);
+      await supervisor.run(
+        id,
+        this.launchOf(release, node, place, `${role} setup`, typeof setup === "string" ? {} : setup, server),
+      );
     };
     const onMissingTable = (message: string): void => {
       // With migrations, a missing table is a bug of the app.
@@ -432,7 +516,16 @@ export class AppRun {
       for (const client of this.missingTables.keys()) this.missingTables.set(client, sentence);
     };
     const gated = this.gate?.add(id, real, liveDatabases[name]!.inspect(real), onMissingTable);
-    return { child, role, ports: [[service.port, real]], service, gated, after, before: async () => service.before?.() };
+    return {
+      child,
+      role,
+      ports: [[service.port, real]],
+      service,
+      gated,
+      after,
+      runSetup,
+      before: async () => service.before?.(),
+    };
   }
 
   /** Databases first, and then the roles from the last to the first, which faces the clients. Neighbours under Node start together. */
@@ -484,7 +577,7 @@ export class AppRun {
     void this.supervisor.inTurn(async () => {
       if (pid === undefined || child.pid !== pid) return;
       await this.proxies.open(child.id, port, this.databaseUse.observed(child.id, member.gated ?? real), service);
-      if (this.gate !== undefined) this.supervisor.tell({ kind: "listens", server: child.id });
+      this.supervisor.tell({ kind: "listens", server: child.id });
       member.isReady = true;
       member.hasListened = true;
     });
@@ -504,5 +597,16 @@ export class AppRun {
     if (response === undefined)
       throw this.supervisor.failureOf(client, "did not finish the import of the app's file, or its `setup`");
     if ("unprepared" in response) throw new Error(`${client.id} could not begin: ${response.unprepared}`);
+  }
+}
+
+/** An app's file may read `process.env` instead of `node.env`. */
+function withVariables<Result>(env: Cast["env"], work: () => Result): Result {
+  const before = process.env;
+  process.env = { ...before, ...env };
+  try {
+    return work();
+  } finally {
+    process.env = before;
   }
 }

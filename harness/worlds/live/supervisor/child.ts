@@ -33,7 +33,8 @@ const farewellMs = 3_000;
 
 export class Child {
   readonly id: string;
-  readonly launch: Launch;
+  /** How its next process starts. */
+  launch: Launch;
   /** What it printed last, without stack traces. */
   readonly printed: string[] = [];
   /** The code with which its last process has ended by itself. */

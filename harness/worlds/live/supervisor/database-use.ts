@@ -60,7 +60,12 @@ export class DatabaseUse {
   private isCreating = false;
   private refusal: string | undefined;
 
-  constructor({ roles }: App, { servers, clients, env }: Cast, { kept, bundle, isolation }: AppFiles, site: GuardSite) {
+  constructor(
+    { roles }: App,
+    { servers, clients, env, old }: Cast,
+    { kept, bundle, from, isolation }: AppFiles,
+    site: GuardSite,
+  ) {
     this.site = site;
     this.services = new Map(
       servers.flatMap(({ id, role }) => {
@@ -78,7 +83,7 @@ export class DatabaseUse {
     this.hasCommandRole = all.length > 0 && Object.values(roles).some((role) => "command" in role);
     this.guardsWrites = this.hasCommandRole && !this.isIsolated;
     this.scans = !this.isIsolated && (this.hasCommandRole || Object.values(roles).some(hasSetupCommand));
-    const hash = createHash("sha256").update(JSON.stringify([bundle, env]));
+    const hash = createHash("sha256").update(JSON.stringify([bundle, from, env, old !== undefined]));
     this.path = join(kept, `database-use-${hash.digest("hex").slice(0, 16)}`);
     this.wasConfirmed = existsSync(`${this.path}.confirmed`);
   }

@@ -11,30 +11,49 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { App } from "../../app/define.ts";
 import { guard } from "../inside/guard.ts";
-import type { Cast, Turn } from "../orders.ts";
+import type { AppFiles, Cast, Turn } from "../orders.ts";
 import { outlineText } from "../outline.ts";
-import { AppRun } from "./app-run.ts";
+import { AppRun, type Release } from "./app-run.ts";
+import type { Launch } from "./child.ts";
 import { findProgram } from "./programs.ts";
 import { Supervisor } from "./supervisor.ts";
 
-async function importApp(bundle: string): Promise<App> {
-  return ((await import(pathToFileURL(bundle).href)) as { readonly default: App }).default;
+async function importApp(bundle: string, query = ""): Promise<App> {
+  return ((await import(pathToFileURL(bundle).href + query)) as { readonly default: App }).default;
+}
+
+function programLaunch({ what, env }: Pick<Cast, "what" | "env">, cwd: string): Launch {
+  const [name, ...args] = (what as Exclude<Cast["what"], AppFiles>).command;
+  const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))}`;
+  const command = [findProgram("this scenario", name!, process.cwd()), ...args];
+  return { command, cwd, env: { ...process.env, ...env, NODE_OPTIONS }, talks: "stdio" };
+}
+
+/** The file is imported separately, with the old version's variables. */
+async function importOld({ what, env }: Pick<Cast, "what" | "env">): Promise<Release> {
+  const [files, before] = [what as AppFiles, { ...process.env }];
+  Object.assign(process.env, env);
+  const app = await importApp(join(files.kept, files.bundle), "?old");
+  for (const name of Object.keys(env)) delete process.env[name];
+  Object.assign(process.env, before);
+  return { version: "old", app, files, env };
 }
 
 async function begin(supervisor: Supervisor, cast: Cast): Promise<void> {
   const { what } = cast;
   if ("command" in what) {
-    const [name, ...args] = what.command;
-    const command = [findProgram("this scenario", name!, process.cwd()), ...args];
-    const preload = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))}`;
-    const env = { ...process.env, ...cast.env, NODE_OPTIONS: preload };
-    for (const { id } of cast.servers)
-      void supervisor.add(id, { command, cwd: supervisor.folderOf(id), env, talks: "stdio" }).start();
+    for (const { id } of cast.servers) {
+      const launchOf = (version: string): Launch =>
+        programLaunch((version === "old" && cast.old) || cast, supervisor.folderOf(id));
+      supervisor.launchers.set(id, launchOf);
+      void supervisor.add(id, launchOf("old")).start();
+    }
     return;
   }
+  const old = cast.old && (await importOld(cast.old));
   // The app's file reads the scenario's variables as its clients do.
   Object.assign(process.env, cast.env);
-  const run = new AppRun(supervisor, await importApp(join(what.kept, what.bundle)), what, cast);
+  const run = new AppRun(supervisor, await importApp(join(what.kept, what.bundle)), what, cast, old);
   supervisor.hooks = run;
   await run.begin();
 }

@@ -3,6 +3,8 @@
 import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import type { Version } from "../../../sim/model/rollout.ts";
+import type { PendingMigration } from "../../app/upgrades/pending.ts";
 import type { DatabaseGate } from "../gate/gate.ts";
 import type { News, NodeNews, Order } from "../orders.ts";
 import { Child, type Launch } from "./child.ts";
@@ -15,6 +17,8 @@ export interface Hooks {
   readonly gate: DatabaseGate | undefined;
   start(id: string): Promise<void>;
   stopped(id: string): void;
+  /** Reports its outcome as news. */
+  migrate(id: string, migration: PendingMigration): Promise<void>;
   /** Called before a line is written to the node's process. */
   writing(id: string): void;
   /** Calls `pass` with the news for the run, at once or later. */
@@ -30,6 +34,8 @@ export class Supervisor {
   readonly news: News[] = [];
   onNews: () => void = () => {};
   hooks: Hooks | undefined;
+  /** For the nodes that have a version: prepares their next start. */
+  readonly launchers = new Map<string, (version: Version) => Launch>();
   private readonly children = new Map<string, Child>();
   private readonly jobs = new Set<Child>();
   private turn: Promise<unknown> = Promise.resolve();
@@ -129,8 +135,12 @@ export class Supervisor {
       case "kill":
         this.hooks?.stopped(child.id);
         return child.kill();
+      case "migrate":
+        return void this.hooks!.migrate(child.id, order.migration);
       case "start":
         await child.kill();
+        if (order.version !== undefined && this.launchers.has(child.id))
+          child.launch = this.marked(this.launchers.get(child.id)!(order.version));
         return this.hooks === undefined ? void child.start() : this.hooks.start(child.id);
     }
   }

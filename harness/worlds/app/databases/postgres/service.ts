@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import type { AppRole, PostgresOptions } from "../../define.ts";
 import type { Image } from "../../image.ts";
 import { BundleError } from "../../modules/bundle.ts";
+import { buildMigrations } from "../../upgrades/build-migrations.ts";
 import { describeMissingEngine } from "../engine-package.ts";
 import type { Service, Site } from "../service.ts";
 import { cached } from "./cache.ts";
@@ -49,7 +50,8 @@ export const postgresService: Service<PostgresOptions, Built> = {
     checkOptions(options, site, folder, refuse);
     const own = Object.fromEntries(Object.entries(options.settings ?? {}).map(([name, value]) => [name, String(value)]));
     const settings = allSettings(own);
-    const { scripts, notes } = readMigrations(options.sql ?? [], site, await generatedSql(options.sql ?? [], site));
+    const sql = (options.sql ?? []).filter((one) => !site.upgrade?.isBorrowed || existsSync(resolve(site.from, one)));
+    const { scripts, notes } = readMigrations(sql, site, await generatedSql(sql, site));
     const role = typeof options.setup === "string" ? { entry: options.setup } : (options.setup as AppRole | undefined);
     const bundled = role && (await site.bundle(role));
     const make = async (
@@ -80,7 +82,11 @@ export const postgresService: Service<PostgresOptions, Built> = {
     const setup = [site.role, site.root, bundled?.entry, role?.args, role && envOfSetup(role, site.role, portOf(settings))];
     const statements = scripts.map((script) => script.map(({ text, rows }) => [text, rows]));
     const inputs = [statements, options.extensions, settings, role && setup];
-    const { image, extensions: migrated } = await cached(
+    const {
+      image,
+      extensions: migrated,
+      reads,
+    } = await cached(
       folder,
       inputs,
       () => make(options.extensions ?? []),
@@ -90,9 +96,12 @@ export const postgresService: Service<PostgresOptions, Built> = {
     const extensions = [...new Set([...migrated, ...extensionsCreatedIn(folder, site.programs)])];
     const name = `${createHash("sha256").update(image).digest("hex").slice(0, 16)}.postgres`;
     const replication = !options.replicas ? "none" : own["synchronous_standby_names"] ? "synchronous" : "asynchronous";
+    const program = role && { role, bundled: bundled!, env: envOfSetup(role, site.role, portOf(settings)), reads };
+    const kept = site.upgrade && buildMigrations(site, portOf(settings), scripts, program);
     return {
       built: { folder: relative(process.cwd(), folder), image: name, extensions, settings, replication },
-      files: [{ name, text: image }],
+      files: [{ name, text: image }, ...(kept?.files ?? [])],
+      migrations: kept?.migrations,
       notes,
       hasReplica: replication !== "none",
     };

@@ -1,0 +1,27 @@
+/** What the runs of a scenario with `old` show about the upgrade as a whole. */
+
+import type { Scenario } from "../../scenario/scenario.ts";
+import { mixedGoal } from "../../sim/model/rollout.ts";
+import { countOf } from "../../text/count.ts";
+import { notTested, warning } from "../../text/notes.ts";
+import { formatUs } from "../../text/units.ts";
+import type { CampaignTotals } from "../totals.ts";
+
+/** Why the runs say nothing about the upgrade, if that is so. */
+export function whyUpgradeUntested({ old }: Scenario, { goals, runs }: CampaignTotals): string | undefined {
+  if (old === undefined || (goals.get(mixedGoal) ?? 0) > 0) return undefined;
+  return `no operation succeeded while the versions were mixed, in ${countOf(runs, "run")}; start the upgrade earlier, lengthen its "pace", or add operations`;
+}
+
+export function upgradeNotes({ old }: Scenario, { goals, runs, counts, figures }: CampaignTotals): string[] {
+  if (old === undefined) return [];
+  const untested = counts.valid === runs ? runs - (goals.get(mixedGoal) ?? 0) : 0;
+  const { blocked = 0 } = figures.figures();
+  return [
+    ...old.notes,
+    ...(untested > 0 && untested < runs
+      ? [notTested(`the upgrade in ${untested} of ${runs} runs, because no operation succeeded while the versions were mixed`)]
+      : []),
+    ...(blocked > 0 ? [warning(`a migration blocked a statement for up to ${formatUs(blocked)}`)] : []),
+  ];
+}

@@ -1,0 +1,149 @@
+/** upgrade and downgrade: nodes restart one after the other with the other version, and a database is migrated. */
+
+import * as fc from "fast-check";
+import { z } from "zod";
+import type { NodeId } from "../protocol.ts";
+import type { Version } from "../sim/model/rollout.ts";
+import { formatUs } from "../text/units.ts";
+import { durations } from "../text/units-schema.ts";
+import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import type { Cluster, Problem } from "./fault.ts";
+import { generateInOrder, generatePermutation, nodeFault } from "./node-fault.ts";
+import { type Chosen, checkServers, parseTarget, patienceUs, type Target, target } from "./target.ts";
+import { grace } from "./terminate.ts";
+
+const usual = { down: "10ms..200ms", pace: "50ms..500ms" };
+const minUs = 1_000;
+
+interface Options {
+  readonly down?: string | undefined;
+  readonly pace?: string | undefined;
+  readonly grace?: string | undefined;
+  readonly batch?: number | undefined;
+  readonly rollback?: boolean | "halfway" | undefined;
+}
+
+type Params = {
+  readonly downUs: number;
+  readonly paceUs: number;
+  readonly graceUs?: number;
+  readonly batch?: number;
+  readonly rollback?: true;
+};
+
+const rollback = z
+  .union([z.boolean(), z.literal("halfway")], { error: "expected true, false or halfway" })
+  .describe("true: the nodes are downgraded again afterwards; halfway: only in some of the runs that stop early (default: false)")
+  .optional();
+
+function versionFault<const Word extends string>(word: Word, to: Version, doc: string) {
+  return nodeFault<Word, Options, Params>({
+    word,
+    doc,
+    effect: "a node changed its version",
+    lasts: "moment",
+    traits: { stopsNode: "repeatedly", keepsSchedule: true, changesVersion: true },
+    whose: "who changes",
+    target: target
+      .describe("who changes: all, a role (all of its nodes), a list of nodes in the order written, or another target")
+      .meta({ examples: ["all", "any", ["n3", "n1", "n2"]] }),
+    options: {
+      down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),
+      pace: durations.describe(`how long to wait once a node is ready, or a range (default ${usual.pace})`).optional(),
+      grace,
+      batch: z.int().min(1).describe("how many nodes restart at once (default: 1)").optional(),
+      ...(to === "new" && { rollback }),
+    },
+    checkTarget: (value, cluster) => checkVersioned(word, to, value, cluster),
+    check: (item, { hasSignals }) => [
+      ...(["down", "pace", "grace"] as const).flatMap((key) => checkUs(item[key], key)),
+      ...(item.grace === undefined || hasSignals === true
+        ? []
+        : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
+    ],
+    generateTarget: (value, cluster) => generateOrder(to, value, cluster),
+    generateFor(item, cluster, chosen) {
+      const isPartial = "nodes" in chosen && chosen.nodes.length < groupOf(item[word], cluster).length;
+      const rollsBack = item.rollback === "halfway" && isPartial ? fc.boolean() : fc.constant(item.rollback === true);
+      const times = [item.down ?? usual.down, item.pace ?? usual.pace, item.grace ?? "0s"].map((range) => generateUs(range));
+      return fc.tuple(rollsBack, ...times).map(([back, downUs, paceUs, graceUs]) => ({
+        downUs: downUs!,
+        paceUs: paceUs!,
+        ...(item.grace !== undefined && { graceUs: graceUs! }),
+        ...(item.batch !== undefined && { batch: item.batch }),
+        ...(back && { rollback: true as const }),
+      }));
+    },
+    explicit: ({ downUs, paceUs, graceUs, ...rest }) => ({
+      down: formatUs(downUs),
+      pace: formatUs(paceUs),
+      ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
+      ...rest,
+    }),
+    milder(params) {
+      const { rollback: back, ...forward } = params;
+      return [
+        ...(back ? [forward] : []),
+        ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
+        ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
+      ];
+    },
+    waitUs: () => patienceUs,
+    begin(world, id, nodes, { rollback: back, ...pace }) {
+      world.versions?.rollOut(id, { ...pace, to, nodes });
+      if (back) world.versions?.rollOut(id, { ...pace, to: "old", nodes: nodes.toReversed() });
+      return () => {};
+    },
+  });
+}
+
+export const upgrade = versionFault(
+  "upgrade",
+  "new",
+  "Nodes restart one after the other with the new version, and keep their disks. A database stays up and is migrated. It needs the key `old`.",
+);
+
+export const downgrade = versionFault(
+  "downgrade",
+  "old",
+  "Nodes that were upgraded restart one after the other with the old version, and keep their disks. A database stays migrated.",
+);
+
+/** The nodes of `all` or of a role. Empty for any other target. */
+function groupOf(value: Target, { servers }: Cluster): NodeId[] {
+  return servers.filter(({ role }) => value === "all" || value === role).map(({ id }) => id);
+}
+
+/** Targets such as `any` choose among the user's own programs. */
+function withoutServices(cluster: Cluster): Cluster {
+  return { ...cluster, servers: cluster.servers.filter(({ id }) => !cluster.versions?.services.includes(id)) };
+}
+
+function checkVersioned(word: string, to: Version, value: Target, cluster: Cluster): readonly Problem[] {
+  const refuse = (message: string): Problem[] => [{ path: [word], code: "does-not-go-together", message }];
+  if (cluster.versions === undefined) return refuse(`${word} needs two versions; add the key "old", as in old: { git: main }`);
+  const problems = checkServers(value, cluster, word, "only servers have a version");
+  if (problems.length > 0) return problems;
+  const service = cluster.versions.services.find((id) => [value].flat().includes(id));
+  if (service !== undefined)
+    return to === "new"
+      ? []
+      : refuse(`${service} cannot be downgraded, because a rollback keeps the migrated data; name a server`);
+  const choice = parseTarget(value, withoutServices(cluster));
+  return typeof choice === "string" ? refuse(choice) : [];
+}
+
+/** Databases come first, then the servers in random order. One upgrade in three of `all` or of a role stops early. */
+function generateOrder(to: Version, value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
+  const group = groupOf(value, cluster);
+  if (group.length === 0) return generateInOrder(value, Array.isArray(value) ? cluster : withoutServices(cluster));
+  const services = group.filter((id) => cluster.versions?.services.includes(id));
+  const orders = generatePermutation(group.filter((id) => !services.includes(id)));
+  if (to === "old") return orders.map((nodes) => ({ nodes }));
+  const fewest = Math.min(group.length, services.length + 1);
+  const counts = fc.oneof(
+    { arbitrary: fc.constant(group.length), weight: 2 },
+    { arbitrary: fc.integer({ min: fewest, max: Math.max(fewest, group.length - 1) }), weight: 1 },
+  );
+  return fc.tuple(orders, counts).map(([order, count]) => ({ nodes: [...services, ...order].slice(0, count) }));
+}

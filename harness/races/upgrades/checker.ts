@@ -1,0 +1,102 @@
+/** The check `upgrade` of the workload `api`: each version alone is the specification for the two together. */
+
+import type { Checker, Finding } from "../../check/checkers/checker.ts";
+import type { Recording } from "../../check/checkers/recording.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import { upgradeCheck } from "../../sim/model/rollout.ts";
+import { notTested } from "../../text/notes.ts";
+import { type Call, describeCall, isRead } from "../call.ts";
+import { attemptsIn } from "../runner/sequence.ts";
+import type { Settings } from "../settings.ts";
+import { type Attempts, deviationsOf } from "./compare.ts";
+import { discoveryOf } from "./plan.ts";
+import { upgradeScript } from "./script.ts";
+
+/** A difference in the data is confirmed with this many runs of single versions, which show what is random or depends on time. */
+const confirmingRuns = 6;
+
+export const acrossVersions: Checker = {
+  name: upgradeCheck,
+  demands: "During and after an upgrade, no request fails, and no read returns other data, where both versions alone agree.",
+  judge(recording, reruns) {
+    if (reruns?.upgrade === undefined)
+      return { verdict: "unknown", code: "too-hard-to-check", sentence: "this check needs both versions of the app" };
+    const { notes, problem } = reruns.isDrawn ? describeRequests(reruns) : { notes: [], problem: undefined };
+    const finding = reruns.upgrade.isAlone || reruns.operations.length === 0 ? undefined : findViolation(recording, reruns);
+    if (finding !== undefined) return { ...finding, notes };
+    return problem === undefined
+      ? { verdict: "valid", notes }
+      : { verdict: "unknown", code: "not-exercised", sentence: problem, notes };
+  },
+};
+
+function findViolation(recording: Recording, reruns: Reruns): Finding | undefined {
+  const { operations, upgrade } = reruns;
+  const settings = reruns.settings as Settings;
+  const actual = attemptsIn(recording.history);
+  const baselines: Attempts[] = [];
+  const deviations = (attempts: Attempts, runs: number) => {
+    for (let variation = baselines.length; variation < runs; variation++) {
+      const script = upgradeScript(settings, operations, { like: actual, variation });
+      baselines.push(attemptsIn(upgrade!.runAlone(variation % 2 === 0 ? "old" : "new", script, variation + 1).history));
+    }
+    return [...deviationsOf(attempts, baselines, settings, reruns.firstFaultUs(recording))];
+  };
+  // Without a change of version, the run is one of a single version itself.
+  if (recording.versionChanges?.length === 0) return undefined;
+  const [suspect] = deviations(actual, 2);
+  if (suspect === undefined) return undefined;
+  // A server may still have been working in the background.
+  const persists = (id: string): boolean => {
+    const { history } = reruns.again(upgradeScript(settings, operations, { settlesBefore: id }));
+    return deviations(attemptsIn(history), confirmingRuns).some((one) => one.id === id);
+  };
+  const found =
+    suspect.kind === "server-error"
+      ? suspect
+      : deviations(actual, confirmingRuns).find(({ id, kind }) => kind === "server-error" || persists(id));
+  if (found === undefined) return undefined;
+  const operation = actual.get(found.id)!;
+  const { input, invokedAtUs, returnedAtUs, infoAtUs } = operation;
+  const version =
+    recording.versionChanges?.findLast(({ node, atUs }) => node === input["host"] && atUs <= invokedAtUs)?.to ?? "old";
+  const sentence = `${describeCall(input as Call, 60)} to ${input["host"]} (${version} version) ${found.text}`;
+  const culprit = recording.history.indexOf(operation);
+  return {
+    verdict: "invalid",
+    violation: { family: "checker", check: upgradeCheck, code: found.kind, sentence, atUs: infoAtUs ?? returnedAtUs },
+    evidence: () => ({ core: [culprit], culprit }),
+  };
+}
+
+/** Which operations the test has. `problem`: why it cannot pass. */
+function describeRequests(reruns: Reruns): { readonly notes: readonly string[]; readonly problem: string | undefined } {
+  const [old, current] = [discoveryOf(reruns, "old"), discoveryOf(reruns, "new")];
+  const [before, after] = [old, current].map(({ known }) => new Set(known.map(({ template }) => template.f))) as [
+    Set<string>,
+    Set<string>,
+  ];
+  const all = [...new Set([...before, ...after, ...current.unreached.keys()])];
+  const shared = all.filter((f) => before.has(f) && after.has(f));
+  const notes = [
+    `${shared.length} of ${all.length} operations succeed with both versions`,
+    notTested('races, because this scenario has "old"; search for them in a case without it'),
+    ...all.flatMap((f) => {
+      if (after.has(f)) return before.has(f) ? [] : `${f} succeeds only with the new version`;
+      return notTested(
+        `${f}, because it never succeeded${before.has(f) ? " with the new version" : ""}: ${current.unreached.get(f) ?? "it has no such operation"}`,
+      );
+    }),
+    ...current.notes,
+  ];
+  const broken = current.broken.map(({ added }) => added.template.f).find((f) => before.has(f));
+  if (broken !== undefined)
+    return { notes, problem: `${broken} fails with the new version alone: ${current.unreached.get(broken)}` };
+  const writes = all.filter((f) => !isRead({ f }) && !current.authentication.has(f) && (before.has(f) || !after.has(f)));
+  const tested = writes.filter((f) => shared.includes(f)).length;
+  const isEnough = shared.length > 0 && tested * 1_000_000 >= writes.length * reruns.upgrade!.exercisedPpm;
+  return {
+    notes,
+    problem: isEnough ? undefined : `only ${tested} of ${writes.length} write operations succeed with both versions`,
+  };
+}

@@ -1,0 +1,108 @@
+/** Compares the responses during an upgrade with those that each version gives alone. Only what all of those agree on is required. */
+
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
+import { cut, formatData } from "../../text/data.ts";
+import { type ApiResponse, type Call, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
+import { responseOf } from "../runner/sequence.ts";
+import { isNamed, type Settings } from "../settings.ts";
+
+/** The requests of one run, by their ids in the plan, in order. */
+export type Attempts = ReadonlyMap<string, RecordedOperation>;
+
+export interface Deviation {
+  readonly id: string;
+  readonly kind: "server-error" | "refused" | "wrong-data";
+  /** Follows the description of the request. */
+  readonly text: string;
+}
+
+/** The values in a body by their paths, which leave out positions in lists. */
+function leavesOf(value: unknown, path = "", leaves = new Map<string, unknown[]>()): Map<string, unknown[]> {
+  if (Array.isArray(value)) for (const item of value) leavesOf(item, path, leaves);
+  else if (typeof value === "object" && value !== null)
+    for (const [key, field] of Object.entries(value)) leavesOf(field, path === "" ? key : `${path}.${key}`, leaves);
+  else if (value !== undefined) leaves.set(path, [...(leaves.get(path) ?? []), value]);
+  return leaves;
+}
+
+/** The order does not count, because a migration that rewrites rows may change it. */
+const keyOf = (values: readonly unknown[] = []): string => JSON.stringify(values.map((value) => JSON.stringify(value)).sort());
+
+const show = (values: readonly unknown[] = []): string =>
+  values.length === 0 ? "nothing" : cut(formatData(values.length === 1 ? values[0] : values), 80);
+
+/** Requests from `firstFaultUs` on may fail because of another fault, so of those only the final ones are checked, for server errors. */
+export function* deviationsOf(
+  actual: Attempts,
+  baselines: readonly Attempts[],
+  settings: Settings,
+  firstFaultUs: number,
+): Generator<Deviation> {
+  const expectedOf = (id: string) => baselines.map((baseline) => responseOf(baseline.get(id)));
+  const unstable = new Set(
+    [...actual].flatMap(([id, { input }]) => differingPaths(expectedOf(id)).map((path) => `${input.f} ${path}`)),
+  );
+  const written = new Set<unknown>();
+  /** Whether every write so far has had the same outcome in all runs, so that they must have the same data. */
+  let isComparable = true;
+  for (const [id, operation] of actual) {
+    const [call, response, expected] = [operation.input as Call, responseOf(operation), expectedOf(id)];
+    const isDisturbed = (operation.infoAtUs ?? operation.returnedAtUs) >= firstFaultUs;
+    if (isDisturbed) isComparable = false;
+    const got = response === undefined ? `no response (${operation.reason})` : describeResponse(response, 120);
+    const failsAlone = baselines.some((baseline) => hasFailed(baseline.get(id))) || expected.every((one) => one === undefined);
+    if (hasFailed(operation)) {
+      if (!failsAlone && (!isDisturbed || call.last) && !settings.allow?.includes("server-errors"))
+        yield { id, kind: "server-error", text: `got ${got}, which neither version gives alone` };
+    } else if (isComparable && response !== undefined && response.status < 500 && response.status !== 429) {
+      if (expected.every(isSuccess) && !isSuccess(response))
+        yield { id, kind: "refused", text: `got ${got}, but succeeds with either version alone` };
+      else if (expected.every(isSuccess) && isRead(call)) {
+        const text = describeWrongData(
+          response,
+          expected as ApiResponse[],
+          written,
+          (path) => unstable.has(`${call.f} ${path}`),
+          settings,
+        );
+        if (text !== undefined) yield { id, kind: "wrong-data", text };
+      }
+    }
+    if (isRead(call)) continue;
+    isComparable &&= response !== undefined && expected.every((one) => isSuccess(one) === isSuccess(response));
+    for (const value of [...leavesOf([call.body, call.form]).values()].flat()) if (typeof value === "string") written.add(value);
+  }
+}
+
+/** A 5xx or a broken connection. A timeout is only a long wait. */
+function hasFailed(operation: RecordedOperation | undefined): boolean {
+  return isServerError(responseOf(operation)) || (operation?.infoAtUs !== undefined && operation.timedOut !== true);
+}
+
+function differingPaths(responses: readonly (ApiResponse | undefined)[]): string[] {
+  const all = responses.filter(isSuccess).map((response) => leavesOf(response!.body));
+  return all.flatMap((leaves) =>
+    [...leaves.keys()].filter((path) => all.some((other) => keyOf(other.get(path)) !== keyOf(leaves.get(path)))),
+  );
+}
+
+function describeWrongData(
+  response: ApiResponse,
+  expected: readonly ApiResponse[],
+  written: ReadonlySet<unknown>,
+  isUnstable: (path: string) => boolean,
+  { ignore }: Settings,
+): string | undefined {
+  const [found, ...alone] = [response, ...expected].map(
+    ({ body }) => new Map([...leavesOf(body)].filter(([path]) => !isNamed(ignore, path))),
+  );
+  for (const [path, values] of alone[0]!)
+    if (!isUnstable(path) && keyOf(found!.get(path)) !== keyOf(values))
+      return `returned ${show(found!.get(path))}${path && ` as ${path}`}, but either version alone returns ${show(values)}`;
+  // The versions may name a field differently.
+  const [present, ...required] = [found!, ...alone].map((leaves) => new Set([...leaves.values()].flat()));
+  const lost = [...written].find((value) => !present!.has(value) && required.every((values) => values.has(value)));
+  return lost === undefined
+    ? undefined
+    : `lacks ${show([lost])}, which was written before and which either version alone returns`;
+}

@@ -1,0 +1,105 @@
+/** Two versions of a protocol in one run. */
+
+import { expect, test } from "vitest";
+import { faults } from "../faults/index.ts";
+import type { Protocol } from "../protocol.ts";
+import { asExplicit, loadScenario } from "../scenario/index.ts";
+import { writeExplicit } from "../scenario/text/write.ts";
+import { mixedGoal } from "../sim/model/rollout.ts";
+import { workloads } from "../workloads/index.ts";
+import { withSingleVersions } from "./failure/single-versions.ts";
+import { prepare } from "./prepare.ts";
+import { runTraced } from "./simulate.ts";
+
+/** Each node logs its version and the one that last used its disk. Version 0 cannot start. */
+const echo: Protocol = {
+  name: "echo",
+  description: "",
+  transport: "datagram",
+  roles: [{ name: "server", default: 3, min: 1 }],
+  workloads: ["echo"],
+  client: { target: "any", tryMs: 50, timeoutMs: 50, retry: false },
+  options: { version: { default: 2, doc: "" } },
+  tolerates: () => ({ wiped: 0 }),
+  invariants: [],
+  mutants: [],
+  create: (ctx, { version }) => ({
+    onStart() {
+      if (version === 0) throw new Error("broken");
+      const before = ctx.disk.read<number>("version");
+      if (before !== undefined) ctx.log(`${ctx.id} ${before}>${version}`);
+      ctx.disk.write("version", version);
+      ctx.disk.sync();
+      ctx.fact(Number(before) > Number(version) ? "newer-disk" : `runs-${version}`);
+    },
+    onRequest: (request) => ctx.reply(request, Object(request.op).value),
+    onMessage() {},
+  }),
+};
+const catalogue = { protocols: [echo], workloads, faults };
+
+function prepared(lines: string, oldVersion = 1) {
+  const text = `protocol: echo\nold: { options: { version: ${oldVersion} } }\nworkload: { echo: { operations: 20, within: 2s } }\n${lines}`;
+  return prepare(loadScenario(text, "x.yaml", catalogue), catalogue);
+}
+
+const restartsOf = (lines: string, seed = 1): string[] =>
+  runTraced(prepared(lines), seed).trace.flatMap((record) => (record.kind === "log" ? record.message : []));
+
+test("an upgrade keeps the disk, and a crash keeps the version", () => {
+  const crashes = "{ crash: new, at: 1s, for: 1ms }, { crash: old, at: 1200ms, for: 1ms }";
+  expect(restartsOf(`faults: [{ upgrade: n2, at: 100ms }, ${crashes}, { downgrade: all, at: 1500ms }]`)).toEqual([
+    "n2 1>2",
+    "n2 2>2",
+    "n1 1>1",
+    "n2 2>1",
+  ]);
+});
+
+test("a rollout that follows a fact goes before one that is waiting, and the heal waits for both", () => {
+  const items =
+    "{ upgrade: n1, at: 1s, down: 2s }, { upgrade: n2, after: { fact: upgraded, by: n1 } }, { downgrade: n2, at: 1500ms }";
+  expect(restartsOf(`faults: [${items}]`)).toEqual(["n1 1>2", "n2 1>2", "n2 2>1"]);
+});
+
+test("the implied upgrade varies its order, stops early, and rolls back only then", () => {
+  const runs = Array.from({ length: 30 }, (_, seed) => restartsOf("", seed + 1));
+  const count = (restarts: string[], change: string): number => restarts.filter((one) => one.endsWith(change)).length;
+  expect(new Set(runs.map(([first]) => first)).size).toBe(3);
+  const kinds = runs.map(
+    (one) => `${count(one, "1>2") === 3 ? "complete" : "partial"}${count(one, "2>1") > 0 ? ", rolled back" : ""}`,
+  );
+  expect(new Set(kinds)).toEqual(new Set(["complete", "partial", "partial, rolled back"]));
+});
+
+test("a run has tested the upgrade only if an operation succeeded between its first and its last step", () => {
+  const goalsAt = (pace: string) =>
+    runTraced(prepared(`faults: [{ upgrade: [n1, n2, n3], at: 1ms, down: 1us, pace: ${pace} }]`), 1).goals;
+  expect([goalsAt("1us"), goalsAt("900ms")]).toEqual([[], [mixedGoal]]);
+});
+
+test.each([
+  ["newer-disk", []],
+  ["runs-2", ["new"]],
+])("the fact %s also occurs with these versions alone: %j", (fact, versions) => {
+  const scenario = prepared(`faults: [{ upgrade: n1, at: 1s, rollback: true }]\ninvariants: [{ never: ${fact} }]`);
+  expect(withSingleVersions(scenario, runTraced(scenario, 1)).failsAlone).toEqual(versions);
+});
+
+test.each([
+  ["old", "", 0],
+  ["new", "options: { version: 0 }", 1],
+])("it is no violation if the %s version cannot start", (version, lines, old) => {
+  expect(runTraced(prepared(lines, old), 1)).toMatchObject({
+    verdict: "unknown",
+    unknown: expect.stringContaining(`the ${version} version does not start`),
+  });
+});
+
+test("a counterexample replays both versions", () => {
+  const { scenario, plan } = prepared("");
+  const text = writeExplicit(asExplicit(scenario, 3, plan(3), catalogue), catalogue);
+  expect(runTraced(prepare(loadScenario(text, "x.yaml", catalogue), catalogue), 3).digest).toBe(
+    runTraced(prepared(""), 3).digest,
+  );
+});

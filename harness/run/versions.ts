@@ -1,0 +1,68 @@
+/** Runs of a scenario with `old` in which every node keeps one version. They show whether a failure is due to the upgrade. */
+
+import type { Finding } from "../check/checkers/checker.ts";
+import type { Recording } from "../check/checkers/recording.ts";
+import type { Reruns, Script, UpgradeReruns } from "../check/checkers/reruns.ts";
+import { defaultExercisedPpm } from "../check/coverage.ts";
+import type { Plan } from "../scenario/scenario.ts";
+import type { Version } from "../sim/model/rollout.ts";
+import type { Prepared } from "./prepared.ts";
+
+/** The same scenario, in which an upgrade restarts the nodes without changing them. */
+export function withOnly(prepared: Prepared, only: Version): Prepared {
+  return { ...prepared, scenario: { ...prepared.scenario, old: { ...prepared.scenario.old!, only } } };
+}
+
+/** If the run went wrong and one of the versions does not even start by itself, that replaces the run's finding. */
+export function unlessUnstartable(finding: Finding, { stop }: Recording, reruns: Reruns): Finding {
+  if (finding.verdict === "valid" || reruns.upgrade === undefined || (stop === undefined && reruns.operations.length > 0))
+    return finding;
+  for (const version of ["old", "new"] as const) {
+    const alone = reruns.upgrade.alone(version);
+    const failure = alone.keep("start", () => alone.calm(idle, { seed: 1 }).stop);
+    if (failure !== undefined)
+      return {
+        verdict: "unknown",
+        code: "old-version",
+        sentence: `the ${version} version does not start by itself: ${failure.sentence}`,
+      };
+  }
+  return finding;
+}
+
+const idle: Script = (driver) => {
+  driver.awaitServers("all");
+  driver.wait(100_000);
+  return [];
+};
+
+/** A plan has requests for at most this many steps of its rollouts, and for the state after the last. */
+const maxSteps = 10;
+
+/** `plan`: that of the run which is judged. `record` and `rerunsOf` make the runs. */
+export function upgradeReruns(
+  prepared: Prepared,
+  plan: Plan,
+  record: (prepared: Prepared, seed: number, options: { readonly plan: Plan; readonly script: Script }) => Recording,
+  rerunsOf: (prepared: Prepared) => Reruns,
+): UpgradeReruns {
+  const { scenario, faults } = prepared;
+  const { servers, policy, old, require } = scenario;
+  const changesVersion = ({ fault }: { readonly fault: string }): boolean => faults.get(fault)?.traits?.changesVersion === true;
+  const passes = scenario.faults
+    .filter(changesVersion)
+    .reduce((sum, { item, when }) => sum + (Object(item).rollback || "every" in when ? 2 : 1), 0);
+  return {
+    isAlone: old!.only !== undefined,
+    steps: Math.min(maxSteps, old!.migrated.length + passes * (servers.length - old!.services.length)),
+    servers: servers.filter(({ role }) => role === (policy.role ?? servers[0]!.role)).length,
+    exercisedPpm: require.exercisedPpm ?? defaultExercisedPpm,
+    alone: (version) => rerunsOf(withOnly(prepared, version)),
+    runAlone(version, script, seed) {
+      const restarts = { ...plan, faults: plan.faults.filter(changesVersion) };
+      const { from: _, fewest: __, ...own } = withOnly(prepared, version).scenario;
+      const alone = { ...prepared, invariants: [], scenario: { ...own, explicit: { seed, plan: restarts } } };
+      return record(alone, seed, { plan: restarts, script });
+    },
+  };
+}

@@ -1,0 +1,59 @@
+/** The key `old`: the version that the servers run until they are upgraded. */
+
+import { z } from "zod";
+import { formatUs } from "../../text/units.ts";
+import type { System } from "../../worlds/world.ts";
+import { type Catalogue, protocolOf, worldOf } from "../catalogue.ts";
+import { doc } from "../fields.ts";
+import type { OldVersion, Scenario } from "../scenario.ts";
+
+const settings = z.record(z.string(), z.union([z.boolean(), z.number(), z.string()]));
+
+export const old = doc(
+  z.strictObject({
+    git: doc(
+      z.string({ error: "expected a branch, tag or commit, in quotes if it looks like a number" }).min(1),
+      "The same file at this branch, tag or commit.",
+      "origin/main",
+    ).optional(),
+    build: doc(
+      z.string().min(1),
+      "With git: a shell command that installs the packages of that commit and builds it. It runs once, in the exported copy.",
+      "npm ci && npm run build",
+    ).optional(),
+    protocol: doc(z.string(), "Another protocol.", "./log-v1.ts").optional(),
+    app: doc(z.string(), "Another app file.", "./shop-v1.app.ts").optional(),
+    program: doc(z.string(), "Another program.", "./node-v1.mjs").optional(),
+    options: doc(settings, "The options that differ.").optional(),
+    env: doc(settings, "The environment variables that differ.").optional(),
+  }),
+  "Tests an upgrade: servers start with this version, and the rest of the scenario describes the new one. See docs/guides/upgrades.md.",
+  { git: "origin/main" },
+);
+
+/** The upgrade of a scenario that lists none. It is spread over the time in which clients work. */
+export function impliedUpgrade(withinUs: number, servers: number, hasDowngrade: boolean): object {
+  const range = (from: number, to: number): string =>
+    [from, to].map((share) => formatUs(Math.max(1, Math.round(withinUs * share)))).join("..");
+  return {
+    upgrade: "all",
+    at: range(0.1, 0.3),
+    pace: range(0.1 / servers, 0.5 / servers),
+    ...(!hasDowngrade && { rollback: "halfway" }),
+  };
+}
+
+/** The old system of a loaded scenario, if it has one. */
+export function oldSystemOf({ old }: Pick<Scenario, "old">, catalogue: Catalogue): System | undefined {
+  return old && protocolOf(old, catalogue);
+}
+
+/** The key as a counterexample writes it. `options`: the old version's, as a scenario writes them. */
+export function explicitOld({ file, git }: OldVersion, system: System, options: object): object {
+  const { runs, hasProcesses } = worldOf(system);
+  return {
+    ...(git && { git: git.commit, build: git.build }),
+    [runs]: file,
+    ...(Object.keys(options).length > 0 && { [hasProcesses ? "env" : "options"]: options }),
+  };
+}

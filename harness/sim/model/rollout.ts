@@ -1,0 +1,27 @@
+/** What the faults `upgrade` and `downgrade` request. The world carries it out, because it knows how its nodes stop and when they are ready. */
+
+import type { NodeId } from "../../protocol.ts";
+
+export type Version = "old" | "new";
+
+export interface Rollout {
+  readonly to: Version;
+  /** In the order in which they change. */
+  readonly nodes: readonly NodeId[];
+  /** How many nodes are down at once. Default: 1. */
+  readonly batch?: number;
+  readonly downUs: number;
+  /** The wait after each step. */
+  readonly paceUs: number;
+  /** How long a process may take to exit after SIGTERM. Default: 10 s. */
+  readonly graceUs?: number;
+}
+
+/** The name of the check that every scenario with `old` has. */
+export const upgradeCheck = "upgrade";
+
+/** The goal of a run in which the upgrade was really tested. */
+export const mixedGoal = "an operation succeeded during the upgrade";
+
+/** The node that applies the migrations of this database. */
+export const migratorOf = (database: NodeId): NodeId => `${database}-migration`;

@@ -1,0 +1,47 @@
+/** The files that a deployment replaces on a machine. What the program has written stays. */
+
+import type { Entry, Image } from "../image.ts";
+
+export interface Overlay {
+  /** By directory: the names that this version adds, and as undefined the files that only the other version has. */
+  readonly names: ReadonlyMap<string, readonly (readonly [name: string, entry: Entry | undefined])[]>;
+  /** The contents of the files that differ. */
+  readonly contents: ReadonlyMap<string, Buffer>;
+}
+
+const overlays = new WeakMap<Image, WeakMap<Image, Overlay>>();
+
+/** What changes when the files of `own` replace those of `other`. */
+export function overlayOf(own: Image, other: Image): Overlay {
+  const known = overlays.get(own) ?? new WeakMap<Image, Overlay>();
+  if (!known.has(other)) overlays.set(own, known.set(other, compare(own, other)));
+  return known.get(other)!;
+}
+
+function compare(own: Image, other: Image): Overlay {
+  const names = [...new Set([...own.names.keys(), ...other.names.keys()])].map((directory) => {
+    const [mine, theirs] = [own.names.get(directory) ?? {}, other.names.get(directory) ?? {}];
+    const added = Object.entries(mine).filter(([name]) => !Object.hasOwn(theirs, name));
+    const removed = Object.keys(theirs).filter((name) => !Object.hasOwn(mine, name) && theirs[name]!.kind === "file");
+    return [directory, [...added, ...removed.map((name) => [name, undefined] as const)]] as const;
+  });
+  return {
+    names: new Map(names.filter(([, changes]) => changes.length > 0)),
+    contents: new Map([...own.contents].filter(([path, bytes]) => other.contents.get(path)?.equals(bytes) !== true)),
+  };
+}
+
+/** The names of a directory under an overlay. An entry with a creation time is the program's own. */
+export function overlaid(
+  names: Readonly<Record<string, Entry>>,
+  changes: readonly (readonly [string, Entry | undefined])[] | undefined,
+): Readonly<Record<string, Entry>> {
+  if (changes === undefined) return names;
+  const result = { ...names };
+  for (const [name, entry] of changes) {
+    if (result[name]?.ms !== undefined) continue;
+    if (entry === undefined) delete result[name];
+    else result[name] = entry;
+  }
+  return result;
+}

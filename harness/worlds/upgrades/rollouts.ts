@@ -1,0 +1,198 @@
+/** The version of each node in a run with `old`, and the rollouts that change it. One rollout runs at a time. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { OldVersion } from "../../scenario/scenario.ts";
+import type { Cluster } from "../../sim/index.ts";
+import type { FaultId, Versions } from "../../sim/model/fault-target.ts";
+import { type Rollout, upgradeCheck, type Version } from "../../sim/model/rollout.ts";
+
+/** `isCertain`: no other fault can have caused the error. */
+export type MigrationOutcome = "done" | { readonly error: string; readonly isCertain: boolean };
+
+/** What a world with processes does for a rollout. */
+export interface Deployment {
+  /** Starts the migration of a database. The returned function gives its outcome, once it has one. */
+  migrate?(id: FaultId, database: NodeId): () => MigrationOutcome | undefined;
+}
+
+export interface VersionChange {
+  readonly node: NodeId;
+  readonly to: Version;
+  readonly atUs: number;
+  /** The length of the trace at that time. */
+  readonly n: number;
+  readonly stage: number;
+}
+
+interface Step extends Rollout {
+  readonly id: FaultId;
+}
+
+const pollUs = 5_000;
+const defaultGraceUs = 10_000_000;
+const timeoutsS = { start: 30, migration: 120 } as const;
+
+export class Rollouts implements Versions {
+  readonly changes: VersionChange[] = [];
+  /** Twice the number of finished steps, plus one while a step is in progress. */
+  stage = 0;
+  /** No step begins from this stage on. A script raises it when it has sent the requests of a stage. */
+  maxStage = Number.POSITIVE_INFINITY;
+  private readonly cluster: Cluster;
+  private readonly old: OldVersion;
+  private readonly deployment: Deployment | undefined;
+  private readonly hasOtherFaults: () => boolean;
+  private readonly upgraded = new Set<NodeId>();
+  private queue: Step[] = [];
+  private state: "idle" | "busy" | "abandoned" = "idle";
+
+  /** Without a `deployment`, nodes stop as in a crash. `hasOtherFaults`: whether another fault has had an effect so far. */
+  constructor(cluster: Cluster, old: OldVersion, deployment: Deployment | undefined, hasOtherFaults: () => boolean) {
+    this.cluster = cluster;
+    this.old = old;
+    this.deployment = deployment;
+    this.hasOtherFaults = hasOtherFaults;
+  }
+
+  get isBusy(): boolean {
+    return this.state === "busy";
+  }
+
+  of(node: NodeId): Version {
+    return this.old.only ?? this.plannedFor(node);
+  }
+
+  select(version: string): NodeId | undefined {
+    const { cluster, old } = this;
+    return cluster.servers.find(
+      (node) =>
+        this.plannedFor(node) === version &&
+        cluster.isUp(node) &&
+        !old.services.includes(cluster.role(node)) &&
+        cluster.role(node) !== "",
+    );
+  }
+
+  rollOut(id: FaultId, rollout: Rollout): void {
+    if (this.state === "abandoned") return;
+    this.queue.push({ ...rollout, id });
+    if (this.state === "busy") return;
+    this.state = "busy";
+    // The fault may begin in the middle of a handler.
+    this.cluster.later(0, () => this.next());
+  }
+
+  private plannedFor(node: NodeId): Version {
+    return this.upgraded.has(node) ? "new" : "old";
+  }
+
+  private next(): void {
+    const { cluster, old } = this;
+    const [rollout] = this.queue;
+    if (rollout === undefined) {
+      this.state = "idle";
+      return;
+    }
+    const { to, batch = 1 } = rollout;
+    const isService = (node: NodeId): boolean => old.services.includes(node);
+    const left = rollout.nodes.filter(
+      (node) => this.plannedFor(node) !== to && !cluster.isGone(node) && (to === "new" || !isService(node)),
+    );
+    const [first] = left;
+    if (first === undefined) {
+      this.queue.shift();
+      this.next();
+    } else if (isService(first) && !old.migrated.includes(first)) {
+      cluster.effect(rollout.id);
+      this.upgraded.add(first);
+      this.announce({ ...rollout, nodes: [first] });
+      this.next();
+    } else if (this.stage >= this.maxStage) cluster.later(pollUs, () => this.next());
+    else {
+      this.stage++;
+      if (isService(first)) this.migrate({ ...rollout, nodes: [first] });
+      else this.restart({ ...rollout, nodes: left.slice(0, batch).filter((node) => !isService(node)) });
+    }
+  }
+
+  private migrate(step: Step): void {
+    const database = step.nodes[0]!;
+    this.change(step, database);
+    const outcome = this.old.only === undefined ? this.deployment!.migrate!(step.id, database) : () => "done" as const;
+    const isOver = (): boolean => outcome() !== undefined;
+    this.waitFor(isOver, timeoutsS.migration, () => {
+      const result = outcome() ?? { error: `it did not finish within ${timeoutsS.migration} s`, isCertain: false };
+      if (result === "done") this.finish(step);
+      else this.fail(database, "migration-failed", `the migration of ${database} failed: ${result.error}`, result.isCertain);
+    });
+  }
+
+  private restart(step: Step): void {
+    const { cluster } = this;
+    const { id, nodes, downUs, to } = step;
+    const stopped = new Map<NodeId, boolean>();
+    const unready = (): NodeId | undefined => nodes.find((node) => !cluster.isGone(node) && !cluster.isReady(node));
+    const conclude = (): void => {
+      const node = unready();
+      if (node === undefined) this.finish(step);
+      else this.fail(node, "starts", `${node} was not ready ${timeoutsS.start} s after it started with the ${to} version`, false);
+    };
+    const start = (): void => {
+      for (const [node, isOwn] of stopped) {
+        if (isOwn) cluster.restart(id, node, this.deployment && "process");
+        // A job that has finished runs again.
+        else if (this.deployment !== undefined) cluster.operate(id, node, "deploy");
+      }
+      cluster.later(1, () => this.waitFor(() => unready() === undefined, timeoutsS.start, conclude));
+    };
+    for (const node of nodes)
+      this.stop(step, node, (isOwn) => {
+        this.change(step, node);
+        if (stopped.set(node, isOwn).size === nodes.length) cluster.later(downUs, start);
+      });
+  }
+
+  /** Calls `then` when the node is down. If another fault has stopped it, that fault restarts it. */
+  private stop(step: Step, node: NodeId, then: (isOwn: boolean) => void): void {
+    const { cluster } = this;
+    if (this.deployment === undefined) then(cluster.crash(step.id, node));
+    else if (cluster.isTerminating(node)) cluster.later(pollUs, () => this.stop(step, node, then));
+    else if (!cluster.terminate(step.id, node, step.graceUs ?? defaultGraceUs, then)) then(false);
+  }
+
+  private change({ id, to }: Step, node: NodeId): void {
+    const { cluster } = this;
+    if (to === "new") this.upgraded.add(node);
+    else this.upgraded.delete(node);
+    cluster.effect(id);
+    this.changes.push({ node, to, atUs: cluster.nowUs, n: cluster.trace.length, stage: this.stage });
+  }
+
+  private finish(step: Step): void {
+    this.stage++;
+    this.announce(step);
+    this.cluster.later(step.paceUs, () => this.next());
+  }
+
+  /** A rollout that waits for the fact follows the current one, ahead of those that are already waiting. */
+  private announce({ nodes, to }: Step): void {
+    const waiting = this.queue.splice(1);
+    for (const node of nodes) this.cluster.stateFact(node, to === "new" ? "upgraded" : "downgraded");
+    this.queue.push(...waiting);
+  }
+
+  /** If another fault may be the cause, the deployment just stops, and the system must work as it is. */
+  private fail(node: NodeId, code: string, sentence: string, isCertain: boolean): void {
+    this.state = "abandoned";
+    if (isCertain || !this.hasOtherFaults())
+      this.cluster.halt({ check: upgradeCheck, sentence, code, data: { node } }, "invariant");
+    else this.cluster.stateFact(node, "stops the rollout");
+  }
+
+  private waitFor(condition: () => boolean, timeoutS: number, then: () => void): void {
+    const { cluster } = this;
+    const untilUs = cluster.nowUs + timeoutS * 1_000_000;
+    const poll = (): void => (condition() || cluster.nowUs >= untilUs ? then() : cluster.later(pollUs, poll));
+    poll();
+  }
+}
