@@ -133,13 +133,15 @@ function checkVersioned(word: string, to: Version, value: Target, cluster: Clust
   return typeof choice === "string" ? refuse(choice) : [];
 }
 
-/** Databases come first, then the servers in random order. One upgrade in three of `all` or of a role stops early. */
+/** Databases come first, then the servers in random order. One upgrade in three of `all` stops early. */
 function generateOrder(to: Version, value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
   const group = groupOf(value, cluster);
   if (group.length === 0) return generateInOrder(value, Array.isArray(value) ? cluster : withoutServices(cluster));
   const services = group.filter((id) => cluster.versions?.services.includes(id));
   const orders = generatePermutation(group.filter((id) => !services.includes(id)));
   if (to === "old") return orders.map((nodes) => ({ nodes }));
+  // A later item may rely on the whole role being upgraded.
+  if (value !== "all") return orders.map((order) => ({ nodes: [...services, ...order] }));
   const fewest = Math.min(group.length, services.length + 1);
   const counts = fc.oneof(
     { arbitrary: fc.constant(group.length), weight: 2 },

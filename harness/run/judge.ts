@@ -18,7 +18,7 @@ import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { givesOrders } from "./strategies/orders.ts";
-import { unlessUnstartable } from "./versions.ts";
+import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
 
@@ -62,6 +62,7 @@ export function judgeRun(
     ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
     ...(exceeded === undefined ? {} : { exceeded }),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
+    ...(precedesMigration(prepared, recording) && { precedesMigration: true as const }),
     events: recording.events,
     messages: messages.sent,
     post: messages,

@@ -27,6 +27,8 @@ export interface Run {
   readonly exceeded?: string;
   /** The strategy drew options, gave orders or removed servers, although the scenario does not ask for that, or it made an outage very long. */
   readonly hasExtras?: true;
+  /** With `old`: a server got the new version before its database was migrated. */
+  readonly precedesMigration?: true;
   readonly events: number;
   readonly messages: number;
   readonly post: MessageFates;

@@ -30,6 +30,11 @@ export function unlessUnstartable(finding: Finding, { stop }: Recording, reruns:
   return finding;
 }
 
+/** Whether a server got the new version before every database was migrated. */
+export function precedesMigration({ scenario: { old } }: Prepared, { versionChanges = [] }: Recording): boolean {
+  return old !== undefined && versionChanges.slice(0, old.migrated.length).some(({ node }) => !old.migrated.includes(node));
+}
+
 const idle: Script = (driver) => {
   driver.awaitServers("all");
   driver.wait(100_000);

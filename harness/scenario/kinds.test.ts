@@ -279,6 +279,10 @@ test("every key of a file", () => {
       3:1: env: only apps have an environment, and all is a protocol; write options instead, which the protocol declares.
       3:8: env.MY PORT: expected the name of a variable, such as PORT, found "MY PORT".
       3:6: env: expected a map such as { FSYNC: "off" }, found the text "FSYNC=off".
+    old
+      3:6: old: expected a map such as { git: origin/main }, found the text "main".
+      3:8: old.git: all is not a file of your repository; name one by its path, or write "options" instead.
+      3:1: old: the old version uses the transport stream, and the new one datagram; both need the same.
     nodes
       3:8: nodes: all needs at least 3 nodes, found 2.
       3:8: nodes: expected a number of servers such as 5, a range such as 3..5, or one for each role such as { coordinator: 1, participant: 3 }, found the text "many".
@@ -375,7 +379,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, old, nodes, spare, clients, zones, workload, network, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
@@ -678,6 +682,10 @@ test("every fault", () => {
       3:24: faults[0].disconnect: this protocol uses datagrams, which have no connections: disconnect does not apply; cut or hold links instead, with partition or hold.
       3:24: faults[0].disconnect: "n1" has no connection to itself; name two servers.
       3:36: faults[0].heard: expected both, one or none, found the text "all".
+    downgrade
+      3:23: faults[0].downgrade: downgrade needs two versions; add the key "old", as in old: { git: main }.
+      4:23: faults[0].downgrade: c1 is a client, and only servers have a version; name a server.
+      4:28: faults[0].rollback: unknown key; downgrade has the options down, pace, grace, batch.
     duplicate
       3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it.
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
@@ -794,6 +802,10 @@ test("every fault", () => {
       3:24: faults[0].torn-write: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:37: faults[0].beyond: expected true or false, found the number 1.
       3:29: faults[0].between: unknown key; torn-write has the option "beyond" instead.
+    upgrade
+      3:21: faults[0].upgrade: upgrade needs two versions; add the key "old", as in old: { git: main }.
+      4:26: faults[0].for: upgrade happens at a single moment and has no duration; remove the key.
+      4:33: faults[0].grace: "grace" is for apps, whose processes get SIGTERM; remove it.
     "
   `);
 });
@@ -926,7 +938,7 @@ test("every kind of user module", () => {
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, reorder, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, reorder, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector

@@ -5,6 +5,7 @@ import type { PlannedFault } from "../../../faults/fault.ts";
 import { type Catalogue, survivesWithout } from "../../../scenario/catalogue.ts";
 import type { Plan, Scenario } from "../../../scenario/scenario.ts";
 import { defaultBudgets } from "../../../sim/index.ts";
+import { upgradeCheck } from "../../../sim/model/rollout.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
 import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
@@ -40,6 +41,7 @@ const tries = 3;
 /** Two violations of the same kind: the same family and the same check. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
   if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
+  if (a.check === upgradeCheck) return a.code === b.code;
   return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
 }
 
@@ -124,6 +126,8 @@ export class Search {
     const { operations, faults } = this.candidate.plan;
     this.watch.progress?.(this.runs, operations.length, faults.length);
     if (!sameKind(run.violation, this.first.violation) || run.events > max) return false;
+    // New code without its migration nearly always fails, which is another bug.
+    if (run.precedesMigration && !this.first.precedesMigration) return false;
     // A failure within the protocol's fault tolerance must stay within it.
     if (run.exceeded !== undefined && this.first.exceeded === undefined) return false;
     if (this.found !== undefined && this.hasAnotherCause(candidate, run.violation!)) return false;
