@@ -42,7 +42,7 @@ export function judgeRun(
     coverage ??= found.coverage;
     return found;
   });
-  const finding = unlessUnstartable(own, recording, reruns);
+  const finding = unlessUnstartable(own, reruns);
   const { migrationWaits } = recording;
   notes.push(...new Set(migrationWaits?.map(({ lock }) => warning(`requests waited for the migration's ${lock}`))));
   const figures = {

@@ -44,7 +44,9 @@ function prepared(lines: string, oldVersion = 1) {
 }
 
 const restartsOf = (lines: string, seed = 1): string[] =>
-  runTraced(prepared(lines), seed).trace.flatMap((record) => (record.kind === "log" ? record.message : []));
+  runTraced(prepared(`${lines}\nstrategy: random`), seed, { sites: false }).trace.flatMap((record) =>
+    record.kind === "log" ? record.message : [],
+  );
 
 test("an upgrade keeps the disk, and a crash keeps the version", () => {
   const crashes = "{ crash: new, at: 1s, for: 1ms }, { crash: old, at: 1200ms, for: 1ms }";

@@ -14,32 +14,32 @@ export function withOnly(prepared: Prepared, only: Version): Prepared {
 }
 
 /** If the run went wrong and one of the versions does not even start by itself, that replaces the run's finding. */
-export function unlessUnstartable(finding: Finding, { stop }: Recording, reruns: Reruns): Finding {
-  if (finding.verdict === "valid" || reruns.upgrade === undefined || (stop === undefined && reruns.operations.length > 0))
-    return finding;
-  for (const version of ["old", "new"] as const) {
-    const alone = reruns.upgrade.alone(version);
-    const failure = alone.keep("start", () => alone.calm(idle, { seed: 1 }).stop);
-    if (failure !== undefined)
-      return {
-        verdict: "unknown",
-        code: "old-version",
-        sentence: `the ${version} version does not start by itself: ${failure.sentence}`,
-      };
-  }
-  return finding;
+export function unlessUnstartable(finding: Finding, { upgrade }: Reruns): Finding {
+  if (finding.verdict === "valid" || upgrade === undefined) return finding;
+  const starts = (["old", "new"] as const).map((version) => ({ version, ...startOf(upgrade.alone(version)) }));
+  // Some apps never listen, so that counts only if the other version does.
+  const failed = starts.find(({ error, listens }) => error !== undefined || (!listens && starts.some((other) => other.listens)));
+  if (failed === undefined) return finding;
+  const sentence = `the ${failed.version} version does not start by itself: ${failed.error ?? "it does not listen on any port"}`;
+  return { verdict: "unknown", code: "old-version", sentence };
+}
+
+function startOf(alone: Reruns): { readonly error: string | undefined; readonly listens: boolean } {
+  return alone.keep("start", () => {
+    let listens = false;
+    const idle: Script = (driver) => {
+      listens = driver.awaitServers("all").length > 0;
+      driver.wait(100_000);
+      return [];
+    };
+    return { error: alone.calm(idle, { seed: 1 }).stop?.sentence, listens };
+  });
 }
 
 /** Whether a server got the new version before every database was migrated. */
 export function precedesMigration({ scenario: { old } }: Prepared, { versionChanges = [] }: Recording): boolean {
   return old !== undefined && versionChanges.slice(0, old.migrated.length).some(({ node }) => !old.migrated.includes(node));
 }
-
-const idle: Script = (driver) => {
-  driver.awaitServers("all");
-  driver.wait(100_000);
-  return [];
-};
 
 /** A plan has requests for at most this many steps of its rollouts, and for the state after the last. */
 const maxSteps = 10;

@@ -199,7 +199,7 @@ export function scenarioText(
       `start-during-outage: { faults: ${list(["{ kill: api, at: 290ms, back-after: 50ms..700ms }", ...outages])} }`,
     links.length > 0 && hasReplicas && `fail-over: { faults: ${list(failOvers)} }`,
     "# Uncomment this to test the deployment of a branch, with its migrations: see docs/guides/upgrades.md in seedquake.",
-    `# upgrade: { old: { git: origin/main }, ${hasTwoNodes ? "nodes: { api: 2 }, " : ""}runs: 12 }`,
+    "# upgrade: { old: { git: origin/main }, runs: 12 }",
   ];
   return `# yaml-language-server: $schema=../node_modules/seedquake/schema.json
 description: requests to ${name} that overlap or meet a fault act as if it took them one at a time

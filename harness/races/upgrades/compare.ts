@@ -57,7 +57,7 @@ export function* deviationsOf(
     } else if (isComparable && response !== undefined && response.status < 500 && response.status !== 429) {
       if (expected.every(isSuccess) && !isSuccess(response))
         yield { id, kind: "refused", text: `got ${got}, but succeeds with either version alone` };
-      else if (expected.every(isSuccess) && isRead(call)) {
+      else if (expected.every(isSuccess)) {
         const text = describeWrongData(
           response,
           expected as ApiResponse[],
@@ -100,9 +100,10 @@ function describeWrongData(
     if (!isUnstable(path) && keyOf(found!.get(path)) !== keyOf(values))
       return `returned ${show(found!.get(path))}${path && ` as ${path}`}, but either version alone returns ${show(values)}`;
   // The versions may name a field differently.
-  const [present, ...required] = [found!, ...alone].map((leaves) => new Set([...leaves.values()].flat()));
-  const lost = [...written].find((value) => !present!.has(value) && required.every((values) => values.has(value)));
+  const [present, ...required] = [found!, ...alone].map((leaves) => [...leaves.values()].flat());
+  const count = (values: readonly unknown[], wanted: unknown): number => values.filter((value) => value === wanted).length;
+  const lost = [...written].find((value) => required.every((values) => count(values, value) > count(present!, value)));
   return lost === undefined
     ? undefined
-    : `lacks ${show([lost])}, which was written before and which either version alone returns`;
+    : `lacks an occurrence of ${show([lost])}, which was written before and which either version alone returns`;
 }

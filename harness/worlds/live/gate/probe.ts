@@ -37,7 +37,7 @@ export class LiveProbe implements Instruments, Interleaver {
   private readonly snapshots: Snapshot[] = [];
   private readonly tracker = new RequestTracker();
   private readonly listening = new Set<NodeId>();
-  private background: Quiet["background"] = { statements: [], writes: [], ambiguous: [] };
+  private backgroundStatements: Quiet["background"] = { statements: [], writes: [], ambiguous: [] };
   private firstInterruptionUs: number | undefined;
   private isVaried = false;
   /** When the last request without a variation may have read the clock. */
@@ -94,14 +94,14 @@ export class LiveProbe implements Instruments, Interleaver {
   snapshot(): Snapshot {
     const states = new Map([...this.stores].map(([node, store]) => [node, store.read()]));
     const { tables, omitted } = mergeContents(states);
-    for (const name of this.background.writes) omitted[name] = "a background job changes it";
+    for (const name of this.backgroundStatements.writes) omitted[name] = "a background job changes it";
     const snapshot: Snapshot = {
       clockMs: Date.now(),
       tables,
       omitted,
       hasDatabase: this.stores.size > 0,
       can: this.can,
-      background: this.background,
+      background: this.backgroundStatements,
       ...([...states.values()].includes(undefined) && { isPartial: true }),
     };
     this.saved.set(snapshot, states);
@@ -138,7 +138,7 @@ export class LiveProbe implements Instruments, Interleaver {
     const quiet = this.cluster.ask({ kind: "await-quiet", maxMs: Math.min(maxSettleMs, maxUs / 1_000) }) as Quiet | undefined;
     if (quiet === undefined) return;
     Object.assign(this.timings, quiet.timings);
-    this.background = quiet.background;
+    this.backgroundStatements = quiet.background;
     this.workMs = quiet.workMs;
   }
 
