@@ -16,7 +16,7 @@ it("finds a lost update, and gives its schedule, its row and the remedy", async 
   );
   expect(violation.data).toMatchObject({
     rows: "things {id: 1}: attempts 1800000001, expected 1800000002",
-    remedy: expect.stringContaining("FOR UPDATE"),
+    remedy: expect.stringContaining("compute the new value in the UPDATE itself"),
   });
   expect(scenario.explicit!.plan.operations.map(({ op }) => op["preempt"])).toEqual([undefined, [{ after: 1 }], [], undefined]);
   expect(coverage!.pairs).toContainEqual({

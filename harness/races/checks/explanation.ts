@@ -7,7 +7,8 @@ import { type Call, describeCall, isRecord, isSuccess, nameOf } from "../call.ts
 import { type Difference, placeOf } from "../compare/generated-values.ts";
 import { awaitsRetry } from "./match.ts";
 import { hasFault, type Observed, type ObservedRequest, overlaps } from "./observed.ts";
-import { type Pattern, patternOf, remedies, remedyForRedis } from "./patterns.ts";
+import { type Pattern, patternOf } from "./patterns.ts";
+import { remedyAfterFault, remedyOf } from "./remedies.ts";
 import type { Attempt } from "./serial-checker.ts";
 
 export interface Explanation {
@@ -197,12 +198,10 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
   }
   const pattern = patternOf(observed, causes, differences);
   const steps = causes.flatMap(({ id }) => observed.execution.activities.get(id)?.steps ?? []);
-  const usesSql = steps.some(({ kind }) => kind === "sql") || pattern === "repeated side effect" || pattern === "stale cache";
-  const remedy = pattern && (usesSql ? remedies[pattern] : remedyForRedis);
-  const exempt =
-    causes.length === 1 && first.category === "lost"
-      ? `if the app compensates for interrupted requests, as a saga does, write exempt: [${JSON.stringify(first.call.f)}]`
-      : undefined;
+  const remedy = pattern && remedyOf(pattern, steps);
+  const allSteps = [...observed.execution.activities.values()].flatMap((activity) => activity.steps);
+  const afterFault =
+    causes.length === 1 && first.category === "lost" ? remedyAfterFault(first.call.f, steps, allSteps) : undefined;
   return {
     sentence: pattern === undefined ? sentence : `${pattern}: ${sentence}`,
     code: (witness !== undefined && causes.includes(witness)
@@ -213,7 +212,7 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
     witness,
     pattern,
     rows: differences.flatMap((one) => rowLines(observed, one)).slice(0, maxRows),
-    remedy: [remedy, exempt].filter((text) => text !== undefined).join("; ") || undefined,
+    remedy: [remedy, afterFault].filter((text) => text !== undefined).join("; ") || undefined,
   };
 }
 

@@ -1,26 +1,18 @@
-/** Names the pattern of a race from the steps of its requests, with the usual remedy. */
+/** Names the pattern of a race from the steps of its requests. */
 
 import type { Step } from "../../check/checkers/instruments.ts";
 import { isRead } from "../call.ts";
 import type { Difference } from "../compare/generated-values.ts";
 import type { Observed, ObservedRequest } from "./observed.ts";
 
-export const remedies = {
-  "lost update":
-    "compute the new value in the UPDATE itself, or lock the row when it is read (SELECT ... FOR UPDATE), or check a version",
-  "check then update": "put the condition into the UPDATE and check how many rows it changed, or lock the row when it is read",
-  "check then insert": "add a unique constraint or a foreign key and handle its error, or lock the parent row before the check",
-  "write skew": "lock a row that both requests depend on, or use a serializable transaction with retries",
-  "job started too early": "enqueue the job after the commit, or store it in the same transaction as its data",
-  "partial write": "make the writes in one transaction",
-  "repeated side effect": "claim the work with a conditional write before the call, or send an idempotency key",
-  "stale cache": "invalidate after the commit, and fill the cache only if nothing has changed since the read",
-} as const;
-
-export type Pattern = keyof typeof remedies;
-
-/** The usual remedy where no SQL is involved. */
-export const remedyForRedis = "use one atomic command, a Lua script, or WATCH with MULTI";
+export type Pattern =
+  | "lost update"
+  | "check then update"
+  | "check then insert"
+  | "write skew"
+  | "partial write"
+  | "repeated side effect"
+  | "stale cache";
 
 /** `causes`: the requests that overlapped, or the one that was interrupted. Undefined where the steps show no pattern. */
 export function patternOf(
