@@ -13,7 +13,8 @@ import { findCredential, type ProtectedRequest } from "./credentials.ts";
 import { type FurtherAccount, type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
 import { type ProposedAccount, proposeRoles } from "./roles.ts";
 import type { Account } from "./seeded.ts";
-import { type Proposal, UsersTable } from "./users-table.ts";
+import { findUserRecords } from "./users-collection.ts";
+import type { Proposal } from "./users-table.ts";
 
 export interface Resources {
   readonly operations: readonly Operation[];
@@ -153,7 +154,7 @@ export class AccountFinder {
       const login = attempt(steps) ?? direct();
       if (login !== undefined) return login;
     }
-    for (const { step, undo } of new UsersTable(client, signUp, exchange).verifications()) {
+    for (const { step, undo } of findUserRecords(client, signUp, exchange).verifications()) {
       client.send(step.requests[0]!);
       const login = attempt([step]);
       if (login !== undefined) return login;
@@ -304,7 +305,7 @@ export class AccountFinder {
         undo();
       }
     };
-    const table = signUp && new UsersTable(client, signUp, signedUp.exchanges[0]!);
+    const table = signUp && findUserRecords(client, signUp, signedUp.exchanges[0]!);
     if (signUp !== undefined && login.steps.every(({ purpose }) => purpose !== "mail" && purpose !== "sql")) {
       const isVerified = this.verifications(client, signUp).some((steps) => improves(withSteps(best.steps, steps), steps));
       if (!isVerified) tryProposals(table!.verifications());
@@ -363,7 +364,7 @@ export class AccountFinder {
     const [signUp] = login.steps;
     if (remaining.length > 0 && signUp?.purpose === "sign-up" && signUp.comment === undefined) {
       const denials = remaining.flatMap(({ last }) => (last!.status === 403 ? messagesOf(last!) : []));
-      for (const proposal of proposeRoles(login.steps, new UsersTable(client, signUp, ann!.exchanges[0]!), denials))
+      for (const proposal of proposeRoles(login.steps, findUserRecords(client, signUp, ann!.exchanges[0]!), denials))
         tryAccount(proposal);
     }
     return accounts.length === 0 ? undefined : { ...login, accounts };

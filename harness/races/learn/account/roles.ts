@@ -7,7 +7,7 @@ import { type Field, slotOf } from "../fields.ts";
 import { build, fieldsOf } from "../operation.ts";
 import { Pool } from "../pool.ts";
 import { type Step, users, withSteps } from "./login.ts";
-import type { UsersTable } from "./users-table.ts";
+import type { UserRecords } from "./users-table.ts";
 
 export interface ProposedAccount {
   /** What the account is named after. */
@@ -23,7 +23,7 @@ const maxProposals = 16;
 const firstWord = 9_000;
 
 /** The roles come from the values that the sign-up allows, from the users' table, and from the messages of `denials`. */
-export function proposeRoles(steps: readonly Step[], table: UsersTable, denials: readonly string[]): ProposedAccount[] {
+export function proposeRoles(steps: readonly Step[], table: UserRecords, denials: readonly string[]): ProposedAccount[] {
   const signUp = steps[0]!;
   const operation = signUp.operation!;
   const chosen = fieldsOf(operation).flatMap((field) =>

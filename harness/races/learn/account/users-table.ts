@@ -13,10 +13,21 @@ export interface Proposal {
   undo(): void;
 }
 
-const roleColumn = /\b(?:roles?|type|level)(?: id)?$/;
+export type UserRecords = Pick<UsersTable, "verifications" | "promotions" | "roleAssignments">;
+
+/** The fields that are worth changing, by the words of their names. */
+export const userFields = {
+  verified: /\b(?:verified|confirmed|activated|approved|active|enabled)(?: at| on)?$/,
+  state: /\b(?:status|state)(?: id)?$/,
+  admin: /\b(?:admin|superadmin|superuser|staff)$/,
+  role: /\b(?:roles?|type|level)(?: id)?$/,
+};
 /** The words of a denial that cannot be the role that it requires. */
 const denialWords =
   /^(?:only|for|the|this|you|are|not|can|may|must|have|roles?|require[sd]?|access|denied|allowed|forbidden|(?:un)?authori[sz]ed|insufficient|permissions?|resource)$/i;
+
+export const rolesNamedIn = (denials: readonly string[]): string[] =>
+  denials.flatMap((message) => message.match(/[a-z][\w-]{2,}/gi) ?? []).filter((word) => !denialWords.test(word));
 
 export class UsersTable {
   private readonly database: Database;
@@ -46,15 +57,13 @@ export class UsersTable {
   }
 
   verifications(): Proposal[] {
-    const flags = this.matching(/\b(?:verified|confirmed|activated|approved|active|enabled)(?: at| on)?$/).flatMap(
-      ({ name, type, value }) => {
-        const isTime = /time|date/i.test(type) || /(?:_at|At|_on)$/.test(name);
-        return /^(?:f|0|false)$/.test(value ?? "f")
-          ? [[name, isTime && !/int/i.test(type) ? "CURRENT_TIMESTAMP" : "'1'"] as const]
-          : [];
-      },
-    );
-    const states = this.matching(/\b(?:status|state)(?: id)?$/).flatMap(({ name }) =>
+    const flags = this.matching(userFields.verified).flatMap(({ name, type, value }) => {
+      const isTime = /time|date/i.test(type) || /(?:_at|At|_on)$/.test(name);
+      return /^(?:f|0|false)$/.test(value ?? "f")
+        ? [[name, isTime && !/int/i.test(type) ? "CURRENT_TIMESTAMP" : "'1'"] as const]
+        : [];
+    });
+    const states = this.matching(userFields.state).flatMap(({ name }) =>
       this.valuesFor(name, /^(?:active|verified|confirmed|approved)$/i, "active").map((value) => [
         ...flags,
         [name, value] as const,
@@ -64,8 +73,8 @@ export class UsersTable {
   }
 
   promotions(): Proposal[] {
-    const flags = this.matching(/\b(?:admin|superadmin|superuser|staff)$/).map(({ name }) => [name, "'1'"] as const);
-    const roles = this.matching(roleColumn).flatMap(({ name }) =>
+    const flags = this.matching(userFields.admin).map(({ name }) => [name, "'1'"] as const);
+    const roles = this.matching(userFields.role).flatMap(({ name }) =>
       this.valuesFor(name, /admin|owner|root|manager/i, "admin").map((value) => [[name, value] as const]),
     );
     return [...(flags.length > 0 ? [flags] : []), ...roles]
@@ -76,8 +85,8 @@ export class UsersTable {
   /** Steps that give each user another role: a value that the column allows or that another row has, or else a word of the `denials`. */
   roleAssignments(denials: readonly string[]): { readonly role: string; readonly step: Step; readonly description: string }[] {
     const table = identifier(this.table);
-    const words = denials.flatMap((message) => message.match(/[a-z][\w-]{2,}/gi) ?? []).filter((word) => !denialWords.test(word));
-    return this.matching(roleColumn).flatMap((column) => {
+    const words = rolesNamedIn(denials);
+    return this.matching(userFields.role).flatMap((column) => {
       const name = identifier(column.name);
       const allowed = this.database.allowedIn(this.table, column);
       const stored = this.database.values(`SELECT DISTINCT ${name} FROM ${table} ORDER BY 1 LIMIT 10`);
