@@ -69,6 +69,13 @@ describe("seedquake init --app", () => {
     expect(initApp('throw new Error("no licence");', 3)).toMatch(/still needed api threw .*no licence \(src\/server\.ts:1\)/);
   });
 
+  it("fails with the likely causes if the server has no write", () => {
+    const schema = JSON.stringify({ openapi: "3.0.0", paths: { "/items": { get: { responses: {} } } } });
+    expect(initApp(server(`"GET /openapi.json": [200, ${schema}]`), 3)).toMatch(
+      /error: the server has no route that writes.*`files`/,
+    );
+  });
+
   it("overwrites nothing", () => {
     writeFiles(project, { "src/server.ts": "", "scenarios/server.app.ts": "", "scenarios/server.yaml": "" });
     expect(() => namedServer("src/server.ts", project)).toThrow(

@@ -3,6 +3,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { ApiResponse } from "../../races/http.ts";
 import type { Statement } from "../../sim/model/trace.ts";
+import { observe } from "./diagnostics/observations.ts";
 import { drain } from "./drain.ts";
 import type { Files } from "./kernel/files.ts";
 import type { Connection, TcpStack } from "./kernel/tcp.ts";
@@ -213,6 +214,7 @@ export class AppProcess {
       this.attempt(() => this.emit("exit", code));
       for (const job of this.pool) if (!this.dead) this.attempt(job);
     }
+    if (error instanceof Error) observe(() => ({ kind: "stack", text: String(error.stack) }));
     this.host.exited(this, this.exitCode() === before ? code : (this.exitCode() ?? code), error);
   }
 

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Observation } from "../../../worlds/app/diagnostics/observations.ts";
 import { writeFiles } from "../../../worlds/app/testing/project.ts";
+import { liveConfigOf } from "../live/live-config.ts";
 import { readCodebase } from "../survey/codebase.ts";
 import { surveyProject } from "../survey/survey.ts";
 import { type Config, environmentOf, firstConfig } from "./config.ts";
@@ -206,4 +207,44 @@ it.each([
   ["k8s/api.yaml", "replicas: 1\n# replicas: 3", false],
 ])("sees whether %s runs several instances", (file, text, runsSeveral) => {
   expect(replicatedRoles(project([], { [file]: text }).base, undefined).api).toBe(runsSeveral ? file : undefined);
+});
+
+it.each([
+  ["compose.yml", "services:\n  api: { build: . }\n  mailer: { command: node jobs.js, deploy: { replicas: 3 } }"],
+  [
+    "k8s.yaml",
+    "spec: { replicas: 1 }\n---\nspec: { replicas: 2, template: { spec: { containers: [{ args: [node, jobs.js] }] } } }",
+  ],
+  ["ecosystem.config.js", 'module.exports = { apps: [{ script: "server.js" }, { script: "jobs.js", instances: 2 }] };'],
+])("doubles the worker that %s replicates, and not the API", (file, text) => {
+  const { base } = project(["pg"], { [file]: text, "jobs.js": "poll();" });
+  expect(replicatedRoles(base, surveyProject(base)!.worker)).toEqual({ worker: file });
+});
+
+it("stops trying values against a failure that stays the same, and keeps none of them", async () => {
+  const { trials } = project([], { "a.js": "process.env.MODE_X;" });
+  const { count, config } = await trials(() => "MODE_X is invalid: expected a url, an email, a number or a boolean");
+  // Three alike, one without the variable, and one with the other NODE_ENV.
+  expect([count, config.variables]).toEqual([5, {}]);
+});
+
+it("changes only the scheme of a database URL that the server rejects", () => {
+  const { base, repaired } = project(["pg"], { "a.js": "process.env.DATABASE_URL;" });
+  const { values } = environmentOf(base, repaired('DATABASE_URL must start with "postgresql://"'));
+  expect(values["DATABASE_URL"]).toBe("postgresql://postgres:postgres@db:5432/app");
+});
+
+it("supplies a folder of which the server has listed only a part", () => {
+  const { repaired } = project([], { "plans/a.js": "", "plans/b.json": "", "routes/a.js": "", "routes/a.test.js": "" });
+  const listed = (name: string): Observation => ({ kind: "listed-folder", path: `/app/${name}`, names: ["a.js"] });
+  expect(repaired(started, listed("plans"), listed("routes")).files).toEqual(["plans"]);
+});
+
+it("leads a real server to its MongoDB, whatever it calls the variable or the host", () => {
+  const { base } = project(["mongoose"], { "db.js": "const uri = process.env.atlas; mongoose.connect(uri);" });
+  const first = firstConfig(base, surveyProject(base)!, liveConfigOf(base, true));
+  const observations = [connection("store", 27_018, "mongodb")];
+  const config = repair(base, first, { outcome: "The `uri` parameter must be a string", printed: "", observations });
+  expect(environmentOf(base, config).values["atlas"]).toBe("mongodb://db:27017/app");
+  expect(config.live!.databases[0]!.hosts).toContain("store:27018");
 });

@@ -8,6 +8,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { writeFiles } from "../../../worlds/app/testing/project.ts";
 import { readCodebase } from "./codebase.ts";
 import { readEnvironment } from "./environment.ts";
+import { findIntegrationTests } from "./integration-tests.ts";
 import { findMigrations } from "./migrations.ts";
 import { possibleStores } from "./stores.ts";
 import { surveyProject } from "./survey.ts";
@@ -68,7 +69,7 @@ describe("the environment", () => {
       'export DATABASE_URL="postgresql://u:p@prod.example.com/x?ssl=true"\r\nREDISHOST=\r\nPORT=8080 # web\r\nJWT_SECRET=\r\nMODE=a\r\n';
     const { environment } = survey(["pg", "ioredis"], { ".env.example": example });
     expect(environment.values).toEqual({
-      DATABASE_URL: "postgres://postgres:postgres@db:5432/app",
+      DATABASE_URL: "postgresql://postgres:postgres@db:5432/app",
       JWT_SECRET: expect.stringMatching(/^\w{32}$/),
       MODE: "a",
       NODE_ENV: "development",
@@ -161,4 +162,26 @@ it("takes the tables from a README that has nothing else for them", () => {
   expect(survey(["pg"], { "README.md": readme }).migrations?.script).toBe(
     'CREATE EXTENSION IF NOT EXISTS "uuid-ossp";\nCREATE TABLE notes (id uuid DEFAULT uuid_generate_v4());\n',
   );
+});
+
+it("keeps the options of a database URL, except those that lead elsewhere or need TLS", () => {
+  const example = "DATABASE_URL=postgresql://u:p@a/x?connection_limit=2&host=/run/pg&sslmode=require&application_name=shop";
+  expect(survey(["pg"], { ".env.example": example }).environment.values["DATABASE_URL"]).toBe(
+    "postgresql://postgres:postgres@db:5432/app?connection_limit=2&application_name=shop",
+  );
+});
+
+it.each([
+  [{ "test/a.test.js": 'require("supertest")' }, "npm test"],
+  [{ "test/a.e2e-spec.ts": 'app.inject({ url: "/" })' }, "npm run test:e2e"],
+  [{ "manage.py": "", "shop/tests.py": 'self.client.post("/")' }, "python manage.py test"],
+  [{ "tests/conftest.py": "from fastapi.testclient import TestClient" }, "pytest"],
+  [{ "test/a.test.js": "TestBed.inject(Service)" }, undefined],
+])("finds the command of the integration tests in %j", (files, command) => {
+  const project = mkdtempSync(join(folder, "project-"));
+  writeFiles(project, {
+    "package.json": JSON.stringify({ scripts: { test: "jest", "test:e2e": "jest -c e2e.json" } }),
+    ...files,
+  });
+  expect(findIntegrationTests(project, readCodebase(project))?.command).toBe(command);
 });
