@@ -10,7 +10,7 @@ import type { Server } from "./app-text.ts";
 import { kinds } from "./live/databases.ts";
 import { filesOf } from "./server.ts";
 import { availableMigrations, environmentOf, hasSqlServer, migrationsOf, workerOf } from "./start/config.ts";
-import type { Start } from "./start/find-start.ts";
+import { missingPackageOf, type Start } from "./start/find-start.ts";
 import { newerThanBuild } from "./start/prerequisites.ts";
 import { missingTable, observed, withheldEntries } from "./start/repairs.ts";
 import { lackingVariables } from "./start/variables.ts";
@@ -136,6 +136,13 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
   if (String(outcome).includes("refused the name _mongodb"))
     return [
       `the code has a mongodb+srv:// URL, which cannot lead to the test database; read the whole URL from a variable such as MONGODB_URI`,
+    ];
+  const missing = missingPackageOf(start);
+  if (missing !== undefined)
+    return [
+      base.uses(missing).length > 0
+        ? "run `npm install`"
+        : `package.json does not list ${missing}: install it, or remove its import`,
     ];
   const hasNoTables = config.live !== undefined && hasSqlServer(config) && availableMigrations(base, config) === undefined;
   return [

@@ -10,6 +10,7 @@ export type Pattern =
   | "check then update"
   | "check then insert"
   | "write skew"
+  | "job started too early"
   | "partial write"
   | "repeated side effect"
   | "stale cache";

@@ -6,6 +6,7 @@ import type { Pattern } from "./patterns.ts";
 type Remedies = Readonly<Partial<Record<Pattern, string>>>;
 
 const forAnyStore: Remedies = {
+  "job started too early": "enqueue the job after the commit, or store it in the same transaction as its data",
   "repeated side effect": "claim the work with a conditional write before the call, or send an idempotency key",
   "stale cache": "invalidate after the commit, and fill the cache only if nothing has changed since the read",
 };

@@ -22,6 +22,11 @@ const maxRepeats = 3;
 const hopeless =
   /has no simulated|needs a native add-on|not installed|cannot find the package|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine|asks for isolation|querySrv|refused the name _mongodb/;
 
+/** The package that a real process has not found, if that is why it failed. */
+export function missingPackageOf({ config, outcome }: Start): string | undefined {
+  return config.live && /Cannot find (?:module|package) '((?:@[\w.-]+\/)?\w[\w.-]*)'/.exec(String(outcome))?.[1];
+}
+
 /** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
 export async function findStart(
   base: Codebase,
@@ -64,7 +69,7 @@ export async function findStart(
     else if (!failures.some((one) => isSameFailure(one.outcome, outcome))) {
       // The changes since the first such failure have not helped.
       failures.push(tried.find((one) => isSameFailure(one.outcome, outcome))!);
-      if (failures.length > maxBranches) continue;
+      if (failures.length > maxBranches || missingPackageOf(start) !== undefined) continue;
       const others = alternatives(base, config, start, entries);
       waiting.unshift(...others.filter(({ stores }) => !hopeless.test(outcome) || stores.postgres !== config.stores.postgres));
     }
