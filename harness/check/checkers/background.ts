@@ -31,8 +31,9 @@ export interface IdleTimer {
   /**
    * "project": the project's own code has set it. The others are those of libraries. "poll": it queries a database. "cron": it is due at a
    * round time of day. "tick": it fires every second without any I/O, as in a cron library that compares the time with its patterns.
+   * "interval": any other that repeats. It becomes one of the project once it has called the project's code.
    */
-  readonly kind: "project" | "poll" | "cron" | "tick";
+  readonly kind: "project" | "poll" | "cron" | "tick" | "interval";
   readonly name: string;
   readonly node: NodeId;
   readonly delayMs: number;

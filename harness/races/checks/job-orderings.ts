@@ -37,9 +37,11 @@ export function variantsOf({ execution }: Observed, order: readonly Step[], seri
   // A job that finds its lock taken does nothing, and a lock in the database needs no commit.
   const wasIdle =
     isJob && next === members[0] && execution.activities.get(next.id)?.steps.some(({ commits }) => commits) !== true;
+  // A request may come between a deadline and the round that acts on it.
+  const mayBeLate = next === members[0] && next.call.job?.source === "timer" && next.call.job.advance !== undefined;
   const isAgainstItself = isJob && next.call.job!.node !== undefined && members.every(({ call }) => call.f === next.call.f);
   return [
-    ...(wasIdle ? [changed({ isSkipped: true })] : []),
+    ...(wasIdle || mayBeLate ? [changed({ isSkipped: true })] : []),
     ...pausesOf(activity, isAgainstItself).map((pausesAfter) => changed({ pausesAfter })),
   ];
 }

@@ -144,7 +144,7 @@ export class SerialChecker {
 
   /** Compares the ordering in which jobs run after each request with that in which all run at the end. */
   private *dependsOnJobs({ last }: Observed, { order, serial }: Attempt): Experiment<boolean> {
-    if (serial.background?.some(({ activity }) => activity.steps.some(({ commits }) => commits)) !== true) return false;
+    if ((serial.background ?? []).length === 0) return false;
     const early = yield* this.execution(serialSequence(order, last), { pace: "long-wait" });
     const late = yield* this.execution(serialSequence(order, last), { pace: "no-wait" });
     const calls = new Map(last.map(({ id, call }) => [id, call]));

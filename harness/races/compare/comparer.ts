@@ -4,10 +4,11 @@ import type { Snapshot } from "../../check/checkers/instruments.ts";
 import { type Call, isRead, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { isListed, isNamed, type Settings } from "../settings.ts";
+import { isEnabled } from "../test-kinds.ts";
 import { duplicatesInResponses, duplicatesInTables } from "./duplicates.ts";
 import { type Difference, familyOf, type GeneratedValues, placeOf, spanOf } from "./generated-values.ts";
 import { renumberingOf } from "./renumbering.ts";
-import { areEqualBy } from "./rules.ts";
+import { areEqualBy, timeOf } from "./rules.ts";
 import { differencesOfTables, rowsOf } from "./tables.ts";
 import { differencesBetween, type Equality, isScalar, type Scalar, strictEquality } from "./values.ts";
 
@@ -99,6 +100,7 @@ export class Comparer {
         (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
       areEqual: (field, own, other) => {
         const rule = this.evidence.rules.get(placeOf({ source, field }));
+        if (rule === undefined && isEnabled(this.settings, "background") && areTimesOfStart(own, other)) return true;
         if (nameReplicas(found.state?.hostNames ?? [], own, other)) return true;
         if (rule === undefined && mayBeTime && typeof own === "string" && Number.isNaN(Number(own)))
           return areEqualBy({ kind: "time" }, own, other, spans);
@@ -136,6 +138,12 @@ export class Comparer {
       )
     );
   }
+}
+
+/** A queue library stamps rows while it starts. No variation shows that, since a rewind restores them, but two starts differ by a moment. */
+function areTimesOfStart(own: Scalar, other: Scalar): boolean {
+  const [first, second] = [own, other].map((value) => (/:\d\d\.\d/.test(String(value)) ? timeOf(value) : undefined));
+  return first !== undefined && second !== undefined && Math.abs(first - second) < 5_000;
 }
 
 /** Whether two values name replicas of one role, as a column does that records which worker took a job. They may include a process id. */

@@ -178,7 +178,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   const operations = [...known.map(({ template }) => template.f), ...failures.keys(), ...skipped];
   for (const setting of ["exempt", "skip"] as const)
     for (const pattern of settings[setting] ?? [])
-      if (!operations.some((f) => isListed([pattern], f)))
+      if (!/^(?:JOB|TIMER|AFTER) /.test(pattern) && !operations.some((f) => isListed([pattern], f)))
         notes.push(warning(`"${pattern}" under \`${setting}\` names no operation`));
   const tried = [...failures.values()].filter((one) => typeof one !== "string");
   return {

@@ -40,11 +40,11 @@ export class BackgroundDirector {
     this.control = control;
   }
 
-  /** Lets the pollers run once, which shows those that use a database. */
+  /** Fires the pollers and the intervals of libraries once, which shows those that use a database or call the project's code. */
   warmUp(): void {
     this.control.setMode("serial");
     this.driver.wait(warmUpUs);
-    this.fireAll(({ kind, delayMs }) => kind === "project" && delayMs <= maxPollMs);
+    this.fireAll(({ kind, delayMs }) => kind === "interval" || (kind === "project" && delayMs <= maxPollMs));
   }
 
   /** Gives the slow timers the same phase in every execution. `jobs`: those that it plans. */
@@ -95,11 +95,16 @@ export class BackgroundDirector {
     }
   }
 
+  /** Lets the deadline pass that `prepare` has stopped short of. */
+  passDeadline(): void {
+    if (this.deadlineMs > 0) this.advanceTo(this.deadlineMs);
+  }
+
   /** Starts a job as the operation `id` of the current schedule. Returns its node; undefined if there is no such job now. */
   private start(id: string, call: Call): string | undefined {
     const { control } = this;
     const { source, node } = call.job!;
-    if (this.deadlineMs > 0) this.advanceTo(this.deadlineMs);
+    this.passDeadline();
     if (source === "queue" && !control.waiting().some(({ name }) => isJobOf(call, name))) this.pollQueues();
     const candidates: readonly (JobRun | IdleTimer)[] = source === "timer" ? control.timers() : control.waiting();
     const matching = candidates.filter((one) => isJobOf(call, one.name) && (node === undefined || one.node === node));

@@ -186,8 +186,10 @@ export class RunningApp {
   private make(action: Action): (ApiResponse | undefined)[] {
     const { driver, session } = this;
     if ("group" in action) return session.sendAll(action.group, action.preemptions).map(responseIn);
-    if ("call" in action && action.call.job !== undefined)
+    if ("call" in action && action.call.job !== undefined) {
+      this.director?.passDeadline();
       return action.isSkipped === true ? [] : session.sendAll([action], [[]]).map(responseIn);
+    }
     if ("command" in action) session.command(action.id, action.command);
     else if ("restart" in action) {
       // The app gets the time to finish, or work that it acknowledges and only then stores would be lost here too.

@@ -33,7 +33,7 @@ export interface ProbeHooks {
   began(client: string): boolean;
   /** Does `work` for the request that last sent something on this incoming connection. */
   asSender(connection: Connection, work: () => void): void;
-  timer(proc: AppProcess, ms: number, run: () => void): Task;
+  timer(proc: AppProcess, ms: number, run: () => void, isInterval: boolean): Task;
   tap(proc: AppProcess, connection: Connection): Tap;
   /** Returns the statement with the request or job that made it. */
   statement(node: string, statement: Statement): Statement;
@@ -140,8 +140,8 @@ export class AppProcess {
   }
 
   /** Like `after`, for a function that carries its asynchronous context itself. */
-  schedule(ms: number, run: () => void): Task {
-    return this.host.probe?.timer(this, ms, run) ?? this.loop.after(ms, run);
+  schedule(ms: number, run: () => void, isInterval = false): Task {
+    return this.host.probe?.timer(this, ms, run, isInterval) ?? this.loop.after(ms, run);
   }
 
   /** Returns a function that calls `run` in the asynchronous context of this moment. */

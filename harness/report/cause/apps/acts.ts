@@ -103,8 +103,10 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
     isUnplanned(owner) && kind !== "stated" && !isOdd && times.get(key)! >= minPolls;
   // Migrations and the clients' setup come before the first operation and the first fault.
   const beginsAt = trace.find(({ kind }) => kind === "invoke" || kind === "fault")?.n ?? 0;
+  // Queue libraries on several nodes collide while they create their tables, and expect that.
+  const hasJobs = trace.some((record) => record.kind === "statement" && record.job !== undefined);
   const isStart = ({ record, kind, isOdd }: Act): boolean =>
-    record.n < beginsAt && kind !== "stated" && kind !== "other" && !isOdd;
+    record.n < beginsAt && kind !== "stated" && kind !== "other" && (!isOdd || hasJobs);
   return keyed.map((act) => (isPoll(act) || isStart(act) ? { ...act, isRoutine: true } : act));
 }
 

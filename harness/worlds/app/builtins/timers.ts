@@ -43,12 +43,16 @@ export class Timeout {
   }
 
   private set(): void {
-    this.task = this.proc.schedule(this.ms, () => {
-      this.task = undefined;
-      if (this.repeats) this.set();
-      else this.forget();
-      this.run();
-    });
+    this.task = this.proc.schedule(
+      this.ms,
+      () => {
+        this.task = undefined;
+        if (this.repeats) this.set();
+        else this.forget();
+        this.run();
+      },
+      this.repeats,
+    );
     if (!this.hasReference) this.task.unref();
   }
 

@@ -11,7 +11,7 @@ import type { Hold } from "../../schedule.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
 import type { Task } from "../loop.ts";
 import { framesNow } from "../places.ts";
-import { IdleTimers, kindOf, type PendingTimer, type TimerSite } from "./idle-timers.ts";
+import { IdleTimers, kindOf, type PendingTimer, type TimerRequest, type TimerSite } from "./idle-timers.ts";
 import { Job } from "./job.ts";
 import { Queues } from "./queues.ts";
 
@@ -114,6 +114,11 @@ export class Background implements BackgroundControl {
     const resource = executionAsyncResource();
     const atUs = this.site.nowUs();
     if (this.entered?.resource === resource && this.entered.atUs === atUs) return this.entered.context;
+    const fired = this.firingIn(proc)?.timer;
+    if (fired !== undefined && kindOf(fired) === "interval") {
+      this.idleTimers.handOver(fired, entry.line);
+      this.fire(fired, undefined);
+    }
     const firing = this.firingIn(proc);
     const isCron = firing !== undefined && ["cron", "tick"].includes(kindOf(firing.timer) ?? "");
     const context = `context-${++this.count}`;
@@ -128,14 +133,17 @@ export class Background implements BackgroundControl {
   }
 
   /** Sets a timer. `sleep` sets it as a part of the context's current work. */
-  timer(context: string | undefined, proc: AppProcess, ms: number, run: () => void, sleep: () => Task): Task {
+  timer(context: string | undefined, proc: AppProcess, request: TimerRequest, sleep: () => Task): Task {
+    const { ms, run, isInterval } = request;
     if (proc.modules === 0) return sleep();
     const job = context === undefined ? undefined : (this.jobs.get(context) ?? this.track(context, proc));
     const needsSite = ms >= 1 && (job?.source !== "response" || ms <= maxSleepMs);
     const site = needsSite ? this.idleTimers.siteNow() : undefined;
     const repeated = this.firingIn(proc)?.timer;
     const idleSite =
-      job === undefined ? (site ?? (repeated?.delayMs === ms ? repeated.site : undefined)) : this.loopOf(job, proc, site, ms);
+      job === undefined
+        ? (site ?? (isInterval && repeated?.delayMs === ms ? repeated.site : undefined))
+        : this.loopOf(job, proc, site, ms);
     if (idleSite === undefined) {
       const task = sleep();
       if (ms <= maxSleepMs && (job?.source !== "response" || site?.isProject === true)) job?.sleeps.add(task);
@@ -145,7 +153,7 @@ export class Background implements BackgroundControl {
     return this.idleTimers.set(
       proc,
       idleSite,
-      ms,
+      request,
       (timer) => this.postponeMs(timer, setAtUs),
       (timer) => {
         this.fire(timer, context);
@@ -209,6 +217,7 @@ export class Background implements BackgroundControl {
 
   /** Returns what the trace records about the statement's origin. */
   statement(context: string | undefined, statement: Statement, node: string): Pick<Statement, "job" | "queues" | "operation"> {
+    if (context !== undefined) this.queues.noteUse(statement);
     const sender = statement.from === node ? undefined : this.senders.get(statement.connection);
     if (statement.blocked === true && sender !== undefined) this.stopAwaiting(statement.connection);
     const job = this.jobs.get(context ?? "");
@@ -222,7 +231,8 @@ export class Background implements BackgroundControl {
     }
     if (context !== undefined || sender?.job?.name !== "") return {};
     const { timer } = sender;
-    const isPoll = timer !== undefined && timer.delayMs <= maxSleepMs && (statement.reads ?? statement.writes) !== undefined;
+    const isPoll =
+      timer?.site.isProject === false && timer.delayMs <= maxSleepMs && (statement.reads ?? statement.writes) !== undefined;
     if (isPoll && statement.language === "sql") timer.site.makesSteps = true;
     return { queues: this.queues.learn(statement, isPoll) };
   }

@@ -15,8 +15,15 @@ export interface TimerSite {
   makesSteps: boolean;
 }
 
+export interface TimerRequest {
+  readonly ms: number;
+  readonly isInterval: boolean;
+  readonly run: () => void;
+}
+
 export interface PendingTimer {
-  readonly site: TimerSite;
+  site: TimerSite;
+  readonly isInterval: boolean;
   readonly proc: AppProcess;
   readonly task: Task;
   readonly delayMs: number;
@@ -45,16 +52,26 @@ export class IdleTimers {
     // In `sleep`, the first two frames are the executor of a promise and the helper itself.
     const caller = innermost.isExecutor ? frames[2] : undefined;
     const { line } = caller?.isPackage === innermost.isPackage ? caller : innermost;
+    return this.siteAt(line, isProject);
+  }
+
+  /** A library's interval has called the project's code at this line, so from now on it counts as a timer of the project. */
+  handOver(fired: PendingTimer, line: string): void {
+    const next = this.all().findLast(({ site, proc }) => site === fired.site && proc === fired.proc);
+    for (const timer of next === undefined ? [fired] : [fired, next]) timer.site = this.siteAt(line, true);
+  }
+
+  private siteAt(line: string, isProject: boolean): TimerSite {
     const name = `${isProject ? "TIMER" : "LIBRARY"} ${line}`;
     if (!this.sites.has(name)) this.sites.set(name, { name, isProject, isIdle: false, hasFired: false, makesSteps: false });
-    return this.sites.get(name);
+    return this.sites.get(name)!;
   }
 
   /** `postponeMs` is called when the timer is due, and `run` once that returns 0. */
   set(
     proc: AppProcess,
     site: TimerSite,
-    delayMs: number,
+    { ms: delayMs, isInterval }: TimerRequest,
     postponeMs: (timer: PendingTimer) => number,
     run: (timer: PendingTimer) => void,
   ): Task {
@@ -68,7 +85,7 @@ export class IdleTimers {
       site.hasFired = true;
       run(timer);
     });
-    const timer: PendingTimer = { site, proc, task, delayMs, dueAtMs: proc.host.now() + delayMs, isHurried: false };
+    const timer: PendingTimer = { site, proc, task, delayMs, isInterval, dueAtMs: proc.host.now() + delayMs, isHurried: false };
     site.isIdle = true;
     this.pending.add(timer);
     return task;
@@ -81,9 +98,10 @@ export class IdleTimers {
 }
 
 /** Undefined for the other timers of libraries, most of which are timeouts that must not fire early. */
-export function kindOf({ site, delayMs, dueAtMs }: PendingTimer): IdleTimer["kind"] | undefined {
+export function kindOf({ site, delayMs, dueAtMs, isInterval }: PendingTimer): IdleTimer["kind"] | undefined {
   if (site.isProject) return "project";
   if (site.makesSteps) return "poll";
+  if (isInterval) return "interval";
   if (site.hasFired && delayMs === 1_000) return "tick";
   return (dueAtMs + roundTime.toleranceMs) % roundTime.everyMs <= 2 * roundTime.toleranceMs ? "cron" : undefined;
 }

@@ -152,10 +152,10 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     );
   }
 
-  timer(proc: AppProcess, ms: number, run: () => void): Task {
+  timer(proc: AppProcess, ms: number, run: () => void, isInterval: boolean): Task {
     const request = currentRequest();
     const sleep = (): Task => this.sleep(request, proc, ms, run);
-    return this.background?.timer(request, proc, ms, run, sleep) ?? sleep();
+    return this.background?.timer(request, proc, { ms, run, isInterval }, sleep) ?? sleep();
   }
 
   private sleep(request: string | undefined, proc: AppProcess, ms: number, run: () => void): Task {

@@ -13,12 +13,14 @@ it("takes the keys beside those of a library's script for its queue, and no othe
   ]);
 });
 
-it("takes a table for a queue if a library polls it, but not if it only prunes it", () => {
+it("takes a table for a queue if a library claims its rows, or is the only one to use it", () => {
   const queues = new Queues();
   queues.learn({ ...sent, language: "sql", verb: "WITH", writes: ["job"] }, true);
   queues.learn({ ...sent, language: "sql", verb: "DELETE", writes: ["session"] }, true);
   queues.learn({ ...sent, language: "sql", verb: "UPDATE", writes: ["orders"] }, false);
-  expect(["job", "session", "orders"].filter((one) => queues.has(one))).toEqual(["job"]);
+  queues.learn({ ...sent, language: "sql", verb: "UPDATE", writes: ["version"] }, false);
+  queues.noteUse({ ...sent, language: "sql", verb: "SELECT", reads: ["session", "orders"] });
+  expect(["job", "session", "orders", "version"].filter((one) => queues.has(one))).toEqual(["job", "version"]);
 });
 
 it("takes a table for an outbox only as long as no request reads it", () => {

@@ -16,7 +16,14 @@ function commonPrefixOf({ verb, reads = [], writes = [] }: Statement): string | 
 /** Those of libraries, from the statements that packages make without being called by the project. */
 export class Queues {
   private readonly tables = new Set<string>();
+  private readonly maintained = new Set<string>();
   private readonly prefixes = new Set<string>();
+  private readonly usedByProject = new Set<string>();
+
+  /** Notes a statement of a request or a job. */
+  noteUse({ language, reads = [], writes = [] }: Statement): void {
+    if (language === "sql") for (const table of [...reads, ...writes]) this.usedByProject.add(table);
+  }
 
   /** Returns the tables or key prefixes that the statement shows to be queues. `isPoll`: a frequent timer of the library has caused it. */
   learn(statement: Statement, isPoll: boolean): readonly string[] {
@@ -26,13 +33,18 @@ export class Queues {
       return prefix === undefined ? [] : [prefix];
     }
     // A store of sessions or rate limits deletes its expired rows, whereas a queue claims rows.
-    const claimed = isPoll && statement.verb !== "DELETE" ? (statement.writes ?? []) : [];
-    for (const table of claimed) this.tables.add(table);
+    const claims = isPoll && statement.verb !== "DELETE";
+    // It also keeps tables that the project never uses, for its archive or the time of its last maintenance.
+    const claimed = (statement.writes ?? []).filter(
+      (table) => claims || (this.tables.size > 0 && !this.usedByProject.has(table)),
+    );
+    for (const table of claimed) (claims ? this.tables : this.maintained).add(table);
     return claimed;
   }
 
   /** `table`: as a snapshot names it. */
   has(table: string): boolean {
+    if (this.maintained.has(table) && !this.usedByProject.has(table)) return true;
     return this.tables.has(table) || [...this.prefixes].some((prefix) => table.startsWith(prefix));
   }
 }
