@@ -5,6 +5,7 @@
 
 import { type Capabilities, inSimulation } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
+import { CodeLog } from "../coverage/code-log.ts";
 import type { Settings } from "../settings.ts";
 import { type AppRunner, type Experiment, type Job, overlapsIn, stoppedExecution } from "./runner.ts";
 import { RunningApp } from "./running-app.ts";
@@ -30,6 +31,7 @@ export class ScriptedRunner implements AppRunner {
   isConfirming = false;
   can: Capabilities = inSimulation;
   readonly overlaps = new Set<string>();
+  readonly code = new CodeLog();
   readonly settings: Settings;
   private readonly reruns: Reruns;
   /** Operations that got 429 after a start too, so that a rate limiter in memory is not the reason. */
@@ -53,6 +55,7 @@ export class ScriptedRunner implements AppRunner {
       // Every execution passes through here, whether it is new or from the cache.
       advance: (execution) => {
         for (const overlap of overlapsIn(execution)) this.overlaps.add(overlap);
+        this.code.add(execution.codeEvents);
         next = experiment.next(execution);
       },
     };
@@ -122,7 +125,8 @@ export class ScriptedRunner implements AppRunner {
             ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
             : 0.5 + (driver.events - events) / (2 * eventsPerTry);
           if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
-          cursor.advance(execution);
+          const codeEvents = instruments?.takeCodeEvents?.();
+          cursor.advance(codeEvents === undefined ? execution : { ...execution, codeEvents });
           const next = cursor.job();
           if (typeof next !== "object") return [];
           job = next;
@@ -138,7 +142,7 @@ export class ScriptedRunner implements AppRunner {
           if (isCutShort) return [];
         }
       },
-      { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0) },
+      { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0), measuresCode: hasStages },
     );
     if (isCutShort) throw new OutOfTimeError();
     const isCrash = stop !== undefined && stop.family !== "budget";

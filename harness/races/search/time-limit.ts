@@ -1,22 +1,19 @@
 /** Ends a search at the time limit with what it has so far. The runner stops between two executions, so no phase needs to check the clock. */
 
 import type { Reruns } from "../../check/checkers/reruns.ts";
-import type { Coverage } from "../../check/coverage.ts";
 import { notTested } from "../../text/notes.ts";
+import type { Measured } from "../coverage/with-code.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { OutOfTimeError, StageMismatchError } from "../runner/stages.ts";
 
-interface Reported {
-  readonly coverage: Coverage;
-  readonly notes: readonly string[];
-}
-
-export class TimedSearch<Result extends Reported> {
+export class TimedSearch<Result extends Measured> {
   private readonly reruns: Reruns;
   private remaining = "";
   private resultSoFar: (() => Result) | undefined;
   private hasSavedStages = false;
+  /** That of the part that ran last. */
+  private runner: ScriptedRunner | undefined;
 
   constructor(reruns: Reruns) {
     this.reruns = reruns;
@@ -32,7 +29,8 @@ export class TimedSearch<Result extends Reported> {
   part(key: string, rewinds: boolean, experiment: (runner: ScriptedRunner) => Experiment<Result>): Result {
     const run = (usesCache: boolean): Result => {
       const runner = new ScriptedRunner(this.reruns, rewinds);
-      return runner.run(experiment(runner), (index, execute) => {
+      this.runner = runner;
+      const result = runner.run(experiment(runner), (index, execute) => {
         if (!usesCache) return execute();
         return this.reruns.keepStage(`${key}, stage ${index}`, () => {
           const stage = execute();
@@ -40,6 +38,7 @@ export class TimedSearch<Result extends Reported> {
           return stage;
         });
       });
+      return this.withCodeEvents(result);
     };
     return this.reruns.keepOnDisk(key, () => {
       try {
@@ -57,7 +56,7 @@ export class TimedSearch<Result extends Reported> {
       return search();
     } catch (error) {
       if (!(error instanceof OutOfTimeError) || this.resultSoFar === undefined) throw error;
-      const result = this.resultSoFar();
+      const result = this.withCodeEvents(this.resultSoFar());
       const advice = !this.reruns.hasDiskCache()
         ? "allow more time, since the search of this scenario is not cached"
         : this.hasSavedStages
@@ -69,5 +68,10 @@ export class TimedSearch<Result extends Reported> {
         notes: [notTested(`${this.remaining}, because --time ended the search; ${advice}`), ...result.notes],
       };
     }
+  }
+
+  /** A result that builds on that of an earlier part already has that part's events. */
+  private withCodeEvents(result: Result): Result {
+    return { ...result, codeEvents: [...(result.codeEvents ?? []), ...(this.runner?.code.events ?? [])] };
   }
 }
