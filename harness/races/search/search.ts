@@ -105,7 +105,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     if (kept !== undefined)
       notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);
     for (const [table, why] of Object.entries(afterStart.stateAfterReads?.omitted ?? {}))
-      notes.push(notTested(`${table} is not compared: ${why}`));
+      notes.push(`${table} is not compared: ${why}`);
     if (afterStart.state?.hasDatabase === false && writes.length === discovery.known.length)
       notes.push(notTested("the app has no database and no read shows its state, so only the statuses of writes are judged"));
   }

@@ -129,7 +129,9 @@ function routesIn(path: Path): MarkedNode[] {
 /** The functions that a chain registers for a route or a schedule. */
 function handlersIn(path: Path): AnyNode[] {
   const schedules = chainOf(path.at(-1) as Call).filter((call) => /^(?:setInterval|schedule|scheduleJob)$/.test(methodOf(call)));
-  return [...routesIn(path).map(({ node }) => node as Call), ...schedules].flatMap(argumentsOf).filter(isFunction);
+  // A read that awaits nothing, such as a health check, cannot race.
+  const routes = routesIn(path).filter(({ route }) => !route!.startsWith("GET "));
+  return [...routes.map(({ node }) => node as Call), ...schedules].flatMap(argumentsOf).filter(isFunction);
 }
 
 const isPromiseMethod = (call: Call): boolean => /^(?:then|catch|finally)$/.test(methodOf(call));
