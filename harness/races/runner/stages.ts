@@ -24,8 +24,8 @@ export class StageMismatchError extends Error {}
 
 export const keyOfJob = (job: Job): string => (typeof job === "function" ? "" : JSON.stringify(job));
 
-/** After this much work the app is restarted to end a stage, with or without a time limit. Those starts add at most a tenth. */
-export const stageCostOf = (startCost: number): number => Math.max(300, 10 * startCost);
+/** After this much work the app is restarted to end a stage, with or without a time limit. A cut loses at most about one stage. */
+export const stageCostOf = (startCost: number): number => Math.max(100, 6 * startCost);
 
 /** The others are compared with an earlier execution of the same process. */
 export function mayBeginStage({ options }: Exclude<Job, () => Execution>): boolean {

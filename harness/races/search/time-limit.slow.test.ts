@@ -24,7 +24,7 @@ const names = [..."abcdefghijklmnopqrst"];
 async function load(racy: string) {
   const file = writeApp(mkdtempSync(join(root, "app-")), {
     operations: Object.fromEntries(names.map((name) => [`POST /${name}`, null])),
-    settings: "budget: 330",
+    settings: "budget: 130",
     server: `import { DatabaseSync } from "node:sqlite";
       const db = new DatabaseSync("app.db");
       db.exec("CREATE TABLE counter AS SELECT 0 AS n");

@@ -12,6 +12,8 @@ const maxNamed = 10;
 /** "12 of 15 write operations, 41 of 41 conflicting pairs, 380 interleavings; not reached: ...". Undefined without a search. */
 export function testedSentence({ coverage }: Tested): string | undefined {
   if (coverage === undefined) return undefined;
+  if (coverage.cutShort === true)
+    return coverage.operations.length === 0 ? "nothing yet" : `${describeCoverage(coverage)}; cut short by --time`;
   const names = coverage.operations.filter(({ status }) => status === "not-reached").map(({ name }) => visible(name));
   const named = [
     ...names.slice(0, maxNamed),
