@@ -25,7 +25,8 @@ import { activityOf, describeFailure, hasEffect, type Trial, Trials } from "./tr
 export interface WorkingRequest {
   readonly template: RequestTemplate;
   readonly activity: Activity;
-  readonly limit: Limit | undefined;
+  /** Set by `Discovery.findLimits`. */
+  limit: Limit | undefined;
 }
 
 export interface Discovery {
@@ -42,6 +43,8 @@ export interface Discovery {
   readonly refused: readonly RequestTemplate[];
   readonly trials: Trials;
   readonly notes: readonly string[];
+  /** Finds how often each write can be repeated. That takes about as long as the rest of discovery. */
+  findLimits(): Experiment<void>;
 }
 
 /** Reads whose responses are about the server, and not about its data. */
@@ -72,7 +75,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   );
   // The run of each seed says why an app does not start.
   if (listed.stop !== undefined)
-    return { known: [], unreached: new Map(), skipped, authentication, broken: [], refused: [], trials, notes };
+    return { known: [], unreached: new Map(), skipped, authentication, broken: [], refused: [], trials, notes, *findLimits() {} };
   const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
     readonly flows: readonly string[];
     readonly hasLogin: boolean;
@@ -156,22 +159,22 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   if (settings.openapi === undefined && settings.har === undefined && own.flows.length === 0)
     notes.push("the workload api has no requests to send; give it `openapi` or `har`, or write `flows` in the app's file");
 
-  trials.allow(allowance.base + allowance.perOperation * successes.length);
-  const known: WorkingRequest[] = [];
-  for (const trial of successes) {
-    const { template } = trial.added;
-    const mayHaveLimit =
-      !isRead(template) &&
-      !template.f.startsWith("DELETE ") &&
-      template.base === undefined &&
-      !authentication.has(template.f) &&
-      !trials.isExhausted;
-    known.push({
-      template,
-      activity: activityOf(trial),
-      limit: mayHaveLimit ? yield* limitOf(trials, template, knowledge.amounts) : undefined,
-    });
-    failures.delete(template.f);
+  const known = successes.map(
+    (trial): WorkingRequest => ({ template: trial.added.template, activity: activityOf(trial), limit: undefined }),
+  );
+  for (const { template } of known) failures.delete(template.f);
+  function* findLimits(): Experiment<void> {
+    trials.allow(allowance.base + allowance.perOperation * known.length);
+    for (const one of known) {
+      const { template } = one;
+      const mayHaveLimit =
+        !isRead(template) &&
+        !template.f.startsWith("DELETE ") &&
+        template.base === undefined &&
+        !authentication.has(template.f) &&
+        !trials.isExhausted;
+      if (mayHaveLimit) one.limit = yield* limitOf(trials, template, knowledge.amounts);
+    }
   }
   if (aboutServer.size > 0)
     notes.push(`not sent, because they describe the server and not its data: ${[...aboutServer].join(", ")}`);
@@ -190,6 +193,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     refused: tried.filter((trial) => hasEffect(activityOf(trial))).map(({ added }) => added.template),
     trials,
     notes,
+    findLimits,
   };
 }
 

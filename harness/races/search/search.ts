@@ -95,6 +95,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
   });
   if (reruns.clients.length > 1)
     yield* firstLook.search(pairsOf(discovery, candidates, runner), budgetOf(settings, writes.length) / 8);
+  yield* discovery.findLimits();
   if (writes.length > 0) {
     const tour = sequenceOf(candidates.tour());
     const logIn = discovery.trials.newBuilder();
