@@ -66,6 +66,10 @@ export class Schedule {
     }));
   }
 
+  has(id: string): boolean {
+    return this.order.some((runner) => runner.id === id);
+  }
+
   get isOver(): boolean {
     return this.order.every(({ state }) => state === "ended");
   }

@@ -208,11 +208,15 @@ export function forLineOfNow(run: () => void): () => void {
   return () => withLine(line, run);
 }
 
+/** By file, while a run measures coverage: undoes the shift of columns by its marks. Jobs are named by their lines, alike in every run. */
+export const originalColumns = new Map<string, (line: number, column: number) => number>();
+
 function placeOf(frame: NodeJS.CallSite): Place | undefined {
   const file = frame.getFileName() ?? "";
   const places = loaded.get(file)?.places;
   if (places === undefined) return undefined;
-  const [line, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
+  const [line, shifted] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
+  const column = originalColumns.get(file)?.(line, shifted) ?? shifted;
   const key = `${line}:${column}`;
   if (!places.has(key)) places.set(key, sourceOf(file, line, column));
   return places.get(key);

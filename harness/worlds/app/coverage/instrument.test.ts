@@ -79,6 +79,13 @@ it("leaves the behaviour of a module as it is, and marks only the calls that hap
   ]);
 });
 
+it("maps the columns of the marked code back", () => {
+  const line = "await first(1), await second(await third()), fourth()";
+  const { source, originalColumn } = instrumented(`async function f() {\n ${line}\n}`);
+  for (const name of ["first", "second", "third", "fourth"])
+    expect(originalColumn(2, source.code.split("\n")[1]!.indexOf(name) + 1)).toBe(line.indexOf(name) + 2);
+});
+
 it("says why a file is not measured", () => {
   expect(textsOf("unmeasured-file", "f(;")).toEqual(["not parsed"]);
   expect(textsOf("unmeasured-file", "f();".repeat(500))).toEqual(["minified"]);

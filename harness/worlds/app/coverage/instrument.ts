@@ -25,6 +25,8 @@ export interface Instrumented {
   readonly marks: readonly Mark[];
   /** Those of the marks, their functions and the file. */
   readonly places: readonly CodePlace[];
+  /** The column that a position of `source` had without the marks. Lines and columns count from 1. */
+  originalColumn(line: number, column: number): number;
 }
 
 /** A larger file is a bundle or generated code. */
@@ -42,6 +44,7 @@ export function instrument(source: Source, root: string): Instrumented {
   const unmeasured = (text: string): Instrumented => ({
     source,
     marks: [],
+    originalColumn: (_line, column) => column,
     places: [{ ...whole, kind: "unmeasured-file", text }],
   });
   if (source.code.length > maxLength) return unmeasured("too large");
@@ -93,7 +96,12 @@ export function instrument(source: Source, root: string): Instrumented {
     insertions.push(...insertionsFor(node, path, marks.length));
     marks.push({ place, isOrigin, sql, method: isCall(node) ? methodOf(node) : "" });
   }
-  return { source: { ...source, code: insertAll(text, insertions).slice(head.length, -2) }, marks, places: [...places.values()] };
+  return {
+    source: { ...source, code: insertAll(text, insertions).slice(head.length, -2) },
+    marks,
+    places: [...places.values()],
+    originalColumn: columnsBefore(text, insertions),
+  };
 }
 
 type Insertion = readonly [offset: number, text: string];
@@ -120,6 +128,19 @@ function insertAll(text: string, insertions: readonly Insertion[]): string {
     sorted.map(([offset, added], i) => text.slice(sorted[i - 1]?.[0] ?? 0, offset) + added).join("") +
     text.slice(sorted.at(-1)?.[0] ?? 0)
   );
+}
+
+/** The first line of `text` is the head, so it is line 0. */
+function columnsBefore(text: string, insertions: readonly Insertion[]): Instrumented["originalColumn"] {
+  const byLine: Insertion[][] = [];
+  const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1), Number.POSITIVE_INFINITY];
+  let current = 0;
+  for (const [offset, added] of insertions.toSorted(([a], [b]) => a - b)) {
+    while (starts[current + 1]! <= offset) current++;
+    byLine[current] = [...(byLine[current] ?? []), [offset - starts[current]! + 1, added]];
+  }
+  return (line, shifted) =>
+    (byLine[line] ?? []).reduce((column, [at, added]) => (column > at ? Math.max(at, column - added.length) : column), shifted);
 }
 
 /** "sweep()", or for a function without a name the call that takes it: 'the callback of post("/orders")'. */

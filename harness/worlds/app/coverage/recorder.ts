@@ -7,6 +7,7 @@ import { currentProcess, outsideProcess, type Tap } from "../app-process.ts";
 import type { Connection } from "../kernel/tcp.ts";
 import { isInPackage } from "../modules/resolve.ts";
 import type { Source } from "../modules/sources.ts";
+import { originalColumns } from "../places.ts";
 import { changesData } from "../probe/activities.ts";
 import { currentRequest } from "../probe/context.ts";
 import { writeIn } from "./calls.ts";
@@ -22,6 +23,9 @@ interface Member {
   readonly places: Set<CodePlace>;
 }
 
+/** The member of the interleaved group for which a context works. Undefined for a job that only happens to run meanwhile. */
+type MemberOf = (context: string) => string | undefined;
+
 const maxSendsKept = 16;
 const instrumented = new WeakMap<Source, Instrumented>();
 
@@ -34,6 +38,7 @@ export function recordCoverage(): () => void {
   coverageRecorder = new CoverageRecorder();
   return () => {
     coverageRecorder = undefined;
+    originalColumns.clear();
     stopFollowing();
   };
 }
@@ -48,7 +53,8 @@ class CoverageRecorder {
   /** By table: the places that have updated it since `baseline`. Undefined stands for any other write. */
   private readonly updates = new Map<string, Set<CodePlace | undefined>>();
   private baseline: Snapshot | undefined;
-  private group: Map<string, Member> | undefined;
+  private readonly group = new Map<string, Member>();
+  private memberOf: MemberOf | undefined;
   private isStartingUp = true;
 
   /** The events since the last call. A run has each event once. */
@@ -61,6 +67,7 @@ class CoverageRecorder {
     if (isInPackage(source.file) || !source.file.startsWith(root)) return undefined;
     const module = instrumented.get(source) ?? outsideProcess(() => instrument(source, root));
     instrumented.set(source, module);
+    originalColumns.set(source.file, module.originalColumn);
     for (const place of module.places) this.add(place, "loaded");
     return {
       source: module.source,
@@ -143,14 +150,15 @@ class CoverageRecorder {
   }
 
   /** A group of requests or jobs begins or ends to be interleaved. */
-  setInterleaving(isInterleaving: boolean): void {
-    const members = [...(this.group?.values() ?? [])];
+  setInterleaving(memberOf: MemberOf | undefined): void {
+    const members = [...this.group.values()];
     const writesInto = (one: Member, other: Member): boolean =>
       [...one.writes].some((name) => other.reads.has(name) || other.writes.has(name));
     for (const one of members)
       if (members.some((other) => other !== one && (writesInto(one, other) || writesInto(other, one))))
         for (const place of one.places) this.add(place, "overlapped");
-    this.group = isInterleaving ? new Map() : undefined;
+    this.group.clear();
+    this.memberOf = memberOf;
   }
 
   private ran(mark: Mark | undefined): void {
@@ -191,9 +199,10 @@ class CoverageRecorder {
 
   private accessed({ reads, writes }: Footprint, request: string | undefined, place: CodePlace | undefined): void {
     if (place !== undefined) this.add(place, this.isStartingUp ? "wrote-at-start-up" : "wrote");
-    if (this.group === undefined || request === undefined) return;
-    const member: Member = this.group.get(request) ?? { reads: new Set(), writes: new Set(), places: new Set() };
-    this.group.set(request, member);
+    const id = request === undefined ? undefined : this.memberOf?.(request);
+    if (id === undefined) return;
+    const member: Member = this.group.get(id) ?? { reads: new Set(), writes: new Set(), places: new Set() };
+    this.group.set(id, member);
     for (const name of reads) member.reads.add(name);
     for (const name of writes) member.writes.add(name);
     if (place !== undefined) member.places.add(place);

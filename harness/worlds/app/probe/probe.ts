@@ -238,7 +238,7 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     }
     this.activities.noteConnection(request, statement, node);
     const step = this.activities.stepOf(statement, node);
-    if (step !== undefined) coverageRecorder?.executed(statement, step, request);
+    if (step !== undefined) coverageRecorder?.executed(statement, step, context);
     for (const { proc, store } of this.stores.values())
       if (proc.host.id === node) store.changed?.(dataVerbs.test(statement.verb) ? (step?.writes ?? []) : undefined);
     if (step !== undefined) this.outboxes.note(step, context !== undefined && request === context);
@@ -329,7 +329,13 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
 
   follow(schedule: Schedule | undefined): void {
     this.gate.schedule = schedule;
-    coverageRecorder?.setInterleaving(schedule !== undefined);
+    coverageRecorder?.setInterleaving(
+      schedule &&
+        ((context) => {
+          const actor = this.gate.actorOf(context);
+          return schedule.has(actor) ? actor : undefined;
+        }),
+    );
   }
 
   stateOf(request: string): HoldState {
