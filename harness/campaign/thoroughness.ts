@@ -1,4 +1,4 @@
-/** How rare a bug must be to stay hidden behind runs without a violation. */
+/** Computes how rare a bug must be to stay undetected after a number of passing runs. */
 
 import { enumerates, strategyOf } from "../run/seeds.ts";
 import type { Scenario } from "../scenario/scenario.ts";

@@ -1,4 +1,4 @@
-/** Whether the runs of a scenario show what the scenario expects. Pure. */
+/** Computes the verdict of a campaign by comparing its runs with what the scenario expects. Pure. */
 
 import { unprovenSentence } from "../alerts/monitoring/scores.ts";
 import { defaultExercisedPpm, describeCoverage, exercisedShare } from "../check/coverage.ts";

@@ -1,4 +1,4 @@
-/** What a report is: a pure function from what happened to text. One file = one reporter or one file of a failure's folder. */
+/** The `Reporter` interface: a pure function from results to text. One file = one reporter or one file of a failure's folder. */
 
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
 import type { HolderPeriod } from "../run/metrics/holders.ts";

@@ -1,4 +1,4 @@
-/** bank: clients move money between accounts and read all of them at once; what they hold together never changes. */
+/** bank: clients transfer money between accounts and read all balances at once; the total must never change. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

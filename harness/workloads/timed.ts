@@ -1,4 +1,4 @@
-/** What workloads without a history to speak of share: a stated count of operations, at uniform moments, by uniform clients. */
+/** Generates the plans of simple workloads: a given number of operations, with uniformly random times and clients. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

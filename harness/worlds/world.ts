@@ -1,4 +1,4 @@
-/** What a world is: it runs a plan and returns a recording. Everything above it works the same in every world. */
+/** The `World` interface: runs a plan and returns a recording. Everything above it works the same in every world. */
 
 import type { CodePlace } from "../check/checkers/code-events.ts";
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";

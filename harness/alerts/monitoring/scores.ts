@@ -1,4 +1,4 @@
-/** How each alert fared, in one run or in many. Scores of parts add up to those of the whole, in any order. Plain data. */
+/** Counts how well each alert did, in one run or in many. Scores of parts add up to those of the whole, in any order. Plain data. */
 
 import type { Observation } from "./settings.ts";
 

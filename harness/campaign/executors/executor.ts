@@ -1,4 +1,7 @@
-/** What campaigns and commands get their runs from. Tasks and results are plain data, so an executor may do them anywhere. */
+/**
+ * The `Executor` interface, which performs the runs of campaigns and commands. Tasks and results are plain data, so an executor may
+ * do them anywhere.
+ */
 
 import { CodedError } from "../../codes.ts";
 import type { Run } from "../../run/run.ts";

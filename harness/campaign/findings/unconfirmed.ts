@@ -1,4 +1,7 @@
-/** Keeps in an interrupted campaign what its search had found. No further run is made, so these failures have a counterexample and no trace. */
+/**
+ * Adds the unconfirmed findings of a search to the result of an interrupted campaign. No further run is made, so these failures have
+ * a counterexample and no trace.
+ */
 
 import { emptyRun, untracedFailure } from "../../run/failure/unfinished.ts";
 import type { Catalogue } from "../../scenario/index.ts";

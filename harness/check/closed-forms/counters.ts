@@ -1,4 +1,4 @@
-/** The closed forms of counters: blind additions with reads, additions that return the previous sum, and identifiers. */
+/** Checks linearizability without a search for counters: add and read, fetch-and-add, and unique ids. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,4 @@
-/** The closed forms of what is decided once: consensus, and a register that is written once. */
+/** Checks linearizability without a search for consensus and for write-once registers. */
 
 import type { Operation } from "../history.ts";
 import { Numbers, rankEvents } from "./columns.ts";

@@ -1,4 +1,4 @@
-/** The closed form of an append-only log whose values are all different: every position has its place in the one order. */
+/** Checks linearizability without a search for an append-only log with unique values, whose positions determine the ordering. */
 
 import type { Operation } from "../history.ts";
 import { Numbers, rankEvents } from "./columns.ts";

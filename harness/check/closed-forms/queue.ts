@@ -1,4 +1,4 @@
-/** The closed form of a first-in-first-out queue whose values are all different (Henzinger, Sezgin, Vafeiadis; Bouajjani et al.). */
+/** Checks linearizability without a search for a FIFO queue with unique values (Henzinger, Sezgin, Vafeiadis; Bouajjani et al.). */
 
 import { countOf } from "../../text/count.ts";
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";

@@ -1,4 +1,4 @@
-/** Orders over columns: operations are put at moments of real time, and whatever comes out is checked. */
+/** Builds a linearization by assigning each operation a moment in real time, and verifies the result. */
 
 import type { Columns } from "./form.ts";
 

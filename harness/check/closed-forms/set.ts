@@ -1,4 +1,4 @@
-/** The closed form of a set: element by element, or, when it is read whole, as the chain that its reads must be. */
+/** Checks linearizability without a search for a set: element by element, or by inclusion where reads return the whole set. */
 
 import type { Operation } from "../history.ts";
 import { nameOf } from "../models/sets.ts";

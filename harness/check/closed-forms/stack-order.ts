@@ -1,4 +1,4 @@
-/** An order of a valid stack: items in the sequence in which they are peeled off, each within the gaps that the earlier ones left. */
+/** Builds a linearization of a valid stack history, placing items in the order in which stack-peeling.ts removed them. */
 
 import type { Columns } from "./form.ts";
 import { EMPTY, type Items, itemsOf, PUT, TAKE } from "./items.ts";

@@ -1,4 +1,7 @@
-/** The closed form of registers, with and without compare-and-set, whose values are all different: zones (Gibbons and Korach). */
+/**
+ * Checks linearizability without a search for registers with unique values, with or without compare-and-set, by zones (Gibbons and
+ * Korach).
+ */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

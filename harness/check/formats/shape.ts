@@ -1,4 +1,4 @@
-/** What the values of a recorded history mean: the inputs and outputs that each model by name understands. */
+/** Converts the values of a recorded history to the inputs and outputs that each built-in model expects. */
 
 /** The output of an operation that was refused although the model has no reason to: it did not happen, and shows nothing. */
 export const DID_NOT_HAPPEN = Symbol("did not happen");

@@ -1,4 +1,4 @@
-/** The sequential models of what is put in and taken out again: queue, stack, priority queue. */
+/** The sequential models of containers: queue, stack and priority queue. */
 
 import { json } from "../../text/data.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,4 @@
-/** The sequential models of counters, and of what hands out identifiers. */
+/** The sequential models of counters and id generators. */
 
 import type { Model } from "../model.ts";
 import { fingerprint } from "../search/fingerprint.ts";

@@ -1,4 +1,4 @@
-/** The sequential models of what is decided once: consensus, and a register that is written once. */
+/** The sequential models of consensus and of a write-once register. */
 
 import { json } from "../../text/data.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,4 @@
-/** Where a history that a search calls invalid goes wrong first: by definition, not by how far a search happens to get. */
+/** Finds the first response at which a history becomes invalid, independently of how far a search got. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,4 @@
-/** Looks ahead in a search where values only grow: a text is a dead end if it is not the beginning of one that must be read soon. */
+/** Prunes the search for append-only strings: a state must be a prefix of the value that an upcoming read returns. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

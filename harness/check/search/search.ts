@@ -1,4 +1,4 @@
-/** One search: is there an order of these operations that the model allows and real time does not forbid? */
+/** Searches for an ordering of operations that satisfies both the model and real time. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";

@@ -1,4 +1,7 @@
-/** Sends trial requests. Each trial begins in the app's initial state, so no request succeeds because of an earlier trial. */
+/**
+ * Sends trial requests to the app, and records their results. Each trial begins in the app's initial state, so no request succeeds
+ * because of an earlier trial.
+ */
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { type ApiResponse, describeCall, describeResponse, isRead, isSuccess } from "../call.ts";

@@ -1,4 +1,4 @@
-/** Generates the values of parameters and fields, for `init` and for the search. There are few of each, so that requests collide. */
+/** Generates values for the parameters and fields of requests. There are few of each, so that requests collide. */
 
 import * as fc from "fast-check";
 import { isIdempotencyKey } from "../call.ts";

@@ -1,4 +1,4 @@
-/** The score of a scenario in words: the share that it catches, and every survivor by file and line. */
+/** Formats a scenario's mutation score, and lists each surviving mutation by file and line. */
 
 import { byPlace, type Outcome, type Score, sumOf } from "../../campaign/studies/mutate.ts";
 import { fullName } from "../../scenario/scenario.ts";

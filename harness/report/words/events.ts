@@ -1,4 +1,4 @@
-/** The one wording of each kind of trace record. Stories, causes, timelines and pages all take it from here. */
+/** Formats each kind of trace record, in the same way for all reports. Stories, causes, timelines and pages all take it from here. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { messageDetail, messageName } from "./messages.ts";

@@ -1,4 +1,4 @@
-/** Two runs that should have been the same, or begin the same: the first record in which they differ, what led there, what followed. */
+/** Compares two runs: finds the first trace record in which they differ, with the events before and after it. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 

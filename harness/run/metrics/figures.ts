@@ -1,4 +1,4 @@
-/** Figures of runs, in virtual time: what they were, and whether they keep to a scenario's limits. */
+/** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
 import { isBound, limitName } from "../../scenario/index.ts";

@@ -1,4 +1,4 @@
-/** Metrics: what one run counted, measured from its trace; and what all runs of a campaign came to. All in virtual time. */
+/** Computes the metrics of one run from its trace, and aggregates them over a campaign. All in virtual time. */
 
 import type { MessageFates, RecordedOperation, Traffic } from "../../check/checkers/recording.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";

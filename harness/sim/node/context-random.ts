@@ -1,4 +1,4 @@
-/** ctx.random: a node's own repeatable chance. */
+/** ctx.random: a node's own deterministic random numbers. */
 
 import type { Random } from "../../protocol.ts";
 import { below, type CurrentRoots, finish, mix } from "../core/chance.ts";

@@ -1,4 +1,4 @@
-/** Takes nodes down: what a crash destroys, and who learns of it. */
+/** Crashes nodes: discards what a crash destroys, and notifies those that observe it. */
 
 import type { DiskError } from "../../protocol.ts";
 import { below, type CurrentRoots, finish, hashText, mix } from "../core/chance.ts";

@@ -1,4 +1,4 @@
-/** What the workloads for back ends share: all clients act at almost the same moment, again and again, as races need it. */
+/** Generates the bursts of the back-end workloads: all clients repeatedly send requests at almost the same time, to provoke races. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

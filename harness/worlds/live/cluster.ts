@@ -1,7 +1,7 @@
 /**
- * The simulator's cluster, held to real time. Its nodes stand for real processes, so plans, faults, monitors and the trace work
- * as in a simulation. An operation is recorded before it begins and its response after it arrives, so a slow machine only makes
- * operations longer, which no checker of histories takes for a violation.
+ * Runs the simulator's cluster in real time. Its nodes stand for real processes, so plans, faults, monitors and the trace work as in
+ * a simulation. An operation is recorded before it begins and its response after it arrives, so a slow machine only makes operations
+ * longer, which no checker of histories takes for a violation.
  */
 
 import type { NodeId } from "../../protocol.ts";

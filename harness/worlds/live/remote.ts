@@ -1,4 +1,4 @@
-/** The real processes of a run, as the nodes that stand for them in the cluster see them. */
+/** The interface through which the cluster's nodes control the real processes of a run. */
 
 import type { NodeId } from "../../protocol.ts";
 import type { Versions } from "../../sim/model/fault-target.ts";

@@ -1,7 +1,7 @@
 /**
- * Leaps: large random cuts for long plans. In a long run each part shifts the timing of all later ones. Removing one is
- * therefore like generating a new run, which fails with some probability whether or not the part mattered. So a large cut needs
- * no more attempts than a small one, and a shorter run makes all later attempts cheaper.
+ * Shrinks long plans by removing large random parts. In a long run each part shifts the timing of all later ones. Removing one is
+ * therefore like generating a new run, which fails with some probability whether or not the part mattered. So a large cut needs no
+ * more attempts than a small one, and a shorter run makes all later attempts cheaper.
  */
 
 import type { PlannedFault } from "../../../faults/fault.ts";

@@ -1,4 +1,4 @@
-/** What a service is: a server that seedquake brings, such as a database, and that an app uses as one of its roles. */
+/** The `Service` interface: a server that seedquake provides as a role of an app, such as a database. */
 
 import type { AppProcess } from "../app-process.ts";
 import type { AppRole } from "../define.ts";

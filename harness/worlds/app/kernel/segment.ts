@@ -1,4 +1,4 @@
-/** What travels between the TCP stacks of two machines. */
+/** The TCP segments that simulated machines exchange. */
 
 /**
  * A TCP segment. `c` identifies the connection: a number that the client generated, negated from server to client. `n`

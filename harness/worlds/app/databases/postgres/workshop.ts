@@ -1,4 +1,4 @@
-/** A server outside any run, under a clock and a seed of its own: migrations are applied here, and the state is made that runs begin with. */
+/** A PostgreSQL server outside any run, with its own clock and seed, which applies migrations to build the initial state of runs. */
 
 import { memoryDisk } from "../../describe.ts";
 import { type Entry, type Image, imageOf } from "../../image.ts";
