@@ -176,7 +176,7 @@ expect.extend({
     const { verdict } = judged.judgement;
     // What could not be decided is neither: it fails, whichever of the two was asked for.
     const pass = verdict === "unknown" ? this.isNot : verdict === "valid";
-    const lines = verdict === "valid" ? ["  An order explains every answer."] : explanation(judged, false, inCode);
+    const lines = verdict === "valid" ? ["  An ordering explains every response."] : explanation(judged, false, inCode);
     return {
       pass,
       message: () =>

@@ -12,7 +12,7 @@ export const strategies = {
   pos: "gives every message its own priority, so that racing messages arrive in any order that the network allows",
   coverage: "keeps plans whose runs reached something new, and changes them slightly to make the next ones",
   "crash-points":
-    "crashes a node at every effect of a run in turn. Points where the node has responded before syncing are tried more often, with the receivers of the response cut off. After the restart, requests that the node answered or rejected are retried",
+    "crashes a node at every effect of a run in turn. Points where the node has responded before syncing are tried more often, with the receivers of the response cut off. After the restart, requests that the node accepted or rejected are retried",
   exhaustive:
     "for tiny scenarios: takes a base schedule and tries every way to add one crash or late message, then two, and so on",
 } as const;

@@ -71,7 +71,7 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "An alerting rule is tested",
-    says: "A monitor scrapes a load balancer and its workers, and evaluates Prometheus rules. The alert on dead workers is meant to signal that clients are affected. It fires when one worker crashes, although the others answer every request.",
+    says: "A monitor scrapes a load balancer and its workers, and evaluates Prometheus rules. The alert on dead workers is meant to signal that clients are affected. It fires when one worker crashes, although the others respond to every request.",
     args: ["run", "scenarios/alerts/load-balancer.yaml", "--case", "on-workers", "--seed", "1"],
     status: exit.asExpected,
   },

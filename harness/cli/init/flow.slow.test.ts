@@ -79,7 +79,7 @@ it("continues after an edit of the app file, and keeps the edit", () => {
   const app = join(own, "scenarios/shop.app.ts");
   const edited = readFileSync(app, "utf8").replace("const env = {", 'const env = { mode: "x",');
   writeFileSync(app, edited);
-  expect(init(own, "--no-search")).toMatch(/answered with success: .*POST \/count/);
+  expect(init(own, "--no-search")).toMatch(/these succeeded: .*POST \/count/);
   expect(readFileSync(app, "utf8")).toBe(edited);
   expect(readFileSync(join(own, "scenarios/shop.yaml"), "utf8")).toContain("openapi: ");
 });

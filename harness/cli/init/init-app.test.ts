@@ -54,7 +54,7 @@ describe("seedquake init --app", () => {
       allow: ["server-errors", "extra-rows", "status-differences"],
     });
     expect(said).toContain("server: src/server.ts, on port 8080");
-    expect(said).toMatch(/answered with success: .*POST \/items .*POST \/admin .*401/);
+    expect(said).toMatch(/these succeeded: .*POST \/items .*POST \/admin .*401/);
     expect(said).toContain("next: npx seedquake run scenarios/server.yaml");
   });
 

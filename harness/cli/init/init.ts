@@ -238,7 +238,7 @@ async function setUp(
   } catch (error) {
     if (error instanceof SyntaxError)
       throw new UsageError(
-        `${join(folder, "package.json")}: expected the package.json of a project, found a mistake: ${error.message}; correct it, or choose another folder`,
+        `${join(folder, "package.json")}: expected the package.json of a project, found an error: ${error.message}; correct it, or choose another folder`,
         "init",
       );
     if (!(error instanceof Error && "syscall" in error && "code" in error)) throw error;

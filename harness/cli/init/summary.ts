@@ -59,7 +59,7 @@ export function findings({ base, survey }: Server, { config, outcome }: Start): 
     line("environment", example),
     line("made-up values", ...invented),
     line("mail", stores.smtp && "goes to the role mail, which delivers nothing"),
-    line("outside services, answered by a stub", ...hosts.httpStub),
+    line("outside services, replaced by a stub", ...hosts.httpStub),
     line("native packages, replaced by a module that throws", ...addOns),
   ];
 }
@@ -81,7 +81,7 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
   const isFinding = run.violation !== undefined && good.length > 0;
   return {
     works: [
-      ...(good.length === 0 ? [] : [`in a trial run these were answered with success: ${good.join(", ")}`]),
+      ...(good.length === 0 ? [] : [`in a trial run these succeeded: ${good.join(", ")}`]),
       ...(isFinding ? [`that run has found something: ${run.violation!.sentence}`] : []),
     ],
     needed: [

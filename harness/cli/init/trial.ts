@@ -49,7 +49,7 @@ export async function tryScenario(
 /** What stopped a run, with the last lines of the process that failed. */
 export function problemOf(run: TracedRun): string {
   const printed = lastLinesOf(run).filter((line) => line !== "");
-  return [run.violation?.sentence ?? run.unknown ?? "no request was answered", ...printed].join("\n");
+  return [run.violation?.sentence ?? run.unknown ?? "no request got a response", ...printed].join("\n");
 }
 
 let trials = 0;

@@ -149,7 +149,7 @@ async function simulation(): Promise<void> {
   const plans = timed(400, (i) => prepared.plan(i));
   const histories = Array.from({ length: 100 }, (_, i) => runTraced(prepared, i).history);
   const checking = timed(400, (i) => checkLinearizable(histories[i % 100]!, prepared.workload.model!));
-  row("  drawing the plan (fast-check)", `${Math.round(plans)} us`, share(plans, whole));
+  row("  generating the plan (fast-check)", `${Math.round(plans)} us`, share(plans, whole));
   row("  judging the history", `${Math.round(checking)} us`, share(checking, whole));
   row(
     "  simulating, monitors and digest included",

@@ -47,7 +47,7 @@ export function startUp(): void {
   const commands = {
     "node alone (the baseline)": bare,
     "--help": fastest(0, cli, "--help"),
-    "a mistake in a scenario file": fastest(2, cli, "run", "wrong.yaml"),
+    "an error in a scenario file": fastest(2, cli, "run", "wrong.yaml"),
     "a run of one operation, with its reports": fastest(0, cli, "run", "shortest.yaml", ...once),
     "a run under faults, with its reports": fastest(0, cli, "run", "right.yaml", ...once),
   };

@@ -149,7 +149,7 @@ const limits = `
 
 | figure | what it measures |
 |---|---|
-| \`failover\` | from the first effect of a fault to the next answered operation |
+| \`failover\` | from the first effect of a fault to the next response |
 | \`unavailable\` | the longest period of a run in which operations were pending and none got a response |
 | \`latency\` | from the invocation of an operation to its response |
 | \`messages\` | the messages of a run, divided by its answered operations |

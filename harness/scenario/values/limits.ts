@@ -10,10 +10,10 @@ import type { FigureName, Limit } from "../scenario.ts";
 
 /** What each figure measures. */
 const figureDocs: Readonly<Record<FigureName, string>> = {
-  failover: "From the first effect of a fault to the next answered operation",
+  failover: "From the first effect of a fault to the next response",
   unavailable: "The longest period of a run in which operations were pending and none got a response",
   latency: "From the invocation of an operation to its successful response",
-  messages: "Messages of a run per answered operation",
+  messages: "Messages of a run per response",
   staleness: "The staleness of the reads of a run, as measured by the check bounded-staleness",
   blocked: "The longest time in a run that a statement waited for a lock of a migration",
 };

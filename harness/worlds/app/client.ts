@@ -152,7 +152,7 @@ function toJsonValue(value: unknown): unknown {
   // The checker of alerts must see that the client suffered.
   if (value instanceof Response && value.status >= 500) return { status: value.status };
   if (Number.isNaN(value))
-    notice("operate returned NaN, so the app's answer was not a number; throw an error when its status is not 2xx");
+    notice("operate returned NaN, so the app's response was not a number; throw an error when its status is not 2xx");
   return typeof value === "object" || typeof value === "function"
     ? (JSON.parse(JSON.stringify(value) ?? "null") as unknown)
     : value;

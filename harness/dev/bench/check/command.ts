@@ -17,7 +17,7 @@ const widths = [-16, 10, 9, 9, 7, -40] as const;
 
 /** How many rows are not as they should be. */
 export function timeCommand(names: readonly string[], sizes: readonly number[]): number {
-  console.log("\nthe whole command on a file with one wrong answer at 95 %: starting, reading, judging, explaining\n");
+  console.log("\nthe whole command on a file with one wrong response at 95 %: starting, reading, judging, explaining\n");
   print(["model", "operations", "wall ms", "CPU ms", "growth", "result"], widths);
   const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
   const file = join(folder, "history.jsonl");

@@ -61,7 +61,7 @@ function row(name: string, history: readonly Operation[], model: Model): boolean
 /** How many rows are not as they should be. */
 export function explain(names: readonly string[], sizes: readonly number[]): number {
   console.log(
-    "\na verdict with its reason, place, longest prefix and core against the bare verdict; one wrong answer at 95 %, 10 clients\n",
+    "\na verdict with its reason, place, longest prefix and core against the bare verdict; one wrong response at 95 %, 10 clients\n",
   );
   print(["model", "verdict", "operations", "bare ms", "explained ms", "ratio", "core", "prefix", "engine"], widths);
   let wrong = 0;
