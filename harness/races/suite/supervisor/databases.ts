@@ -33,8 +33,8 @@ export type States = Map<Database, Contents | undefined>;
 export class Databases {
   /** The kinds to which something has connected. */
   readonly used = new Set<DatabaseKind>();
-  /** Why a database could last not be read. */
-  readError = "";
+  /** Why a database could last not be read or restored. */
+  lastError = "";
   private readonly readers = new Set<string>();
   private readonly supervisor: Supervisor;
   private readonly gate: DatabaseGate;
@@ -85,7 +85,7 @@ export class Databases {
         for (const client of database.clients) await client.checkForWrites();
       const writer = seesUncommitted && database.kind === "postgres" ? this.writersOf(database)[0] : undefined;
       const read = writer === undefined ? database.store.read() : this.allowReading(writer.user!).then(() => writer.store.read());
-      states.set(database, await read.catch(this.unreadable));
+      states.set(database, await read.catch(this.recordError));
     }
     return states;
   }
@@ -112,20 +112,15 @@ export class Databases {
   async read(like: States, isKept = false): Promise<States> {
     const states: States = new Map();
     if (isKept) this.watched?.push(states);
-    for (const database of like.keys()) states.set(database, await this.storeOf(database).read().catch(this.unreadable));
+    for (const database of like.keys()) states.set(database, await this.storeOf(database).read().catch(this.recordError));
     return states;
   }
 
   async restore(states: States): Promise<boolean> {
     let isRestored = true;
+    this.lastError = "a definition or a very large table has changed";
     for (const [database, state] of states)
-      if (
-        state === undefined ||
-        !(await this.storeOf(database)
-          .restore(state)
-          .catch(() => false))
-      )
-        isRestored = false;
+      if (state === undefined || !(await this.storeOf(database).restore(state).catch(this.recordError))) isRestored = false;
     return isRestored;
   }
 
@@ -144,8 +139,8 @@ export class Databases {
     for (const database of this.all.values()) this.disconnectIfUnused(database);
   }
 
-  private readonly unreadable = (error: unknown): undefined => {
-    this.readError = error instanceof Error ? error.message : String(error);
+  private readonly recordError = (error: unknown): undefined => {
+    this.lastError = error instanceof Error ? error.message : String(error);
     return undefined;
   };
 
@@ -193,7 +188,7 @@ export class Databases {
     });
     const { watched } = this;
     if (watched?.[0]?.has(wanted) === false) {
-      const state = await wanted.store.read().catch(this.unreadable);
+      const state = await wanted.store.read().catch(this.recordError);
       for (const states of watched) if (!states.has(wanted)) states.set(wanted, state);
     }
     if (watched !== undefined) await database.inspector.refresh?.().catch(() => {});

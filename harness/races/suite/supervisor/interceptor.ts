@@ -175,7 +175,7 @@ export class Interceptor {
     if (isOverlapped) return "the test sent it together with another request";
     if (this.parts.log.runsBeside(agent)) return "another test was running in parallel; run the tests with one worker";
     if ([...before!.values()].includes(undefined))
-      return `a database could not be read before it (${this.parts.databases.readError})`;
+      return `a database could not be read before it (${this.parts.databases.lastError})`;
     const uncommitted = this.parts.databases.uncommittedIn(before!);
     if (uncommitted.some(({ kind }) => kind !== "postgres"))
       return "the test runs inside a transaction that it rolls back, which is supported only for PostgreSQL; let the tests commit, and clean up by deleting";
@@ -207,7 +207,7 @@ export class Interceptor {
       after = await databases.read(before, true);
       if ([...after.values()].includes(undefined)) {
         after = undefined;
-        return `a database could not be read after it (${databases.readError})`;
+        return `a database could not be read after it (${databases.lastError})`;
       }
       runner.test = { ...(own === undefined ? { agent, id } : { agent: own, id: appServerId }), before, tookMs };
       return await runner.run(search[method]({ call, test, activity, before: snapshotOf(before) }));

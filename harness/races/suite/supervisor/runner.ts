@@ -97,7 +97,10 @@ export class TestRunner implements AppRunner {
     this.cost++;
     if (agent.isGone) return stoppedExecution({ sentence: "the test process ended during an attempt", isCrash: false });
     if (!(await databases.restore(before)))
-      return stoppedExecution({ sentence: "its databases could not be restored to the state before it", isCrash: false });
+      return stoppedExecution({
+        sentence: `its databases could not be restored to the state before it (${databases.lastError})`,
+        isCrash: false,
+      });
     if (variation > 0) await databases.shiftSequences(before, 1 + variation);
     // The clock cannot be set ahead. Only a thorough check pays for the next second, in which a time in whole seconds differs.
     if (variation > 1) await sleep(Math.max(0, 1_000 * (Math.floor(this.plainUntilMs / 1_000) + 1) + 1 - Date.now()));
