@@ -16,7 +16,7 @@ export interface Order extends SuiteOptions {
 export interface Outcome extends Pick<SuiteResult, "findings" | "coverage" | "uncalled" | "notes" | "attempts"> {
   /** Undefined if the command was stopped. */
   readonly exitCode: number | undefined;
-  readonly stoppedBy: "time" | "bail" | "interrupt" | undefined;
+  readonly stoppedBy: "time" | "bail" | "interrupt" | "hang" | undefined;
   /** Why the command could not be run, or a database did not start. */
   readonly error: string | undefined;
   readonly lastLines: readonly string[];

@@ -4,6 +4,7 @@ import { defaultExercisedPpm, exercisedShare } from "../../check/coverage.ts";
 import { countOf } from "../../text/count.ts";
 import type { Outcome } from "./order.ts";
 import type { SuiteOptions, SuiteResult } from "./result.ts";
+import { maxIdleMs } from "./supervisor/watchdog.ts";
 
 const otherWays = "`npx seedquake record` takes requests from any client, and `npx seedquake init` finds them without tests";
 
@@ -61,6 +62,10 @@ export function problemOf(
   if (outcome.exitCode === 127 && outcome.testCount === 0)
     return { kind: "set-up", code: "test-command", sentence: `the test command was not found: ${outcome.lastLines.join(" | ")}` };
   if (stoppedBy === "time") return inconclusive("--time ended the run before the last test");
+  if (stoppedBy === "hang")
+    return inconclusive(
+      `a test failed, and the command then neither exited nor began another test for ${maxIdleMs / 1_000} s; add the runner's option that forces an exit, such as --forceExit, --exit or --test-force-exit`,
+    );
   if (stoppedBy !== undefined) return undefined;
   const isJudged = (first: string, second = first): boolean =>
     coverage.pairs.some(

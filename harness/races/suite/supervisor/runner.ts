@@ -14,6 +14,7 @@ import type { TimedStatement } from "../result.ts";
 import { apiResponseOf, requestOfCall } from "../search/captured.ts";
 import type { Agent, MessageOf } from "./agents.ts";
 import type { Databases, States } from "./databases.ts";
+import { isRateLimited, rateLimitReason } from "./rate-limits.ts";
 import { SerialExecutions } from "./serial-executions.ts";
 import { monotonicMs, type Traffic } from "./traffic.ts";
 
@@ -57,6 +58,8 @@ export class TestRunner implements AppRunner {
   readonly statements = new WeakMap<Execution, readonly TimedStatement[]>();
   /** The tables that were not compared, each with the reason. */
   readonly omitted = new Map<string, string>();
+  /** The routes whose attempts a rate limiter has refused. */
+  readonly rateLimited = new Set<string>();
   /** The state from which sequences are executed. */
   test!: PausedTest;
   private readonly traffic: Traffic;
@@ -134,6 +137,10 @@ export class TestRunner implements AppRunner {
       restarts: [],
       firstFaultUs: Number.POSITIVE_INFINITY,
     };
+    if (isRateLimited(execution)) {
+      for (const { planned } of sent) this.rateLimited.add(planned.call.f);
+      return stoppedExecution({ sentence: rateLimitReason, isCrash: false });
+    }
     for (const [table, why] of Object.entries(state?.omitted ?? {})) this.omitted.set(table, why);
     for (const overlap of overlapsIn(execution)) this.overlaps.add(overlap);
     if (bootSeed !== undefined) this.statements.set(execution, this.statementsOf(sent, beganMs));

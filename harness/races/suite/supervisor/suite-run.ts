@@ -18,9 +18,11 @@ import { AppServer } from "./app-server.ts";
 import { Databases } from "./databases.ts";
 import { FindingList } from "./finding-list.ts";
 import { Interceptor } from "./interceptor.ts";
+import { rateLimitReason } from "./rate-limits.ts";
 import { TestRunner } from "./runner.ts";
 import { SuiteLog } from "./suite-log.ts";
 import { Traffic } from "./traffic.ts";
+import { Watchdog } from "./watchdog.ts";
 
 type Addresses = Pick<AgentSettings, "ports" | "socketPaths"> & { readonly free: Ports };
 
@@ -137,7 +139,9 @@ export class SuiteRun {
       log.record(agent, message);
       if (message === undefined || message.kind === "request" || message.kind === "response") interceptor.handle(agent, message);
     });
+    const watchdog = new Watchdog();
     const progress = setInterval(() => {
+      if (!this.isStopped && watchdog.hasHung(log, this.runner.cost, performance.now())) this.stop("hang");
       const operations = log.operations([...search.pairs.values()], "");
       const raced = operations.filter(({ status }) => status === "exercised").length;
       const current = interceptor.racing;
@@ -185,9 +189,11 @@ export class SuiteRun {
     // A lock in the app keeps two requests apart too, but not all of them.
     const isUntested = (route: string): boolean =>
       search.needOverlap.get(route)?.some((database) => !overlaps.some((one) => one.endsWith(` ${database}`))) === true;
-    const pairs = [...search.pairs.values()].map((pair) =>
-      pair.status === "held" && isUntested(pair.first) ? { ...pair, status: "unknown" as const, reason: neverOverlapped } : pair,
-    );
+    const pairs = [...search.pairs.values()].map((pair) => {
+      if (pair.status === "held" && isUntested(pair.first))
+        return { ...pair, status: "unknown" as const, reason: neverOverlapped };
+      return pair.status === "not-tried" && runner.rateLimited.has(pair.first) ? { ...pair, reason: rateLimitReason } : pair;
+    });
     const findings = this.findings.all();
     const nothing = { hosts: [], unroutable: 0, closedPorts: 0 };
     return {
