@@ -180,7 +180,7 @@ export function codeOf({ family, check, code, data }: Violation): Code | undefin
 
 const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.floor((part * 1_000_000) / whole));
 
-/** Fewer runs may answer enough by luck. */
+/** Fewer runs may get enough responses by luck. */
 const fewestWithoutExtras = 10;
 
 /** A scenario's author chose the required share for the scenario's own options and faults, so the strategy's extras cannot make it fail. */
@@ -188,7 +188,7 @@ function responsesWithoutExtras({ require }: Scenario, { withoutExtras: { runs, 
   return runs >= fewestWithoutExtras && ppmOf(answered, asked) >= require.answeredPpm;
 }
 
-/** Why runs without a violation prove too little: too few answers, a goal that was not reached, a fault without effect. */
+/** Why runs without a violation prove too little: too few responses, a goal that was not reached, a fault without effect. */
 function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
   const { scenario } = prepared;
   const { asked, ok, fail } = totals.operations;

@@ -17,7 +17,7 @@ const cluster: Cluster = {
   versions: { services: [] },
 };
 
-/** Items of each fault, drawn once for all tests: most of what its schema allows is refused, which takes its time. */
+/** Items of each fault, generated once for all tests: most of what its schema allows is refused, which takes its time. */
 const generatedItems = new Map<Fault, readonly unknown[]>();
 
 function itemsOf(fault: Fault): readonly unknown[] {
@@ -26,7 +26,7 @@ function itemsOf(fault: Fault): readonly unknown[] {
   return known;
 }
 
-/** What a plan may hold, drawn from a drawn item (which a counterexample shows beside it). */
+/** What a plan may hold, made from a generated item (which a counterexample shows beside it). */
 function generate(fault: Fault): fc.Arbitrary<{ readonly item: unknown; readonly params: Params }> {
   return fc.constantFrom(...itemsOf(fault)).chain((item) => fault.draw(item, cluster).map((params) => ({ item, params })));
 }
@@ -40,7 +40,7 @@ function check(fault: Fault, property: (params: Params) => void): void {
   );
 }
 
-/** As the run draws: without bias. */
+/** As the run generates: without bias. */
 function sample<T>(arbitrary: fc.Arbitrary<T>, count: number, seed: number): T[] {
   return fc.sample(arbitrary, { numRuns: count, seed, unbiased: true });
 }

@@ -7,7 +7,7 @@ import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
 import type { CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
 import type { MomentWord } from "../sim/trace/moments.ts";
 
-/** The cluster as it is known before a run: what targets and shapes are drawn from. */
+/** The cluster as it is known before a run: what targets and shapes are generated from. */
 export interface Cluster {
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly clients: readonly NodeId[];
@@ -59,7 +59,7 @@ export type PlannedMoment = {
   readonly nth: number;
 };
 
-/** A fault in a plan, as plain JSON. Everything is drawn; only selectors ("leader") remain for the run to resolve. */
+/** A fault in a plan, as plain JSON. Everything is generated; only selectors ("leader") remain for the run to resolve. */
 export interface PlannedFault {
   /** Unique in the plan, stable when others are removed: "lonely-leader" or "crash-1", with ".3" for the third of a repeated one. */
   readonly id: string;
@@ -149,9 +149,9 @@ export interface Fault<Item = unknown, P extends Params = Params> {
    * Fills in fixed defaults instead of random ones, for an item that names its moment or is part of an explicit plan.
    */
   exact?(item: Item): Item;
-  /** Everything that can be drawn before the run, as plain JSON in the plan. Shapes become explicit names here. */
+  /** Everything that can be generated before the run, as plain JSON in the plan. Shapes become explicit names here. */
   draw(item: Item, cluster: Cluster): fc.Arbitrary<P>;
-  /** Drawn parameters with each amount at the nearer end of the range that the item states. */
+  /** Generated parameters with each amount at the nearer end of the range that the item states. */
   extreme?(item: Item, params: P): P;
   /** The plan's parameters written back in the scenario's language, so that a counterexample is a scenario. draw(explicit(p)) gives p again. */
   explicit(params: P): Item;

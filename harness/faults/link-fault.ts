@@ -24,7 +24,7 @@ import { checkMessage, filterOf, type MessageFilter, type MessageItem, messageOp
 import { type Target, target, targetDoc } from "./target.ts";
 
 /**
- * What makes one of these faults differ from the others. `Item`: its own options; `Own`: what is drawn from them. What concerns options may be
+ * What makes one of these faults differ from the others. `Item`: its own options; `Own`: what is sampled from them. What concerns options may be
  * left out by a fault that has none.
  */
 export interface LinkKind<W extends string, Item extends object, Own extends Params>

@@ -44,7 +44,7 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   checkTarget?(value: Target, cluster: Cluster): readonly Problem[];
   /** Checks the options. */
   check?(item: Item, cluster: Cluster, value: Target): readonly Problem[];
-  /** Generates the target, where more is drawn than which nodes; default: `generateTarget`. */
+  /** Generates the target, where more is generated than which nodes; default: `generateTarget`. */
   generateTarget?(value: Target, cluster: Cluster): fc.Arbitrary<Chosen>;
   draw?(item: Item, cluster: Cluster): fc.Arbitrary<Own>;
   /** Instead of `draw`, where the options depend on the nodes. */

@@ -30,7 +30,7 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
   return prepareSharing(scenario, catalogue, {});
 }
 
-/** What dry runs have shown: of the scenario, or of each cluster that it draws. */
+/** What dry runs have shown: of the scenario, or of each cluster that it generates. */
 export interface DryRuns {
   profile?: Profile;
   bySize?: Map<string, DryRuns>;
@@ -114,7 +114,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   return prepared;
 }
 
-/** Faults are drawn for a cluster, so each size has plans of its own. */
+/** Faults are generated for a cluster, so each size has plans of its own. */
 function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared["plan"] {
   shared.bySize ??= new Map();
   const { bySize } = shared;

@@ -25,7 +25,7 @@ export interface Run {
   readonly unknownCode?: Code;
   /** That more durable state was destroyed than the protocol bears, in a sentence without a stop. */
   readonly exceeded?: string;
-  /** The strategy drew options, gave orders or removed servers, although the scenario does not ask for that, or it made an outage very long. */
+  /** The strategy generated options, gave orders or removed servers, although the scenario does not ask for that, or it made an outage very long. */
   readonly hasExtras?: true;
   /** With `old`: a server got the new version before its database was migrated. */
   readonly precedesMigration?: true;
@@ -37,7 +37,7 @@ export interface Run {
   readonly virtualUs: number;
   /** Of the plan (probes not counted); `asked` were planned, the others add up to those that were invoked. */
   readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };
-  /** Virtual time from the heal until every client was answered; absent when it did not come to that. */
+  /** Virtual time from the heal until every client got a response; absent when it did not come to that. */
   readonly settledUs?: number;
   /** By the planned fault's id: how often it really had an effect. A planned fault without one is listed with 0. */
   readonly effects: Readonly<Record<string, number>>;

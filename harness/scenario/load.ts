@@ -56,7 +56,7 @@ export const mutationExpected = `expected the id of a mutation, as \`seedquake m
 /** Each run of an upgrade under the workload `api` sends every request at every step, so few are needed. */
 const upgradeRuns = 12;
 const defaultSettleUs = 3_000_000;
-/** With more mistakes than this, the file is probably not a scenario. */
+/** With more errors than this, the file is probably not a scenario. */
 const maxProblems = 50;
 
 /** The value of `mutant:` that means the correct protocol, for cases and matrices that return to it. */

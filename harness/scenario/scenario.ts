@@ -14,7 +14,7 @@ export interface RangeUs {
   readonly maxUs: number;
 }
 
-/** The moment that a fault waits for. `nth` counts from 1 and may be a range to draw from, both ends included. */
+/** The moment that a fault waits for. `nth` counts from 1 and may be a range to choose from, both ends included. */
 export interface MomentRange extends Omit<PlannedMoment, "nth"> {
   readonly nth: { readonly min: number; readonly max: number };
 }
@@ -125,13 +125,13 @@ export interface Scenario {
   readonly mutation?: string;
   /** Every option of the protocol, defaults filled in. */
   readonly options: Options;
-  /** Options that the file does not set and that may vary: the values that are drawn for each, with its default. */
+  /** Options that the file does not set and that may vary: the values that are generated for each, with its default. */
   readonly openOptions?: Readonly<Record<string, readonly OptionValue[]>>;
   /** More values of these options, for runs in which timers are about right. */
   readonly openWithSteadyTimers?: Readonly<Record<string, readonly OptionValue[]>>;
   /** The members, followed by the spares. */
   readonly servers: readonly { readonly id: NodeId; readonly role: string; readonly spare?: true }[];
-  /** For the roles whose size is drawn: the fewest members. `servers` has the most. */
+  /** For the roles whose size is generated: the fewest members. `servers` has the most. */
   readonly fewest?: Readonly<Record<string, number>>;
   readonly clients: readonly NodeId[];
   /** Groups of nodes that can fail together, as targets of faults. */
@@ -147,14 +147,14 @@ export interface Scenario {
   readonly faults: readonly FaultItem[];
   /** The search may stretch one outage of a run to this length. Absent: outages last as long as their faults say. */
   readonly longestOutageUs?: number;
-  /** Within this time after the heal, new operations of every client must be answered. */
+  /** Within this time after the heal, new operations of every client must get a response. */
   readonly settleUs: number;
   /** "linearizable", "invariants" (all of them), invariants by name. Liveness and the contract are always judged. */
   readonly check: readonly string[];
   /** The key `invariants`, always checked in addition to `check`. Absent if there are none. Released programs read it under this name. */
   readonly promises?: readonly PromiseShape[];
   readonly expect: Expectation;
-  /** The least share of planned operations that must be answered (ok or fail) over the campaign, in ppm. */
+  /** The least share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
   readonly require: {
     readonly answeredPpm: number;
     /** With the workload `api`: the least share of write operations that must be exercised, in ppm; default half. */
@@ -179,7 +179,7 @@ export interface Scenario {
   readonly hasPlainFaults?: boolean;
   /** For an explicit scenario: the format that it states. */
   readonly format?: Format;
-  /** For an explicit scenario (`format: 1`): its plan, and the seed for message delays and losses. Nothing else is drawn. */
+  /** For an explicit scenario (`format: 1`): its plan, and the seed for message delays and losses. Nothing else is generated. */
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
   /** 1-based line of the case, or of the protocol key, for annotations. */
   readonly line: number;

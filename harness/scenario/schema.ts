@@ -30,7 +30,7 @@ function memoizeSchema<Of extends object, Schema>(make: (of: Of) => Schema): (of
 /**
  * The whole file. The items under `faults:` are checked separately, each with the schema of its fault.
  *
- * An explicit scenario uses the same language with everything drawn: `format: 1`, a `seed` for the network, `nodes` and `clients` by
+ * An explicit scenario uses the same language with everything generated: `format: 1`, a `seed` for the network, `nodes` and `clients` by
  * name, `faults` with one time and one duration each, named by the ids of the plan ("crash-1.3"), `heal` (when all faults end),
  * and the operations under `plan`. It is a single run.
  */

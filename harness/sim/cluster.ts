@@ -310,7 +310,7 @@ export class Cluster implements FaultTarget {
     this.operationLog.offer(atUs, this.membership.find(client, "a plan"), id, op);
   }
 
-  /** Makes all later draws from other roots. What was drawn already stays. */
+  /** Makes all later random numbers from other roots. What was generated already stays. */
   reroot(roots: Roots): void {
     this.random.roots = roots;
     this.transport.reroot(roots.network);

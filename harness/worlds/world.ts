@@ -48,7 +48,7 @@ export interface World {
    * another, and a failure is reported with the trace of the very run that failed.
    */
   readonly repeats: boolean;
-  /** Whether its systems need time until clients can use them. Drawn plans then begin that much later: see `untilReady`. */
+  /** Whether its systems need time until clients can use them. Generated plans then begin that much later: see `untilReady`. */
   readonly takesTimeToStart?: boolean;
   /** Its nodes are real processes, in real time. A run of a folder leaves such scenarios out unless it is asked for them. */
   readonly isLive?: true;

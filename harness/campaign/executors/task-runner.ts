@@ -51,7 +51,7 @@ export interface SearchTask {
   readonly untilMs: number;
 }
 
-/** The traced run of a seed, or its plan: drawing a plan may take dry runs, which are the protocol's code. */
+/** The traced run of a seed, or its plan: generating a plan may take dry runs, which are the protocol's code. */
 export interface SeedTask<Kind extends "trace" | "plan"> {
   readonly kind: Kind;
   readonly scenario: Scenario;

@@ -31,7 +31,7 @@ export interface RecordedOperation extends Operation<Op, unknown> {
   readonly timedOut?: true;
 }
 
-/** How many messages, requests and answers were sent, and what became of them. A held or doubled one is sent once. */
+/** How many messages, requests and responses were sent, and what became of them. A held or doubled one is sent once. */
 export interface MessageFates {
   readonly sent: number;
   readonly delivered: number;
@@ -52,9 +52,9 @@ export interface Traffic {
 
 /** How the clients fared after the heal. */
 export interface Settled {
-  /** From the first probe until the last client was answered; absent when not all were. */
+  /** From the first probe until the last client got a response; absent when not all did. */
   readonly tookUs?: number;
-  /** When the unanswered clients were told to send. Default: at the heal. */
+  /** When the waiting clients were told to send. Default: at the heal. */
   readonly fromUs?: number;
   /** Clients without a response, each with the operation that it waits for. */
   readonly unanswered: readonly {

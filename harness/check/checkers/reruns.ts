@@ -59,7 +59,7 @@ export interface RunDriver {
   jumpClocks(byUs: number): void;
 }
 
-/** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no response after the heal. */
+/** Directs the clients of a run, where an operation depends on earlier responses. Returns those that got no response after the heal. */
 export type Script = (driver: RunDriver) => Settled["unanswered"];
 
 /** What a scenario with `old` adds to its reruns. */
@@ -84,9 +84,9 @@ export interface Reruns {
   readonly settings: unknown;
   readonly clients: readonly NodeId[];
   readonly servers?: readonly { readonly id: NodeId; readonly role: string }[];
-  /** The operations of the plan that is judged; none while plans are drawn. */
+  /** The operations of the plan that is judged; none while plans are generated. */
   readonly operations: readonly PlannedOperation[];
-  /** Whether the plan is as the workload drew it, and not from a file or from shrinking. */
+  /** Whether the plan is as the workload generated it, and not from a file or from shrinking. */
   readonly isDrawn: boolean;
   /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
   firstFaultUs(recording: Recording): number;

@@ -78,7 +78,7 @@ function verdictStep({ violation }: TracedRun): CauseStep {
 }
 
 /**
- * The weighted starting points of the backward search: the violating event, contradictory answers, and facts that the
+ * The weighted starting points of the backward search: the violating event, contradictory responses, and facts that the
  * violation mentions.
  */
 function endsOf(run: TracedRun, operations: readonly string[], changes: Changes): ReadonlyMap<number, number> {
@@ -128,7 +128,7 @@ function findRetriedDeliveries(trace: TracedRun["trace"], op: string, response: 
   const client = response.node;
   const came = trace.filter((record): record is Deliver => record.kind === "deliver" && record.from === client);
   const own = came.filter(({ n }) => n > (invoke?.n ?? 0) && n < response.n);
-  // Match a directly answered request by message name, and one that another node answered by id.
+  // Match a request with a direct response by message name, and one that another node responded to by id.
   const same =
     asked?.kind === "deliver" && asked.from === client
       ? own.filter((record) => messageName(record) === messageName(asked))
@@ -148,7 +148,7 @@ function idOf(record: Deliver | undefined): unknown {
   return Object(record?.message).id;
 }
 
-/** For unanswered operations: the last delivery of a request, and the events that explain the receiver's state then. */
+/** For operations without a response: the last delivery of a request, and the events that explain the receiver's state then. */
 function findLastRequests(run: TracedRun, changes: Changes): number[] {
   const clients = new Set(openOperations(run).map(({ client }) => client));
   const last = run.trace.findLast((record) => record.kind === "deliver" && clients.has(record.from));

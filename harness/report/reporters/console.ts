@@ -60,7 +60,7 @@ function wallSeconds(ms: number): string {
 }
 
 /**
- * One line: mark and verdict, name, runs, invalid and unknown runs, wall-clock time. `verbose` adds faults, answers and
+ * One line: mark and verdict, name, runs, invalid and unknown runs, wall-clock time. `verbose` adds faults, responses and
  * goals.
  */
 export function campaignLine(

@@ -27,9 +27,9 @@ export interface TimedOperation {
 /**
  * `operations` with the probes; `effectsAtUs`: when each fault first had an effect, without those that are no more than the network.
  *
- * failover: from there to the next answer (ok or fail), for each fault. unavailable: the longest time, of a run, in which operations were
- * open and none was answered; a client that gives up does not end it, its next operation goes on with it. latency: from
- * invocation to ok. messages: all of the run for each answered operation.
+ * failover: from there to the next response (ok or fail), for each fault. unavailable: the longest time, of a run, in which operations were
+ * open and none got a response; a client that gives up does not end it, its next operation goes on with it. latency: from
+ * invocation to ok. messages: all of the run for each completed operation.
  */
 export function figuresOf(
   operations: readonly TimedOperation[],
@@ -57,7 +57,7 @@ function hasResponse({ outcome }: TimedOperation): boolean {
   return outcome === "ok" || outcome === "fail";
 }
 
-/** Counts only while something is open, from one answer to the next. */
+/** Counts only while something is open, from one response to the next. */
 function unavailable(operations: readonly TimedOperation[], endUs: number): number {
   // Time and kind are one number, as numbers are sorted many times faster than pairs.
   const [response, over, opening] = [0, 1, 2];
@@ -82,7 +82,7 @@ function unavailable(operations: readonly TimedOperation[], endUs: number): numb
 
 /** How many distinct values of a figure are kept exactly. With more, quantiles are accurate to one part in 128. */
 const maxExact = 20_000;
-/** Messages for each answer have fractions. */
+/** Messages for each response have fractions. */
 const scale = 1_000;
 
 /** How often each value came: exactly, until there are too many different ones. */

@@ -30,7 +30,7 @@ export interface NetworkConditions {
   readonly links?: readonly (Link & { readonly latency: Latency })[];
 }
 
-/** Where in its range a delay is drawn: the slow end, the fast end, or for each message one of the two. */
+/** Where in its range a delay is generated: the slow end, the fast end, or for each message one of the two. */
 export type Toward = "late" | "early" | "either";
 
 /** What a fault changes about a link while it lasts. */
@@ -42,7 +42,7 @@ export interface LinkChange {
   /** In addition to the loss of the network. */
   readonly lossPpm?: number;
   readonly duplicatePpm?: number;
-  /** From which end of its range a delay is drawn. If several faults set it, the last one counts. */
+  /** From which end of its range a delay is generated. If several faults set it, the last one counts. */
   readonly toward?: Toward;
   /** How many copies a duplicated message has, and how much later they arrive. Default: one copy, with an ordinary delay. */
   readonly copies?: { readonly count: number; readonly lateUs: number };

@@ -118,7 +118,7 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
     /** `of`: the record or log, if it covered only that. */
     | { readonly kind: "sync"; readonly of?: string }
-    /** `request`: for an app's HTTP answer, the method and path with which `name` begins. */
+    /** `request`: for an app's HTTP response, the method and path with which `name` begins. */
     | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }

@@ -30,7 +30,7 @@ type Hooks<Source> = Map<string, Subscription<Source>>;
 
 type NodeEvent = "onStart" | "onCrash" | "onRestart" | "onClientCrash" | "onClientRestart" | "onWipe" | "onDataLoss";
 
-/** An invariant whose monitor observed none of the facts, messages and answers that it waits for. */
+/** An invariant whose monitor observed none of the facts, messages and responses that it waits for. */
 export interface SilentCheck {
   readonly check: string;
   /** Names of facts and types of messages. */

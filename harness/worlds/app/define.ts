@@ -212,7 +212,7 @@ export interface App<Op = Operation, Session = unknown> {
    */
   readonly flows?: Readonly<Record<string, (visit: Visit) => unknown>>;
   /**
-   * Finds facts in the lines that programs print, and in the requests that they answer (`POST /add {"by":3} -> 200 {"count":4}`):
+   * Finds facts in the lines that programs print, and in the requests that they respond to (`POST /add {"by":3} -> 200 {"count":4}`):
    * `{ leader: /^leader of term (?<term>\d+)/ }`. Invariants and `when` use facts. A fact's name is also a goal for `reach`, and a target
    * of faults: the server that stated it last.
    */
@@ -264,7 +264,7 @@ export interface RedisOptions extends Pick<AppRole, "hosts"> {
   readonly replicas?: number;
 }
 
-/** A role that is seedquake's own Redis server on port 6379, for any user and password. It answers as Redis 7.0 does. */
+/** A role that is seedquake's own Redis server on port 6379, for any user and password. It responds as Redis 7.0 does. */
 export function redis(options: RedisOptions = {}): ServiceRole {
   return { service: "redis", options };
 }
@@ -275,7 +275,7 @@ export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
   readonly responses?: Readonly<Record<string, unknown>>;
 }
 
-/** A role that stands in for outside HTTP services. It answers every request with status 200, and lists them at `:8025/requests`. */
+/** A role that stands in for outside HTTP services. It responds to every request with status 200, and lists them at `:8025/requests`. */
 export function httpStub(options: HttpStubOptions = {}): ServiceRole {
   return { service: "httpStub", options };
 }

@@ -423,7 +423,7 @@ export class Machine implements Node<Segment>, Host {
     this.finished = undefined;
     const { program, env, argv = [], entry = `${home}/main.js`, missed } = this.options;
     const loop = new EventLoop(() => this.elapsed());
-    // Drawn, so that a pid file from before a power cut does not name the new process.
+    // Random, so that a pid file from before a power cut does not name the new process.
     const pid = 100 + (this.draw() % 4_000_000);
     const variables = Object.entries({ NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }).filter(
       ([, value]) => value !== undefined,

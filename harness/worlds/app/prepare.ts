@@ -306,7 +306,7 @@ function warnOfOthers(name: string, whose: string, fields: object, known: readon
 
 /** The error message for an entry that does not exist, with a suggested fix. */
 function noEntry(role: string, entry: string, path: string, root: string): string {
-  // A common mistake is a path relative to the project's folder.
+  // A common error is a path relative to the project's folder.
   const meant = resolve(root, entry);
   const near = relative(dirname(path), meant).replaceAll("\\", "/");
   const right = existsSync(meant)

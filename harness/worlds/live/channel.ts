@@ -78,7 +78,7 @@ export class Channel {
     }
   }
 
-  /** Blocks until the supervisor answers. */
+  /** Blocks until the supervisor responds. */
   exchange(turn: Turn): readonly News[] {
     const gone: readonly News[] = [{ kind: "failed", sentence: this.failure }];
     try {

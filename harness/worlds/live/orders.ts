@@ -95,7 +95,7 @@ export type News =
   | { readonly kind: "failed"; readonly sentence: string }
   | { readonly kind: "effect"; readonly by: string };
 
-/** Every further line. The supervisor answers each with a list of news: as soon as there is any, or after `waitMs`. */
+/** Every further line. The supervisor responds to each with a list of news: as soon as there is any, or after `waitMs`. */
 export interface Turn {
   readonly orders: readonly Order[];
   readonly waitMs: number;

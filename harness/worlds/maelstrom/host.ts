@@ -78,7 +78,7 @@ function sharedOf({ scenario, workload }: Setup) {
   return { shared, createClient, named };
 }
 
-/** Nothing shows why a real process prints a message. It is taken for the effect of the request that it answers, or of the last that came. */
+/** Nothing shows why a real process prints a message. It is taken for the effect of the request that it responds to, or of the last that came. */
 function withCauses(trace: readonly TraceRecord[]): TraceRecord[] {
   const last = new Map<string, number>();
   return trace.map((record) => {
