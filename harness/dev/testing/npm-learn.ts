@@ -12,11 +12,14 @@ afterAll(() => rmSync(project, { recursive: true, force: true }));
 beforeAll(() => installSet(packageSets.learning, project), 300_000);
 
 let servers = 0;
-function learnFrom(text: string, extension = "js"): Promise<Lesson> {
-  const entry = `server-${++servers}.${extension}`;
+/** Also checks that whatever learning reports as working works in a run. */
+async function learnFrom(text: string, document?: string): Promise<Lesson> {
+  const entry = `server-${++servers}.js`;
   rmSync(join(project, "scenarios"), { recursive: true, force: true });
   writeFiles(project, { [entry]: text });
-  return learn(project, { entry });
+  const lesson = await learn(project, { entry, ...(document && { document }) });
+  expect(await lesson.lost()).toEqual([]);
+  return lesson;
 }
 
 describe("routers", () => {
@@ -27,7 +30,7 @@ describe("routers", () => {
     const router = express.Router().get("/", (_, res) => res.json(lamps)).post("/", (req, res) => res.json(add(req.body)));
     router.route("/:id").delete((req, res) => res.json(drop(req.params.id)));
     express().get("/unserved", () => {});
-    express().use(express.json()).use("/shop", express().use("/lamps", router)).listen(3000);`;
+    express().use(express.json()).use("/shop", express().use("/lamps", router)).use("/v2/lights", router).listen(3000);`;
 
   it.each([
     ["Express 5", express("express")],
@@ -37,7 +40,7 @@ describe("routers", () => {
       `import Koa from "koa"; import Router from "@koa/router"; import parser from "koa-bodyparser"; import mount from "koa-mount";
       const inner = new Router().get("/", (c) => { c.body = lamps; }).post("/", (c) => { c.body = add(c.request.body); });
       inner.delete("/:id", (c) => { c.body = drop(c.params.id); });
-      new Koa().use(parser()).use(mount("/shop", new Router().use("/lamps", inner.routes()).routes())).listen(3000);`,
+      new Koa().use(parser()).use(mount("/shop", new Router().use("/lamps", inner.routes()).use("/v2/lamps", inner.routes()).routes())).listen(3000);`,
     ],
     [
       "Fastify",
@@ -45,14 +48,14 @@ describe("routers", () => {
       const plugin = async (app) => {
         app.get("/lamps", async () => lamps).post("/lamps", async (req) => add(req.body)).delete("/lamps/:id", async (req) => drop(req.params.id));
       };
-      await Fastify().register(plugin, { prefix: "/shop" }).listen({ port: 3000, host: "0.0.0.0" });`,
+      await Fastify().register(plugin, { prefix: "/shop" }).register(plugin, { prefix: "/v2" }).listen({ port: 3000, host: "0.0.0.0" });`,
     ],
     [
       "Hono",
       `import { Hono } from "hono"; import { serve } from "@hono/node-server";
       const inner = new Hono().get("/", (c) => c.json(lamps)).post("/", async (c) => c.json(add(await c.req.json())));
       inner.delete("/:id{[0-9]+}", (c) => c.json(drop(c.req.param("id"))));
-      serve({ fetch: new Hono().basePath("/shop").use((_, next) => next()).route("/lamps", inner).fetch, port: 3000 });`,
+      serve({ fetch: new Hono().basePath("/shop").use((_, next) => next()).route("/lamps", inner).route("/v2/lamps", inner).fetch, port: 3000 });`,
     ],
     [
       "Feathers",
@@ -77,6 +80,21 @@ describe("routers", () => {
     expect(lesson.operations).toEqual(["DELETE /shop/lamps/{id}", "GET /shop/lamps", "POST /shop/lamps"]);
     expect(lesson.needed).toEqual([]);
     expect(lesson.bodyOf("POST /shop/lamps")).toMatchObject({ properties: { lamp: { required: ["label"] } } });
+  });
+
+  it("drops what only the document has, and keeps the documented path of a route that is mounted twice", async () => {
+    const post = { post: { responses: {} } };
+    const paths = { "/v1/lamps": post, "/removed": post, "/middleware": post };
+    writeFiles(project, { "stale.json": JSON.stringify({ openapi: "3.1.0", paths }) });
+    const lesson = await learnFrom(
+      `import express from "express";
+      const handler = () => (_, res) => res.status(201).json({});
+      const router = express.Router().post("/lamps", handler());
+      express().use(router).use("/v1", router).post("/v2/lamps", handler()).use("/middleware", handler()).listen(3000);`,
+      "../stale.json",
+    );
+    expect([lesson.operations, lesson.needed]).toEqual([["POST /middleware", "POST /v1/lamps", "POST /v2/lamps"], []]);
+    expect(lesson.found).toContain("in the document, but not served by the app: POST /removed");
   });
 
   it("learns forms and the query in Express, and leaves out a field that makes no difference", async () => {

@@ -8,13 +8,19 @@ import { type BuggyApp, copyProject } from "../../dev/testing/fixtures/buggy-app
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
+import { discover, lostOperations } from "./discovering.ts";
 
 const registry = new URL(`../../../protocols/index.${import.meta.url.slice(-2)}`, import.meta.url).href;
 
-/** Returns the path of the scenario. */
+/** Returns the path of the scenario. @throws Error if an operation that `init` reports as working does not work in a run */
 export async function initialised(name: BuggyApp, twin: "wrong" | "fixed", folder: string): Promise<string> {
   const project = copyProject(name, twin, folder);
-  return join(project, (await initApp(findServer(project, readCodebase(project))!)).scenario);
+  const { scenario, working = [] } = await initApp(findServer(project, readCodebase(project))!);
+  const file = join(project, scenario);
+  const catalogue = await catalogueFor(registry, [file]);
+  const lost = lostOperations(await discover(prepare(readCases(file, catalogue)[0]!, catalogue)), working);
+  if (lost.length > 0) throw new Error(`${name}: these work in init, but not in a run:\n${lost.join("\n")}`);
+  return file;
 }
 
 export interface Tried {
