@@ -40,12 +40,12 @@ export function summaryOf(invocation: Invocation, { findings, coverage, uncalled
       sentence: violation.sentence,
       impact: { severity, tables },
     }));
-  const notRaced = coverage.operations
-    .filter(({ status }) => status !== "exercised")
-    .map(
-      ({ name, status, reason = "no reason is known" }) =>
-        `${nameOf(name)}: ${status === "skipped" ? "excluded by --skip" : reason}`,
-    );
+  const routesByReason = new Map<string, string[]>();
+  for (const { name, status, reason = "no reason is known" } of coverage.operations) {
+    const why = status === "skipped" ? "excluded by --skip" : reason;
+    if (status !== "exercised") routesByReason.set(why, [...(routesByReason.get(why) ?? []), nameOf(name)]);
+  }
+  const notRaced = [...routesByReason].map(([why, routes]) => `${routes.join(", ")}: ${why}`);
   const unjudged = coverage.pairs
     .filter(({ status, first, second }) => status === "unknown" && [first, second].every((one) => isRaced(coverage, one)))
     .map(({ first, second, reason }) => `${nameOf(first)} with ${nameOf(second)}${reason === undefined ? "" : `: ${reason}`}`);

@@ -14,15 +14,18 @@ const replyTimeoutMs = 60_000;
 export class Agent {
   readonly pid: number;
   readonly forks: boolean;
+  /** The environment of a Node.js process when its first test began. */
+  readonly env: NodeJS.ProcessEnv;
   isGone = false;
   private readonly socket: Socket;
   private readonly awaitingDone: (() => void)[] = [];
   private readonly awaitingResult = new Map<string, (result?: MessageOf<"result">) => void>();
 
-  constructor(socket: Socket, { pid, forks }: MessageOf<"hello">) {
+  constructor(socket: Socket, { pid, forks, env = {} }: MessageOf<"hello">) {
     this.socket = socket;
     this.pid = pid;
     this.forks = forks;
+    this.env = env;
   }
 
   send(message: SupervisorMessage): void {

@@ -35,9 +35,9 @@ export class AppServer {
   }
 
   /** Returns the agent of the running app, or why there is none, as a clause. `restarts`: its connections have been cut. */
-  async resume(restarts: boolean): Promise<Agent | string> {
+  async resume(restarts: boolean, testEnv: NodeJS.ProcessEnv): Promise<Agent | string> {
     if (this.problem !== undefined) return this.problem;
-    if (restarts || this.agent?.isGone !== false) await this.start();
+    if (restarts || this.agent?.isGone !== false) await this.start(testEnv);
     else this.child!.signal("SIGCONT");
     return this.problem ?? this.agent!;
   }
@@ -47,14 +47,22 @@ export class AppServer {
     this.child?.signal("SIGSTOP");
   }
 
-  private async start(): Promise<void> {
-    const { command, cwd, env, onLine } = this.launch;
-    if (this.child === undefined) {
-      const socket = join(this.supervisor.folder, "app-agents");
-      await listenForAgents(socket, (agent, message) => message?.kind === "listening" && this.onListening(agent));
-      this.child = this.supervisor.add(`\`${command}\``, { command: ["/bin/sh", "-c", command], cwd, env: env(socket) }, onLine);
+  private async start(testEnv: NodeJS.ProcessEnv): Promise<void> {
+    if (this.child !== undefined) return this.awaitListening(this.child);
+    const { command, cwd, onLine } = this.launch;
+    const socket = join(this.supervisor.folder, "app-agents");
+    await listenForAgents(socket, (agent, message) => message?.kind === "listening" && this.onListening(agent));
+    const own = this.launch.env(socket);
+    // The tests' variables may be the only configuration. They come second, because many servers do not listen under NODE_ENV=test.
+    for (const env of [own, { ...testEnv, ...own }]) {
+      this.child = this.supervisor.add(`\`${command}\``, { command: ["/bin/sh", "-c", command], cwd, env }, onLine);
+      await this.awaitListening(this.child);
+      if (this.agent !== undefined || this.child.code === undefined) return;
     }
-    const { child } = this;
+  }
+
+  private async awaitListening(child: Child): Promise<void> {
+    this.problem = undefined;
     await child.kill();
     const timer = setTimeout(() => void child.kill(), 1_000 * startTimeoutS);
     this.agent = await new Promise<Agent | undefined>((done) => {

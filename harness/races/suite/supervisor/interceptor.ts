@@ -201,7 +201,7 @@ export class Interceptor {
     try {
       let isRestarted = false;
       for (const database of uncommitted) if (await databases.useCopyOf(database, appServer !== undefined)) isRestarted = true;
-      const own = await appServer?.resume(isRestarted);
+      const own = await appServer?.resume(isRestarted, agent.env);
       if (typeof own === "string") return own;
       if (own !== undefined) await this.switchTo(own);
       after = await databases.read(before, true);

@@ -154,8 +154,8 @@ describe.skipIf(lacks("postgres"))("requests", () => {
 describe.skipIf(lacks("postgres") || lacksIsolation())("tests inside a transaction", () => {
   const command = "node --test test/transaction/bank.spec.js";
 
-  it("are raced in the app's own process, with real transactions and without its poller", async () => {
-    const run = await race(command, { isIsolated: true, start: "node src/bank.js" });
+  it("are raced in the app's own process, with the tests' variables, real transactions and without its poller", async () => {
+    const run = await race(`env SECRET=1 ${command}`, { isIsolated: true, start: '[ "$SECRET" ] && node src/bank.js' });
     expectPassingTests(run, 2);
     expect(
       run.coverage.operations.map(({ status }) => status),

@@ -37,7 +37,7 @@ export function openLink(): Socket {
   if (socket !== undefined) return socket;
   const opened = new Socket();
   socket = opened;
-  unsent = `${JSON.stringify({ kind: "hello", pid: process.pid, forks: false } satisfies AgentMessage)}\n`;
+  unsent = `${JSON.stringify({ kind: "hello", pid: process.pid, forks: false, env: process.env } satisfies AgentMessage)}\n`;
   let rest = "";
   opened.setEncoding("utf8").on("data", (text: string) => {
     const lines = (rest + text).split("\n");
