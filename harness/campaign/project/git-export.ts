@@ -2,7 +2,17 @@
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { basename, delimiter, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { CodedError } from "../../codes.ts";
@@ -86,7 +96,12 @@ export function exportCommit(project: string, ref: string, build?: string): Expo
   try {
     git(repository, ["read-tree", commit], undefined, index);
     git(repository, ["checkout-index", "--all", `--prefix=${folder}/`], undefined, index);
-    if (build !== undefined) runBuild(build, join(folder, relative(repository, project)), repository);
+    if (build !== undefined) {
+      // A build would write through a committed link that leads out of the copy, such as one to a shared node_modules.
+      for (const path of files.map((file) => join(folder, file)))
+        if (existsSync(path) && !isInside(folder, realpathSync(path))) unlinkSync(path);
+      runBuild(build, join(folder, relative(repository, project)), repository);
+    }
     writeFileSync(`${folder}.txt`, basename(folder));
     renameSync(`${folder}.txt`, pointer);
   } catch (error) {

@@ -73,6 +73,14 @@ test("neither an export nor its build changes the working tree, .git or node_mod
   expect(snapshot()).toEqual(before);
 });
 
+test("a build does not write through a committed link to the working tree", () => {
+  symlinkSync(at("node_modules"), at("vendor"));
+  git("add", "vendor");
+  git("commit", "-m", "link");
+  exported("HEAD", "rm -rf vendor/a");
+  expect(existsSync(at("node_modules/a/index.js"))).toBe(true);
+});
+
 test("installed packages are shared although one was added, and a workspace's package is the old one", () => {
   expect(exported().isUnchanged).toBe(true);
   write({ "lib/index.js": "new", "package-lock.json": lock({ a: "1", b: "1" }) });

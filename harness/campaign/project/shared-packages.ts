@@ -57,18 +57,22 @@ function packagesIn(path: string): string[] {
 /** Links each installed package into the copy. A package of the workspace leads to the commit's own code. */
 export function linkPackages(exported: ExportedCommit): void {
   const { repository, folder } = exported;
-  const linkAll = (near: string): void => {
-    for (const name of existsSync(join(repository, near)) ? readdirSync(join(repository, near)) : []) {
+  const linked = new Set<string>();
+  const linkAll = (base: string, near: string): void => {
+    for (const name of existsSync(join(base, near)) ? readdirSync(join(base, near)) : []) {
       const path = join(near, name);
-      if (name.startsWith("@")) linkAll(path);
-      else if (name !== ".cache" && existsSync(join(repository, path))) {
-        const real = realpathSync(join(repository, path));
+      if (name.startsWith("@")) linkAll(base, path);
+      else if (name !== ".cache" && !linked.has(path) && existsSync(join(base, path))) {
+        const real = realpathSync(join(base, path));
         const isOwn = isInside(repository, real) && !relative(repository, real).split(sep).includes("node_modules");
         link(exported, path, isOwn ? join(folder, relative(repository, real)) : real);
+        linked.add(path);
       }
     }
   };
-  for (const near of packageFolders(exported)) linkAll(join(near, "node_modules"));
+  for (const near of packageFolders(exported)) linkAll(repository, join(near, "node_modules"));
+  // Node also finds packages above the repository.
+  for (let base = repository; base !== dirname(base); base = dirname(base)) linkAll(dirname(base), "node_modules");
 }
 
 /** Removes what `linkPackages` has made for an earlier state of the working tree. */

@@ -54,8 +54,10 @@ export function withVersionSteps({ trace, violation }: TracedRun, steps: readonl
 }
 
 /** Undefined unless the failing plan was also tried with each version alone. */
-export function versionsSentence({ failsAlone }: TracedRun): string | undefined {
+export function versionsSentence({ failsAlone, precedesMigration }: TracedRun): string | undefined {
   if (failsAlone === undefined) return undefined;
+  if (failsAlone.length === 0 && precedesMigration)
+    return "The failure needs both versions: a new server started before the database was migrated.";
   if (failsAlone.length === 0) return "The failure needs both versions: it does not occur with only the old or only the new one.";
   return `The failure does not need both versions: it also occurs with ${failsAlone.length === 2 ? "either" : `the ${failsAlone[0]}`} version alone.`;
 }

@@ -7,7 +7,7 @@ import type { App, Asked } from "../define.ts";
 const askEveryMs = 50;
 
 interface Watched {
-  /** Whether clients use it. Any other may be a worker that never listens. */
+  /** Whether clients use it, so that `ready` applies to it. */
   readonly isAsked: boolean;
   isFinished(): boolean;
 }
@@ -30,7 +30,7 @@ export class Restarts {
     const all = this.processes.get(node) ?? [];
     const proc = all.at(-1);
     if (proc === undefined || proc.dead) return false;
-    if (!proc.hasListened) return !all.some(({ hasListened }) => hasListened) && !(server.isAsked && wakeClient === undefined);
+    if (!proc.hasListened) return !all.some(({ hasListened }) => hasListened);
     if (wakeClient === undefined || !server.isAsked || all.length === 1) return true;
     if (!this.confirmed.has(proc)) {
       this.confirmed.set(proc, false);
@@ -44,13 +44,13 @@ export class Restarts {
     return this.due.length > 0;
   }
 
-  /** Polls `ready` in a client's process. Each entry of `servers` is the restarted one, whichever the app picks. */
+  /** Polls `ready` in a client's process. The restarted server is the first of `servers`. */
   confirm(client: AppProcess, app: App, asked: Omit<Asked, "signal" | "session">, timeoutMs: number): void {
     const sinceMs = client.host.elapsed();
     const poll = async (server: AppProcess): Promise<void> => {
       const controller = new AbortController();
       const timer = client.after(timeoutMs, () => controller.abort());
-      const own = { servers: asked.servers.map(() => server.host.id), sqlIdleMs: client.host.elapsed() - sinceMs };
+      const own = { servers: [...new Set([server.host.id, ...asked.servers])], sqlIdleMs: client.host.elapsed() - sinceMs };
       const result = await (async () => app.ready!({ ...asked, ...own, signal: controller.signal }))().catch(() => false);
       timer.cancel();
       if (result !== false) this.confirmed.set(server, true);

@@ -46,8 +46,10 @@ export class AppDeployment implements Deployment {
     this.first = scenario.old!.only ?? "old";
   }
 
+  /** For a database that the first version has prepared. Stubs and other services come from the new version. */
   serverOf(role: string): Server | undefined {
-    return this.releases[this.first].serverOf(role);
+    const release = this.releases[this.first];
+    return release.databaseOf(role) && release.serverOf(role);
   }
 
   observe(database: NodeId, statement: Statement): void {
