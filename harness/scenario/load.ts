@@ -345,6 +345,8 @@ function compile(
     },
     ...compileGoals(file, protocol, report),
     limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
+    // The rollout follows the requests, so dry runs and delayed messages would add only cost.
+    ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };

@@ -8,7 +8,7 @@ import { notTested } from "../../text/notes.ts";
 import { type Call, describeCall, isRead } from "../call.ts";
 import { attemptsIn } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
-import { type Attempts, deviationsOf } from "./compare.ts";
+import { type Attempts, type Deviation, deviationsOf, hasFailed } from "./compare.ts";
 import { discoveryOf } from "./plan.ts";
 import { upgradeScript } from "./script.ts";
 
@@ -30,31 +30,47 @@ export const acrossVersions: Checker = {
   },
 };
 
-function findViolation(recording: Recording, reruns: Reruns): Finding | undefined {
+/** The first deviation among `actual`, which may be the beginning of a run. */
+function findDeviation(actual: Attempts, reruns: Reruns, firstFaultUs: number): Deviation | undefined {
   const { operations, upgrade } = reruns;
   const settings = reruns.settings as Settings;
-  const actual = attemptsIn(recording.history);
   const baselines: Attempts[] = [];
-  const deviations = (attempts: Attempts, runs: number) => {
-    for (let variation = baselines.length; variation < runs; variation++) {
-      const script = upgradeScript(settings, operations, { like: actual, variation });
-      baselines.push(attemptsIn(upgrade!.runAlone(variation % 2 === 0 ? "old" : "new", script, variation + 1).history));
-    }
-    return [...deviationsOf(attempts, baselines, settings, reruns.firstFaultUs(recording))];
+  const addBaseline = (like: Attempts): void => {
+    const variation = baselines.length;
+    const script = upgradeScript(settings, operations, { like, variation });
+    baselines.push(attemptsIn(upgrade!.runAlone(variation % 2 === 0 ? "old" : "new", script, variation + 1).history));
   };
-  // Without a change of version, the run is one of a single version itself.
-  if (recording.versionChanges?.length === 0) return undefined;
-  const [suspect] = deviations(actual, 2);
-  if (suspect === undefined) return undefined;
   // A server may still have been working in the background.
   const persists = (id: string): boolean => {
-    const { history } = reruns.again(upgradeScript(settings, operations, { settlesBefore: id }));
-    return deviations(attemptsIn(history), confirmingRuns).some((one) => one.id === id);
+    const until = operations.slice(0, operations.findIndex((one) => one.id === id) + 1);
+    const { history } = reruns.again(upgradeScript(settings, until, { settlesBefore: id }));
+    const patient = new Map([...actual, ...attemptsIn(history)]);
+    return [...deviationsOf(patient, baselines, settings, Number.POSITIVE_INFINITY)].some((one) => one.id === id);
   };
+  addBaseline(actual);
+  addBaseline(actual);
+  const refuted = new Set<string>();
+  for (;;) {
+    const suspect = [...deviationsOf(actual, baselines, settings, firstFaultUs)].find(({ id }) => !refuted.has(id));
+    if (suspect === undefined || suspect.kind === "server-error") return suspect;
+    const confirming = baselines.filter((baseline) => baseline.has(suspect.id)).length;
+    if (confirming < confirmingRuns && baselines.length < 3 * confirmingRuns) addBaseline(upTo(actual, suspect.id));
+    else if (persists(suspect.id)) return suspect;
+    else refuted.add(suspect.id);
+  }
+}
+
+const upTo = (attempts: Attempts, id: string): Attempts => new Map([...attempts].slice(0, [...attempts.keys()].indexOf(id) + 1));
+
+function findViolation(recording: Recording, reruns: Reruns): Finding | undefined {
+  // Without a change of version, the run is one of a single version itself.
+  if (recording.versionChanges?.length === 0) return undefined;
+  const [actual, firstFaultUs] = [attemptsIn(recording.history), reruns.firstFaultUs(recording)];
+  // Most failures are a 5xx, which the requests up to it decide.
+  const [failed] = [...actual].find(([, one]) => hasFailed(one) && one.returnedAtUs < firstFaultUs) ?? [];
   const found =
-    suspect.kind === "server-error"
-      ? suspect
-      : deviations(actual, confirmingRuns).find(({ id, kind }) => kind === "server-error" || persists(id));
+    (failed === undefined ? undefined : findDeviation(upTo(actual, failed), reruns, firstFaultUs)) ??
+    findDeviation(actual, reruns, firstFaultUs);
   if (found === undefined) return undefined;
   const operation = actual.get(found.id)!;
   const { input, invokedAtUs, returnedAtUs, infoAtUs } = operation;
@@ -64,7 +80,14 @@ function findViolation(recording: Recording, reruns: Reruns): Finding | undefine
   const culprit = recording.history.indexOf(operation);
   return {
     verdict: "invalid",
-    violation: { family: "checker", check: upgradeCheck, code: found.kind, sentence, atUs: infoAtUs ?? returnedAtUs },
+    violation: {
+      family: "checker",
+      check: upgradeCheck,
+      code: found.kind,
+      data: { field: found.field ?? "" },
+      sentence,
+      atUs: infoAtUs ?? returnedAtUs,
+    },
     evidence: () => ({ core: [culprit], culprit }),
   };
 }

@@ -14,6 +14,8 @@ export interface Deviation {
   readonly kind: "server-error" | "refused" | "wrong-data";
   /** Follows the description of the request. */
   readonly text: string;
+  /** The path of the field that differs, if it is one. */
+  readonly field?: string;
 }
 
 /** The values in a body by their paths, which leave out positions in lists. */
@@ -38,7 +40,9 @@ export function* deviationsOf(
   settings: Settings,
   firstFaultUs: number,
 ): Generator<Deviation> {
-  const expectedOf = (id: string) => baselines.map((baseline) => responseOf(baseline.get(id)));
+  // Baselines after the first two may end early.
+  const expectedOf = (id: string) =>
+    baselines.filter((baseline, i) => i < 2 || baseline.has(id)).map((baseline) => responseOf(baseline.get(id)));
   const unstable = new Set(
     [...actual].flatMap(([id, { input }]) => differingPaths(expectedOf(id)).map((path) => `${input.f} ${path}`)),
   );
@@ -58,14 +62,14 @@ export function* deviationsOf(
       if (expected.every(isSuccess) && !isSuccess(response))
         yield { id, kind: "refused", text: `got ${got}, but succeeds with either version alone` };
       else if (expected.every(isSuccess)) {
-        const text = describeWrongData(
+        const wrong = findWrongData(
           response,
           expected as ApiResponse[],
           written,
           (path) => unstable.has(`${call.f} ${path}`),
           settings,
         );
-        if (text !== undefined) yield { id, kind: "wrong-data", text };
+        if (wrong !== undefined) yield { id, kind: "wrong-data", ...wrong };
       }
     }
     if (isRead(call)) continue;
@@ -75,7 +79,7 @@ export function* deviationsOf(
 }
 
 /** A 5xx or a broken connection. A timeout is only a long wait. */
-function hasFailed(operation: RecordedOperation | undefined): boolean {
+export function hasFailed(operation: RecordedOperation | undefined): boolean {
   return isServerError(responseOf(operation)) || (operation?.infoAtUs !== undefined && operation.timedOut !== true);
 }
 
@@ -86,24 +90,27 @@ function differingPaths(responses: readonly (ApiResponse | undefined)[]): string
   );
 }
 
-function describeWrongData(
+function findWrongData(
   response: ApiResponse,
   expected: readonly ApiResponse[],
   written: ReadonlySet<unknown>,
   isUnstable: (path: string) => boolean,
   { ignore }: Settings,
-): string | undefined {
+): Pick<Deviation, "text" | "field"> | undefined {
   const [found, ...alone] = [response, ...expected].map(
     ({ body }) => new Map([...leavesOf(body)].filter(([path]) => !isNamed(ignore, path))),
   );
   for (const [path, values] of alone[0]!)
     if (!isUnstable(path) && keyOf(found!.get(path)) !== keyOf(values))
-      return `returned ${show(found!.get(path))}${path && ` as ${path}`}, but either version alone returns ${show(values)}`;
+      return {
+        field: path,
+        text: `returned ${show(found!.get(path))}${path && ` as ${path}`}, but either version alone returns ${show(values)}`,
+      };
   // The versions may name a field differently.
   const [present, ...required] = [found!, ...alone].map((leaves) => [...leaves.values()].flat());
   const count = (values: readonly unknown[], wanted: unknown): number => values.filter((value) => value === wanted).length;
   const lost = [...written].find((value) => required.every((values) => count(values, value) > count(present!, value)));
   return lost === undefined
     ? undefined
-    : `lacks an occurrence of ${show([lost])}, which was written before and which either version alone returns`;
+    : { text: `lacks an occurrence of ${show([lost])}, which was written before and which either version alone returns` };
 }

@@ -50,7 +50,7 @@ export function upgradeScript(settings: Settings, operations: readonly PlannedOp
       else if (sendFinal(session, request, false) === "silent" && isRead(request.call))
         return [{ client: operation.client, asking: describeCall(request.call), sinceUs: 0 }];
     }
-    finishRollouts();
+    if (like === undefined) finishRollouts();
     return [];
   };
 }

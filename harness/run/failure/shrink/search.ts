@@ -41,7 +41,7 @@ const tries = 3;
 /** Two violations of the same kind: the same family and the same check. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
   if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
-  if (a.check === upgradeCheck) return a.code === b.code;
+  if (a.check === upgradeCheck) return a.code === b.code && a.data?.["field"] === b.data?.["field"];
   return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
 }
 

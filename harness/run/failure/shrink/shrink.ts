@@ -19,6 +19,7 @@ import { runOnce, watchingRuns } from "../../simulate.ts";
 import { minimiseAlert } from "./alerts.ts";
 import { minimise } from "./passes.ts";
 import { Search, sameKind, type Watch } from "./search.ts";
+import { minimiseStaged, stagedBudget } from "./staged.ts";
 
 export { sameKind } from "./search.ts";
 
@@ -78,12 +79,15 @@ export function shrink(
   const networkSeed = rootSeed(prepared.scenario, seed);
   const original = { scenario: scenarioOfSeed(prepared.scenario, seed), plan: prepared.plan(seed), networkSeed };
   const max = prepared.workload.script === undefined ? budget : Math.ceil(budget / runsPerJudgement);
-  const search = new Search(prepared, catalogue, original, first, max, watch);
+  const isStaged = prepared.workload.script !== undefined && prepared.scenario.old !== undefined;
+  const search = new Search(prepared, catalogue, original, first, isStaged ? Math.min(max, stagedBudget) : max, watch);
   const watched = <T>(work: () => T): T => watchingRuns({ beat: watch.beat }, work);
   if (!watched(() => search.accepts(original)))
     throw new Error(`seed ${seed} did not fail in the same way when it was run again`);
   const before = sizes(original.scenario, original.plan, search.run);
-  watched(() => (first.violation?.check === alertsCheck ? minimiseAlert(search) : minimise(search)));
+  watched(() =>
+    first.violation?.check === alertsCheck ? minimiseAlert(search) : isStaged ? minimiseStaged(search) : minimise(search),
+  );
   const { best, run } = search;
   const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
   return {

@@ -10,7 +10,7 @@ const schemaVerbs = new Set(["ALTER", "CREATE", "DROP", "LOCK", "TRUNCATE", "REI
 export class LockWaits {
   private readonly ended: MigrationWait[] = [];
   /** By connection. */
-  private readonly open = new Map<number, { readonly sinceUs: number; readonly lock: string }>();
+  private readonly open = new Map<number, { readonly sinceUs: number; lock(): string }>();
   /** The statements of the present stage that may hold locks. */
   private locking: Statement[] = [];
   private stage = 0;
@@ -25,18 +25,20 @@ export class LockWaits {
     const waiting = this.open.get(connection);
     if (waiting !== undefined && !blocked) {
       this.open.delete(connection);
-      this.ended.push({ lock: waiting.lock, waitedUs: atUs - waiting.sinceUs });
+      this.ended.push({ lock: waiting.lock(), waitedUs: atUs - waiting.sinceUs });
     }
     if (waiting !== undefined || waitsFor === undefined || from === migrator) return;
-    const cause = this.locking.find((one) => one.from === waitsFor && one.text.includes(lockOn));
-    if (cause === undefined && waitsFor !== migrator) return;
-    const lock = `lock${lockOn && ` on ${lockOn}`}${cause === undefined ? "" : `, of the statement ${cause.text}`}`;
+    // A statement is recorded when it ends, which may be after the wait has begun.
+    const { locking } = this;
+    const cause = () => locking.find((one) => one.from === waitsFor && one.text.includes(lockOn))?.text;
+    if (cause() === undefined && waitsFor !== migrator) return;
+    const lock = (): string => `lock${lockOn && ` on ${lockOn}`}${cause() === undefined ? "" : `, of the statement ${cause()}`}`;
     this.open.set(connection, { sinceUs: atUs, lock });
   }
 
   /** The database has restarted, or the run has ended. */
   endAll(atUs: number): readonly MigrationWait[] {
-    for (const { lock, sinceUs } of this.open.values()) this.ended.push({ lock, waitedUs: atUs - sinceUs });
+    for (const { lock, sinceUs } of this.open.values()) this.ended.push({ lock: lock(), waitedUs: atUs - sinceUs });
     this.open.clear();
     return this.ended;
   }
