@@ -9,7 +9,7 @@ import { installSet, packageSets } from "./packages.ts";
 const project = mkdtempSync(join(tmpdir(), "seedquake-learn-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-beforeAll(() => installSet(packageSets.learning, project), 300_000);
+beforeAll(() => installSet(packageSets.learning, project));
 
 let servers = 0;
 /** Also checks that whatever learning reports as working works in a run. */

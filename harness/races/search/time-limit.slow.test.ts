@@ -54,7 +54,7 @@ async function campaignOf(racy: string, executions: number) {
   return { ...(await runCampaign(executor, scenario, catalogue, { baseSeed: 1, timeMs: 1 })), announced };
 }
 
-describe("a search with a time limit", { timeout: 300_000 }, () => {
+describe("a search with a time limit", () => {
   it("is inconclusive if the time runs out during discovery", async () => {
     const campaign = await campaignOf("n", 3);
     expect(campaign).toMatchObject({ verdict: "inconclusive", code: "search-cut-short", runs: 0 });
