@@ -91,6 +91,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "races/cookies.ts",
     "races/graphql.ts",
     "races/harm.ts",
+    "races/test-kinds.ts",
+    "check/checkers/background.ts",
     "check/checkers/instruments.ts",
     "check/checkers/code-events.ts",
     "alerts/monitoring",

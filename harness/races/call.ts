@@ -1,9 +1,10 @@
 /** A request in a plan, its response, and the references by which it uses values from earlier responses. */
 
-import { describeJob, type PlannedJob } from "../check/checkers/background.ts";
+import type { PlannedJob } from "../check/checkers/background.ts";
 import type { Preemption } from "../check/checkers/instruments.ts";
 import type { Op } from "../check/checkers/recording.ts";
 import { cut, formatData, visible } from "../text/data.ts";
+import { describeJob } from "../text/jobs.ts";
 import type { ApiResponse, HttpRequest } from "./http.ts";
 import { inSteadyOrder, wordsOfPage } from "./names.ts";
 

@@ -76,8 +76,3 @@ export interface BackgroundControl {
   /** Whether that operation is neither finished nor blocked. */
   isRunning(id: string): boolean;
 }
-
-/** "job worker.js:11", as a sentence names it. */
-export function describeJob(name: string): string {
-  return name.replace(/^AFTER /, "the work after ").replace(/^(?:JOB|TIMER) /, (word) => word.toLowerCase());
-}

@@ -3,10 +3,10 @@
  * app takes its requests one at a time.
  */
 
-import { describeJob } from "../../check/checkers/background.ts";
 import type { Checker, Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
+import { describeJob } from "../../text/jobs.ts";
 import { notTested, withoutLevel } from "../../text/notes.ts";
 import { GeneratedValues } from "../compare/generated-values.ts";
 import { judgeHazard } from "../hazards/replay.ts";

@@ -1,9 +1,9 @@
 /** Finds an app's background jobs and the requests that give them work, and pairs each job with requests and with other jobs. */
 
-import { describeJob } from "../../check/checkers/background.ts";
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { PairCoverage } from "../../check/coverage.ts";
 import type { NodeId } from "../../protocol.ts";
+import { describeJob } from "../../text/jobs.ts";
 import { notTested } from "../../text/notes.ts";
 import { type Call, isRead } from "../call.ts";
 import type { SequenceBuilder } from "../requests/builder.ts";

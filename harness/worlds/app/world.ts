@@ -2,7 +2,6 @@
 
 import { epochMs } from "../../alerts/monitoring/settings.ts";
 import type { NodeId } from "../../protocol.ts";
-import type { Settings } from "../../races/settings.ts";
 import { isEnabled } from "../../races/test-kinds.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
@@ -75,7 +74,7 @@ export function worldOfApp(hosting?: Hosting): World {
         seen = watchActs(survey, mutation);
         afterRun(watchRequests(cluster));
         if (setup.workload.usesInstruments === true) {
-          probe = new Probe(cluster, isEnabled(setup.scenario.workload.settings as Settings, "background"));
+          probe = new Probe(cluster, isEnabled(Object(setup.scenario.workload.settings), "background"));
           probe.directedStarts = directedStartsOf(plan.operations, setup.scenario.servers);
           afterRun(followRequests());
           if (options.measuresCode === true) afterRun(recordCoverage());

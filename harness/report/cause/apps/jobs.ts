@@ -1,8 +1,8 @@
 /** Background jobs in a story: where each starts, and the statements of queue and lock libraries in plain words. */
 
-import { describeJob } from "../../../check/checkers/background.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { describeJob } from "../../../text/jobs.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { visible } from "../../words/text.ts";
 
