@@ -37,7 +37,8 @@ export function* searchPool(runner: AppRunner, findings: Findings, single: RaceP
     if (execution.stop !== undefined) return skip(`${copies} at once ended the run: ${execution.stop.sentence}`);
     const poolSize = connectionCountOf(execution.activities.get(id));
     if (!hasFailed(execution, id)) {
-      if (poolSize <= copies) return;
+      // Queries before the transaction spread the requests out, so a burst that barely fills the pool proves little.
+      if (poolSize * (copies === burstSizes.at(-1) ? 1 : 2) <= copies) return;
       continue;
     }
     for (const size of poolSize < 2 || poolSize > copies ? [] : new Set([poolSize, copies])) {
