@@ -12,12 +12,7 @@ import { isInPackage } from "../modules/resolve.ts";
 import type { Source } from "../modules/sources.ts";
 import { isCall, methodOf, nameOf, stringOf } from "./calls.ts";
 import { bindingOf, findMarks, isFunction, type MarkedNode, type Path } from "./find-marks.ts";
-
-export interface Mark extends Pick<MarkedNode, "isOrigin" | "sql"> {
-  readonly place: CodePlace;
-  /** The name of the method that it calls, if any. */
-  readonly method: string;
-}
+import type { Mark } from "./origin.ts";
 
 export interface Instrumented {
   readonly source: Source;

@@ -1,7 +1,15 @@
 /** Follows the last marked call through asynchronous work, so that a statement is attributed to it without a stack trace. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { Mark } from "./instrument.ts";
+import type { CodePlace } from "../../../check/checkers/code-events.ts";
+import type { MarkedNode } from "./find-marks.ts";
+
+/** A marked expression of a loaded module. */
+export interface Mark extends Pick<MarkedNode, "isOrigin" | "sql"> {
+  readonly place: CodePlace;
+  /** The name of the method that it calls, if any. */
+  readonly method: string;
+}
 
 /** `run` is needed because a value can outlive its run in the storage. */
 const storage = new AsyncLocalStorage<{ readonly run: symbol; readonly mark: Mark | undefined }>();

@@ -11,8 +11,8 @@ import { originalColumns } from "../places.ts";
 import { changesData } from "../probe/activities.ts";
 import { currentRequest } from "../probe/context.ts";
 import { writeIn } from "./calls.ts";
-import { type Instrumented, instrument, type Mark } from "./instrument.ts";
-import { currentOrigin, followOrigins, setOrigin } from "./origin.ts";
+import { type Instrumented, instrument } from "./instrument.ts";
+import { currentOrigin, followOrigins, type Mark, setOrigin } from "./origin.ts";
 
 type Footprint = Pick<Step, "reads" | "writes">;
 
