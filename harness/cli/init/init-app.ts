@@ -223,6 +223,9 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
   const document = `${folder}/${name}.openapi.yaml`;
   const hadDocument = existsSync(join(project, document));
   let start = await getRunning(job, firstConfig(base, survey, job.live));
+  // On real processes, learning again for each variable that a handler turns out to need would take too long.
+  if (job.live !== undefined && own === undefined && typeof start.outcome !== "string")
+    start = { ...start, config: withLackingVariables(base, start.config, start, "unread") };
   const deadlineMs = performance.now() + (job.learningMs ?? Number.POSITIVE_INFINITY);
   for (let round = 1; typeof start.outcome !== "string"; round++) {
     const { config } = start;
@@ -246,8 +249,13 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
     // A server error may come from a variable that only a handler needs, such as the lifetime of a token.
     const filled =
       !hasLacked && requests.hasServerErrors === true ? withLackingVariables(base, repaired, seen, "read") : repaired;
-    if ((!hasLacked && isSame(filled, repaired)) || requests.needed.length === 0 || round === maxRounds || !hasTime)
+    if ((!hasLacked && isSame(filled, repaired)) || requests.needed.length === 0 || round === maxRounds)
       return { start: { ...seen, config: repaired }, requests };
+    if (!hasTime) {
+      const more =
+        "some requests lacked a variable, host or file, and no time was left to retry them; run init again with --time 10m";
+      return { start: { ...seen, config: repaired }, requests: { ...requests, needed: [more, ...requests.needed] } };
+    }
     const next = await getRunning(job, filled);
     if (typeof next.outcome === "string") return { start: seen, requests };
     if (!hadDocument && job.written.delete(document)) rmSync(join(project, document));

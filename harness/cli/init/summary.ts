@@ -9,7 +9,7 @@ import { withoutLevel } from "../../text/notes.ts";
 import type { Server } from "./app-text.ts";
 import { kinds } from "./live/databases.ts";
 import { filesOf } from "./server.ts";
-import { availableMigrations, environmentOf, hasSqlServer, migrationsOf, workerOf } from "./start/config.ts";
+import { availableMigrations, environmentOf, migrationsOf, workerOf } from "./start/config.ts";
 import { missingPackageOf, type Start } from "./start/find-start.ts";
 import { newerThanBuild } from "./start/prerequisites.ts";
 import { missingTable, observed, withheldEntries } from "./start/repairs.ts";
@@ -144,11 +144,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
         ? "run `npm install`"
         : `package.json does not list ${missing}: install it, or remove its import`,
     ];
-  const hasNoTables = config.live !== undefined && hasSqlServer(config) && availableMigrations(base, config) === undefined;
   return [
-    hasNoTables &&
-      Object(outcome).createsTables === false &&
-      `no migrations were found, and the server creates no tables: write a file with their CREATE TABLE statements, as \`mysqldump --no-data\` does, and save it as schema.sql`,
     unset.length > 0 &&
       `the code reads variables that are not set: ${unset.join(", ")}; if it needs one, add it to \`env\` in ${app}`,
     envFile &&

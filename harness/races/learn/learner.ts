@@ -405,9 +405,14 @@ function omitCredentials(operation: Operation, onlyOptional = false): void {
 }
 
 /** Scores how far the handler got before it refused the request. */
-function progressOf({ status, statements, observation }: Exchange): number {
+function progressOf({ status, statements, observation, changed }: Exchange): number {
   const reads = new Set(observation.reads.filter(([root]) => root !== "header").map(String)).size;
-  return (status === 0 ? 0 : 1e3) + 10 * Math.min(50, statements.filter(({ error }) => error === undefined).length) + reads;
+  // A handler that throws after its first write has accepted the request, and its error is the one to show.
+  return (
+    (status === 0 && changed.length === 0 ? 0 : 1e3) +
+    10 * Math.min(50, statements.filter(({ error }) => error === undefined).length) +
+    reads
+  );
 }
 
 const signatureOf = (exchange: Exchange): string =>

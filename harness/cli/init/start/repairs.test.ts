@@ -15,6 +15,7 @@ import { findStart } from "./find-start.ts";
 import { type Evidence, idleTimeNeeded } from "./probe.ts";
 import { repair } from "./repairs.ts";
 import { replicatedRoles } from "./two-nodes.ts";
+import { withLackingVariables } from "./variables.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-repairs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -226,6 +227,12 @@ it("stops trying values against a failure that stays the same, and keeps none of
   const { count, config } = await trials(() => "MODE_X is invalid: expected a url, an email, a number or a boolean");
   // Three alike, one without the variable, and one with the other NODE_ENV.
   expect([count, config.variables]).toEqual([5, {}]);
+});
+
+it("fills in the variables of handlers, and turns no feature on", () => {
+  const { base, repaired } = project([], { "a.js": "sign(user, process.env.JWT_SEC); if (process.env.CAPTCHA) check();" });
+  const evidence = { outcome: started, printed: "", observations: [] };
+  expect(Object.keys(withLackingVariables(base, repaired(started), evidence, "unread").variables)).toEqual(["JWT_SEC"]);
 });
 
 it("changes only the scheme of a database URL that the server rejects", () => {

@@ -2,7 +2,7 @@
 
 import type { Codebase } from "../survey/codebase.ts";
 import { namesIn, readEnvironment } from "../survey/environment.ts";
-import { hasDefault, madeUpEmail, madeUpUrl, madeUpValue, placeholderSecret } from "../survey/placeholders.ts";
+import { hasDefault, isSwitch, madeUpEmail, madeUpUrl, madeUpValue, placeholderSecret } from "../survey/placeholders.ts";
 import { possibleStores } from "../survey/stores.ts";
 import { type Config, environmentOf } from "./config.ts";
 import type { Evidence } from "./probe.ts";
@@ -89,17 +89,24 @@ export function lackingVariables(base: Codebase, config: Config, evidence: Evide
     .sort((a, b) => Number(wasRead(evidence, b)) - Number(wasRead(evidence, a)));
 }
 
-/** For a failure that names no variable. `which`: keys and client ids, which SDKs refuse in their own words; those that were seen to be read; or all. */
+/**
+ * For a failure that names no variable. `which`: keys and client ids, which SDKs refuse in their own words; those that were seen to be read;
+ * those that were not, and so belong to handlers, unless they turn something on; or all.
+ */
 export function withLackingVariables(
   base: Codebase,
   config: Config,
   evidence: Evidence,
-  which: "credentials" | "read" | "all",
+  which: "credentials" | "read" | "unread" | "all",
 ): Config {
   const isCredential = /(?:SECRET|_ID|_SID|KEY|TOKEN|_URL|_URI|REGION|BUCKET(?:_NAME)?)$/i;
-  const names = lackingVariables(base, config, evidence).filter((name) =>
-    which === "credentials" ? isCredential.test(name) : which === "all" || wasRead(evidence, name),
-  );
+  const isChosen = {
+    credentials: (name: string) => isCredential.test(name),
+    read: (name: string) => wasRead(evidence, name),
+    unread: (name: string) => !wasRead(evidence, name) && !isSwitch(base, name),
+    all: () => true,
+  }[which];
+  const names = lackingVariables(base, config, evidence).filter(isChosen);
   return {
     ...config,
     variables: { ...config.variables, ...Object.fromEntries(names.map((name) => [name, [madeUpValue(base, name)]])) },

@@ -42,6 +42,10 @@ function isUsedAs(base: Codebase, name: string, pattern: RegExp): boolean {
 export const hasDefault = (base: Codebase, name: string): boolean =>
   isUsedAs(base, name, /NAME["'\]) ]*(?:\?\?|\|\|)(?!\s*(?:""|''|!))|NAME.*(?:optional|\.default\()/);
 
+/** Whether the code tests the variable, so that a value may turn a feature on. */
+export const isSwitch = (base: Codebase, name: string): boolean =>
+  isUsedAs(base, name, /(?:\bif ?\(|!|&& ?)[\w.["']*NAME|NAME["'\]) ]*(?:&&|\? |[!=]=)/);
+
 export function madeUpValue(base: Codebase, name: string): string {
   const upper = name.replace(/(?<=[a-z])(?=[A-Z])/g, "_").toUpperCase();
   const isNumber = isUsedAs(
