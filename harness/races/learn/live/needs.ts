@@ -48,11 +48,9 @@ function reportVariables(): void {
 }
 
 function reportConnections(node: string): void {
-  let isListening = false;
   before<net.Server>(net.Server.prototype, "listen", (server) =>
     server.once("listening", () => {
       const { port } = Object(server.address()) as Partial<net.AddressInfo>;
-      isListening = true;
       if (port !== undefined) observe(() => ({ kind: "listens", node, port }));
     }),
   );
@@ -62,9 +60,12 @@ function reportConnections(node: string): void {
     const packages = packagesOnStack();
     observe(() => ({ kind: "connection", node, host: host || "localhost", port: Number(port), packages }));
     if (packages.some((name) => /^(?:mysql2?|mariadb)$/.test(name)))
-      before(socket, "write", (_, [bytes]) => {
-        if (/create\s+table\b/i.test(String(bytes))) observe(() => ({ kind: "creates-table", isListening }));
-      });
+      // Connecting resets this method.
+      socket.once("connect", () =>
+        before(socket, "write", (_, [bytes]) => {
+          if (/create\s+table\b/i.test(String(bytes))) observe(() => ({ kind: "creates-table" }));
+        }),
+      );
     // This driver would retry for 30 s, although a host that is not part of the run never appears.
     if (packages.includes("mongodb"))
       socket.once("error", ({ syscall, message }: NodeJS.ErrnoException) => {

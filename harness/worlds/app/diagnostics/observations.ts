@@ -26,7 +26,7 @@ export type Observation =
   | { readonly kind: "package" | "add-on"; readonly name: string }
   /** These two come only from real processes. The trace of a simulated run has the same facts. */
   | { readonly kind: "listens"; readonly node: string; readonly port: number }
-  | { readonly kind: "creates-table"; readonly isListening: boolean }
+  | { readonly kind: "creates-table" }
   /** A warning that would have been printed, the error of an SQL statement, or the stack of an error that ended a process. */
   | { readonly kind: "warning" | "sql-error" | "stack"; readonly text: string };
 

@@ -13,15 +13,18 @@ export interface Line {
 /** A connection that is silent for this long is closed, whether it is idle or waits for a response. */
 const timeoutMs = 20_000;
 
+/** The server's real port on loopback, or a function that connects to it. */
+export type Target = number | (() => Socket);
+
 export class OwnConnection {
-  private readonly port: number;
+  private readonly target: Target;
   private readonly lengthOf: MessageLength;
   private readonly logIn: (line: Line) => Promise<void>;
   private open: { readonly socket: Socket; readonly line: Line } | undefined;
   private last: Promise<unknown> = Promise.resolve();
 
-  constructor(port: number, lengthOf: MessageLength, logIn: (line: Line) => Promise<void> = async () => {}) {
-    this.port = port;
+  constructor(target: Target, lengthOf: MessageLength, logIn: (line: Line) => Promise<void> = async () => {}) {
+    this.target = target;
     this.lengthOf = lengthOf;
     this.logIn = logIn;
   }
@@ -41,7 +44,7 @@ export class OwnConnection {
   }
 
   private connect(): Line {
-    const socket = dial(this.port);
+    const socket = typeof this.target === "number" ? dial(this.target) : this.target();
     const messages = new Messages(this.lengthOf);
     let wake = (): void => {};
     socket.on("data", (chunk: Buffer) => {

@@ -38,7 +38,7 @@ const permits = guardsWrites ? new Permits((news) => channel.write(`${JSON.strin
 permits?.guardFetch();
 const around = blamingStubs(
   routes,
-  async (request, send) => handleDatabaseRequest(request, await loaded, proxyPortOf) ?? permits?.send(request, send) ?? send(),
+  async (request, send) => handleDatabaseRequest(request, await loaded) ?? permits?.send(request, send) ?? send(),
 );
 const loaded = import(pathToFileURL(bundle).href).then((module: { readonly default: App }) => module.default);
 let prepared: Promise<unknown> = loaded;
@@ -79,10 +79,6 @@ function portOf(app: App, host: string): number | undefined {
   const role = app.roles[servers.find(({ id }) => id === host)?.role ?? ""];
   if (role !== undefined && "command" in role) return Object.values(role.ports ?? {})[0];
   return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
-}
-
-function proxyPortOf(role: string): number | undefined {
-  return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[nodes(role)[0] ?? ""]?.[0]?.[1];
 }
 
 async function operate({ id, op, only }: Question & { readonly ask: "operate" }): Promise<void> {

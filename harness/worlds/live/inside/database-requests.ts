@@ -3,25 +3,20 @@
  * `/.seedquake/ROLE/command` for MongoDB. They go to the database in which the app has its data.
  */
 
-import type { HttpRequest } from "../../../races/http.ts";
+import { connect } from "node:net";
+import type { Around } from "../../app/api-client/operate.ts";
 import type { Exchange } from "../../app/api-client/send.ts";
 import type { App } from "../../app/define.ts";
 import { type Document, decode } from "../databases/mongodb/bson.ts";
 import { mongoClient } from "../databases/mongodb/client.ts";
 import { mysqlClient } from "../databases/mysql/client.ts";
 
-/** Undefined for any other request. `portOf` gives the port of the proxy that leads to a role, if that is up. */
-export function handleDatabaseRequest(
-  { url, body, text }: HttpRequest,
-  { roles }: App,
-  portOf: (role: string) => number | undefined,
-): Promise<Exchange> | undefined {
+/** Undefined for any other request. */
+export function handleDatabaseRequest({ url, body, text }: Parameters<Around>[0], { roles }: App): Promise<Exchange> | undefined {
   const [, role = "", action] = /^\/\.seedquake\/([\w-]+)\/(sql|command)$/.exec(url) ?? [];
   if (action === undefined || Object(roles[role]).service !== (action === "sql" ? "mysql" : "mongodb")) return undefined;
   const execute = async (): Promise<object> => {
-    const port = portOf(role);
-    if (port === undefined) throw new Error(`${role} is down`);
-    return action === "sql" ? runSql(port, String(text ?? Object(body).sql)) : runCommand(port, body ?? JSON.parse(text ?? ""));
+    return action === "sql" ? runSql(role, String(text ?? Object(body).sql)) : runCommand(role, body ?? JSON.parse(text ?? ""));
   };
   return execute().then(
     (result) => responseOf(200, result),
@@ -34,8 +29,8 @@ function responseOf(status: number, body: object): Exchange {
 }
 
 /** Quotes have their standard meaning, as in PostgreSQL and SQLite. */
-async function runSql(port: number, sql: string): Promise<object> {
-  const { query, close } = mysqlClient(port);
+async function runSql(role: string, sql: string): Promise<object> {
+  const { query, close } = mysqlClient(() => connect(3306, role));
   try {
     const [schemas] = await query(
       "SELECT table_schema FROM information_schema.tables WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') GROUP BY 1 ORDER BY count(*) DESC, 1",
@@ -49,8 +44,8 @@ async function runSql(port: number, sql: string): Promise<object> {
   }
 }
 
-async function runCommand(port: number, command: Document): Promise<object> {
-  const { run, close } = mongoClient(port);
+async function runCommand(role: string, command: Document): Promise<object> {
+  const { run, close } = mongoClient(() => connect(27_017, role));
   try {
     const { databases } = decode(await run({ listDatabases: 1, nameOnly: true, $db: "admin" }));
     const own = (databases as readonly Document[]).find(({ name }) => !["admin", "config", "local"].includes(String(name)));

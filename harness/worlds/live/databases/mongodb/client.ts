@@ -1,6 +1,6 @@
 /** seedquake's own connection to a MongoDB server that it has started, which requires no password. */
 
-import { OwnConnection } from "../connection.ts";
+import { OwnConnection, type Target } from "../connection.ts";
 import { type Document, decode, elementsOf, fieldOf } from "./bson.ts";
 import { errorOf, messageLength, sectionsOf, toMessage } from "./wire.ts";
 
@@ -13,8 +13,8 @@ export interface MongoClient {
 }
 
 /** Connects with the first command, and again after the server was restarted. */
-export function mongoClient(port: number): MongoClient {
-  const connection = new OwnConnection(port, messageLength);
+export function mongoClient(target: Target): MongoClient {
+  const connection = new OwnConnection(target, messageLength);
   const run: MongoClient["run"] = async (command, documents) => {
     const reply = await connection.inTurn(({ send, receive }) => {
       send(toMessage(command, documents));

@@ -1,6 +1,6 @@
 /** seedquake's own connection to a MariaDB server that it has started, which requires no password. */
 
-import { OwnConnection } from "../connection.ts";
+import { OwnConnection, type Target } from "../connection.ts";
 import {
   commands,
   errorOf,
@@ -27,8 +27,8 @@ const session = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', tim
   lock_wait_timeout = 2, innodb_lock_wait_timeout = 2; SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
 
 /** Connects with the first query, and again after the server was restarted. */
-export function mysqlClient(port: number): { readonly query: Query; close(): void } {
-  const connection = new OwnConnection(port, messageLength, async ({ send, receive }) => {
+export function mysqlClient(target: Target): { readonly query: Query; close(): void } {
+  const connection = new OwnConnection(target, messageLength, async ({ send, receive }) => {
     await receive();
     const header = Buffer.alloc(32);
     header.writeUInt32LE(capabilities, 0);
