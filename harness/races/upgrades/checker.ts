@@ -24,8 +24,11 @@ export const acrossVersions: Checker = {
     const { notes, problem } = reruns.isDrawn ? describeRequests(reruns) : { notes: [], problem: undefined };
     const finding = reruns.upgrade.isAlone || reruns.operations.length === 0 ? undefined : findViolation(recording, reruns);
     if (finding !== undefined) return { ...finding, notes };
+    const gaps = Number.isFinite(reruns.firstFaultUs(recording))
+      ? [notTested("the responses after another fault, except for a 5xx at the end; keep a case without other faults")]
+      : [];
     return problem === undefined
-      ? { verdict: "valid", notes }
+      ? { verdict: "valid", notes: [...notes, ...gaps] }
       : { verdict: "unknown", code: "not-exercised", sentence: problem, notes };
   },
 };

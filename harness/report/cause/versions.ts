@@ -1,7 +1,6 @@
 /** What the story of an upgrade adds: each node's version, the changes of the schema, and whether both versions are needed. */
 
 import type { TracedRun } from "../../run/run.ts";
-import { migratorOf } from "../../sim/model/rollout.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { sentText } from "../words/events.ts";
 import type { CauseStep } from "./step.ts";
@@ -27,14 +26,14 @@ export function withVersionSteps({ trace, violation }: TracedRun, steps: readonl
     .filter(({ kind, node, n, version }) => kind === "restart" && version !== versionAt(node, n))
     .map((record) => stepOf(record, record.node, `starts with the ${record.version} version`));
 
+  // In an upgrade, only the sender of a migration has no version.
+  const isMigrator = (node: string): boolean => starts.length > 0 && !starts.some((start) => start.node === node);
   const statements = records.filter((record) => record.kind === "statement");
   const fromN = records.find(({ kind }) => kind === "invoke" || kind === "fault")?.n ?? 0;
   const untilN = starts.length > 0 ? trace.length : (statements.findLast(({ error }) => error !== undefined)?.n ?? 0);
   const migration = statements
-    .filter(({ n, node, from, verb, error }) =>
-      from === migratorOf(node)
-        ? !routineVerbs.has(verb) || error !== undefined
-        : schemaVerbs.has(verb) && n > fromN && n < untilN,
+    .filter(({ n, from, verb, error }) =>
+      isMigrator(from) ? !routineVerbs.has(verb) || error !== undefined : schemaVerbs.has(verb) && n > fromN && n < untilN,
     )
     .sort((a, b) => Number(schemaVerbs.has(a.verb)) - Number(schemaVerbs.has(b.verb)))
     .slice(-maxStatements)

@@ -62,7 +62,7 @@ faults: [{ upgrade: api, at: 1s }, { downgrade: api, when: { fact: second } }]`,
   const counterexample = "reports/files-1/counterexample.yaml";
   expect(readFileSync(join(folder, counterexample), "utf8")).toContain(git("rev-parse", "HEAD").trim());
   git("commit", "-am", "2");
-  expect(processOf(folder, ["replay", counterexample]).out).toContain("needs both versions");
+  expect(processOf(folder, ["replay", counterexample]).out).toContain("the digest matches");
 });
 
 test("a restart waits until the server before it listens and is ready, and a Maelstrom node changes its version", () => {
