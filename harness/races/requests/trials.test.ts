@@ -21,7 +21,7 @@ it("keeps an earlier write without which a form redirects to another page", () =
     const { actions } = Object(next.value).sequence as { readonly actions: readonly { id: string; call: { url: string } }[] };
     const location = actions.some(({ call }) => call.url === "/basket") ? `/orders/${actions.length}` : "/basket";
     const attempts = new Map(actions.map(({ id }) => [id, { outcome: "ok", output: { status: 302, headers: { location } } }]));
-    next = experiment.next({ attempts } as unknown as Execution);
+    next = experiment.next({ attempts, activities: new Map() } as unknown as Execution);
   }
   expect(order.after).toEqual([basket]);
 });

@@ -43,6 +43,8 @@ it("names the field that is missing", async () => {
   await expect(prepareApp("counter", app(`${roles}, flows: { buy: "/buy" }`))).rejects.toThrow(
     'expected a function as "buy", found a string',
   );
+  await expect(prepareApp("counter", app(`${roles}, accounts: ["seller"]`))).rejects.toThrow("expected a function `login`");
+  await expect(prepareApp("counter", app(`${roles}, accounts: ["bob"]`))).rejects.toThrow('as `accounts`, found ["bob"]');
   await expect(prepareApp("counter", app(`roles: { api: {} }, ${operate}`))).rejects.toThrow("the role api has no `entry`");
   await expect(prepareApp("counter", app(operate))).rejects.toThrow("counter: the app has no `roles`");
   await expect(prepareApp("counter", app(`${roles}, ${operate}`))).resolves.toMatchObject({ programs: [{}, {}, {}] });
