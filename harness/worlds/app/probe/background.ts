@@ -229,7 +229,8 @@ export class Background implements BackgroundControl {
       }
       return { job: job.name };
     }
-    if (context !== undefined || sender?.job?.name !== "") return {};
+    if (context !== undefined) return {};
+    if (sender?.job?.name !== "") return { queues: this.queues.learnAtStart(statement) };
     const { timer } = sender;
     const isPoll =
       timer?.site.isProject === false && timer.delayMs <= maxSleepMs && (statement.reads ?? statement.writes) !== undefined;

@@ -33,3 +33,12 @@ it("takes a table for an outbox only as long as no request reads it", () => {
   outboxes.note({ ...step, verb: "SELECT", reads: ["events"], writes: [] }, true);
   expect(outboxes.tables).toEqual([]);
 });
+
+it("knows a queue as soon as its worker waits for the first job", () => {
+  const queues = new Queues();
+  const command = { ...sent, language: "command" } as const;
+  queues.learnAtStart({ ...command, verb: "EVAL", reads: ["bull:mail:wait", "bull:mail:active", "bull:mail:events"] });
+  expect(queues.has("redis bull:mail:delayed")).toBe(false);
+  queues.learnAtStart({ ...command, verb: "BZPOPMIN", reads: ["bull:mail:marker"], blocked: true });
+  expect(queues.has("redis bull:mail:delayed")).toBe(true);
+});

@@ -17,6 +17,7 @@ function commonPrefixOf({ verb, reads = [], writes = [] }: Statement): string | 
 export class Queues {
   private readonly tables = new Set<string>();
   private readonly maintained = new Set<string>();
+  private readonly prefixesAtStart = new Set<string>();
   private readonly prefixes = new Set<string>();
   private readonly usedByProject = new Set<string>();
 
@@ -40,6 +41,18 @@ export class Queues {
     );
     for (const table of claimed) (claims ? this.tables : this.maintained).add(table);
     return claimed;
+  }
+
+  /** Like `learn`, while a process starts and the project may be the caller. A queue's worker runs a script, and then blocks on a key beside. */
+  learnAtStart(statement: Statement): readonly string[] {
+    const { blocked, reads = [], writes = [] } = statement;
+    const prefix = commonPrefixOf(statement);
+    // A single segment may be the prefix of all keys of the app.
+    if (prefix !== undefined && /:.+:/.test(prefix)) this.prefixesAtStart.add(prefix);
+    const keys = blocked === true ? [...reads, ...writes] : [];
+    const found = [...this.prefixesAtStart].filter((one) => keys.some((key) => key.startsWith(one)));
+    for (const one of found) this.prefixes.add(tableOfKey(one));
+    return found;
   }
 
   /** `table`: as a snapshot names it. */
