@@ -1,0 +1,38 @@
+/** Background work from end to end: each kind of job is found, overlapped and blamed, and its corrected twin passes. */
+
+import { describe, expect, it } from "vitest";
+import { earlyJob, hourlySweep, leasedOutbox, librarySweep, twoPollers, workAfterResponse } from "./testing/background-apps.ts";
+import { campaignRunner } from "./testing/searching.ts";
+
+const run = campaignRunner();
+
+describe.each([
+  ["an hourly sweep", hourlySweep, /POST \/holds\/1\/confirm got 200 while timer server.js:\d+ on api ran/],
+  [
+    "a poller on two workers",
+    twoPollers,
+    /timer worker.js:\d+ on worker1 and timer worker.js:\d+ on worker2 ran at the same time/,
+  ],
+  ["a sweep that a library schedules", librarySweep, /confirm got 200 while timer server.js:\d+ on api ran/],
+  ["work after the response", workAfterResponse, /cancel got 200 while the work after POST \/uploads on api ran/],
+  ["a job that is enqueued early", earlyJob, /^job started too early: POST \/builds got 201 while job worker.js:\d+/],
+])("%s", (_, app, sentence) => {
+  it("is blamed for its race", async () => {
+    const { failures } = await run(app(false));
+    expect(failures[0]?.violation.sentence).toMatch(sentence);
+  });
+
+  it("is tested and passes once it is fixed", async () => {
+    const { verdict, coverage } = await run(app(true));
+    const statuses = coverage!.pairs.filter(({ first }) => /^(?:JOB|TIMER|AFTER) /.test(first)).map(({ status }) => status);
+    expect(statuses).toContain("held");
+    expect(statuses).not.toContain("unknown");
+    expect(verdict).toBe("as expected");
+  });
+});
+
+it("waits for the lease of a poller that was killed, also without background", async () => {
+  const { verdict, notes } = await run(leasedOutbox, 3);
+  expect(verdict).toBe("as expected");
+  expect(notes!.join("\n")).toContain("outbox recorded further attempts");
+});

@@ -1,0 +1,105 @@
+/** Small apps with background work, each with a bug or with its fix. */
+
+import type { SmallApp } from "./apps.ts";
+import { sqlite } from "./database-apps.ts";
+
+const settings = "also: [background], budget: 30, stale-for: 20s";
+const redis = `import Redis from "ioredis"; const cache = new Redis({ host: "cache" });\n`;
+
+/** An hourly sweep releases the holds whose deadline has passed, while one is being confirmed. */
+export const hourlySweep = (isFixed: boolean): SmallApp => ({
+  settings,
+  operations: { "POST /holds": null, "POST /holds/{id}/confirm": null },
+  server: `${sqlite("CREATE TABLE IF NOT EXISTS holds (id INTEGER PRIMARY KEY, status TEXT DEFAULT 'held', expires INTEGER, late INTEGER)")}
+    route("POST /holds", async () => [201, await get("INSERT INTO holds (expires) VALUES (?) RETURNING id", Date.now() + 900_000)]);
+    route("POST /holds/{id}/confirm", async ({ id }) =>
+      [(await get("UPDATE holds SET status = 'confirmed', late = expires < ? WHERE id = ? AND status = 'held' RETURNING id", Date.now(), id)) ? 200 : 410, {}]);
+    setInterval(async () => {
+      for (const { id } of await all("SELECT id FROM holds WHERE status = 'held' AND expires < ?", Date.now()))
+        await run("UPDATE holds SET status = 'released' WHERE id = ? ${isFixed ? "AND status = 'held'" : ""}", id);
+    }, 3_600_000);`,
+});
+
+/** The same sweep, with a library that sets the interval. */
+export const librarySweep = (isFixed: boolean): SmallApp => ({
+  ...hourlySweep(isFixed),
+  server: `import every from "every"; ${hourlySweep(isFixed).server.replace("setInterval", "every")}`,
+  files: { "node_modules/every/index.js": "module.exports = (work, ms) => setInterval(() => work(), ms);" },
+});
+
+/** Two workers poll for payouts. */
+export const twoPollers = (isFixed: boolean): SmallApp => ({
+  settings,
+  roles: 'worker: { entry: "./worker.js" }, cache: redis()',
+  scenario: "nodes: { worker: 2 }",
+  operations: { "POST /payouts": null },
+  server: `${redis} route("POST /payouts", async () => (await cache.sadd("due", await cache.incr("ids")), [201, {}]));`,
+  files: {
+    "worker.js": `${redis}
+      for (;;) {
+        for (const id of await cache.smembers("due")) {
+          ${isFixed ? 'if (await cache.srem("due", id)) await cache.incr("paid");' : 'await cache.incr("paid"); await cache.srem("due", id);'}
+        }
+        await new Promise((done) => setTimeout(done, 1000));
+      }`,
+  },
+});
+
+/** An upload is processed after its response, in two commits. It can be canceled only until then. */
+export const workAfterResponse = (isFixed: boolean): SmallApp => ({
+  settings,
+  roles: "cache: redis()",
+  operations: { "POST /uploads": null, "POST /uploads/{id}/cancel": null },
+  server: `${redis}
+    const change = (id, from, to) =>
+      cache.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('set', KEYS[1], ARGV[2]) end", 1, "upload:" + id, from, to);
+    const jobs = cache.duplicate();
+    async function convert(id) {
+      await sleep(5);
+      if ((await jobs.get("upload:" + id)) !== "new") return;
+      if (await ${isFixed ? 'change(id, "new", "converting")' : 'jobs.set("upload:" + id, "converting")'}) await jobs.set("upload:" + id, "done");
+    }
+    route("POST /uploads", async () => {
+      const id = await cache.incr("ids");
+      await cache.set("upload:" + id, "new");
+      convert(id);
+      return [201, { id }];
+    });
+    route("POST /uploads/{id}/cancel", async ({ id }) => [(await change(id, "new", "canceled")) ? 200 : 410, {}]);`,
+});
+
+/** A job for a worker that blocks on a list is enqueued before its data is stored. */
+export const earlyJob = (isFixed: boolean): SmallApp => ({
+  settings,
+  roles: 'worker: { entry: "./worker.js" }, cache: redis()',
+  operations: { "POST /builds": null },
+  server: `${redis}
+    route("POST /builds", async () => {
+      const id = await cache.incr("ids");
+      const steps = [() => cache.lpush("todo", id), () => cache.set("build:" + id, "queued")];
+      for (const step of ${isFixed ? "steps.reverse()" : "steps"}) await step();
+      return [201, { id }];
+    });`,
+  files: {
+    "worker.js": `${redis}
+      for (;;) {
+        const [, id] = await cache.brpop("todo", 0);
+        if (await cache.get("build:" + id)) await cache.set("build:" + id, "planned");
+      }`,
+  },
+});
+
+/** A poller leases the rows of an outbox for ten seconds, and is killed while it works on them. */
+export const leasedOutbox: SmallApp = {
+  settings: "budget: 5, stale-for: 20s",
+  scenario: "faults: [{ kill: api, every: 300ms..500ms, back-after: 50ms }]",
+  operations: { "POST /orders": null },
+  server: `${sqlite("CREATE TABLE IF NOT EXISTS outbox (id INTEGER PRIMARY KEY, attempts DEFAULT 0, due DEFAULT 0, sent DEFAULT 0)")}
+    route("POST /orders", async () => (await run("INSERT INTO outbox DEFAULT VALUES"), [201, {}]));
+    setInterval(async () => {
+      const lease = "UPDATE outbox SET attempts = attempts + 1, due = ? WHERE NOT sent AND due <= ? RETURNING id";
+      const rows = await all(lease, Date.now() + 10_000, Date.now());
+      await sleep(300);
+      for (const { id } of rows) await run("UPDATE outbox SET sent = 1 WHERE id = ?", id);
+    }, 100);`,
+};
