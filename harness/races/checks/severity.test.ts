@@ -109,6 +109,22 @@ describe("the severity of a race", () => {
     expect(race(closeAccount).severity).toBe("status-differences");
   });
 
+  it.each([
+    ["a short token", "k3J9x0Pq7Lm2Zt5V", "SELECT 'k3J9x0Pq7Lm2Zt5V'", "wrong-data"],
+    ["a token that is cut", "a1".repeat(32), `SELECT '${"a1".repeat(18)}...'`, "wrong-data"],
+    ["a statement that is cut before the token", "k3J9x0Pq7Lm2Zt5V", "SELECT id, user_id...", "wrong-data"],
+    ["a text that is not looked up", "k3J9x0Pq7Lm2Zt5V", "SELECT id", "status-differences"],
+  ])("is found for %s", (_, token, select, severity) => {
+    const reset: Model = {
+      tables: { tokens: [{ token }] },
+      calls: [0, 1].map(() => ({ f: "POST /reset", url: "/reset", body: { token } })),
+      steps: [step("SELECT", ["tokens"], [], select), step("UPDATE", [], ["users"]), step("DELETE", [], ["tokens"])],
+      check: ({ tokens }) => (tokens!.length === 0 ? 404 : undefined),
+      write: ({ tokens }) => tokens!.pop(),
+    };
+    expect(race(reset).severity).toBe(severity);
+  });
+
   it("fails unless `allow` lists it, and is then a warning with the line that hides it", () => {
     expect(race(archive("audit")).status).toBe("failed");
     expect(race(archive("payments"), ["extra-rows"]).status).toBe("failed");

@@ -100,8 +100,18 @@ function extraRowsIn({ execution, requests }: Observed, differences: readonly Di
 }
 
 /** Texts that are too long and too mixed to be guessed. */
-const tokensIn = (value: unknown): string[] =>
-  (JSON.stringify(value ?? "").match(/[\w!$.+-]{20,}/g) ?? []).filter((text) => /\d/.test(text) && /[a-z]/i.test(text));
+const tokensIn = (value: unknown, minLength = 20): string[] =>
+  (JSON.stringify(value ?? "").match(/[\w!$.+-]+/g) ?? []).filter(
+    (text) => text.length >= minLength && /\d/.test(text) && /[a-z]/i.test(text),
+  );
+
+/** Whether the request has looked the token up. A step has only the start of a long value or statement. */
+function looksUp(steps: readonly Step[], token: string): boolean {
+  const showing = steps.filter(({ text }) => text.includes(token.slice(0, 32)));
+  if (showing.length > 0) return showing.some(({ reads }) => reads.length > 0);
+  const deleted = steps.flatMap(({ verb, writes }) => (verb === "DELETE" ? writes : []));
+  return steps.some(({ text, reads }) => /(?:\.{3}|…)$/.test(text) && reads.some((table) => deleted.includes(table)));
+}
 
 /**
  * Whether the request has spent a single-use credential and got something for it, such as a new password or a token. A log-out and a
@@ -119,7 +129,7 @@ function reusesCredential({ execution }: Observed, { id, operation, response }: 
   if (refusal === 401 && (getsToken || new Set(changes.flatMap(({ writes }) => writes)).size > 1)) return true;
   if (!(getsToken || changes.some(({ verb }) => verb === "UPDATE"))) return false;
   // A token that is stored as a hash appears in no statement, and is refused as invalid instead of as not found.
-  const wasChecked = (token: string): boolean =>
-    [400, 401, 410, 422].includes(refusal) || steps.some(({ text, reads }) => reads.length > 0 && text.includes(token));
-  return tokensIn([url, body, form]).some((token) => !isStored(token) && wasChecked(token));
+  if ([400, 401, 410, 422].includes(refusal) && !tokensIn([url, body, form]).every(isStored)) return true;
+  // Test fixtures often have shorter tokens.
+  return tokensIn([url, body, form], 16).some((token) => !isStored(token) && looksUp(steps, token));
 }
