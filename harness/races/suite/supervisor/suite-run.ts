@@ -1,6 +1,7 @@
 /** One run of a test suite: offers the databases, runs the set-up and the tests with the agents in them, and collects the outcome. */
 
 import { delimiter, join } from "node:path";
+import { notTested } from "../../../text/notes.ts";
 import { onLocalhost, standardEndpoints, standardPorts } from "../../../worlds/live/isolation/endpoints.ts";
 import { describeRefusals, type Outside, watchOutside } from "../../../worlds/live/isolation/outside.ts";
 import type { Child } from "../../../worlds/live/supervisor/child.ts";
@@ -202,6 +203,10 @@ export class SuiteRun {
       uncalled: log.uncalled(),
       notes: [
         ...(runner.cost > 0 && !this.order.isReplay ? [untestedKinds] : []),
+        // A route counts as raced after one attempt, and a limiter may have refused all later ones.
+        ...(runner.rateLimited.size === 0
+          ? []
+          : [notTested(`some races of ${[...runner.rateLimited].join(", ")}: ${rateLimitReason}`)]),
         ...log.notes,
         ...[...runner.omitted].map(([table, why]) => `${table} is not compared: ${why}`),
         ...(search.cutShort.size === 0 ? [] : [`not every schedule was tried for ${[...search.cutShort].join(", ")}`]),
