@@ -42,7 +42,7 @@ function explored(document: object, accepts: (call: Call) => boolean = () => tru
       return { added, builder, response, succeeded, execution: { activities: new Map() } as never };
     }
   }
-  expect(explore(new Stub({ cost: 0 } as never), endpoints, knowledgeOf(endpoints), []).next().done).toBe(true);
+  expect(explore(new Stub({ cost: 0 } as never), endpoints, knowledgeOf(endpoints), [], false).next().done).toBe(true);
   return sent;
 }
 
