@@ -53,6 +53,8 @@ export interface Activity {
   readonly connections?: Readonly<Record<string, readonly number[]>>;
   /** It used one of them while it had a transaction open on another. */
   readonly nestsConnections?: boolean;
+  /** The first statement that it sent in that way. */
+  readonly nestedStatement?: string;
   /** On real processes: the databases to which another request sent a statement between two of its own, or during one. */
   readonly overlappedIn?: readonly NodeId[];
   /** On real processes: the app or its database gave up on a statement or a transaction of this request while it was held. */

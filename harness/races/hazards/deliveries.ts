@@ -99,6 +99,8 @@ function laterEvent(builder: SequenceBuilder, { template }: WorkingRequest, user
       /^ headers |^ (?:body|form) (?:id|uuid)$| (?:events?|delivery|message|notification|webhook|idempotency) (?:id|uuid|key)$/.test(
         path,
       );
+    // Discovery may have bound an event's id to an earlier response, which gives the same value each time.
+    if (typeof own === "string" && own === other && / events? id$/.test(path)) return `${own}2`;
     if (isEventId) return typeof own === "number" && own === other ? own + 1 : other;
     const isOrdered = typeof own === "number" ? !path.endsWith(" id") : typeof own === "string" && timeOf(own) !== undefined;
     return isOrdered ? other : own;

@@ -57,7 +57,9 @@ it("finds an exhausted pool and opposite lock orders, and accepts parallel queri
     ),
   ).toEqual([
     expect.stringMatching(/^POST \/sales .* got 500 .* while POST \/sales .* because the two deadlocked$/),
-    expect.stringMatching(/^exhausted pool: GET \/nested \(4 at once\) never got a response; .* the pool has 4 connections/),
+    expect.stringMatching(
+      /^exhausted pool: GET \/nested \(8 at once\) never got a response; .*for SELECT \* FROM items.* the pool has 4 connections/,
+    ),
   ]);
 });
 

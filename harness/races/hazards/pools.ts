@@ -5,6 +5,7 @@
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { countOf } from "../../text/count.ts";
+import { cut, visible } from "../../text/data.ts";
 import { notTested } from "../../text/notes.ts";
 import { describeResponse, isServerError, nameOf } from "../call.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -41,7 +42,8 @@ export function* searchPool(runner: AppRunner, findings: Findings, single: RaceP
       if (poolSize * (copies === burstSizes.at(-1) ? 1 : 2) <= copies) return;
       continue;
     }
-    for (const size of poolSize < 2 || poolSize > copies ? [] : new Set([poolSize, copies])) {
+    // With exactly as many requests as connections, the delays of a replay may let one finish first.
+    for (const size of poolSize < 2 || poolSize > copies ? [] : new Set([2 * poolSize, copies])) {
       const plan = burstOf(size);
       const fresh = yield* execute(sequenceOf(plan), { bootSeed: 3 });
       if (report(findings, yield* judgeBurst(runner, plan, fresh), plan, fresh)) return;
@@ -69,13 +71,16 @@ export function* judgeBurst(_runner: AppRunner, plan: RacePlan, execution: Execu
   // Identical requests may also get a 5xx from a unique index, which does not explain a hang.
   if ((response !== undefined && hasFailed(control, id)) || connectionCountOf(control.activities.get(id)) <= fewer)
     return undefined;
+  const alone = yield* execute(sequenceOf(withSubject(plan, { copies: 1 })));
+  const statement = alone.activities.get(id)?.nestedStatement;
+  const purpose = statement === undefined ? "" : ` (for ${cut(visible(statement), 100)})`;
   const outcome =
     response === undefined
       ? "never got a response"
       : `got ${describeResponse({ status: response.status, body: response.body }, 80)}`;
   return {
     kind: "no-response",
-    sentence: `exhausted pool: ${describeSent(subject, execution)} ${outcome}; each request takes a second connection while it holds one, and the pool has ${countOf(poolSize, "connection")}; with ${fewer} at once, that does not happen`,
+    sentence: `exhausted pool: ${describeSent(subject, execution)} ${outcome}; each request takes a second connection${purpose} while it holds one, and the pool has ${countOf(poolSize, "connection")}; with ${fewer} at once, that does not happen`,
     causes: [subject],
     remedy: "send every statement on the connection or transaction that the request already holds, or release that first",
   };

@@ -13,6 +13,7 @@ interface Recorded extends Activity {
   stepsBeforeResponse?: number;
   connections?: Record<string, readonly number[]>;
   nestsConnections?: boolean;
+  nestedStatement?: string;
   overlappedIn?: readonly NodeId[];
   hasTimedOut?: boolean;
 }
@@ -32,12 +33,15 @@ export class Activities {
   }
 
   /** Records which connection a request has used for a statement. `to`: the node that executed it. */
-  noteConnection(request: string | undefined, { language, from, connection }: Statement, to: NodeId): void {
+  noteConnection(request: string | undefined, { language, from, connection, text }: Statement, to: NodeId): void {
     if (request === undefined || language !== "sql" || from === to) return;
     const activity = this.of(request);
     const pool = `${from} ${to}`;
     const used = activity.connections?.[pool] ?? [];
-    if (used.some((other) => other !== connection && this.transactions.has(`${pool} ${other}`))) activity.nestsConnections = true;
+    if (used.some((other) => other !== connection && this.transactions.has(`${pool} ${other}`))) {
+      activity.nestsConnections = true;
+      activity.nestedStatement ??= text;
+    }
     if (!used.includes(connection)) activity.connections = { ...activity.connections, [pool]: [...used, connection] };
   }
 
