@@ -1,6 +1,5 @@
 /** Lets the operations of a plan start nodes. A start is then an operation like a request: it has steps, and can be held at them. */
 
-import type { PlannedOperation } from "../../../check/checkers/reruns.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { type ApiResponse, startedNodeOf } from "../../../races/http.ts";
 
@@ -19,7 +18,7 @@ export interface DirectedStart {
 
 /** The nodes that wait for an operation: all of each role of which the plan starts one. */
 export function directedStartsOf(
-  operations: readonly PlannedOperation[],
+  operations: readonly { readonly op: object }[],
   servers: readonly { readonly id: NodeId; readonly role: string }[],
 ): Map<NodeId, DirectedStart> {
   const nodes = new Set(operations.map(({ op }) => startedNodeOf(op)));
