@@ -26,6 +26,8 @@ export interface CampaignOptions extends ShrinkOptions {
   readonly runs?: number | undefined;
   /** End the workload's search, and start no further seeds, after this long. */
   readonly timeMs?: number | undefined;
+  /** With `timeMs`: another limit for the search alone. */
+  readonly searchMs?: number | undefined;
   readonly bail?: boolean | undefined;
   readonly twice?: boolean;
   /** End a campaign that expects no violation after a tenth of its runs, or as soon after that as it meets its expectation. */
@@ -86,7 +88,7 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
   // Runs from other shards or from a journal rest on the whole search.
   const limitsSearch = timeMs !== undefined && options.shard === undefined && options.gather !== true && recorded.length === 0;
   const searched = limitsSearch
-    ? yield* searchFirst(given, prepared, seeds.baseSeed, performance.timeOrigin + startedAt + timeMs)
+    ? yield* searchFirst(given, prepared, seeds.baseSeed, performance.timeOrigin + startedAt + (options.searchMs ?? timeMs))
     : undefined;
   const dispatch = searched === undefined ? given : withSearch(given, searched);
   const isSearchCutShort = searched?.coverage.cutShort === true;

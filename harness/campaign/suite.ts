@@ -11,7 +11,7 @@ import { runBatch } from "./unfinished-runs.ts";
 
 export interface SuiteOptions {
   readonly baseSeed: number;
-  /** For the whole suite. What remains is divided evenly among the remaining scenarios. */
+  /** For the whole suite. What remains is divided evenly among the remaining scenarios, but a search for races may use all of it. */
   readonly timeMs?: number | undefined;
   /** The options of each campaign; they take precedence. */
   readonly optionsOf: (scenario: Scenario) => Partial<CampaignOptions>;
@@ -48,8 +48,11 @@ export async function runSuite(
     const stale = await checkJournal(executor, scenario, own);
     if (stale !== undefined) return stale;
     const begunAt = performance.now();
+    const remainingMs = timeMs === undefined ? undefined : Math.max(1, startedAt + timeMs - begunAt);
     return runCampaign(executor, scenario, catalogue, {
-      timeMs: timeMs === undefined ? undefined : Math.max(1, (startedAt + timeMs - begunAt) / (scenarios.length - turn)),
+      timeMs: remainingMs && Math.max(1, remainingMs / (scenarios.length - turn)),
+      // With an even share, every search of a suite might end before it has tested anything.
+      searchMs: remainingMs,
       turn,
       analyses: onAnalysing === undefined,
       interrupted,

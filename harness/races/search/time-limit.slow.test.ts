@@ -8,6 +8,7 @@ import type { Executor } from "../../campaign/executors/executor.ts";
 import { TaskRunner } from "../../campaign/executors/task-runner.ts";
 import { catalogueFor, readCases } from "../../campaign/project/load.ts";
 import { runCampaign } from "../../campaign/run-campaign.ts";
+import { runSuite } from "../../campaign/suite.ts";
 import { prepare } from "../../run/prepare.ts";
 import { searchUntil } from "../../run/timed-search.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
@@ -75,6 +76,24 @@ describe("a search with a time limit", () => {
     expect(coverage!.pairs.filter(({ status }) => status !== "not-tried")).toMatchObject([
       { first: "POST /n", second: "POST /n" },
     ]);
+  });
+
+  it("may use all the time of its suite", async () => {
+    const { catalogue, scenario } = await load("");
+    const deadlinesMs: number[] = [];
+    const runner = new TaskRunner(catalogue);
+    const executor: Executor = {
+      workers: 0,
+      submit(task) {
+        deadlinesMs.push(Object(task).untilMs);
+        return inMacrotask(() => runner.do(task, { nowMs: () => Number.POSITIVE_INFINITY }));
+      },
+      async close() {},
+    };
+    const timeMs = 36_000_000;
+    const callbacks = { optionsOf: () => ({}), interrupted: () => false, onProgress() {}, onCampaign() {} };
+    await runSuite(executor, [scenario, scenario], catalogue, { baseSeed: 1, timeMs, ...callbacks });
+    expect(deadlinesMs.map((ms) => (ms - Date.now()) / timeMs)).toEqual([expect.closeTo(1, 1), expect.closeTo(1, 1)]);
   });
 
   it("continues from the cache, with the result of a search that was never stopped", async () => {
