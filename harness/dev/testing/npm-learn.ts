@@ -1,3 +1,5 @@
+/** Each adapter of `init` against its real package from npm: routers, validators and GraphQL. `npm run test:apps`. */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
