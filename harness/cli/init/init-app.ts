@@ -18,7 +18,7 @@ import { filesOf, folder } from "./server.ts";
 import { type Config, environmentOf, firstConfig, isSame, roleNames, workerOf } from "./start/config.ts";
 import { findStart, isSameFailure, type Start } from "./start/find-start.ts";
 import { missingPackages, missingPrerequisite } from "./start/prerequisites.ts";
-import { observing, probeStart, type Started } from "./start/probe.ts";
+import { type Evidence, observing, probeStart, type Started } from "./start/probe.ts";
 import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
@@ -49,9 +49,9 @@ export interface Written {
 export interface InitOptions {
   /** Given for a server that runs on real processes. */
   readonly live?: LiveConfig;
-  /** Why the server must not be started, unless the user has changed the app file. */
+  /** Why the server must not be started. */
   readonly risks?: readonly string[];
-  /** How long learning the requests may take, in ms of real time. Default: no limit. */
+  /** How long the start trials may take, and then learning the requests, in ms of real time. Default: no limit. */
   readonly learningMs?: number | undefined;
 }
 
@@ -222,11 +222,12 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
   const { project, name, base, survey, own } = job;
   const document = `${folder}/${name}.openapi.yaml`;
   const hadDocument = existsSync(join(project, document));
-  let start = await getRunning(job, firstConfig(base, survey, job.live));
+  const limitMs = job.learningMs ?? Number.POSITIVE_INFINITY;
+  let start = await getRunning(job, firstConfig(base, survey, job.live), performance.now() + limitMs);
   // On real processes, learning again for each variable that a handler turns out to need would take too long.
   if (job.live !== undefined && own === undefined && typeof start.outcome !== "string")
     start = { ...start, config: withLackingVariables(base, start.config, start, "unread") };
-  const deadlineMs = performance.now() + (job.learningMs ?? Number.POSITIVE_INFINITY);
+  const deadlineMs = performance.now() + limitMs;
   for (let round = 1; typeof start.outcome !== "string"; round++) {
     const { config } = start;
     // An interruption then loses nothing of what made the server start.
@@ -256,26 +257,26 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
         "some requests lacked a variable, host or file, and no time was left to retry them; run init again with --time 10m";
       return { start: { ...seen, config: repaired }, requests: { ...requests, needed: [more, ...requests.needed] } };
     }
-    const next = await getRunning(job, filled);
-    if (typeof next.outcome === "string") return { start: seen, requests };
+    const next = await getRunning(job, filled, deadlineMs);
+    if (typeof next.outcome === "string" || performance.now() >= deadlineMs) return { start: seen, requests };
     if (!hadDocument && job.written.delete(document)) rmSync(join(project, document));
     start = { ...next, seedProblem: start.seedProblem };
   }
   return { start };
 }
 
-async function getRunning(job: Job, first: Config): Promise<Start> {
+async function getRunning(job: Job, first: Config, deadlineMs: number): Promise<Start> {
   const { project, name, base, survey, own, progress } = job;
   const probe = (text: string) => probeStart(join(project, folder), name, text, survey.schemaPaths, job.live !== undefined);
+  const missing = job.risks?.join("\n") || (own === undefined ? missingPrerequisite(project, base, survey, first) : undefined);
+  if (missing !== undefined) return { config: first, outcome: missing, printed: "", observations: [] };
   if (own !== undefined) {
     progress(`starting the server as ${filesOf(name)[0]} says`);
     const evidence = await probe(own);
     return { ...evidence, config: repair(base, first, evidence) };
   }
-  const missing = job.risks?.join("\n") || missingPrerequisite(project, base, survey, first);
-  if (missing !== undefined) return { config: first, outcome: missing, printed: "", observations: [] };
   const failures: string[] = [];
-  return findStart(base, survey, first, async (config, trial) => {
+  const tryConfig = async (config: Config, trial: number): Promise<Evidence> => {
     progress(trial === 1 ? "starting the server" : `starting the server with a changed configuration (trial ${trial})`);
     writeHelpers(job, config);
     const evidence = await probe(appText(job, config));
@@ -286,7 +287,8 @@ async function getRunning(job: Job, first: Config): Promise<Start> {
       progress(line);
     failures.push(outcome);
     return evidence;
-  });
+  };
+  return findStart(base, survey, first, tryConfig, () => performance.now() < deadlineMs);
 }
 
 async function learn(job: Job, { config, outcome }: Start, deadlineMs: number): Promise<Learned> {

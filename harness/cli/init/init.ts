@@ -47,7 +47,7 @@ export const add: Add = (cli, end) => {
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
     .option("--no-search", "do not end with a search of up to a minute")
-    .option("--time <duration>", "the limit for learning the requests, and that for the search (default: 2m and 60s)", duration)
+    .option("--time <duration>", "the limit for each of start trials, learning and search (default: 2m, 2m and 60s)", duration)
     .addHelpText(
       "after",
       `

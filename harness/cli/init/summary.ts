@@ -145,6 +145,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
         : `package.json does not list ${missing}: install it, or remove its import`,
     ];
   return [
+    start.isCutShort && "the time ran out before every configuration was tried; run init again with a longer --time, such as 10m",
     unset.length > 0 &&
       `the code reads variables that are not set: ${unset.join(", ")}; if it needs one, add it to \`env\` in ${app}`,
     envFile &&

@@ -53,6 +53,14 @@ const otherPaths = [
 
 const asksForIsolation = (text: string): boolean => /^\s*isolation:\s*(?:true|\{)/m.test(text);
 
+/** A file that was written where isolation is unavailable has no key, and editing it is no decision to run without. */
+function risksOfEditedFile(app: string, text: string): string[] {
+  if (/^(?:(?!\/\/).)*\bisolation["']?\s*:/m.test(text)) return [];
+  return [
+    `${app} has no key \`isolation\`, so nothing was started. Add \`isolation: true\`, or \`isolation: false\` to let its commands reach your own databases and files`,
+  ];
+}
+
 /** Whether the app file gets the key `isolation`, and why nothing may be started if this machine has none. */
 function planIsolation(project: string, app: string): { readonly isIsolated: boolean; readonly risks: readonly string[] } {
   const unavailable = checkIsolation();
@@ -117,10 +125,13 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
   return writeAndTry({ project, name, base, databases, texts, found, risks }, progress, makesTrial);
 }
 
-/** For a Node server whose database is not simulated. It runs under the guard, so it reaches nothing but its roles. */
+/** For a Node server whose database is not simulated. It needs isolation too, because the guard does not stop native code. */
 export function initLiveNode(server: Server, progress?: Progress, learningMs?: number): Promise<Written> {
-  const { isIsolated, risks } = planIsolation(server.project, filesOf(server.name)[0]);
-  return initApp(server, progress, { live: liveConfigOf(server.base, isIsolated), risks, learningMs });
+  const [app] = filesOf(server.name);
+  const own = usersText(join(server.project, app));
+  const isolation = planIsolation(server.project, app);
+  const risks = own === undefined ? isolation.risks : risksOfEditedFile(app, own);
+  return initApp(server, progress, { live: liveConfigOf(server.base, isolation.isIsolated), risks, learningMs });
 }
 
 async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): Promise<Written> {
@@ -133,11 +144,7 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   write(app, texts.app);
 
   const needed = own === undefined || !makesTrial ? [...job.risks] : [];
-  // A file that was written where isolation is unavailable has no key, and editing it is no decision to run without.
-  if (own !== undefined && !/^(?:(?!\/\/).)*\bisolation["']?\s*:/m.test(own))
-    needed.push(
-      `${app} has no key \`isolation\`, so nothing was started. Add \`isolation: true\`, or \`isolation: false\` to let its commands reach your own databases and files`,
-    );
+  if (own !== undefined) needed.push(...risksOfEditedFile(app, own));
   const works: string[] = [];
   const documentFile = findSchemaFile(base);
   let openapi = documentFile && `../${documentFile}`;

@@ -6,10 +6,11 @@ import { join } from "node:path";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
 import { writeFiles } from "../../../worlds/app/testing/project.ts";
 import { checkIsolation } from "../../../worlds/live/isolation/availability.ts";
+import { namedServer } from "../server.ts";
 import { readCodebase } from "../survey/codebase.ts";
 import { readCommand } from "./command.ts";
 import { unsimulatedServices } from "./databases.ts";
-import { initCommand } from "./init-live.ts";
+import { initCommand, initLiveNode } from "./init-live.ts";
 
 vi.mock("../../../worlds/live/isolation/availability.ts", async (original) => ({
   ...(await original()),
@@ -153,6 +154,18 @@ it("starts nothing for an edited app file that has no key", async () => {
   const { lines } = await initCommand("./server", project, true, (line) => progress.push(line));
   expect(progress).toEqual([]);
   expect(lines.join(" ")).toContain("has no key `isolation`");
+});
+
+it("starts no Node.js server without isolation, also after an edit that adds no key", async () => {
+  const project = projectOf({ "package.json": '{ "dependencies": { "mysql2": "*" } }', "server.js": "" });
+  const progress: string[] = [];
+  const init = async (): Promise<string> =>
+    (await initLiveNode(namedServer("server.js", project), (line) => progress.push(line))).lines.join(" ").replace(/\s+/g, " ");
+  withoutIsolation();
+  expect(await init()).toContain("it is missing, so nothing was started");
+  appendFileSync(join(project, "scenarios/server.app.ts"), "// edited\n");
+  expect(await init()).toContain("has no key `isolation`");
+  expect(progress).toEqual([]);
 });
 
 it("refuses a command that sets the address of a database", async () => {

@@ -11,6 +11,8 @@ export interface Start extends Evidence {
   readonly config: Config;
   /** Why the project's seeds are not loaded. */
   readonly seedProblem?: string | undefined;
+  /** Whether the time ran out while configurations remained to be tried. */
+  readonly isCutShort?: boolean;
 }
 
 const maxTrials = 12;
@@ -33,17 +35,21 @@ export async function findStart(
   { entries, launcher }: ProjectSurvey,
   first: Config,
   probe: (config: Config, trial: number) => Promise<Evidence>,
+  hasTime = (): boolean => true,
 ): Promise<Start> {
   const [waiting, tried] = [[first], [] as Start[]];
   /** Failures that pointed to no repair, each with another problem. */
   const failures: Start[] = [];
   let started: Start | undefined;
+  let isCutShort = false;
   while (waiting.length > 0 && tried.length < maxTrials) {
     const config = waiting.shift()!;
     if (tried.some((one) => isSame(one.config, config))) continue;
     const last = tried.at(-1);
     const isStuck = tried.filter(({ outcome }) => isSameFailure(outcome, last?.outcome)).length >= maxRepeats;
     if (isStuck && !isOtherApproach(config, last!)) continue;
+    isCutShort = tried.length > 0 && !hasTime();
+    if (isCutShort) break;
     const start = { config, ...(await probe(config, tried.length + 1)) };
     const { outcome } = start;
     tried.push(start);
@@ -76,14 +82,18 @@ export async function findStart(
   }
   const seeds = failures.find(({ config, outcome }) => config.tables === "seeded" && isAboutTables(String(outcome)));
   if (started !== undefined)
-    return { ...started, seedProblem: started.config.tables === "migrated" ? String(seeds?.outcome ?? "") : undefined };
+    return {
+      ...started,
+      isCutShort,
+      seedProblem: started.config.tables === "migrated" ? String(seeds?.outcome ?? "") : undefined,
+    };
   const areSeedsToBlame = tried.some(({ config, outcome }) => config.tables === "migrated" && outcome !== seeds?.outcome);
-  return (
+  const likeliest =
     failures.find((one) => one !== seeds || !areSeedsToBlame) ??
     failures[0] ??
     tried.findLast(({ outcome }) => typeof outcome === "string") ??
-    tried[0]!
-  );
+    tried[0]!;
+  return { ...likeliest, isCutShort };
 }
 
 /** Times and process ids differ between two starts of a real process. */

@@ -33,12 +33,13 @@ function project(packages: readonly string[], files: Readonly<Record<string, str
     base,
     repaired: (outcome: Evidence["outcome"], ...observations: Observation[]) =>
       repair(base, first, { outcome, printed: "", observations }),
-    async trials(outcomeOf: (config: Config) => Evidence["outcome"]) {
+    async trials(outcomeOf: (config: Config) => Evidence["outcome"], hasTime?: () => boolean) {
       let count = 0;
-      const start = await findStart(base, survey, first, async (config) => {
+      const probe = async (config: Config): Promise<Evidence> => {
         count++;
         return { outcome: outcomeOf(config), printed: "", observations: [] };
-      });
+      };
+      const start = await findStart(base, survey, first, probe, hasTime);
       return { ...start, count };
     },
   };
@@ -176,6 +177,14 @@ describe("the trials", () => {
 
   it("end at once where no configuration helps", async () => {
     expect((await project([]).trials(() => "seedquake has no simulated MongoDB")).count).toBe(1);
+  });
+
+  it("end when the time is up, but not before the first", async () => {
+    const { trials } = project([], { "a.js": "process.env.MODE_X;" });
+    const outcome = "MODE_X is missing";
+    const hasTime = (): boolean => false;
+    expect(await trials(() => outcome, hasTime)).toMatchObject({ count: 1, outcome, isCutShort: true });
+    expect(await trials(() => started, hasTime)).toMatchObject({ count: 1, isCutShort: false });
   });
 
   it("end although every one asks for another variable", async () => {
