@@ -30,6 +30,17 @@ function failing(...checks: readonly (readonly [family: Failure["violation"]["fa
   return { ...violated, failures };
 }
 
+it("neither accepts a search that was cut short, nor forgets what it did not reach", () => {
+  const coverage: Coverage = { operations: [], pairs: [], faultPoints: 0, findings: 1, cutShort: true };
+  const entries = [stale, { ...stale, signature: "not reached" }];
+  const empty: Campaign = { ...violated, verdict: "inconclusive", failures: [], coverage: { ...coverage, findings: 0 } };
+  for (const campaign of [{ ...violated, coverage }, empty]) {
+    const { known, fixed } = compareWithBaseline(file, [campaign], entries, false);
+    expect([known.size, fixed]).toEqual([0, []]);
+    expect(updateBaseline(entries, [campaign])).toEqual(entries);
+  }
+});
+
 describe("a baseline knows a failure", () => {
   it("by its scenario and check, whatever the seed", () => {
     expect(failuresOf(violated)).toEqual([stale]);

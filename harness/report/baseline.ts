@@ -125,10 +125,13 @@ function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
   );
 }
 
-/** Whether the campaign failed, and the baseline lists all its failures, however frequent they are. */
+/** A search that --time has ended says nothing about the findings that it did not reach. */
+const isComplete = ({ verdict, coverage }: Campaign): boolean => verdict !== "interrupted" && coverage?.cutShort !== true;
+
+/** Whether the campaign is complete and failed, and the baseline lists all its failures, however frequent they are. */
 export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
   const found = failuresOf(campaign);
-  return found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
+  return isComplete(campaign) && found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
 
 /** The rate of an entry of `failuresOf`, or of its whole check. Undefined for a limit, and if the runs are not independent. */
@@ -178,7 +181,7 @@ export function compareWithBaseline(
       ran.length > 0 &&
       ran.every(
         (campaign) =>
-          campaign.verdict !== "interrupted" &&
+          isComplete(campaign) &&
           !(bailed && campaign.verdict === "violation") &&
           !failuresOf(campaign).some((found) => covers(entry, found)),
       )
@@ -202,7 +205,7 @@ export function compareWithBaseline(
 
 /** The baseline after this suite: what was found now, and what is known of scenarios that did not run to their end. Notes stay. */
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
-  const ended = campaigns.filter(({ verdict }) => verdict !== "interrupted");
+  const ended = campaigns.filter(isComplete);
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
   const found = ended.flatMap((campaign) =>
     failuresOf(campaign).map((failure) => ({ ...failure, ...rateOf(campaign, failure) })),

@@ -80,6 +80,14 @@ export class BaselineGate {
     const gone = [...before].filter((line) => !after.has(line)).map((line) => `  - ${line}`);
     const same = isSame ? "unchanged" : "counts updated";
     const how = added.length + gone.length === 0 ? same : `${added.length} added, ${gone.length} removed`;
-    return [`${file}: ${entries.length} known ${entries.length === 1 ? "failure" : "failures"}, ${how}`, ...added, ...gone];
+    const skipped = campaigns
+      .filter(({ coverage }) => coverage?.cutShort === true)
+      .map(({ scenario }) => `  not updated for ${fullName(scenario)}, because --time ended its search`);
+    return [
+      `${file}: ${entries.length} known ${entries.length === 1 ? "failure" : "failures"}, ${how}`,
+      ...added,
+      ...gone,
+      ...skipped,
+    ];
   }
 }
