@@ -30,8 +30,8 @@ export function keptOnDisk<Value>(prepared: Prepared, name: string, compute: () 
 }
 
 /** Like `keptOnDisk`, but a new value is saved only during a search with a time limit. Other searches save their whole result. */
-export function keptStage<Value>(prepared: Prepared, name: string, compute: () => Value): Value {
-  // Replaying stages makes no runs, and the watchdog must see that the thread is alive.
+export function keptSegment<Value>(prepared: Prepared, name: string, compute: () => Value): Value {
+  // Replaying segments makes no runs, and the watchdog must see that the thread is alive.
   for (const watcher of runWatchers()) watcher.beat?.(0, 0, 0);
   const isReadOnly = runWatchers().every(({ isOutOfTime }) => isOutOfTime === undefined);
   const cache = cacheOf(prepared);

@@ -5,7 +5,7 @@ import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Latency } from "../sim/index.ts";
 import type { WorldOptions } from "../worlds/world.ts";
-import { cacheOf, keptOnDisk, keptStage } from "./on-disk.ts";
+import { cacheOf, keptOnDisk, keptSegment } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
 import { upgradeReruns } from "./versions.ts";
@@ -87,7 +87,7 @@ export function rerunsOf(
     },
     keepOnDisk: (key, compute) =>
       reruns.keep(key, () => keptOnDisk({ ...prepared, scenario, mutation: planted }, key, compute, true)),
-    keepStage: (key, compute) => keptStage({ ...prepared, scenario, mutation: planted }, key, compute),
+    keepSegment: (key, compute) => keptSegment({ ...prepared, scenario, mutation: planted }, key, compute),
     hasDiskCache: () => cacheOf(prepared) !== undefined,
     share<T>(own: string, compute: () => T): T {
       const shared = runWatchers().findLast((watcher) => watcher.shared !== undefined)?.shared;

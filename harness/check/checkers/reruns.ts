@@ -108,8 +108,8 @@ export interface Reruns {
   keep<T>(key: string, compute: () => T): T;
   /** Like `keep`, for plain data that takes long to compute. A later command gets it from disk, unless something that the system reads has changed. */
   keepOnDisk<T>(key: string, compute: () => T): T;
-  /** Like `keepOnDisk`, for one stage of a search. It is saved only under a time limit, and is not kept in memory. */
-  keepStage<T>(key: string, compute: () => T): T;
+  /** Like `keepOnDisk`, for one segment of a search. It is saved only under a time limit, and is not kept in memory. */
+  keepSegment<T>(key: string, compute: () => T): T;
   /** Whether those two can save anything for this scenario. */
   hasDiskCache(): boolean;
   /** For plain data that depends on `isOutOfTime`: all tasks of a campaign get what `compute` returned during its search. */

@@ -9,8 +9,8 @@ import { CodeLog } from "../coverage/code-log.ts";
 import type { Settings } from "../settings.ts";
 import { type AppRunner, type Experiment, type Job, overlapsIn, stoppedExecution } from "./runner.ts";
 import { RunningApp } from "./running-app.ts";
+import { keyOfJob, mayBeginSegment, OutOfTimeError, type Segment, SegmentMismatchError, segmentCostOf } from "./segments.ts";
 import { type Execution, responseOf } from "./sequence.ts";
-import { keyOfJob, mayBeginStage, OutOfTimeError, type Stage, StageMismatchError, stageCostOf } from "./stages.ts";
 
 /** A run keeps its history and its disks in memory, so the app is started again after this many events. */
 const maxEventsPerStart = 300_000;
@@ -45,10 +45,10 @@ export class ScriptedRunner implements AppRunner {
   }
 
   /**
-   * `cached` returns the stage with this index from an earlier command, or else calls `execute`.
-   * @throws OutOfTimeError at the time limit of a search, and StageMismatchError if a cached stage does not fit the experiment
+   * `cached` returns the segment with this index from an earlier command, or else calls `execute`.
+   * @throws OutOfTimeError at the time limit of a search, and SegmentMismatchError if a cached segment does not fit the experiment
    */
-  run<Result>(experiment: Experiment<Result>, cached?: (index: number, execute: () => Stage) => Stage): Result {
+  run<Result>(experiment: Experiment<Result>, cached?: (index: number, execute: () => Segment) => Segment): Result {
     let next = experiment.next();
     const cursor: Cursor = {
       job: () => (next.done === true ? undefined : next.value),
@@ -61,36 +61,36 @@ export class ScriptedRunner implements AppRunner {
     };
     for (let index = 0; next.done !== true; index++) {
       const before = next;
-      const stage = cached?.(index, () => this.executeStage(cursor));
-      if (stage === undefined) this.startAndExecute(cursor, false);
-      else if (next === before) this.replay(stage, cursor);
+      const segment = cached?.(index, () => this.executeSegment(cursor));
+      if (segment === undefined) this.startAndExecute(cursor, false);
+      else if (next === before) this.replay(segment, cursor);
     }
     return next.value;
   }
 
-  private executeStage(cursor: Cursor): Stage {
-    const executions: Stage["executions"][number][] = [];
+  private executeSegment(cursor: Cursor): Segment {
+    const executions: Segment["executions"][number][] = [];
     const costBefore = this.cost;
     const advance = (execution: Execution): void => {
       executions.push({ job: keyOfJob(cursor.job()!), execution, cost: this.cost });
       cursor.advance(execution);
     };
-    // An interrupt stops the app at an arbitrary point, where no stage may end. The next start then throws.
-    const isComplete = (): boolean => this.cost - costBefore >= stageCostOf(this.startCost) / 2 && !this.reruns.isInterrupted();
+    // An interrupt stops the app at an arbitrary point, where no segment may end. The next start then throws.
+    const isComplete = (): boolean => this.cost - costBefore >= segmentCostOf(this.startCost) / 2 && !this.reruns.isInterrupted();
     while (cursor.job() !== undefined && !isComplete()) this.startAndExecute({ ...cursor, advance }, true);
     return { executions, cost: this.cost, can: this.can, limited: [...this.limited] };
   }
 
-  private replay(stage: Stage, cursor: Cursor): void {
-    this.can = stage.can;
-    for (const { job, execution, cost } of stage.executions) {
+  private replay(segment: Segment, cursor: Cursor): void {
+    this.can = segment.can;
+    for (const { job, execution, cost } of segment.executions) {
       const wanted = cursor.job();
-      if (wanted === undefined || keyOfJob(wanted) !== job) throw new StageMismatchError();
+      if (wanted === undefined || keyOfJob(wanted) !== job) throw new SegmentMismatchError();
       this.cost = cost;
       cursor.advance(execution);
     }
-    this.cost = stage.cost;
-    for (const f of stage.limited) this.limited.add(f);
+    this.cost = segment.cost;
+    for (const f of segment.limited) this.limited.add(f);
   }
 
   private isOutOfTime(): boolean {
@@ -98,7 +98,7 @@ export class ScriptedRunner implements AppRunner {
   }
 
   /** Starts the app, and executes jobs until one needs another start. */
-  private startAndExecute(cursor: Cursor, hasStages: boolean): void {
+  private startAndExecute(cursor: Cursor, hasSegments: boolean): void {
     if (this.isOutOfTime()) throw new OutOfTimeError();
     const first = cursor.job()!;
     if (typeof first === "function") {
@@ -114,7 +114,7 @@ export class ScriptedRunner implements AppRunner {
         this.startCost = !driver.can.controlTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
         this.cost += this.startCost;
         const maxCost =
-          hasStages && driver.can.repeatExactly ? this.cost + stageCostOf(this.startCost) : Number.POSITIVE_INFINITY;
+          hasSegments && driver.can.repeatExactly ? this.cost + segmentCostOf(this.startCost) : Number.POSITIVE_INFINITY;
         for (let job = first; ; ) {
           const { events, instruments } = driver;
           const workMs = instruments?.workMs ?? 0;
@@ -133,7 +133,7 @@ export class ScriptedRunner implements AppRunner {
           const needsStart =
             !this.rewinds || !app.canRewind || job.options.bootSeed !== undefined || driver.events > maxEventsPerStart;
           if (needsStart || this.reruns.isInterrupted()) return [];
-          if (this.cost >= maxCost && !this.isConfirming && mayBeginStage(job)) {
+          if (this.cost >= maxCost && !this.isConfirming && mayBeginSegment(job)) {
             // The search does not need the next start, so its budget does not pay for it.
             this.cost -= this.startCost;
             return [];
@@ -142,7 +142,7 @@ export class ScriptedRunner implements AppRunner {
           if (isCutShort) return [];
         }
       },
-      { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0), measuresCode: hasStages },
+      { seed: first.options.bootSeed ?? 1 + (first.options.variation ?? 0), measuresCode: hasSegments },
     );
     if (isCutShort) throw new OutOfTimeError();
     const isCrash = stop !== undefined && stop.family !== "budget";

@@ -5,13 +5,13 @@ import { notTested } from "../../text/notes.ts";
 import type { Measured } from "../coverage/with-code.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
-import { OutOfTimeError, StageMismatchError } from "../runner/stages.ts";
+import { OutOfTimeError, SegmentMismatchError } from "../runner/segments.ts";
 
 export class TimedSearch<Result extends Measured> {
   private readonly reruns: Reruns;
   private remaining = "";
   private resultSoFar: (() => Result) | undefined;
-  private hasSavedStages = false;
+  private hasSavedSegments = false;
   /** That of the part that ran last. */
   private runner: ScriptedRunner | undefined;
 
@@ -25,17 +25,17 @@ export class TimedSearch<Result extends Measured> {
     this.resultSoFar = resultSoFar;
   }
 
-  /** Runs one part of the search, or takes its result or its first stages from the cache. `key` identifies the part there. */
+  /** Runs one part of the search, or takes its result or its first segments from the cache. `key` identifies the part there. */
   part(key: string, rewinds: boolean, experiment: (runner: ScriptedRunner) => Experiment<Result>): Result {
     const run = (usesCache: boolean): Result => {
       const runner = new ScriptedRunner(this.reruns, rewinds);
       this.runner = runner;
       const result = runner.run(experiment(runner), (index, execute) => {
         if (!usesCache) return execute();
-        return this.reruns.keepStage(`${key}, stage ${index}`, () => {
-          const stage = execute();
-          this.hasSavedStages = true;
-          return stage;
+        return this.reruns.keepSegment(`${key}, segment ${index}`, () => {
+          const segment = execute();
+          this.hasSavedSegments = true;
+          return segment;
         });
       });
       return this.withCodeEvents(result);
@@ -44,7 +44,7 @@ export class TimedSearch<Result extends Measured> {
       try {
         return run(true);
       } catch (error) {
-        if (!(error instanceof StageMismatchError)) throw error;
+        if (!(error instanceof SegmentMismatchError)) throw error;
         return run(false);
       }
     });
@@ -59,7 +59,7 @@ export class TimedSearch<Result extends Measured> {
       const result = this.withCodeEvents(this.resultSoFar());
       const advice = !this.reruns.hasDiskCache()
         ? "allow more time, since the search of this scenario is not cached"
-        : this.hasSavedStages
+        : this.hasSavedSegments
           ? "run the command again to continue the search"
           : "allow more time, since this was too short to save any progress";
       return {
