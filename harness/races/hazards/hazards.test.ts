@@ -1,7 +1,10 @@
 import { expect, it } from "vitest";
 import type { Step } from "../../check/checkers/instruments.ts";
+import type { AppRunner } from "../runner/runner.ts";
+import type { Execution } from "../runner/sequence.ts";
 import { likelyWebhooksIn } from "./deliveries.ts";
 import { pointsBetweenLocks, withReversedLists } from "./lock-order.ts";
+import { judgeBurst } from "./pools.ts";
 
 it("suggests the operations that receive webhooks, and not those that manage them or finish a log-in", () => {
   const receivers = ["POST /webhooks/stripe", "POST /api/stripe-webhook", "POST /hooks/{provider}", "POST /payments/callback"];
@@ -36,4 +39,21 @@ it("reverses the lists of a body, if any has different items", () => {
   const call = { f: "POST /orders", url: "/orders" };
   expect(withReversedLists({ ...call, body: { order: { ids: [1, 2] } } })?.body).toEqual({ order: { ids: [2, 1] } });
   expect([call, { ...call, body: { ids: [1, 1] } }].map(withReversedLists)).toEqual([undefined, undefined]);
+});
+
+it.each([
+  ["blames the pool if a smaller burst is fast", 30, [], true],
+  ["does not blame the pool for requests that queue behind a lock", 550, [], false],
+  ["does not blame the pool for a failed statement", 30, [{ error: "40001" }], false],
+])("%s", (_name, controlMs, steps, isBlamed) => {
+  const op = { f: "POST /sales", url: "/sales", copies: 32, group: 1, preempt: [] };
+  const burst = (status: number, ms: number): Execution =>
+    ({
+      attempts: new Map([["o1", { input: op, outcome: "ok", output: { status }, invokedAtUs: 0, returnedAtUs: ms * 1_000 }]]),
+      activities: new Map([["o1", { steps, connections: { "api db": [...Array(10).keys()] } }]]),
+    }) as unknown as Execution;
+  const judging = judgeBurst({} as AppRunner, [{ id: "o1", client: "c1", atUs: 0, op }], burst(500, 3_000));
+  let next = judging.next();
+  while (next.done !== true) next = judging.next(burst(200, controlMs));
+  expect(next.value).toEqual(isBlamed ? expect.objectContaining({ kind: "no-response" }) : undefined);
 });

@@ -27,6 +27,11 @@ export const connectionCountOf = (activity: Activity | undefined): number =>
 const hasFailed = (execution: Execution, id: string): boolean =>
   execution.attempts.get(id)?.timedOut === true || isServerError({ status: responseTo(execution, id)?.status ?? 0 });
 
+function durationUsOf({ attempts }: Execution, id: string): number {
+  const sent = attempts.get(id);
+  return sent === undefined ? Number.POSITIVE_INFINITY : sent.returnedAtUs - sent.invokedAtUs;
+}
+
 /** `single`: a plan with one request under test, which has used more than one connection. */
 export function* searchPool(runner: AppRunner, findings: Findings, single: RacePlan): Experiment<void> {
   const { id, op } = subjectOf(single);
@@ -62,12 +67,16 @@ export function* judgeBurst(_runner: AppRunner, plan: RacePlan, execution: Execu
   const activity = execution.activities.get(id);
   const poolSize = connectionCountOf(activity);
   const response = responseTo(execution, id);
-  if (!hasFailed(execution, id) || poolSize < 2 || poolSize > callOf(subject).copies!) return undefined;
+  const copies = callOf(subject).copies!;
+  if (!hasFailed(execution, id) || poolSize < 2 || poolSize > copies) return undefined;
   const fewer = Math.floor(poolSize / 2);
-  if (fewer === 1 && activity!.steps.some(({ error }) => error !== undefined)) return undefined;
+  // A failed statement explains a 5xx, as when a serializable transaction runs out of retries.
+  if ((fewer === 1 || response !== undefined) && activity!.steps.some(({ error }) => error !== undefined)) return undefined;
   const control = yield* execute(sequenceOf(withSubject(plan, { copies: fewer })), { bootSeed: 3 });
-  const sent = control.attempts.get(id);
-  if (sent === undefined || sent.returnedAtUs - sent.invokedAtUs > slowUs) return undefined;
+  const controlUs = durationUsOf(control, id);
+  if (controlUs > slowUs) return undefined;
+  // More requests than connections may time out only because they queue, for example behind a row lock.
+  if (copies > poolSize && durationUsOf(execution, id) < 2 * controlUs * (copies / fewer)) return undefined;
   // Identical requests may also get a 5xx from a unique index, which does not explain a hang.
   if ((response !== undefined && hasFailed(control, id)) || connectionCountOf(control.activities.get(id)) <= fewer)
     return undefined;
