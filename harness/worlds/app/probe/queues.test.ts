@@ -34,6 +34,17 @@ it("takes a table for an outbox only as long as no request reads it", () => {
   expect(outboxes.tables).toEqual([]);
 });
 
+it.each([
+  ["requests upsert into", "INSERT INTO usage VALUES (1) ON CONFLICT (id) DO UPDATE SET n = n + 1", "UPDATE"],
+  ["background work only purges", "INSERT INTO usage VALUES (1)", "DELETE"],
+])("does not take a table that %s for an outbox", (_name, text, verb) => {
+  const outboxes = new Outboxes();
+  const step = { ...sent, kind: "sql", to: "db", reads: [], writes: ["usage"], commits: true } as const;
+  outboxes.note({ ...step, verb: "INSERT", text }, true);
+  outboxes.note({ ...step, verb }, false);
+  expect(outboxes.tables).toEqual([]);
+});
+
 it("knows a queue as soon as its worker waits for the first job", () => {
   const queues = new Queues();
   const command = { ...sent, language: "command" } as const;
