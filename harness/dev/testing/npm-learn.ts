@@ -99,6 +99,13 @@ describe("routers", () => {
     expect(lesson.found).toContain("in the document, but not served by the app: POST /removed");
   });
 
+  it("keeps two resources that one generic handler serves", async () => {
+    const lesson = await learnFrom(`import express from "express";
+      const bulk = (req, res) => res.status(201).json({ of: req.path });
+      express().post("/lamps/bulk", bulk).post("/desks/bulk", bulk).post("/api/desks/bulk", bulk).listen(3000);`);
+    expect(lesson.operations).toEqual(["POST /desks/bulk", "POST /lamps/bulk"]);
+  });
+
   it("learns forms and the query in Express, and leaves out a field that makes no difference", async () => {
     const lesson = await learnFrom(`import express from "express";
       const handler = ({ body: { label, colour }, query }, res) => res.status(label && query.shelf ? 201 : 400).json({});

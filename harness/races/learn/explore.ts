@@ -10,6 +10,7 @@ import { isIdentity, isPassword } from "./fields.ts";
 import { introspect } from "./graphql.ts";
 import { Learner } from "./learner.ts";
 import type { RawRoute } from "./observe/adapter.ts";
+import { sameRouter } from "./observe/adapter.ts";
 import {
   hasParameters,
   isDeletion,
@@ -56,6 +57,12 @@ export function listOperations(
   return operations;
 }
 
+/** False for /users/bulk and /posts/bulk, where one generic handler serves two resources. */
+function differInPrefix(one: Operation, other: Operation): boolean {
+  const [a, b] = [one, other].map((operation) => shapeOf(operation).replace(/^\S+ |\/v\d[\d.]*(?=\/)/g, ""));
+  return a!.endsWith(b!) || b!.endsWith(a!);
+}
+
 /** Marks the operations that the router lacks, and those that repeat an earlier one under another path. */
 function compareWithRouter(operations: readonly Operation[], routed: readonly Operation[]): void {
   const routes = new Map(routed.map((route) => [shapeOf(route), route]));
@@ -64,7 +71,10 @@ function compareWithRouter(operations: readonly Operation[], routed: readonly Op
     const route = routes.get(shapeOf(operation));
     operation.isUnrouted = routes.size > 0 && route === undefined && !isGraphql(operation);
     const identities = route?.identities ?? [];
-    const [first] = identities.flatMap((identity) => firsts.get(identity) ?? []);
+    const [first] = identities.flatMap((identity) => {
+      const known = firsts.get(identity);
+      return known !== undefined && (identity.endsWith(sameRouter) || differInPrefix(known, operation)) ? known : [];
+    });
     if (first !== undefined) operation.duplicateOf = first;
     for (const identity of identities) firsts.set(identity, first ?? operation);
   }

@@ -12,6 +12,9 @@ export interface RawRoute {
   readonly identities?: readonly string[];
 }
 
+/** Ends an identity that stands for one router object. Such routes are the same under any prefix. */
+export const sameRouter = "router";
+
 const objectIds = new WeakMap<object, number>();
 let objectCount = 0;
 

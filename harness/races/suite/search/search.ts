@@ -131,15 +131,15 @@ export class SuiteSearch {
     return !this.refusedWrites.has(refusalKeyOf(activity));
   }
 
-  /** Races a refused request against a copy. That does not count as a test of its route, since it is not what the route is for. */
-  *raceRefused(request: CapturedRequest): Experiment<undefined> {
+  /** Races a refused request against a copy, and returns why that gave no verdict, if it did not. It does not count as a test of its route. */
+  *raceRefused(request: CapturedRequest): Experiment<string | undefined> {
     const call: Call = { ...request.call, expectsRefusal: true };
     const plan = planOf({ name: refusedVariation, pair: [call, call] });
     this.refusedWrites.add(refusalKeyOf(request.activity));
     this.current = { request, sources: new Map([[keyOfPlan(plan), { variation: refusedVariation }]]) };
     const { pairs } = yield* searchRaces(this.runner, [this.pairOf(call.f, call.f, [plan])], this.findings, limits);
     if (this.options.isReplay) this.add(pairs[0]!);
-    return undefined;
+    return pairs[0]!.reason;
   }
 
   /** Races the request in the runner's current state. Returns why that was not possible, if it was not. */

@@ -1,6 +1,7 @@
 /** Watches each write request of the tests, and pauses the test to race it. Afterwards the databases are as the request left them. */
 
 import type { Activity } from "../../../check/checkers/instruments.ts";
+import { notTested } from "../../../text/notes.ts";
 import { changesData } from "../../../worlds/app/probe/activities.ts";
 import { type Call, isSuccess } from "../../call.ts";
 import { isListed } from "../../settings.ts";
@@ -151,8 +152,9 @@ export class Interceptor {
     await traffic.settle();
     const activity = traffic.tracker.activities.of(`t${this.requests}`);
     if (!search.wantsRefused({ call, test, activity }) || this.parts.isOver()) return;
-    if (this.obstacleTo(watched, message, this.otherStoresOf(watched, message)) === undefined)
-      await this.race({ ...watched, before }, { call, activity, tookMs }, "raceRefused");
+    const obstacle = this.obstacleTo(watched, message, this.otherStoresOf(watched, message));
+    const reason = obstacle ?? (await this.race({ ...watched, before }, { call, activity, tookMs }, "raceRefused"));
+    if (reason !== undefined) this.parts.log.notes.add(notTested(`a refused request to ${call.f} that writes: ${reason}`));
   }
 
   private hasChangedData(): boolean {

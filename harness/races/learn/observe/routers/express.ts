@@ -1,6 +1,6 @@
 /** Reads the routes of Express 4 and 5, and so of NestJS on Express. */
 
-import { type Adapter, before, identityOf, idOf, type RawRoute, stringsIn, wrap } from "../adapter.ts";
+import { type Adapter, before, identityOf, idOf, type RawRoute, sameRouter, stringsIn, wrap } from "../adapter.ts";
 
 interface Layer {
   readonly name: string;
@@ -37,7 +37,7 @@ function routesOf(router: Partial<Router> | undefined, prefix: string, parents: 
       return stringsIn(layer.route.path).flatMap((own) => {
         const path = `${prefix}/${own}`;
         // Under a prefix with a parameter, the same router may work on another resource.
-        const identities = [identityOf(path, handlers), ...(prefix.includes(":") ? [] : [`${own} ${idOf(layer)}`])];
+        const identities = [identityOf(path, handlers), ...(prefix.includes(":") ? [] : [`${own} ${idOf(layer)} ${sameRouter}`])];
         return methods.map((method) => ({ method, path, identities }));
       });
     }
