@@ -8,7 +8,7 @@ import { notTested } from "../../text/notes.ts";
 import { type Call, describeCall, isRead } from "../call.ts";
 import { attemptsIn } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
-import { type Attempts, type Deviation, deviationsOf, hasFailed } from "./compare.ts";
+import { type Attempts, type Deviation, deviationsOf, hasFailed, newFieldNotes } from "./compare.ts";
 import { discoveryOf } from "./plan.ts";
 import { upgradeScript } from "./script.ts";
 
@@ -22,22 +22,30 @@ export const acrossVersions: Checker = {
     if (reruns?.upgrade === undefined)
       return { verdict: "unknown", code: "too-hard-to-check", sentence: "this check needs both versions of the app" };
     const { notes, problem } = reruns.isDrawn ? describeRequests(reruns) : { notes: [], problem: undefined };
-    const finding = reruns.upgrade.isAlone || reruns.operations.length === 0 ? undefined : findViolation(recording, reruns);
+    const baselines: Attempts[] = [];
+    const finding =
+      reruns.upgrade.isAlone || reruns.operations.length === 0 ? undefined : findViolation(recording, reruns, baselines);
     if (finding !== undefined) return { ...finding, notes };
     const gaps = Number.isFinite(reruns.firstFaultUs(recording))
       ? [notTested("the responses after another fault, except for a 5xx at the end; keep a case without other faults")]
-      : [];
+      : baselines.length === 0
+        ? []
+        : newFieldNotes(attemptsIn(recording.history), baselines[0]!, baselines[1]!, reruns.settings as Settings);
     return problem === undefined
       ? { verdict: "valid", notes: [...notes, ...gaps] }
       : { verdict: "unknown", code: "not-exercised", sentence: problem, notes };
   },
 };
 
-/** The first deviation among `actual`, which may be the beginning of a run. */
-function findDeviation(actual: Attempts, reruns: Reruns, firstFaultUs: number): Deviation | undefined {
+/** The first deviation among `actual`, which may be the beginning of a run. Fills `baselines`, with old and new in turn. */
+function findDeviation(
+  actual: Attempts,
+  reruns: Reruns,
+  firstFaultUs: number,
+  baselines: Attempts[] = [],
+): Deviation | undefined {
   const { operations, upgrade } = reruns;
   const settings = reruns.settings as Settings;
-  const baselines: Attempts[] = [];
   const addBaseline = (like: Attempts): void => {
     const variation = baselines.length;
     const script = upgradeScript(settings, operations, { like, variation });
@@ -65,7 +73,8 @@ function findDeviation(actual: Attempts, reruns: Reruns, firstFaultUs: number): 
 
 const upTo = (attempts: Attempts, id: string): Attempts => new Map([...attempts].slice(0, [...attempts.keys()].indexOf(id) + 1));
 
-function findViolation(recording: Recording, reruns: Reruns): Finding | undefined {
+/** `baselines` receives the runs of single versions that the whole run was compared with. */
+function findViolation(recording: Recording, reruns: Reruns, baselines: Attempts[]): Finding | undefined {
   // Without a change of version, the run is one of a single version itself.
   if (recording.versionChanges?.length === 0) return undefined;
   const [actual, firstFaultUs] = [attemptsIn(recording.history), reruns.firstFaultUs(recording)];
@@ -73,7 +82,7 @@ function findViolation(recording: Recording, reruns: Reruns): Finding | undefine
   const [failed] = [...actual].find(([, one]) => hasFailed(one) && one.returnedAtUs < firstFaultUs) ?? [];
   const found =
     (failed === undefined ? undefined : findDeviation(upTo(actual, failed), reruns, firstFaultUs)) ??
-    findDeviation(actual, reruns, firstFaultUs);
+    findDeviation(actual, reruns, firstFaultUs, baselines);
   if (found === undefined) return undefined;
   const operation = actual.get(found.id)!;
   const { input, invokedAtUs, returnedAtUs, infoAtUs } = operation;

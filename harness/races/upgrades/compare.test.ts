@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
-import { deviationsOf } from "./compare.ts";
+import { deviationsOf, newFieldNotes } from "./compare.ts";
 
 /** A write of "lamp", and a read with this body or error status. */
 function run(read: unknown, writeStatus = 201) {
@@ -24,4 +24,15 @@ test.each([
 ])("%s", (_name, actual, old, current, kind) => {
   expect([...deviationsOf(actual, [old, current], {}, Number.POSITIVE_INFINITY)][0]?.kind).toBe(kind);
   expect([...deviationsOf(actual, [old, current], {}, 0)]).toEqual([]);
+});
+
+test("a new field is a gap, and an unexpected null or boolean in it is a warning", () => {
+  const notes = (shown: unknown, settings = {}) =>
+    newFieldNotes(run({ id: 1, shown }), run({ id: 1 }), run({ id: 1, shown: true }), settings);
+  const gap = expect.stringMatching(/^not tested: .* field shown/);
+  for (const value of [true, "random"]) expect(notes(value)).toEqual([gap]);
+  for (const value of [false, null])
+    expect(notes(value)).toEqual([gap, expect.stringContaining(`warning: GET /items returned ${value} as shown`)]);
+  expect(notes(undefined)).toEqual([]);
+  expect(notes(false, { ignore: ["shown"] })).toEqual([]);
 });

@@ -2,6 +2,7 @@
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { cut, formatData } from "../../text/data.ts";
+import { notTested, warning } from "../../text/notes.ts";
 import { type ApiResponse, type Call, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
 import { responseOf } from "../runner/sequence.ts";
 import { isNamed, type Settings } from "../settings.ts";
@@ -76,6 +77,30 @@ export function* deviationsOf(
     isComparable &&= response !== undefined && expected.every((one) => isSuccess(one) === isSuccess(response));
     for (const value of [...leavesOf([call.body, call.form]).values()].flat()) if (typeof value === "string") written.add(value);
   }
+}
+
+/**
+ * Notes on the fields that only the new version returns. Old data may rightly have a default there, so an unexpected value is only a
+ * warning. Only null and booleans get one, because other values may be random or depend on time.
+ */
+export function newFieldNotes(actual: Attempts, oldAlone: Attempts, newAlone: Attempts, { ignore }: Settings): string[] {
+  const fieldsOf = (attempts: Attempts, f: string) => {
+    const responses = [...attempts.values()].filter(({ input }) => input.f === f).map(responseOf);
+    return leavesOf(responses.filter(isSuccess).map((response) => response!.body));
+  };
+  return [...new Set([...actual.values()].map(({ input }) => input.f))].flatMap((f) => {
+    const [found, before, after] = [fieldsOf(actual, f), fieldsOf(oldAlone, f), fieldsOf(newAlone, f)];
+    if (before.size === 0) return [];
+    return [...after].flatMap(([path, values]) => {
+      // A path that the actual run lacks may be a random key.
+      if (path === "" || before.has(path) || !found.has(path) || isNamed(ignore, path)) return [];
+      const unexpected = [null, false, true].find((value) => found.get(path)!.includes(value) && !values.includes(value));
+      const gap = notTested(`the values of the field ${path}, because only the new version returns it`);
+      if (unexpected === undefined) return [gap];
+      const advice = 'if that is right for data that the old version wrote, list the field under "ignore"';
+      return [gap, warning(`${f} returned ${unexpected} as ${path}, which the new version alone did not; ${advice}`)];
+    });
+  });
 }
 
 /** A 5xx or a broken connection. A timeout is only a long wait. */

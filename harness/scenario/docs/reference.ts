@@ -153,6 +153,7 @@ const limits = `
 | \`unavailable\` | the longest period of a run in which operations were pending and none got a response |
 | \`latency\` | from the invocation of an operation to its response |
 | \`messages\` | the messages of a run, divided by its answered operations |
+| \`blocked\` | how long a statement waited because of a migration. It needs a simulated app with \`old\` |
 | \`staleness\` | how old the values are that reads return. It needs the check \`bounded-staleness\` |
 
 With \`.p50\`, \`.p95\` or \`.p99\` the limit applies to that quantile over all runs. Without one, or with \`.max\`, it applies to every single value.`;
