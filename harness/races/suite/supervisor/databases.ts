@@ -177,6 +177,7 @@ export class Databases {
 
   private async accept(kind: DatabaseKind, client: ClientConnection, first: Buffer): Promise<Duplex> {
     this.used.add(kind);
+    this.gate.connecting();
     const name = kind === "postgres" ? parameterIn(first, "database") : undefined;
     if (name !== undefined) [client.user, client.redirectedTo] = [parameterIn(first, "user"), this.onlyDatabase?.name];
     const wanted = this.databaseOf(kind, kind === "postgres" ? (client.redirectedTo ?? name ?? "postgres") : undefined, false);

@@ -44,6 +44,8 @@ interface Lane {
   readonly from: NodeId;
   readonly database: NodeId;
   readonly conversation: Conversation;
+  /** Whether it has sent more than its log-in and settings. */
+  isInUse?: true;
   /** Whether its open transaction has changed data. */
   hasWritten?: boolean;
   /** Whose statement or transaction is on the connection. */
@@ -90,6 +92,8 @@ export class DatabaseGate {
   private progress = 0;
   /** For how long requests have slept, or the gate has waited for late writes. */
   private sleptMs = 0;
+  /** When the app opened a connection that it has not used yet. */
+  private connectingSinceMs = Number.NEGATIVE_INFINITY;
 
   constructor(site: GateSite) {
     this.site = site;
@@ -107,6 +111,7 @@ export class DatabaseGate {
       const lane: Lane = { number: ++this.numbers, from, database, conversation: inspector.converse() };
       lane.conversation.onMissingTable = onMissingTable;
       this.lanes.add(lane);
+      this.connecting();
       const connection = new GatedConnection(dial(port, { allowHalfOpen: true }), lane.conversation, {
         arrived: () => {
           if (lane.current !== undefined) lane.nextOwner ??= this.running();
@@ -122,6 +127,14 @@ export class DatabaseGate {
       this.lanesByConnection.set(connection, lane);
       return connection;
     };
+  }
+
+  /**
+   * The app is opening a connection. A request that waits for a slow log-in looks idle, but has not stalled: if the held request were
+   * released now, the two would not overlap.
+   */
+  connecting(): void {
+    if (this.isHolding) this.connectingSinceMs = performance.now();
   }
 
   /** `connection`: one that a function of `add` has returned. */
@@ -239,6 +252,10 @@ export class DatabaseGate {
 
   private onStatement(lane: Lane, statement: SentStatement, pass: () => void): void {
     const { shape, touchesData } = statement;
+    if (touchesData && lane.isInUse !== true) {
+      lane.isInUse = true;
+      this.connectingSinceMs = Number.NEGATIVE_INFINITY;
+    }
     if (touchesData && this.isIdle === true) this.background.seenWhileIdle(shape, lane.number, performance.now());
     const hasOwner = lane.owner === "background" || (lane.owner !== undefined && lane.owner.ended === undefined);
     if (touchesData && !hasOwner)
@@ -366,7 +383,9 @@ export class DatabaseGate {
       if (this.isHolding) await this.findLockWaits();
       const nowMs = performance.now();
       if (quiet.progress !== this.progress || this.runningLanes().length > 0) progressAtMs = nowMs;
-      if (quiet.progress !== this.progress || this.isBusy()) quiet = { progress: this.progress, sinceMs: nowMs, samples: 0 };
+      const isConnecting = this.isHolding && nowMs - this.connectingSinceMs < maxBusyMs;
+      if (quiet.progress !== this.progress || isConnecting || this.isBusy())
+        quiet = { progress: this.progress, sinceMs: nowMs, samples: 0 };
       const pauseMs = nowMs - quiet.sinceMs;
       if (quiet.samples++ > 0) this.sleptMs += sleepMs;
       for (const request of this.requests) {
