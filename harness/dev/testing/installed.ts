@@ -62,7 +62,9 @@ describe("the package", () => {
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/worlds/app/define.js", "harness/report/page/page.js"];
     others.push(
-      ...["client", "preload", "race-agent", "race-supervisor", "stub", "supervisor"].map((name) => `bundle/live-${name}.cjs`),
+      ...["client", "observer", "preload", "race-agent", "race-supervisor", "stub", "supervisor"].map(
+        (name) => `bundle/live-${name}.cjs`,
+      ),
     );
     expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
   });
