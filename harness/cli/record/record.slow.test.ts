@@ -49,9 +49,9 @@ it("passes requests on, and writes a recording that the workload api reads", asy
   expect((readRecording(JSON.parse(read("session.har"))) as Recording).exchanges).toMatchObject([
     {
       request: { url: "/wallets?a=1", text: '{"é":1}', headers: { authorization: "Bearer t" } },
-      answer: { status: 201, body: { id: 7 } },
+      response: { status: 201, body: { id: 7 } },
     },
-    { answer: { status: 302 } },
+    { response: { status: 302 } },
     { request: { f: "GET /wallets/7" } },
   ]);
 });
