@@ -92,6 +92,20 @@ describe("the severity of a race", () => {
     expect(race(claim).severity).toBe("wrong-data");
   });
 
+  it("is wrong data if both requests spend the last unit, but not if both set a flag", () => {
+    const change = (from: number, to: number, body = {}): Model => ({
+      tables: { cards: [{ id: 7, value: from }] },
+      calls: [0, 1].map(() => ({ f: "POST /cards/{id}", url: "/cards/7", body })),
+      steps: [step("SELECT", ["cards"]), step("UPDATE", [], ["cards"])],
+      check: ({ cards }) => (cards![0]!["value"] === from ? undefined : 422),
+      write: ({ cards }) => Object.assign(cards![0]!, { value: to }),
+    });
+    const severities = [change(1, 0), change(60, 100, { amount: 40 }), change(0, 1)].map(
+      (model) => race(model, ["status-differences"]).severity,
+    );
+    expect(severities).toEqual(["wrong-data", "wrong-data", "status-differences"]);
+  });
+
   it("is wrong data if a single-use token is accepted twice, but not if a log-out is", () => {
     const token = "k3J9x0Pq7Lm2Zt5Vb8Nc1Rd4";
     const spend = (call: Call, steps: Step[], refusal: number): Model => ({

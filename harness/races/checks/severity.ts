@@ -3,8 +3,12 @@
 import type { Activity, Step } from "../../check/checkers/instruments.ts";
 import { isSuccess } from "../call.ts";
 import type { Difference } from "../compare/generated-values.ts";
+import { differencesOfTables } from "../compare/tables.ts";
+import { scalarsOf, strictEquality } from "../compare/values.ts";
+import { isTimeNumber } from "../names.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { responseTo } from "../runner/sequence.ts";
+import { ranksFindings } from "../settings.ts";
 import { mismatchOf } from "./match.ts";
 import { hasFault, isRequest, type Observed, type ObservedRequest, serialSequence } from "./observed.ts";
 import type { Attempt, SerialChecker } from "./serial-checker.ts";
@@ -84,8 +88,32 @@ export function* impactOf(observed: Observed, attempts: readonly Attempt[], chec
     for (const table of own.tables) tables.add(table);
   }
   if (matching.length === 0) return wrongData;
+  const surplus = accepted.find(({ id }) => !isSuccess(responseTo(matching[0]!.serial, id)));
+  if (surplus !== undefined && ranksFindings(settings) && (yield* spendsAmount(observed, surplus, checker))) return wrongData;
   for (const table of matching[0]!.tables) tables.add(table);
   return { severity: tables.size > 0 ? "extra-rows" : "status-differences", tables: [...tables] };
+}
+
+/**
+ * Whether the request, sent by itself, lowers a number or changes one by an amount that it sends. If two requests both spend the last
+ * unit, each stores 0, so the rows equal those of a serial ordering although one payment is lost.
+ */
+function* spendsAmount({ requests }: Observed, request: ObservedRequest, checker: SerialChecker): Experiment<boolean> {
+  const { f, body, form } = request.operation.input;
+  // A count that goes down together with a deleted row is right if it does so once.
+  if (f.startsWith("DELETE ")) return false;
+  const earlier = requests.filter(({ operation }) => operation.returnedAtUs <= request.operation.invokedAtUs);
+  const before = yield* checker.execution(serialSequence(earlier, []));
+  const after = yield* checker.execution(serialSequence([...earlier, request], []));
+  if (before.state === undefined || after.state === undefined) return true;
+  const amountOf = (value: unknown): number => (/^-?\d+(?:\.\d+)?$/.test(String(value)) ? Number(value) : Number.NaN);
+  const sent = [...scalarsOf([body, form]).values()].flat().map(amountOf);
+  const written = after.activities.get(request.id)?.steps.flatMap(({ writes }) => writes) ?? [];
+  return differencesOfTables(after.state, before.state, () => strictEquality).some(({ kind, source, found, expected }) => {
+    const change = amountOf(found) - amountOf(expected);
+    const isAmount = kind === "value" && written.includes(source) && !isTimeNumber(amountOf(found));
+    return isAmount && (change < 0 || sent.some((amount) => amount === change));
+  });
 }
 
 /** The tables that differ, if the requests only appended to each of them and no row is missing. Undefined if anything else in the state differs. */
