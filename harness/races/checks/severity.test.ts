@@ -117,6 +117,9 @@ describe("the severity of a race", () => {
     });
     const reset = spend({ f: "POST /reset", url: "/reset", body: { token } }, [step("UPDATE", [], ["users"])], 404);
     expect(race(reset).severity).toBe("wrong-data");
+    const byWord = [step("SELECT", ["tokens"], [], "SELECT WHERE token = 'sampleToken'"), step("UPDATE", [], ["users"])];
+    const withWord = spend({ f: "POST /reset", url: "/reset", body: { token: "sampleToken" } }, byWord, 404);
+    expect(race(withWord).severity).toBe("wrong-data");
     const logOut = spend({ f: "POST /logout", url: "/logout", headers: { authorization: token } }, [], 401);
     expect(race(logOut).severity).toBe("status-differences");
     const closeAccount = spend({ f: "DELETE /me", url: "/me" }, [step("DELETE", [], ["users"])], 401);

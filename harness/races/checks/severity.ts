@@ -158,6 +158,12 @@ function reusesCredential({ execution }: Observed, { id, operation, response }: 
   if (!(getsToken || changes.some(({ verb }) => verb === "UPDATE"))) return false;
   // A token that is stored as a hash appears in no statement, and is refused as invalid instead of as not found.
   if ([400, 401, 410, 422].includes(refusal) && !tokensIn([url, body, form]).every(isStored)) return true;
-  // Test fixtures often have shorter tokens.
+  // Test fixtures often have shorter tokens, or plain words. A word counts only where a query shows it as a whole value.
+  const words = [...scalarsOf([body, form]).values()]
+    .flat()
+    .map(String)
+    .filter((text) => /^\S{8,}$/.test(text));
+  const isQueried = (word: string): boolean => steps.some(({ verb, text }) => verb === "SELECT" && text.includes(`'${word}'`));
+  if (words.some((word) => isQueried(word) && !isStored(word))) return true;
   return tokensIn([url, body, form], 16).some((token) => !isStored(token) && looksUp(steps, token));
 }
