@@ -1,7 +1,18 @@
 /** Background work from end to end: each kind of job is found, overlapped and blamed, and its corrected twin passes. */
 
 import { describe, expect, it } from "vitest";
-import { earlyJob, hourlySweep, leasedOutbox, librarySweep, twoPollers, workAfterResponse } from "./testing/background-apps.ts";
+import {
+  canceledExport,
+  dailyCharge,
+  earlyJob,
+  hourlySweep,
+  leasedOutbox,
+  librarySweep,
+  overlappingRounds,
+  retriedCharge,
+  twoPollers,
+  workAfterResponse,
+} from "./testing/background-apps.ts";
 import { campaignRunner } from "./testing/searching.ts";
 
 const run = campaignRunner();
@@ -16,6 +27,14 @@ describe.each([
   ["a sweep that a library schedules", librarySweep, /confirm got 200 while timer server.js:\d+ on api ran/],
   ["work after the response", workAfterResponse, /cancel got 200 while the work after POST \/uploads on api ran/],
   ["a job that is enqueued early", earlyJob, /^job started too early: POST \/builds got 201 while job worker.js:\d+/],
+  [
+    "a job that overwrites a cancellation",
+    canceledExport,
+    /cancel got 200 while timer server.js:\d+ on api ran.* has status done/,
+  ],
+  ["an interval that overlaps itself", overlappingRounds, /ran at the same time.*paid 10/],
+  ["a daily charge on each replica", dailyCharge, /on worker1 and then .* on worker2 .* same call to POST pay.example\/charges$/],
+  ["a job that retries a charge", retriedCharge, /outgoing call of job worker.js:\d+ .*timed out.* got 2 calls instead of 1$/],
 ])("%s", (_, app, sentence) => {
   it("is blamed for its race", async () => {
     const { failures } = await run(app(false));

@@ -31,7 +31,7 @@ export interface Call extends HttpRequest, Op {
   readonly grants?: Readonly<Record<string, string>>;
   /** It is a log-in, and is sent again when its session has ended. */
   readonly renews?: true;
-  /** The id of the request that its client retries with it. */
+  /** The id of the request that its client retries with it, or of the job that it repeats on another replica. */
   readonly retryOf?: string;
   /** It delivers a webhook: the position of its event in the provider's order, from 1. */
   readonly event?: number;

@@ -45,6 +45,7 @@ export function isExplicit(file: ScenarioFile, report: Report): boolean {
 
 /** `raw` is the plan as the file writes it, so that the fields of each operation keep their order. */
 export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, catalogue: Catalogue, report: Report): Plan {
+  const { operationSchema } = workloadOf(scenario, catalogue);
   const ids = new Set<string>();
   const operations = (file.plan ?? []).map((planned, i) => {
     const path = ["plan", i];
@@ -58,12 +59,12 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
         `there is no client "${planned.client}"; expected one of ${scenario.clients.join(", ")}`,
       );
     }
-    return {
-      id: planned.id,
-      client: planned.client,
-      atUs: parseDuration(planned.at)!,
-      op: readOperation((raw as object[])[i]!, path, report),
-    };
+    const op = readOperation((raw as object[])[i]!, path, report);
+    for (const issue of operationSchema?.safeParse(op, { reportInput: true }).error?.issues ?? []) {
+      const found = issue.code === "unrecognized_keys" ? `the key ${describeValue(issue.keys[0])}` : describeValue(issue.input);
+      report([...path, ...issue.path.map(String)], "explicit", `${issue.message}, found ${found}`);
+    }
+    return { id: planned.id, client: planned.client, atUs: parseDuration(planned.at)!, op };
   });
   const cluster = clusterOf(scenario, catalogue);
   const faults = scenario.faults.map((item, i) => {

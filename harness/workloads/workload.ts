@@ -48,6 +48,8 @@ export interface Workload<Settings = unknown> {
   search?(reruns: Reruns): { readonly coverage: Coverage; readonly notes: readonly string[] };
   /** Whether a failing plan needs no shrinking, as such a search has made it. */
   isMinimal?(operations: readonly PlannedOperation[]): boolean;
+  /** What each operation of an explicit plan must satisfy. */
+  readonly operationSchema?: z.ZodType;
   /** Whether its script uses the instruments of the stage. They slow a run down, so other workloads do without. */
   readonly usesInstruments?: true;
   /** For operations that depend on earlier responses: it has clients perform them, and takes the place of `probes`. */

@@ -127,12 +127,15 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       const beganUs = cluster.nowUs;
       /** The planned jobs that have had their turn, each with its node if it was there to start. */
       const jobs = new Map<string, NodeId | undefined>();
+      /** A job whose call gets no response shows no activity, but has not ended before that connection closes. */
+      let silentUntilUs = -1;
       for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs; ) {
         const { fault } = schedule;
         schedule.fault = undefined;
         if (fault !== undefined) interrupt(fault.kind, fault.step);
+        if (fault?.kind === "timeout") silentUntilUs = cluster.nowUs + maxSilenceUs;
         for (const id of jobs.keys()) {
-          if (background?.isRunning(id) === true) schedule.sleeps(id, 0, cluster.nowUs);
+          if (cluster.nowUs <= silentUntilUs || background?.isRunning(id) === true) schedule.sleeps(id, 0, cluster.nowUs);
           else if (instruments.stateOf(id) === "none") schedule.ended(id);
         }
         const turn = schedule.next(cluster.nowUs);

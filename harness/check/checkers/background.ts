@@ -24,6 +24,8 @@ export interface JobRun {
   readonly name: string;
   readonly node: NodeId;
   readonly source: JobSource;
+  /** For a callback of `setInterval`: after how many ms the next one starts, whether or not this one has finished. */
+  readonly intervalMs?: number | undefined;
 }
 
 /** A pending timer that belongs to no request or job. */

@@ -34,6 +34,8 @@ export interface Step {
   readonly commits: boolean;
   /** It touches only what a queue library keeps for itself. */
   readonly isQueue?: true;
+  /** What an outgoing call sent: its row in a snapshot, and the idempotency key in its headers. */
+  readonly call?: { readonly row: string; readonly idempotencyKey: string | undefined };
   /** The code and message of the database's error, if it failed. */
   readonly error?: string;
   /** Steps with the same number were made without a pause, so no other request of the process can come between them. */

@@ -137,5 +137,9 @@ function toleranceOf(
 /** A poller that was interrupted takes its row again, which leaves a higher count of attempts or the text of an error in its outbox. */
 function isTraceOfRetry({ kind, source, found, expected }: Difference, { state }: Execution): boolean {
   if (kind !== "value" || state?.outboxes?.includes(source) !== true) return false;
-  return expected === null ? typeof found === "string" : Number.isInteger(found) && Number(found) > Number(expected);
+  if (expected === null) return typeof found === "string";
+  // Without a fault there is one attempt and no failure. Any other number may be a version, but not an amount that was added twice.
+  return (
+    Number.isInteger(found) && (expected === 0 || expected === 1 ? Number(found) > expected : found === Number(expected) + 1)
+  );
 }

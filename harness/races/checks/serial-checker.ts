@@ -13,6 +13,7 @@ import { variantsOf } from "./job-orderings.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
 import { isRequest, type Observed, overlaps, type Step, serialSequence } from "./observed.ts";
 import { orderingsOfEvents } from "./orderings.ts";
+import { overwritesRequest } from "./overwrites.ts";
 import { whyNoVerdict } from "./real-processes.ts";
 import { checkRewinding } from "./rewinding.ts";
 
@@ -138,20 +139,26 @@ export class SerialChecker {
     if (difference !== undefined) return { kind: "unsteady", difference };
     const final = yield* this.search(observed, "usual");
     return final.explanation === undefined
-      ? { kind: "violated", attempts: final.attempts, dependsOnJobs: yield* this.dependsOnJobs(observed, closest) }
+      ? { kind: "violated", attempts: final.attempts, dependsOnJobs: yield* this.dependsOnJobs(observed, final.attempts) }
       : { kind: "explained", by: final.explanation };
   }
 
-  /** Compares the ordering in which jobs run after each request with that in which all run at the end. */
-  private *dependsOnJobs({ last }: Observed, { order, serial }: Attempt): Experiment<boolean> {
-    if ((serial.background ?? []).length === 0) return false;
+  /**
+   * Compares the ordering in which jobs run after each request with that in which all run at the end. Jobs do not account for a
+   * difference in a table that they neither write nor influence.
+   */
+  private *dependsOnJobs({ last }: Observed, attempts: readonly Attempt[]): Experiment<boolean> {
+    if ((attempts[0]?.serial.background ?? []).length === 0) return false;
+    const { order, serial } = attempts[0]!;
     const early = yield* this.execution(serialSequence(order, last), { pace: "long-wait" });
     const late = yield* this.execution(serialSequence(order, last), { pace: "no-wait" });
     const calls = new Map(last.map(({ id, call }) => [id, call]));
-    return (
-      rawDifferences(early, late).some(({ kind }) => kind === "status") ||
-      this.comparer.differences(early, late, calls, false).length > 0
-    );
+    if (rawDifferences(early, late).some(({ kind }) => kind === "status")) return true;
+    const influenced = this.comparer.differences(early, late, calls, false).map(({ source }) => source);
+    const steps = [serial, late].flatMap(({ background = [] }) => background.flatMap(({ activity }) => activity.steps));
+    const tables = new Set([...influenced, ...steps.flatMap(({ kind, text, writes }) => (kind === "call" ? [text] : writes))]);
+    const isAccountedFor = ({ store, source }: Difference): boolean => store === undefined || tables.has(source);
+    return influenced.length > 0 && attempts.some(({ differences }) => differences.every(isAccountedFor));
   }
 
   /** Tries all orderings at one pace, the likeliest first. */
@@ -179,6 +186,8 @@ export class SerialChecker {
       const sequence = serialSequence(order, observed.last);
       const serial = yield* this.execution(sequence, { pace });
       let attempt = attemptOf({ order, serial });
+      const executionOf = (other: readonly Step[]) => this.execution(serialSequence(other, observed.last), { pace });
+      if (yield* overwritesRequest(attempt, tried, this.comparer, executionOf)) continue;
       if (attempt.differences.length > 0 && !this.isRewindingKnown) {
         this.isRewindingKnown = true;
         yield* checkRewinding(this.runner, sequence, serial);

@@ -8,6 +8,7 @@ import { callOf, executionOf, isScheduled } from "../runner/sequence.ts";
 import { isRetryPlan, judgeRetry } from "./client-retries.ts";
 import { type Judge, noteOf, violationOfProblem } from "./hazard.ts";
 import { judgeBurst } from "./pools.ts";
+import { isReplicaPlan, judgeReplicas } from "./replicated-jobs.ts";
 import { isStartPlan, judgeOfStarts } from "./start-up.ts";
 import { deliveriesIn, judgeDeliveries } from "./webhooks.ts";
 
@@ -16,6 +17,7 @@ function judgeOf(reruns: Reruns): Judge | undefined {
   if (!isScheduled(plan)) return undefined;
   if (isStartPlan(plan)) return judgeOfStarts(reruns);
   if (deliveriesIn(plan).length > 0) return judgeDeliveries;
+  if (isReplicaPlan(plan)) return judgeReplicas;
   if (isRetryPlan(plan)) return judgeRetry;
   return plan.some((one) => callOf(one).copies !== undefined) ? judgeBurst : undefined;
 }

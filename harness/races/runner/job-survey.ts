@@ -37,8 +37,8 @@ export class JobLog {
   /** Adds the jobs that have run since the last call. */
   collect(cause: Pick<ObservedJob, "after" | "advance"> = {}): void {
     const { runs } = this.director.control;
-    for (const { id, name, node, source } of runs.slice(this.taken))
-      this.all.push({ name, node, source, activity: this.instruments.activityOf(id), ...cause });
+    for (const { id, name, node, source, intervalMs } of runs.slice(this.taken))
+      this.all.push({ name, node, source, intervalMs, activity: this.instruments.activityOf(id), ...cause });
     this.taken = runs.length;
   }
 

@@ -134,7 +134,9 @@ export class RunningApp {
     // Durations such as the age of a thing must vary too.
     if (driver.can.controlTime) driver.wait(variation * longerWaitUs);
     const interruptions = driver.interruptions.slice(interruptionsBefore);
-    const longerUs = pace === "long-wait" ? staleForUs(this.settings, driver.can) : 0;
+    // No client waits for a job whose call has timed out, so its retry needs time of its own.
+    const awaitsRetry = jobs.length > 0 && interruptions.length > 0;
+    const longerUs = pace === "long-wait" || awaitsRetry ? staleForUs(this.settings, driver.can) : 0;
     const mayExpire = longerUs > 0 || jumpedMs > 0 || interruptions.length > 0 || actions.some((action) => "restart" in action);
     const ending =
       options.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });

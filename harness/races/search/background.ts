@@ -5,31 +5,32 @@ import type { PairCoverage } from "../../check/coverage.ts";
 import type { NodeId } from "../../protocol.ts";
 import { describeJob } from "../../text/jobs.ts";
 import { notTested } from "../../text/notes.ts";
-import { type Call, isRead } from "../call.ts";
-import type { SequenceBuilder } from "../requests/builder.ts";
+import { isRead } from "../call.ts";
+import { faultsAtCalls, judgeRetry } from "../hazards/client-retries.ts";
+import { examine, type Judge, withoutFinalReads, withSubject } from "../hazards/hazard.ts";
+import { asReplicaPlan, judgeReplicas } from "../hazards/replicated-jobs.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
-import { withoutLine } from "../runner/background.ts";
 import type { ObservedJob, Survey } from "../runner/job-survey.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
+import { sequenceOf } from "../runner/sequence.ts";
 import { isListed } from "../settings.ts";
 import { isEnabled } from "../test-kinds.ts";
-import { type Candidates, planOf, type RacePlan } from "./candidates.ts";
+import type { Candidates, RacePlan } from "./candidates.ts";
 import { conflict, footprintOf } from "./conflicts.ts";
+import type { Findings } from "./findings.ts";
+import { isPeriodic, JobPlans, type KnownJob } from "./job-plans.ts";
 import { suspicionOf } from "./priority.ts";
 import type { OperationPair } from "./races.ts";
 
-/** A job that has changed something, with the request that gave it its work. */
-interface KnownJob extends ObservedJob {
-  readonly trigger: WorkingRequest;
-}
-
 export interface BackgroundPairs {
   readonly pairs: readonly OperationPair[];
+  /** Looks for jobs that repeat an outgoing call. */
+  searchRepeatedCalls(findings: Findings): Experiment<void>;
   /** Names the jobs that the search has not tested. */
   notes(searched: readonly PairCoverage[]): string[];
 }
 
-const max = { triggersPerShape: 2, templatesPerOperation: 2, finalReads: 8 } as const;
+const max = { triggersPerShape: 2, templatesPerOperation: 2, overlappingIntervalMs: 60_000 } as const;
 
 const hasEffect = ({ steps }: Activity): boolean => steps.some(({ commits, isQueue }) => commits && isQueue !== true);
 const shapeOf = ({ name, activity }: ObservedJob): string =>
@@ -45,7 +46,7 @@ export function* backgroundPairsOf(
 ): Experiment<BackgroundPairs> {
   const { settings } = runner;
   if (!isEnabled(settings, "background") || !runner.can.seeInside || discovery.known.length === 0)
-    return { pairs: [], notes: () => [] };
+    return { pairs: [], *searchRepeatedCalls() {}, notes: () => [] };
   const isWanted = (name: string): boolean => !isListed(settings.exempt, name) && !isListed(settings.skip, name);
   const requests = discovery.known.filter(
     ({ template, activity }) => !isRead(template) || activity.steps.some(({ commits }) => commits),
@@ -80,7 +81,7 @@ export function* backgroundPairsOf(
     for (const request of requests.filter((one) => isWanted(one.template.f) && areInConflict(job, one)))
       add(name, request.template.f, suspicion(request), () => plans.withRequest(job, request));
     for (const other of jobs.slice(i).filter((one) => areInConflict(job, one)))
-      if (other.name !== name || !isPeriodic(job) || plans.nodesOf(job).length > 1)
+      if (other.name !== name || !isPeriodic(job) || plans.nodesOf(job).length > 1 || mayOverlapItself(job))
         add(name, other.name, suspicion(other), () => plans.withJob(job, other));
   }
   const pairs = [...byPair.values()].map(
@@ -107,7 +108,11 @@ export function* backgroundPairsOf(
   const stopped = [...stops].map((why) =>
     notTested(`some background work, because the run ended when timers were fired: ${why}`),
   );
-  return { pairs, notes: (searched) => [...stopped, ...[...names].filter(isWanted).flatMap((name) => noteOn(name, searched))] };
+  return {
+    pairs,
+    searchRepeatedCalls: (findings) => searchRepeatedCalls(runner, findings, jobs, plans),
+    notes: (searched) => [...stopped, ...[...names].filter(isWanted).flatMap((name) => noteOn(name, searched))],
+  };
 }
 
 /** Runs with random timing cannot start a job, so they get only the other plans. */
@@ -115,7 +120,30 @@ export function withoutJobs(plans: readonly (readonly RacePlan[])[]): (readonly 
   return plans.filter((some) => some.flat().every(({ op }) => op["job"] === undefined));
 }
 
-const isPeriodic = ({ source }: ObservedJob): boolean => source === "timer" || source === "cron";
+/** A slow query or call can make a round last until the next one starts. */
+const mayOverlapItself = ({ intervalMs = Number.POSITIVE_INFINITY }: ObservedJob): boolean =>
+  intervalMs <= max.overlappingIntervalMs;
+
+/** Times out the outgoing calls of each job, and runs each periodic one on a second replica. */
+function* searchRepeatedCalls(
+  runner: AppRunner,
+  findings: Findings,
+  jobs: readonly KnownJob[],
+  plans: JobPlans,
+): Experiment<void> {
+  for (const job of new Map(jobs.toReversed().map((one) => [shapeOf(one), one])).values()) {
+    const timeouts = faultsAtCalls(job.activity.steps, "timeout");
+    const test = function* (judge: Judge, plan: RacePlan): Experiment<boolean> {
+      return yield* examine(runner, findings, judge, plan, yield* execute(sequenceOf(plan)));
+    };
+    if (timeouts.length > 0 && isPeriodic(job) && plans.nodesOf(job).length > 1)
+      yield* test(judgeReplicas, asReplicaPlan(withoutFinalReads(plans.withJob(job, job))));
+    // The work after a response is timed out with its request.
+    if (job.source === "response" || !isEnabled(runner.settings, "retries")) continue;
+    for (const timeout of timeouts)
+      if (yield* test(judgeRetry, withSubject(withoutFinalReads(plans.alone(job)), { preempt: [timeout] }))) break;
+  }
+}
 
 /** Sends each request, and lets time pass if a queue or a periodic job uses what it writes. `seen`: every run of a job. `stops`: why executions ended early. */
 function* surveyJobs(
@@ -166,79 +194,4 @@ function* surveyJobs(
     }
   }
   return { seen, known, stops };
-}
-
-/** Builds the plans in which a job overlaps something. */
-class JobPlans {
-  private readonly trials: Discovery["trials"];
-  private readonly candidates: Candidates;
-  private readonly clients: readonly NodeId[];
-  private readonly seen: readonly ObservedJob[];
-
-  constructor({ trials }: Discovery, candidates: Candidates, clients: readonly NodeId[], seen: readonly ObservedJob[]) {
-    this.trials = trials;
-    this.candidates = candidates;
-    this.clients = clients;
-    this.seen = seen;
-  }
-
-  nodesOf({ name }: ObservedJob): NodeId[] {
-    return [...new Set(this.seen.filter((job) => job.name === name).map(({ node }) => node))].sort();
-  }
-
-  /** The job starts while the request that gives it its work is still running. */
-  withTrigger(job: KnownJob): RacePlan | undefined {
-    return this.withRequest(job, job.trigger, this.trials.newBuilder());
-  }
-
-  withRequest(job: KnownJob, known: WorkingRequest, builder = this.after([job])): RacePlan | undefined {
-    const { user } = this.trials;
-    const { template } = known;
-    const { call, resources } = isRead(template)
-      ? { call: template.lookAt(builder, user, true)[0], resources: [] }
-      : builder.make(template, user, { word: builder.word() });
-    if (call === undefined) return undefined;
-    builder.add(template, user, { call: { ...call, group: 1, preempt: [] }, resources });
-    return this.finish(builder, [job], [known]);
-  }
-
-  /** Periodic jobs share the work of one request. Any other job needs a request of its own. */
-  withJob(job: KnownJob, other: KnownJob): RacePlan {
-    const sharesTrigger = job.trigger === other.trigger && (isPeriodic(job) || job.name !== other.name);
-    return this.finish(this.after(sharesTrigger ? [job] : [job, other]), [job, other], []);
-  }
-
-  private after(jobs: readonly KnownJob[]): SequenceBuilder {
-    const builder = this.trials.newBuilder();
-    for (const { trigger } of jobs) builder.send(trigger.template, this.trials.user);
-    return builder;
-  }
-
-  /** Adds the jobs to the group, each on a node of its own if there are several, and the final reads. */
-  private finish(builder: SequenceBuilder, jobs: readonly KnownJob[], requests: readonly WorkingRequest[]): RacePlan {
-    const { user } = this.trials;
-    const writers = [...requests, ...jobs.map(({ trigger, activity }) => ({ ...trigger, activity }))];
-    const reads = this.candidates.readsFor(builder, writers, [user]).slice(0, max.finalReads);
-    for (const [i, job] of jobs.entries()) {
-      const { name, source, advance, after, trigger } = job;
-      const nodes = this.nodesOf(job);
-      const isOnlyInFile = this.seen.every((one) => one.name === name || withoutLine(one.name) !== withoutLine(name));
-      const call: Call = {
-        f: name,
-        url: "",
-        job: {
-          source,
-          ...(isPeriodic(job) && { node: nodes[i % nodes.length]! }),
-          ...(advance && { advance }),
-          ...(isOnlyInFile && source !== "response" && { anyLine: true }),
-        },
-        ...(after !== undefined && { pending: after }),
-        group: 1,
-        preempt: [],
-      };
-      builder.all.push({ id: `o${builder.all.length + 1}`, template: trigger.template, user: undefined, call, resources: [] });
-    }
-    for (const { known, call } of reads) builder.add(known.template, user, { call: { ...call, last: true }, resources: [] });
-    return planOf(builder, this.clients);
-  }
 }

@@ -122,6 +122,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
   });
   const jobs = yield* backgroundPairsOf(runner, discovery, candidates, reruns.clients);
   jobNotesOf = jobs.notes;
+  yield* jobs.searchRepeatedCalls(findings);
   const searched = yield* searchRaces(
     runner,
     [...jobs.pairs, ...pairsOf(discovery, candidates, runner)],

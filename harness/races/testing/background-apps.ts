@@ -1,7 +1,7 @@
 /** Small apps with background work, each with a bug or with its fix. */
 
 import type { SmallApp } from "./apps.ts";
-import { sqlite } from "./database-apps.ts";
+import { shopThatPays, sqlite } from "./database-apps.ts";
 
 const settings = "also: [background], budget: 30, stale-for: 20s";
 const redis = `import Redis from "ioredis"; const cache = new Redis({ host: "cache" });\n`;
@@ -88,6 +88,68 @@ export const earlyJob = (isFixed: boolean): SmallApp => ({
       }`,
   },
 });
+
+/** A poller claims an export, and later stores its result. The export can be canceled until then. */
+export const canceledExport = (isFixed: boolean): SmallApp => ({
+  settings,
+  operations: { "POST /exports": null, "POST /exports/{id}/cancel": null },
+  server: `${sqlite("CREATE TABLE IF NOT EXISTS exports (id INTEGER PRIMARY KEY, status TEXT DEFAULT 'queued', canceled_at INTEGER)")}
+    route("POST /exports", async () => [201, await get("INSERT INTO exports DEFAULT VALUES RETURNING id")]);
+    route("POST /exports/{id}/cancel", async ({ id }) =>
+      [(await get("UPDATE exports SET status = 'canceled', canceled_at = ? WHERE id = ? AND status <> 'done' RETURNING id", Date.now(), id)) ? 200 : 410, {}]);
+    setInterval(async () => {
+      for (const { id } of await all("UPDATE exports SET status = 'running' WHERE status = 'queued' RETURNING id"))
+        await run("UPDATE exports SET status = 'done' WHERE id = ? ${isFixed ? "AND status = 'running'" : ""}", id);
+    }, 1000);`,
+});
+
+/** On a single node, a round of an interval starts before the previous one has finished. */
+export const overlappingRounds = (isFixed: boolean): SmallApp => ({
+  settings,
+  operations: { "POST /payouts": null },
+  server: `${sqlite("CREATE TABLE IF NOT EXISTS payouts (id INTEGER PRIMARY KEY, paid DEFAULT 0)")}
+    route("POST /payouts", async () => (await run("INSERT INTO payouts DEFAULT VALUES"), [201, {}]));
+    let isRunning = false;
+    setInterval(async () => {
+      if (isRunning) return;
+      isRunning = ${isFixed};
+      for (const { id } of await all("SELECT id FROM payouts WHERE paid = 0")) await run("UPDATE payouts SET paid = paid + 5 WHERE id = ?", id);
+      isRunning = false;
+    }, 5000);`,
+});
+
+function billing(worker: string, workers: number): SmallApp {
+  const { roles, files } = shopThatPays("");
+  const charge = 'const charge = (id, headers) => fetch("http://pay.example/charges", { method: "POST", headers, body: id });';
+  return {
+    settings: `${settings.replace("background", "background, retries")}, side-effects: exactly-once`,
+    roles: `worker: { entry: "./worker.js" }, cache: redis(), ${roles}`,
+    scenario: `nodes: { worker: ${workers} }`,
+    operations: { "POST /members": null },
+    server: `${redis} route("POST /members", async () => ((await cache.setnx("ann", 1)) && (await cache.lpush("members", "ann")), [201, {}]));`,
+    files: { ...files, "worker.js": `${redis} ${charge} ${worker}` },
+  };
+}
+
+/** Each of two workers charges every member once a day. */
+export const dailyCharge = (isFixed: boolean): SmallApp =>
+  billing(
+    `setInterval(async () => {
+      for (const id of await cache.lrange("members", 0, -1))
+        await charge(id, ${isFixed ? '{ "idempotency-key": id }' : "{}"}).catch(() => {});
+    }, 86_400_000);`,
+    2,
+  );
+
+/** A worker puts its job back when a charge times out. */
+export const retriedCharge = (isFixed: boolean): SmallApp =>
+  billing(
+    `for (;;) {
+      const [, id] = await cache.brpop("members", 0);
+      await charge(id, ${isFixed ? '{ "idempotency-key": id }' : "{}"}).catch(() => cache.lpush("members", id));
+    }`,
+    1,
+  );
 
 /** A poller leases the rows of an outbox for ten seconds, and is killed while it works on them. */
 export const leasedOutbox: SmallApp = {

@@ -4,6 +4,7 @@ import * as fc from "fast-check";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type ApiResponse, type Call, describeCall, describeResponse, isRecord } from "../../races/call.ts";
+import { callSchema } from "../../races/call-schema.ts";
 import { asIfSerial } from "../../races/checks/as-if-serial.ts";
 import { matchesSchema } from "../../races/checks/matches-schema.ts";
 import { idempotent, noServerErrors } from "../../races/checks/side-checks.ts";
@@ -39,6 +40,7 @@ export const api: Workload<Settings> = {
   aim: aimAtFaults,
   findings: (reruns) => searchOf(reruns).findings.map(({ plan }) => plan),
   search: searchOf,
+  operationSchema: callSchema,
   isMinimal: isScheduled,
   usesInstruments: true,
   script: scriptOf,

@@ -41,6 +41,10 @@ export class Job implements JobRun {
     return this.proc.host.id;
   }
 
+  get intervalMs(): number | undefined {
+    return this.timer?.isInterval === true ? this.timer.delayMs : undefined;
+  }
+
   isBusy(nowUs: number): boolean {
     if (this.proc.dead || this.state !== "running") return false;
     for (const task of this.sleeps) if (!task.isReferenced) this.sleeps.delete(task);

@@ -427,9 +427,14 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
 }
 
 /** The calls to one host all conflict, since nothing is known of its data. */
-function stepOfCall({ verb, endpoint, succeeded }: OutgoingCall, from: NodeId, to: NodeId): Omit<Step, "turn"> {
+function stepOfCall(
+  { verb, endpoint, succeeded, row, idempotencyKey }: OutgoingCall,
+  from: NodeId,
+  to: NodeId,
+): Omit<Step, "turn"> {
   const host = [`calls to ${endpoint.split("/")[0]}`];
   const isWrite = !isSafeMethod(verb);
   const text = `${verb} ${endpoint}`;
-  return { kind: "call", verb, text, from, to, reads: host, writes: isWrite ? host : [], commits: isWrite && succeeded === true };
+  const commits = isWrite && succeeded === true;
+  return { kind: "call", verb, text, from, to, reads: host, writes: isWrite ? host : [], commits, call: { row, idempotencyKey } };
 }
