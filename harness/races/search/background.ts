@@ -7,7 +7,7 @@ import { describeJob } from "../../text/jobs.ts";
 import { notTested } from "../../text/notes.ts";
 import { isRead } from "../call.ts";
 import { faultsAtCalls, judgeRetry } from "../hazards/client-retries.ts";
-import { examine, type Judge, withoutFinalReads, withSubject } from "../hazards/hazard.ts";
+import { examine, type Judge, subjectOf, withoutFinalReads, withSubject } from "../hazards/hazard.ts";
 import { asReplicaPlan, judgeReplicas } from "../hazards/replicated-jobs.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import type { ObservedJob, Survey } from "../runner/job-survey.ts";
@@ -132,16 +132,19 @@ function* searchRepeatedCalls(
   plans: JobPlans,
 ): Experiment<void> {
   for (const job of new Map(jobs.toReversed().map((one) => [shapeOf(one), one])).values()) {
-    const timeouts = faultsAtCalls(job.activity.steps, "timeout");
+    if (faultsAtCalls(job.activity.steps, "timeout").length === 0) continue;
     const test = function* (judge: Judge, plan: RacePlan): Experiment<boolean> {
       return yield* examine(runner, findings, judge, plan, yield* execute(sequenceOf(plan)));
     };
-    if (timeouts.length > 0 && isPeriodic(job) && plans.nodesOf(job).length > 1)
+    if (isPeriodic(job) && plans.nodesOf(job).length > 1)
       yield* test(judgeReplicas, asReplicaPlan(withoutFinalReads(plans.withJob(job, job))));
     // The work after a response is timed out with its request.
     if (job.source === "response" || !isEnabled(runner.settings, "retries")) continue;
-    for (const timeout of timeouts)
-      if (yield* test(judgeRetry, withSubject(withoutFinalReads(plans.alone(job)), { preempt: [timeout] }))) break;
+    const alone = withoutFinalReads(plans.alone(job));
+    // The survey may also have counted the step with which the job fetched its work.
+    const { activities } = yield* execute(sequenceOf(alone));
+    for (const timeout of faultsAtCalls(activities.get(subjectOf(alone).id)?.steps ?? [], "timeout"))
+      if (yield* test(judgeRetry, withSubject(alone, { preempt: [timeout] }))) break;
   }
 }
 
