@@ -28,8 +28,8 @@ export interface BackgroundSite {
 
 /** A loop that a library starts while the process starts must not count as a job of the code that set it up. */
 const startUpMs = 1_000;
-/** From the async hook to the project's code, through the frames of a driver or an ORM. */
-const stackDepth = 24;
+/** From the async hook to the project's code, through the frames of a driver or an ORM. `fetch` opens its socket deeper than that. */
+const stackDepth = { usual: 24, inJob: 200 } as const;
 /** A longer timer of a job is a timeout, and a library that queries less often does maintenance. */
 const maxSleepMs = 9_999;
 /** How often a job that may not start asks again, by mode. */
@@ -109,11 +109,12 @@ export class Background implements BackgroundControl {
   enter(): string | undefined {
     const proc = currentProcess();
     if (proc?.host.probe === undefined || !this.isUp(proc)) return undefined;
-    const entry = framesNow(stackDepth).findLast(({ isPackage }) => !isPackage);
-    if (entry === undefined) return undefined;
     const resource = executionAsyncResource();
     const atUs = this.site.nowUs();
-    if (this.entered?.resource === resource && this.entered.atUs === atUs) return this.entered.context;
+    const begun = this.entered?.resource === resource && this.entered.atUs === atUs ? this.entered.context : undefined;
+    const entry = framesNow(begun === undefined ? stackDepth.usual : stackDepth.inJob).findLast(({ isPackage }) => !isPackage);
+    if (entry === undefined) return undefined;
+    if (begun !== undefined) return begun;
     const fired = this.firingIn(proc)?.timer;
     if (fired !== undefined && kindOf(fired) === "interval") {
       this.idleTimers.handOver(fired, entry.line);
