@@ -53,7 +53,9 @@ export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues)
   const operations = [...candidates].filter(({ invokedAtUs }) => invokedAtUs <= run.violation!.atUs).slice(0, max.operations);
   const isDisturbed = ({ outcome, invokedAtUs, returnedAtUs }: RecordedOperation): boolean =>
     outcome === "info" || clues.faultsUs.some((atUs) => invokedAtUs <= atUs && atUs <= returnedAtUs);
-  const selection = { handler, race, operations, disturbed: idsOf(operations.filter(isDisturbed)) };
+  // A job that races with nothing is in the plan because a fault interrupts it.
+  const jobs = race === undefined ? plan.operations.filter(({ op }) => op["job"] !== undefined) : [];
+  const selection = { handler, race, operations, disturbed: idsOf([...operations.filter(isDisturbed), ...jobs]) };
 
   const racing = idsOf(race ?? []);
   const others = acts.filter(({ owner }) => !racing.has(owner));
