@@ -357,6 +357,25 @@ describe("accounts", () => {
     expect((await learn(project, { document: "../openapi.json", env, fields: lesson.fields })).needed).toEqual([]);
   });
 
+  it("signs up with each role that is offered, and at another sign-up", async () => {
+    const signUp = (role: string): string =>
+      accounts["POST /register"].replace(
+        "return [201",
+        `await query("UPDATE users SET trade = $1 WHERE email = $2", ${role}, body.email); return [201`,
+      );
+    const only = (role: string): string => `if (user && user.trade !== "${role}") return [403, {}]; ${accounts["POST /notes"]}`;
+    const handlers = {
+      "POST /register": `if (!["guest", "host"].includes(body.trade)) return [400, { error: "trade must be guest or host" }]; ${signUp("body.trade")}`,
+      "POST /cleaners/register": signUp('"cleaner"'),
+      "POST /login": accounts["POST /login"],
+      "POST /stays": only("guest"),
+      "POST /rooms": only("host"),
+      "POST /shifts": only("cleaner"),
+    };
+    const { needed, fields } = await learnFrom(serverFiles(handlers, accountTables(", trade TEXT")));
+    expect([needed, fields]).toEqual([[], expect.stringContaining('accounts: ["cleaner", "host"]')]);
+  });
+
   it("uses a seeded user where nobody can sign up", async () => {
     const { "POST /register": _, ...handlers } = accounts;
     const files = serverFiles(handlers, `${accountTables()}; INSERT INTO users VALUES (1, 'demo@example.com', 'demo-pass')`);

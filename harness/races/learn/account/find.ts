@@ -1,17 +1,27 @@
 /** Gets the test users an account: by signing up, with verification if need be, or from the accounts that the app starts with. */
 
 import type { HttpRequest } from "../../http.ts";
-import { wordsOf } from "../../names.ts";
+import { nounOf, wordsOf } from "../../names.ts";
 import { type Carrier, mayCarryToken } from "../../requests/accounts/tokens.ts";
 import { wordOf } from "../../requests/values.ts";
 import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts";
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
 import { messagesOf } from "../messages.ts";
-import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";
+import {
+  type Built,
+  build,
+  fieldAt,
+  fieldsOf,
+  hasParameters,
+  isDeletion,
+  isGraphql,
+  isRead,
+  type Operation,
+} from "../operation.ts";
 import { Pool } from "../pool.ts";
 import { findCredential, type ProtectedRequest } from "./credentials.ts";
 import { type FurtherAccount, type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
-import { type ProposedAccount, proposeRoles } from "./roles.ts";
+import { type ProposedAccount, proposeRoles, withOwnIdentities } from "./roles.ts";
 import type { Account } from "./seeded.ts";
 import { findUserRecords } from "./users-collection.ts";
 import type { Proposal } from "./users-table.ts";
@@ -109,20 +119,7 @@ export class AccountFinder {
     if (isShared) built = users.map(() => built[0]!);
     const comment = isShared ? { comment: `${operation.f} succeeds only once, so all users share that account.` } : {};
     const signUp: Step = { purpose: "sign-up", operation, requests: built.map(({ request }) => request), ...comment };
-    const identitiesOf = (nth: number) =>
-      [...built[nth]!.values].filter(([field, value]) => typeof value === "string" && !isPassword(field));
-    const password = [...built[0]!.values].find(([field]) => isPassword(field))?.[1];
-    const logIns = this.logInSteps(operation, (field, nth, prefersEmail) => {
-      if (isPassword(field)) return password;
-      const own = identitiesOf(nth);
-      const named = own.find(([other]) => other.name === field.name);
-      const email = own.find(([other]) => isEmail(other));
-      return (
-        prefersEmail || isEmail(field)
-          ? (email ?? named)
-          : (named ?? own.find(([other]) => isIdentity(other) && !isEmail(other)) ?? email)
-      )?.[1];
-    });
+    const logIns = this.logInsAfter(operation, built);
     const attempt = (more: readonly Step[]): Login | undefined => {
       for (const logIn of logIns) {
         const login = findCredential(
@@ -161,6 +158,39 @@ export class AccountFinder {
       undo();
     }
     return undefined;
+  }
+
+  /** Candidate log-ins with the values of each user's sign-up. */
+  private logInsAfter(operation: Operation, built: readonly Built[]): Step[] {
+    const identitiesOf = (nth: number) =>
+      [...built[nth]!.values].filter(([field, value]) => typeof value === "string" && !isPassword(field));
+    const password = [...built[0]!.values].find(([field]) => isPassword(field))?.[1];
+    return this.logInSteps(operation, (field, nth, prefersEmail) => {
+      if (isPassword(field)) return password;
+      const own = identitiesOf(nth);
+      const named = own.find(([other]) => other.name === field.name);
+      const email = own.find(([other]) => isEmail(other));
+      return (
+        prefersEmail || isEmail(field)
+          ? (email ?? named)
+          : (named ?? own.find(([other]) => isIdentity(other) && !isEmail(other)) ?? email)
+      )?.[1];
+    });
+  }
+
+  /** Accounts from the sign-ups that the test users did not use, such as one for sellers, with each log-in or without one. */
+  private otherSignUps({ steps }: Login): ProposedAccount[] {
+    return this.resources.operations
+      .filter((one) => one !== steps[0]!.operation && isPlainPost(one) && one.outcome === "works" && hasPassword(one))
+      .filter((one) => !hasLogInPath(one) && leavesIn(one).some(isIdentity))
+      .slice(0, limits.signUps)
+      .flatMap((operation) => {
+        const built = users.map((nth) => build(operation, new Pool(), nth));
+        const signUp: Step = { purpose: "sign-up", operation, requests: built.map(({ request }) => request) };
+        const role = nounOf(wordsOf(operation.path).find((word) => !wordsOf(steps[0]!.operation!.path).includes(word)) ?? "");
+        const variants = [...this.logInsAfter(operation, built).map((logIn) => [signUp, logIn]), [signUp]];
+        return variants.map((own) => ({ role, steps: own, description: `signs up with ${operation.f}` }));
+      });
   }
 
   private bySeededAccount(client: Client): Login | undefined {
@@ -345,7 +375,7 @@ export class AccountFinder {
       if (!login.steps.some(({ operation }) => operation === steps[0]!.operation)) {
         // Another log-in operation may have its own kind of token.
         const protectedRequests = remaining.slice(0, limits.protectedRequests).map(({ last }) => ({ ...last!, isRead: false }));
-        token = findCredential(client, steps, signedIn, protectedRequests, this.carriers)?.token;
+        ({ token } = findCredential(client, steps, signedIn, protectedRequests, this.carriers) ?? login);
         signedIn = signIn(client, { steps, token }, 0);
       }
       const stillDenied = deniedTo(signedIn, remaining);
@@ -361,12 +391,13 @@ export class AccountFinder {
         const { identity, source } = account;
         tryAccount({ role: identity.split("@")[0]!, steps: [step], description: `logs in as ${identity}, from ${source}` });
       }
+    const proposals = this.otherSignUps(login);
     const [signUp] = login.steps;
     if (remaining.length > 0 && signUp?.purpose === "sign-up" && signUp.comment === undefined) {
       const denials = remaining.flatMap(({ last }) => (last!.status === 403 ? messagesOf(last!) : []));
-      for (const proposal of proposeRoles(login.steps, findUserRecords(client, signUp, ann!.exchanges[0]!), denials))
-        tryAccount(proposal);
+      proposals.push(...proposeRoles(login.steps, findUserRecords(client, signUp, ann!.exchanges[0]!), denials));
     }
+    for (const proposal of withOwnIdentities(proposals)) tryAccount(proposal);
     return accounts.length === 0 ? undefined : { ...login, accounts };
   }
 }

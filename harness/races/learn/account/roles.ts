@@ -37,7 +37,13 @@ export function proposeRoles(steps: readonly Step[], table: UserRecords, denials
     }),
   );
   const assigned = table.roleAssignments(denials).map(({ step, ...rest }) => ({ ...rest, steps: withSteps(steps, [step]) }));
-  return [...chosen, ...assigned].slice(0, maxProposals).map((proposal, i) => {
+  return [...chosen, ...assigned].slice(0, maxProposals);
+}
+
+/** Gives each proposal a name, an address and other values of its own in the place of bob's. Its first step must be a sign-up. */
+export function withOwnIdentities(proposals: readonly ProposedAccount[]): ProposedAccount[] {
+  return proposals.map((proposal, i) => {
+    const operation = proposal.steps[0]!.operation!;
     const name = `${wordsOf(proposal.role).join("").slice(0, 12)}${wordOf(i + users.length)}`;
     const unique = build(operation, new Pool(), firstWord + i).values;
     const replacements = [...build(operation, new Pool(), bob).values].flatMap(([field, value]): [string, string][] =>
