@@ -8,6 +8,7 @@ import type { Learned } from "../../races/learn/learn.ts";
 import { isListed } from "../../races/settings.ts";
 import { formatUs } from "../../text/units.ts";
 import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
+import { isLoopback } from "../../worlds/app/startup/hosts.ts";
 import { isUserError } from "../user-errors.ts";
 import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";
 import { keepWorkingFiles, usersText, writeGenerated } from "./generated.ts";
@@ -243,7 +244,8 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
     const repaired = repair(base, config, seen);
     // The stub has served its new hosts already, unless they need another port or a DNS lookup.
     const pending = observed(seen, "connection").filter(
-      ({ peer, port = 0 }) => peer !== roleNames.httpStub || ![80, 443].includes(port),
+      ({ host, peer, port = 0 }) =>
+        (job.live === undefined ? peer !== roleNames.httpStub : isLoopback(host)) || ![80, 443].includes(port),
     );
     const others = seen.observations.filter(({ kind }) => kind !== "connection");
     const hasLacked = !isSame(repair(base, config, { ...seen, observations: [...others, ...pending] }), config);
@@ -297,7 +299,7 @@ async function learn(job: Job, { config, outcome }: Start, deadlineMs: number): 
   const named = ownSettings(job)?.["openapi"];
   const document = typeof named === "string" && named !== `./${name}.openapi.yaml` ? named : found;
   const isLive = job.live !== undefined;
-  const withStub = isLive ? config : { ...config, hosts: { ...config.hosts, httpStub: [...config.hosts.httpStub, ...anyHost] } };
+  const withStub = { ...config, hosts: { ...config.hosts, httpStub: [...config.hosts.httpStub, ...anyHost] } };
   const text = (fields: string): string => (own === undefined ? appText(job, withStub, fields) : extendedAppText(own, fields));
   if (own === undefined) writeHelpers(job, config);
   try {

@@ -23,6 +23,13 @@ describe("where a program under Node gets to", () => {
     expect(found).toEqual([2, 2, 3].map((proxy) => ({ proxy, viaHosts: true })));
   });
 
+  it("the role with a wildcard for that port, by any name that leads nowhere else", () => {
+    const any: Routes = { ...routes, hosts: [["*:443", "cache"], ...routes.hosts] };
+    const found = ["a.invalid", "eu.pay.invalid", "localhost", "api1"].map((host) => destinationOf(any, "api2", host, 443));
+    expect(found).toMatchObject([{ proxy: 3 }, { proxy: 2 }, { error: "ECONNREFUSED" }, { error: "ECONNREFUSED" }]);
+    expect(destinationOf(any, "api2", "a.invalid", 80)).toMatchObject({ error: "ENOTFOUND" });
+  });
+
   it("no node that is down, and no port that is closed", () => {
     expect([dial("api2", 3000), dial("api1", 3001)]).toEqual(Array(2).fill({ error: "ECONNREFUSED", isForeign: false }));
   });

@@ -69,5 +69,7 @@ export function destinationOf(routes: Routes, self: string, dialled: string, por
   const named = Object.entries(routes.names).find(([name]) => name.toLowerCase() === host);
   if (named !== undefined) return at(named[1], port);
   if (known[0] !== undefined) return at(known[0][1], port === 80 || port === 443 ? undefined : port, true);
+  const fallback = routes.hosts.find(([pattern]) => pattern === `*:${port}`);
+  if (fallback !== undefined) return at(fallback[1], undefined, true);
   return { error: isAddress(host) ? "ENETUNREACH" : "ENOTFOUND", isForeign: true };
 }
