@@ -376,6 +376,18 @@ describe("accounts", () => {
     expect([needed, fields]).toEqual([[], expect.stringContaining('accounts: ["cleaner", "host"]')]);
   });
 
+  it("finds a Bearer token in another header, where a wrong token and a missing right get the same status", async () => {
+    const handlers = {
+      "POST /register": accounts["POST /register"],
+      "POST /login": accounts["POST /login"],
+      "POST /notes": `if (!headers.token) return [401, {}];
+        [user] = await query("SELECT * FROM users WHERE id = $1", sessions.get(headers.token.split(" ")[1]));
+        if (!user?.is_admin) return [403, { error: user ? "only for administrators" : "wrong token" }]; ${accounts["POST /notes"]}`,
+    };
+    const { needed, fields } = await learnFrom(serverFiles(handlers, accountTables(", is_admin INTEGER DEFAULT 0")));
+    expect([needed, fields]).toEqual([[], expect.stringContaining("return { token: `Bearer ")]);
+  });
+
   it("uses a seeded user where nobody can sign up", async () => {
     const { "POST /register": _, ...handlers } = accounts;
     const files = serverFiles(handlers, `${accountTables()}; INSERT INTO users VALUES (1, 'demo@example.com', 'demo-pass')`);

@@ -76,7 +76,7 @@ export class AccountFinder {
     const namesIn = (place: string): string[] => [...new Set(reads.flatMap(([root, name]) => (root === place ? [name!] : [])))];
     const headers = namesIn("header").filter((name) => mayCarryToken(name) && name !== "authorization");
     this.carriers = [
-      ...headers.slice(0, 3).map((header) => ({ header, prefix: "" })),
+      ...headers.slice(0, 3).flatMap((header) => ["", "Bearer "].map((prefix) => ({ header, prefix }))),
       ...namesIn("cookie")
         .slice(0, 2)
         .map((name) => ({ header: "cookie", prefix: `${name}=` })),

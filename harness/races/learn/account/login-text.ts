@@ -27,7 +27,10 @@ export function isUsual({ steps, token, protectedRequest, accounts }: Login): bo
     /^POST [^#]*\/(?:log-?in|sign-?in)$/.test(logIn.requests[0]!.f) &&
     fieldsOf(logIn).every((field) => fieldsOf(signUp).includes(field)) &&
     (token === undefined ||
-      (protectedRequest.status === 401 && /\.(?:access_?)?token$/i.test(token.place) && token.prefix === "Bearer "))
+      (protectedRequest.status === 401 &&
+        /\.(?:access_?)?token$/i.test(token.place) &&
+        token.header === "authorization" &&
+        token.prefix === "Bearer "))
   );
 }
 
