@@ -1,11 +1,27 @@
-/** Makes sure that `init` leaves no temporary files, also after Ctrl-C. */
+/**
+ * Makes sure that `init` leaves no temporary files, also after a signal. Learning is synchronous and may hang in a handler, so a listener
+ * would run late or never. Signals therefore keep their default action, and another process removes the files.
+ */
 
-import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-// After Ctrl-C during a run, the global `process` is still that of the hosted app.
-import process from "node:process";
-import { exit } from "../terminal.ts";
+import { join, resolve } from "node:path";
+
+/** Waits for the end of its input. It retries, because the servers of a live run may still be writing. */
+const cleaner = `
+  const [folder, scenarios, prefix] = process.argv.slice(1);
+  function cleanUp(retries) {
+    try {
+      for (const name of fs.existsSync(scenarios + "/") ? fs.readdirSync(scenarios) : [])
+        if (name.startsWith(prefix)) fs.rmSync(path.join(scenarios, name), { force: true });
+      fs.rmSync(folder, { recursive: true, force: true });
+    } catch {
+      if (retries > 0) setTimeout(cleanUp, 200, retries - 1);
+    }
+  }
+  process.stdin.on("close", () => cleanUp(10)).resume();`;
 
 /** Does `work` with a temporary folder of its own. That folder and the trial files in `scenarios` are removed however it ends. */
 export async function withCleanUp<T>(scenarios: string, work: () => Promise<T>): Promise<T> {
@@ -14,20 +30,21 @@ export async function withCleanUp<T>(scenarios: string, work: () => Promise<T>):
   chmodSync(folder, 0o711);
   const variable = process.platform === "win32" ? "TEMP" : "TMPDIR";
   const before = process.env[variable];
-  const cleanUp = (): void => {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
-    const names = existsSync(join(scenarios, ".")) ? readdirSync(scenarios) : [];
-    for (const name of names) if (name.startsWith(".trial-")) rmSync(join(scenarios, name), { force: true });
-  };
-  const interrupt = (): never => process.exit(exit.interrupted);
+  // In a session of its own, where no Ctrl-C reaches it.
+  const child = spawn(process.execPath, ["-e", cleaner, folder, resolve(scenarios), `.trial-${process.pid}-`], {
+    stdio: ["pipe", "ignore", "ignore"],
+    env: { ...process.env, NODE_OPTIONS: "" },
+    detached: true,
+    windowsHide: true,
+  });
+  const exited = once(child, "exit");
   process.env[variable] = folder;
-  process.on("SIGINT", interrupt).on("SIGTERM", interrupt).on("SIGHUP", interrupt).on("exit", cleanUp);
   try {
     return await work();
   } finally {
-    process.off("SIGINT", interrupt).off("SIGTERM", interrupt).off("SIGHUP", interrupt).off("exit", cleanUp);
     if (before === undefined) delete process.env[variable];
     else process.env[variable] = before;
-    cleanUp();
+    child.stdin.destroy();
+    await exited;
   }
 }

@@ -107,21 +107,19 @@ it("writes nothing into a folder whose server is elsewhere, or in another langua
 });
 
 it.each([
-  ["the start", "for (;;);", "starting", 2, 0],
-  ["learning", "const read = () => 0, add = () => { for (;;); };", "learning", 1, 0],
+  ["SIGINT", "the start", "for (;;);", "starting", 2, 0],
+  ["SIGINT", "learning", "const read = () => 0, add = () => { for (;;); };", "learning", 1, 0],
   // The delay lets the app reach its loop. On a slower machine this repeats the case above.
-  ["an endless handler", "const read = () => 0, add = () => { for (;;); };", "learning", 1, 2_000],
-])("leaves no temporary files after Ctrl-C during %s", async (_, code, progress, fileCount, delayMs) => {
+  ["SIGTERM", "an endless handler", "const read = () => 0, add = () => { for (;;); };", "learning", 1, 2_000],
+] as const)("ends, and leaves no temporary files, after %s during %s", async (signal, _, code, progress, fileCount, delayMs) => {
   const [own, temporary] = [project(code), mkdtempSync(join(folder, "tmp-"))];
   const child = spawn(process.execPath, [cli, "init"], { cwd: own, env: { ...process.env, TMPDIR: temporary } });
   for await (const [data] of on(child.stderr, "data")) if (String(data).includes(progress)) break;
   await expect.poll(() => readdirSync(join(own, "scenarios")), { timeout: 60_000 }).toHaveLength(fileCount);
   await sleep(delayMs);
-  child.kill("SIGINT");
-  // A Ctrl-C that arrives just as learning begins is sometimes lost. A user would press again.
-  const again = setInterval(() => child.kill("SIGINT"), 20_000);
-  expect((await once(child, "exit").finally(() => clearInterval(again)))[0]).toBe(130);
+  child.kill(signal);
+  expect(await once(child, "exit")).toEqual([null, signal]);
   // The app file is written as soon as the server starts.
   const kept = progress === "learning" ? ["shop.app.ts"] : [];
-  expect([readdirSync(join(own, "scenarios")), readdirSync(temporary)]).toEqual([kept, []]);
+  await expect.poll(() => [readdirSync(join(own, "scenarios")), readdirSync(temporary)], { timeout: 60_000 }).toEqual([kept, []]);
 });

@@ -1,9 +1,6 @@
 /** Sends requests to the app one at a time, and reports the response, what the app read, and which stores it changed. */
 
-import process from "node:process";
-import { setImmediate } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
-import { runInNewContext } from "node:vm";
 import type { RunDriver } from "../../check/checkers/reruns.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { rerunsOf } from "../../run/reruns.ts";
@@ -103,20 +100,7 @@ export class Host {
       }
       return [];
     };
-    const run = () => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence);
-    // Node drops a Ctrl-C that is still queued when `interruptibly` begins, so the event loop first gets a turn to deliver it.
-    return setImmediate().then(() => inMacrotask(() => interruptibly(run)));
-  }
-}
-
-/** Lets the listeners for Ctrl-C run during synchronous work, which may be a handler's endless loop. */
-function interruptibly<T>(work: () => T): T {
-  try {
-    return runInNewContext("work()", { work }, { breakOnSigint: true, displayErrors: false }) as T;
-  } catch (error) {
-    // The interrupted run has left the app's `process` as the global one, so this file imports the real one.
-    if (Object(error).code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") process.emit("SIGINT");
-    throw error;
+    return inMacrotask(() => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence));
   }
 }
 
