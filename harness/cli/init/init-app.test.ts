@@ -24,10 +24,14 @@ const server = (more: string): string => `import { createServer } from "node:htt
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   }).listen(8080);`;
 
-function initApp(text: string, expectedStatus = 0): string {
+function initApp(text: string, expectedStatus = 0, time = "10m"): string {
   writeFiles(project, { "package.json": "{}", "src/server.ts": text });
   const options = { cwd: project, encoding: "utf8", env: { ...process.env, NO_COLOR: "1" } } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", "--app", "src/server.ts", "--no-search"], options);
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [cli, "init", "--app", "src/server.ts", "--no-search", "--time", time],
+    options,
+  );
   expect(status, stderr).toBe(expectedStatus);
   return stdout.replace(/\s+/g, " ");
 }
@@ -67,6 +71,12 @@ describe("seedquake init --app", () => {
 
   it("says why a server does not start", () => {
     expect(initApp('throw new Error("no licence");', 3)).toMatch(/still needed api threw .*no licence \(src\/server\.ts:1\)/);
+  });
+
+  it("stops a start that never ends when the time is up", () => {
+    expect(initApp("for (;;);", 3, "1s")).toContain(
+      "the time was up the server had not started yet; run init again with a longer",
+    );
   });
 
   it("fails with the likely causes if the server has no write", () => {

@@ -11,6 +11,7 @@ import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
 import { isLoopback } from "../../worlds/app/startup/hosts.ts";
 import { isUserError } from "../user-errors.ts";
 import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";
+import { earlierLessons, withEarlierLessons } from "./earlier.ts";
 import { keepWorkingFiles, usersText, writeGenerated } from "./generated.ts";
 import { learnProject } from "./learn-project.ts";
 import type { LiveConfig } from "./live/live-config.ts";
@@ -24,7 +25,7 @@ import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
 import { advice, findings, judgeTrial, noWrites, section, untested, warnings } from "./summary.ts";
-import { type Tried, tryScenario, withOneClient } from "./trial.ts";
+import { type Tried, timeIsUp, tryScenario, withOneClient } from "./trial.ts";
 import { webhookAdvice } from "./workload-text.ts";
 
 export { findServer, namedServer } from "./server.ts";
@@ -47,13 +48,22 @@ export interface Written {
   readonly isLive?: boolean;
 }
 
+/** In ms of real time. */
+export interface TimeLimits {
+  /** For starting the server and learning its requests together, and the value of `performance.now()` at which that ends. */
+  readonly learningMs: number;
+  readonly deadlineMs: number;
+  /** For the trial run and the comparison of two nodes together. */
+  readonly trialsMs: number;
+}
+
 export interface InitOptions {
   /** Given for a server that runs on real processes. */
   readonly live?: LiveConfig;
   /** Why the server must not be started. */
   readonly risks?: readonly string[];
-  /** How long the start trials may take, and then learning the requests, in ms of real time. Default: no limit. */
-  readonly learningMs?: number | undefined;
+  /** Default: none. */
+  readonly limits?: TimeLimits | undefined;
 }
 
 /** One call of `initApp`. */
@@ -80,9 +90,10 @@ export async function initApp(
   const job: Job = { ...server, ...options, progress, own: usersText(join(project, app)), written: new Set() };
   mkdirSync(join(project, folder), { recursive: true });
 
+  const earlier = earlierLessons(project, name);
   const restore = keepWorkingFiles(project, name);
   const explored = await explore(job, restore === undefined);
-  const { requests } = explored;
+  const requests = explored.requests && withEarlierLessons(explored.requests, earlier);
   if (restore !== undefined && (requests === undefined || requests.hasFailed === true)) {
     restore();
     const { outcome } = explored.start;
@@ -107,6 +118,10 @@ export async function initApp(
   const isLive = job.live !== undefined;
   const hasOwnRequests = /\bflows\b/.test(job.own ?? "") || ownSettings(job)?.["har"] !== undefined;
   const lacksWrites = requests?.writeCount === 0 && !hasOwnRequests;
+  const hasWrites = hasOwnRequests || requests?.working?.some((f) => !f.startsWith("GET ")) === true;
+  const { trialsMs = Number.POSITIVE_INFINITY, deadlineMs: learningEndsMs = trialsMs } = job.limits ?? {};
+  // A project in which no write works gets its advice within the time for learning.
+  const deadlineMs = Math.min(performance.now() + trialsMs, hasWrites ? Number.POSITIVE_INFINITY : learningEndsMs);
   const writeAndTry = async (config: Config): Promise<[Tried, readonly Observation[]]> => {
     writeApp(job, config, requests);
     write(job, scenario, isLive ? liveScenarioText(name, requests) : scenarioText(name, requests, casesOf(config)));
@@ -116,18 +131,20 @@ export async function initApp(
       return [{ problem: lacksWrites ? noWrites(server) : "" }, observed(explored.start, "listed-folder")];
     return requests?.openapi === undefined && job.own === undefined && ownSettings(job)?.["har"] === undefined
       ? [{ problem: "" }, []]
-      : makeTrialRun(job);
+      : makeTrialRun(job, deadlineMs);
   };
   let [tried, observations] = await writeAndTry(first);
   const config = hasStarted && job.own === undefined ? repair(base, first, { ...explored.start, observations }) : first;
   if (!isSame(config, first)) [tried, observations] = await writeAndTry(config);
 
   const start = { ...explored.start, config, observations: [...observed(explored.start, "sql-error"), ...observations] };
-  const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [tried.problem || undefined] };
-  const isRunnable = isLive
-    ? hasStarted && !lacksWrites && (hasOwnRequests || requests?.working?.some((f) => !f.startsWith("GET ")) === true)
-    : trial.works.length > 0;
-  const nodes = isRunnable && !isLive ? await addTwoNodes(job, config, requests, casesOf(config)) : undefined;
+  const isUntried = hasStarted && "problem" in tried && tried.problem === timeIsUp;
+  const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [!isUntried && (tried.problem || undefined)] };
+  const isRunnable = isLive || isUntried ? hasStarted && !lacksWrites && hasWrites : trial.works.length > 0;
+  const nodes =
+    isRunnable && !isLive
+      ? await addTwoNodes(job, config, requests, casesOf(config), deadlineMs, earlier.hasTwoNodes)
+      : undefined;
   const lines = [
     ...section("found", [
       ...(job.own === undefined ? findings(server, start) : [`your changes to ${app}, which are kept`]),
@@ -136,7 +153,12 @@ export async function initApp(
       ownSettings(job)?.["webhooks"] === undefined && webhookAdvice(requests, scenario),
     ]),
     ...section("works", [hasStarted && "the server starts", ...trial.works]),
-    ...section("not tested yet", "run" in tried ? untested(tried.run, requests?.needed ?? []) : []),
+    ...section(
+      "not tested yet",
+      "run" in tried
+        ? untested(tried.run, requests?.needed ?? [])
+        : [isUntried && isRunnable && "the trial run did not finish in time"],
+    ),
     ...section("warnings", warnings(server, start)),
     ...section("still needed", [
       ...trial.needed,
@@ -157,15 +179,17 @@ export async function initApp(
   };
 }
 
+const forUpTo = (ms: number | undefined): string => (ms === undefined ? "" : `, for up to ${formatUs(ms * 1_000)}`);
+
 function write({ project, written }: Job, file: string, text: string): void {
   if (writeGenerated(join(project, file), text)) written.add(file);
 }
 
-function makeTrialRun({ project, name, progress }: Job): Promise<[Tried, Observation[]]> {
+function makeTrialRun({ project, name, progress, limits }: Job, deadlineMs: number): Promise<[Tried, Observation[]]> {
   const file = join(project, filesOf(name)[1]);
-  progress("making a trial run");
+  progress(`making a trial run${forUpTo(limits?.trialsMs)}`);
   const firstCase = /^cases:\s+([\w-]+):/m.exec(readFileSync(file, "utf8"))?.[1];
-  return observing(() => tryScenario(file, firstCase, false, withOneClient));
+  return observing(() => tryScenario(file, { chosen: firstCase, adapt: withOneClient, deadlineMs }));
 }
 
 /** The settings of the workload in a scenario that the user has changed. */
@@ -223,18 +247,17 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
   const { project, name, base, survey, own } = job;
   const document = `${folder}/${name}.openapi.yaml`;
   const hadDocument = existsSync(join(project, document));
-  const limitMs = job.learningMs ?? Number.POSITIVE_INFINITY;
-  let start = await getRunning(job, firstConfig(base, survey, job.live), performance.now() + limitMs);
+  const deadlineMs = job.limits?.deadlineMs ?? Number.POSITIVE_INFINITY;
+  let start = await getRunning(job, firstConfig(base, survey, job.live), deadlineMs);
   // On real processes, learning again for each variable that a handler turns out to need would take too long.
   if (job.live !== undefined && own === undefined && typeof start.outcome !== "string")
     start = { ...start, config: withLackingVariables(base, start.config, start, "unread") };
-  const deadlineMs = performance.now() + limitMs;
   for (let round = 1; typeof start.outcome !== "string"; round++) {
     const { config } = start;
     // An interruption then loses nothing of what made the server start.
     if (isFirst) writeApp(job, config, undefined);
-    if (round === 1 && job.learningMs !== undefined)
-      job.progress(`the server starts; finding its requests for up to ${formatUs(job.learningMs * 1_000)}`);
+    if (round === 1 && job.limits !== undefined)
+      job.progress(`the server starts; finding its requests${forUpTo(job.limits.learningMs)} in all`);
     const beganMs = performance.now();
     const [requests, more] = await observing(() => learn(job, start, deadlineMs));
     const hasTime = deadlineMs - performance.now() > performance.now() - beganMs;
@@ -269,7 +292,8 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
 
 async function getRunning(job: Job, first: Config, deadlineMs: number): Promise<Start> {
   const { project, name, base, survey, own, progress } = job;
-  const probe = (text: string) => probeStart(join(project, folder), name, text, survey.schemaPaths, job.live !== undefined);
+  const probe = (text: string) =>
+    probeStart(join(project, folder), name, text, survey.schemaPaths, job.live !== undefined, deadlineMs);
   const missing = job.risks?.join("\n") || (own === undefined ? missingPrerequisite(project, base, survey, first) : undefined);
   if (missing !== undefined) return { config: first, outcome: missing, printed: "", observations: [] };
   if (own !== undefined) {
@@ -324,7 +348,14 @@ async function learn(job: Job, { config, outcome }: Start, deadlineMs: number): 
 }
 
 /** Adds the case `two-nodes` to the scenario if it is meaningful. Returns the line that says so, or why not. */
-async function addTwoNodes(job: Job, config: Config, requests: Learned | undefined, cases: Cases): Promise<string | undefined> {
+async function addTwoNodes(
+  job: Job,
+  config: Config,
+  requests: Learned | undefined,
+  cases: Cases,
+  deadlineMs: number,
+  hadTwoNodes: boolean,
+): Promise<string | undefined> {
   const { project, name, base, progress } = job;
   const [, scenario] = filesOf(name);
   // Each node has a disk of its own.
@@ -339,17 +370,20 @@ async function addTwoNodes(job: Job, config: Config, requests: Learned | undefin
   progress("comparing one node with two");
   const text = scenarioText(name, requests, { ...cases, doubled: ["api", ...workers] });
   const [result] = await observing(() =>
-    compareNodes(join(project, scenario)).catch((error: unknown) => {
+    compareNodes(join(project, scenario), deadlineMs).catch((error: unknown) => {
       if (error instanceof CodedError) return "fails" as const;
       throw error;
     }),
   );
+  if (result === undefined && !hadTwoNodes)
+    return "two nodes: not tested, because the comparison did not finish in time; run init again with a longer --time, such as 10m";
   if (result === "fails") return "two nodes: not tested, because two do not start together";
   if (result === "differs")
     return `two nodes: not tested, because requests that alternate between two get other responses than on one; if you run several, add the case \`two-nodes: { nodes: { api: 2 } }\` to ${scenario}`;
   if (result === "unknown" && deployment === undefined)
     return "two nodes: not tested, because no write succeeded in the comparison";
   write(job, scenario, text);
+  if (result === undefined) return "two nodes: tested, as an earlier init decided";
   if (result === "start-up")
     return "two nodes: tested; they behave as one only if they start one after the other, which suggests a race at start-up";
   return `two nodes: tested, because ${deployment === undefined ? "requests that alternate between two behave as on one" : `${deployment} runs several`}`;

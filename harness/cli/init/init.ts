@@ -27,7 +27,7 @@ import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import type { Server } from "./app-text.ts";
 import { withCleanUp } from "./clean-up.ts";
-import { initApp, type Written } from "./init-app.ts";
+import { initApp, type TimeLimits, type Written } from "./init-app.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
@@ -47,7 +47,11 @@ export const add: Add = (cli, end) => {
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
     .option("--no-search", "do not end with a search of up to a minute")
-    .option("--time <duration>", "the limit for each of start trials, learning and search (default: 2m, 2m and 60s)", duration)
+    .option(
+      "--time <duration>",
+      "the limit for each of learning, the trial runs and the search (default: 2m, 60s and 60s)",
+      duration,
+    )
     .addHelpText(
       "after",
       `
@@ -82,6 +86,9 @@ interface Flags {
 }
 
 const defaultLearningMs = 120_000;
+const defaultTrialsMs = 60_000;
+/** The share of the time for learning that is kept for stopping the server and writing the files. */
+const reserve = 0.05;
 
 /** Existing tests reach more of an app than learned requests do. No lines unless the project has some, and a database that `race` supports. */
 function recommendRace(folder: string): string[] {
@@ -97,10 +104,12 @@ function recommendRace(folder: string): string[] {
 }
 
 /** @throws UsageError */
-async function setUpBy({ app, command, trial, package: from, time = defaultLearningMs }: Flags, folder: string): Promise<Result> {
+async function setUpBy({ app, command, trial, package: from, time }: Flags, folder: string): Promise<Result> {
   if (command === undefined ? !trial : (app ?? from) !== undefined)
     throw new UsageError("--command cannot be combined with --app or --package, and --no-trial needs --command", "init");
-  if (command === undefined) return app === undefined ? setUp(folder, from, complain, time) : setUpNamed(app, folder, time);
+  const learningMs = time ?? defaultLearningMs;
+  const limits = { learningMs, deadlineMs: performance.now() + (1 - reserve) * learningMs, trialsMs: time ?? defaultTrialsMs };
+  if (command === undefined) return app === undefined ? setUp(folder, from, complain, limits) : setUpNamed(app, folder, limits);
   const written = await initCommand(command, folder, trial, complain);
   const next = written.isRunnable
     ? `next: npx seedquake run ${argument(join(folder, written.scenario))}`
@@ -114,8 +123,8 @@ async function setUpBy({ app, command, trial, package: from, time = defaultLearn
 }
 
 const needsLive = ({ base }: Server): boolean => unsimulatedServices(base).length > 0;
-const initServer = (server: Server, progress?: (line: string) => void, learningMs?: number): Promise<Written> =>
-  needsLive(server) ? initLiveNode(server, progress, learningMs) : initApp(server, progress, { learningMs });
+const initServer = (server: Server, progress?: (line: string) => void, limits?: TimeLimits): Promise<Written> =>
+  needsLive(server) ? initLiveNode(server, progress, limits) : initApp(server, progress, { limits });
 const searchOf = ({ isRunnable, isLive, scenario }: Written): Result["search"] =>
   isRunnable ? [scenario, ...(isLive === true ? ["--live"] : ["--runs", "200"])] : undefined;
 
@@ -145,8 +154,8 @@ async function searchBriefly(project: string, [scenario, ...options]: readonly s
 }
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
-async function setUpNamed(entry: string, folder: string, learningMs: number): Promise<Result> {
-  const written = await initServer(namedServer(entry, folder), complain, learningMs);
+async function setUpNamed(entry: string, folder: string, limits: TimeLimits): Promise<Result> {
+  const written = await initServer(namedServer(entry, folder), complain, limits);
   const { files, lines, scenario, packages, isRunnable, isLive } = written;
   const missing = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
   return {
@@ -172,7 +181,7 @@ async function setUp(
   folder: string,
   from: string | undefined,
   progress?: (line: string) => void,
-  learningMs?: number,
+  limits?: TimeLimits,
 ): Promise<Result> {
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
@@ -208,7 +217,7 @@ async function setUp(
       mkdirSync(join(target, "vendor"), { recursive: true });
       copyFileSync(join(staging, packed), join(target, tarball));
     }
-    const app = server && (await initServer(server, progress, learningMs));
+    const app = server && (await initServer(server, progress, limits));
     written.push(...(app?.files ?? []));
     const packages = Object.keys(app?.packages ?? {});
     if (packages.length > 0) {

@@ -16,7 +16,7 @@ import { missingTable, observed, withheldEntries } from "./start/repairs.ts";
 import { lackingVariables } from "./start/variables.ts";
 import { isSecret } from "./survey/codebase.ts";
 import { adviceOnTables } from "./survey/migrations.ts";
-import { problemOf } from "./trial.ts";
+import { problemOf, timeIsUp } from "./trial.ts";
 
 const width = 120;
 
@@ -133,6 +133,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
   const envFile = observed(start, "missing-file")
     .map(({ path }) => path.replace(/^\/app\//, ""))
     .find((path) => hasFailed && isSecret(path) && base.kindOf(path) === "file");
+  if (outcome === timeIsUp) return ["the server had not started yet; run init again with a longer --time, such as 10m"];
   if (String(outcome).includes("refused the name _mongodb"))
     return [
       `the code has a mongodb+srv:// URL, which cannot lead to the test database; read the whole URL from a variable such as MONGODB_URI`,

@@ -2,7 +2,8 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { withExecutor } from "../../campaign/executors/open.ts";
+import type { Executor } from "../../campaign/executors/executor.ts";
+import { type ExecutorOptions, withExecutor } from "../../campaign/executors/open.ts";
 import { CodedError } from "../../codes.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import type { TracedRun } from "../../run/run.ts";
@@ -25,21 +26,48 @@ export const withOneClient = (scenario: Scenario): Scenario => ({
   strategy: "random",
 });
 
+/** The problem of a run that was stopped at its deadline. */
+export const timeIsUp = "the time was up";
+const maxTimerMs = 2 ** 31 - 1;
+
+/** Lends `work` one worker, and stops that when `performance.now()` reaches the deadline. Returns undefined in that case. */
+export async function withWorkerUntil<T>(
+  deadlineMs: number,
+  own: ExecutorOptions["own"],
+  work: (executor: Executor) => Promise<T>,
+): Promise<T | undefined> {
+  if (performance.now() >= deadlineMs) return undefined;
+  let timer: NodeJS.Timeout | undefined;
+  const expired = new Promise<undefined>((resolve) => {
+    timer = setTimeout(resolve, Math.min(maxTimerMs, deadlineMs - performance.now()), undefined);
+  });
+  try {
+    return await withExecutor({ workers: 1, registry, own }, (executor) => Promise.race([work(executor), expired]));
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+interface TrialOptions {
+  /** The name of a case. */
+  readonly chosen?: string | undefined;
+  readonly isLive?: boolean;
+  readonly adapt?: (scenario: Scenario) => Scenario;
+  /** A value of `performance.now()`. Default: none. */
+  readonly deadlineMs?: number;
+}
+
 /** One run of a scenario's file, or of one of its cases. */
 export async function tryScenario(
   file: string,
-  chosen?: string,
-  isLive = false,
-  adapt = (scenario: Scenario): Scenario => scenario,
+  { chosen, isLive = false, adapt = (scenario) => scenario, deadlineMs = Number.POSITIVE_INFINITY }: TrialOptions,
 ): Promise<Tried> {
   try {
     const { catalogue, scenario } = await loadNamed(file, chosen, isLive);
-    const options = { workers: 1, registry, own: catalogue.own };
-    return {
-      run: await withExecutor(options, (executor) =>
-        executor.submit({ kind: "trace", scenario: adapt(scenario), seed: usualSeed }),
-      ),
-    };
+    const run = await withWorkerUntil(deadlineMs, catalogue.own, (executor) =>
+      executor.submit({ kind: "trace", scenario: adapt(scenario), seed: usualSeed }),
+    );
+    return run === undefined ? { problem: timeIsUp } : { run };
   } catch (error) {
     if (isUserError(error) || error instanceof CodedError) return { problem: error.message };
     throw error;

@@ -104,11 +104,15 @@ export function entryOf(operation: Operation): object {
   ]);
   const success = outcome === "works" && last?.response !== undefined ? last.response.status : "default";
   const problem =
-    outcome === "accepted"
-      ? "it changed no store"
-      : `it got ${last?.response === undefined ? "no response" : last.response.status}`;
+    outcome === undefined
+      ? "it was not tried"
+      : outcome === "accepted"
+        ? "it changed no store"
+        : `it got ${last?.response === undefined ? "no response" : last.response.status}`;
   return {
-    ...(outcome === "works" || last === undefined ? {} : { description: `${stuckNote}: ${problem}.` }),
+    ...(outcome === "works" || (last === undefined && (outcome ?? operation.skipped) !== undefined)
+      ? {}
+      : { description: `${stuckNote}: ${problem}.` }),
     ...(parameters.length > 0 && { parameters }),
     ...(hasBody && { requestBody: { content: { [type]: { schema } } } }),
     responses: responses.length > 0 ? Object.fromEntries(responses) : { [success]: { description: "" } },

@@ -96,6 +96,8 @@ export class Explorer {
   login: Login | undefined;
   /** Why learning ended early. */
   cutShort: string | undefined;
+  /** The first step that was not completed, if learning ended early. */
+  endedBefore: "log-in" | "accounts" | "last-round" | undefined;
   private readonly host: Host;
   private readonly resources: Resources;
   private readonly operations: readonly Operation[];
@@ -126,6 +128,7 @@ export class Explorer {
       finder = new AccountFinder(this.resources);
       this.login = await finder.find(this.host);
       if (this.login !== undefined) this.progress("signed in");
+      else if (!this.hasTime()) this.endedBefore = "log-in";
     }
     const working = (): number => this.operations.filter(({ outcome }) => outcome === "works").length;
     for (let round = 0, before = -1; round < limits.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
@@ -136,6 +139,8 @@ export class Explorer {
         ({ login } = this);
         await this.round(true, round === 0 ? finder : undefined);
       } while (this.login !== login);
+      if (round === 0 && (this.cutShort !== undefined || (this.host.isOutOfTime && !this.hasTime())))
+        this.endedBefore ??= "accounts";
       const writes = this.testable().filter((one) => !isRead(one));
       this.progress(
         `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
@@ -143,6 +148,7 @@ export class Explorer {
       if (this.testable().every(({ outcome }) => outcome === "works")) break;
     }
     await this.round(false);
+    if (this.cutShort !== undefined) this.endedBefore ??= "last-round";
   }
 
   private testable(): Operation[] {
@@ -175,7 +181,7 @@ export class Explorer {
   }
 
   private hasTime(): boolean {
-    if (realNowMs() - this.beganMs >= searchShare * (this.host.deadlineMs - this.beganMs))
+    if (this.host.isOutOfTime || realNowMs() - this.beganMs >= searchShare * (this.host.deadlineMs - this.beganMs))
       this.cutShort ??= "its time was up; to continue with more, run init again with a longer --time, such as 10m";
     return this.cutShort === undefined;
   }

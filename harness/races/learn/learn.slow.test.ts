@@ -388,6 +388,11 @@ describe("accounts", () => {
     expect([needed, fields]).toEqual([[], expect.stringContaining("return { token: `Bearer ")]);
   });
 
+  it("sends nothing after the deadline, and says where it stopped", async () => {
+    const lesson = await learnFrom(serverFiles(accounts, accountTables()), { deadlineMs: 0 });
+    expect(lesson).toMatchObject({ endedBefore: "log-in", working: [], needed: [expect.stringContaining("longer --time")] });
+  });
+
   it("uses a seeded user where nobody can sign up", async () => {
     const { "POST /register": _, ...handlers } = accounts;
     const files = serverFiles(handlers, `${accountTables()}; INSERT INTO users VALUES (1, 'demo@example.com', 'demo-pass')`);

@@ -52,6 +52,8 @@ export interface Learned {
   readonly writeCount?: number;
   /** Nothing was learned, because the app or its document could not be loaded. */
   readonly hasFailed?: boolean;
+  /** The first step that was not completed, if learning ended early. The first item of `needed` then says why. */
+  readonly endedBefore?: Explorer["endedBefore"];
   /** Whether a write that does not work got a 5xx or no response. */
   readonly hasServerErrors?: boolean;
 }
@@ -222,6 +224,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
       ),
     ],
+    endedBefore: explorer.endedBefore,
     writeCount: existing.filter((one) => !isRead(one)).length,
     working: tested.filter(isWorking).map(({ f }) => f),
     hasServerErrors: tested.some(

@@ -9,7 +9,7 @@ import { checkIsolation } from "../../../worlds/live/isolation/availability.ts";
 import { UsageError } from "../../usage.ts";
 import { extendedAppText, type Server } from "../app-text.ts";
 import { isFromInit, usersText, writeGenerated } from "../generated.ts";
-import { initApp, type Written } from "../init-app.ts";
+import { initApp, type TimeLimits, type Written } from "../init-app.ts";
 import { projectName } from "../project.ts";
 import { filesOf, folder } from "../server.ts";
 import { section } from "../summary.ts";
@@ -126,12 +126,12 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
 }
 
 /** For a Node server whose database is not simulated. It needs isolation too, because the guard does not stop native code. */
-export function initLiveNode(server: Server, progress?: Progress, learningMs?: number): Promise<Written> {
+export function initLiveNode(server: Server, progress?: Progress, limits?: TimeLimits): Promise<Written> {
   const [app] = filesOf(server.name);
   const own = usersText(join(server.project, app));
   const isolation = planIsolation(server.project, app);
   const risks = own === undefined ? isolation.risks : risksOfEditedFile(app, own);
-  return initApp(server, progress, { live: liveConfigOf(server.base, isolation.isIsolated), risks, learningMs });
+  return initApp(server, progress, { live: liveConfigOf(server.base, isolation.isIsolated), risks, limits });
 }
 
 async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): Promise<Written> {
@@ -206,7 +206,7 @@ async function findServedDocument(
 `;
   const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
   const tried = await withTrialFiles(join(project, folder), extendedAppText(text, fields), scenario, (file) =>
-    tryScenario(file, undefined, true),
+    tryScenario(file, { isLive: true }),
   );
   const succeeded = "run" in tried ? tried.run.history.find(({ outcome }) => outcome === "ok") : undefined;
   if (succeeded !== undefined) return { path: Object(succeeded.output).path };

@@ -3,6 +3,7 @@
 import { type Codebase, isDatabaseFile } from "../survey/codebase.ts";
 import { ormOf } from "../survey/models.ts";
 import type { ProjectSurvey } from "../survey/survey.ts";
+import { timeIsUp } from "../trial.ts";
 import { availableMigrations, type Config, isSame, migrationsOf } from "./config.ts";
 import type { Evidence } from "./probe.ts";
 import { alternatives, isAboutTables, missingTable, repair } from "./repairs.ts";
@@ -52,6 +53,9 @@ export async function findStart(
     if (isCutShort) break;
     const start = { config, ...(await probe(config, tried.length + 1)) };
     const { outcome } = start;
+    isCutShort = outcome === timeIsUp;
+    if (isCutShort && tried.length === 0) return start;
+    if (isCutShort) break;
     tried.push(start);
     if (config.tables === "first-start" && typeof outcome === "string" && started !== undefined) break;
     const isRepeated = tried.filter((one) => isSameFailure(one.outcome, outcome)).length >= maxRepeats;

@@ -69,12 +69,13 @@ export async function probeStart(
   name: string,
   text: string,
   schemaPaths: readonly string[],
-  isLive = false,
+  isLive: boolean,
+  deadlineMs: number,
 ): Promise<Evidence> {
   const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\nstrategy: random\n";
   const app = extendedAppText(text, probeFields(schemaPaths, isLive));
   const [tried, observations] = await observing(() =>
-    withTrialFiles(folder, app, scenario, (file) => tryScenario(file, undefined, isLive)),
+    withTrialFiles(folder, app, scenario, (file) => tryScenario(file, { isLive, deadlineMs })),
   );
   const named = (problem: string): string => problem.replace(/\.trial-[\d-]+/g, name).replace(/\\u001b\[[\d;]*m/g, "");
   if (!("run" in tried)) return { outcome: named(tried.problem), printed: "", observations };

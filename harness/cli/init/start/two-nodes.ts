@@ -1,16 +1,14 @@
 /** Decides whether a server is also tested on two nodes. That finds locks which live in the memory of one process. */
 
-import { withExecutor } from "../../../campaign/executors/open.ts";
 import { startsOf } from "../../../races/hazards/start-up.ts";
 import { startedNodeOf } from "../../../races/http.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { Plan, Scenario } from "../../../scenario/scenario.ts";
-import { registry } from "../../command.ts";
 import { loadNamed } from "../../open-scenario.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { deployedServices } from "../survey/deployments.ts";
 import { type Program, programsOf } from "../survey/programs.ts";
-import { withOneClient } from "../trial.ts";
+import { withOneClient, withWorkerUntil } from "../trial.ts";
 
 /** For each role, the Compose, Kubernetes, PM2 or hosting file that runs several instances of it, if there is one. */
 export function replicatedRoles(base: Codebase, worker: Program | undefined): { api?: string; worker?: string } {
@@ -28,15 +26,18 @@ const seeds = [1, 2, 3];
 /**
  * `file`: a scenario with the case `races`. Sends the requests of a few runs one at a time, to one node and alternately to
  * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded. "start-up" if they
- * differ or fail only when they start together.
+ * differ or fail only when they start together. Undefined at the deadline, a value of `performance.now()`.
  */
-export async function compareNodes(file: string): Promise<"same" | "differs" | "fails" | "unknown" | "start-up"> {
+export async function compareNodes(
+  file: string,
+  deadlineMs: number,
+): Promise<"same" | "differs" | "fails" | "unknown" | "start-up" | undefined> {
   const { catalogue, scenario: races } = await loadNamed(file, "races");
   // The trial run has left in the cache what this scenario's requests are.
   const one = withOneClient(races);
   const [server, ...others] = one.servers;
   const two = { ...one, servers: [...[1, 2].map((nth) => ({ ...server!, id: `${server!.role}${nth}` })), ...others] };
-  return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
+  return withWorkerUntil(deadlineMs, catalogue.own, async (executor) => {
     let hasSucceeded = false;
     let hasStartUpRace = false;
     for (const seed of seeds) {

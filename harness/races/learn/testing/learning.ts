@@ -21,6 +21,7 @@ export interface Setting {
   readonly document?: string;
   /** What the user has put into the app file. */
   readonly fields?: string;
+  readonly deadlineMs?: number;
   /** The setting `also` of the scenario. */
   readonly also?: readonly string[];
 }
@@ -40,12 +41,20 @@ export interface Lesson extends Learned {
 
 export async function learn(
   project: string,
-  { entry = "server.js", env = {}, roles = "", document, also, fields: own = "" }: Setting = {},
+  {
+    entry = "server.js",
+    env = {},
+    roles = "",
+    document,
+    also,
+    deadlineMs = Number.POSITIVE_INFINITY,
+    fields: own = "",
+  }: Setting = {},
 ): Promise<Lesson> {
   const appText = (fields: string): string => `import { defineApp, postgres, smtp } from "seedquake/app";
     export default defineApp({ roles: { api: ${JSON.stringify({ entry: `../${entry}`, env })}, ${roles} },\n${own}${fields} });`;
   mkdirSync(join(project, "scenarios"), { recursive: true });
-  const learned = await learnProject({ project, name: "app", appText, document, env });
+  const learned = await learnProject({ project, name: "app", appText, document, env, deadlineMs });
   const file = join(project, "scenarios/app.openapi.yaml");
   const text = existsSync(file) ? readFileSync(file, "utf8") : "";
   const paths: Record<string, object> = parse(text)?.paths ?? {};
