@@ -24,7 +24,7 @@ import { type Evidence, observing, probeStart, type Started } from "./start/prob
 import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
-import { advice, findings, judgeTrial, noWrites, section, untested, warnings } from "./summary.ts";
+import { advice, findings, firstStep, judgeTrial, noWrites, section, untested, warnings } from "./summary.ts";
 import { type Tried, timeIsUp, tryScenario, withOneClient } from "./trial.ts";
 import { webhookAdvice } from "./workload-text.ts";
 
@@ -118,7 +118,7 @@ export async function initApp(
   const isLive = job.live !== undefined;
   const hasOwnRequests = /\bflows\b/.test(job.own ?? "") || ownSettings(job)?.["har"] !== undefined;
   const lacksWrites = requests?.writeCount === 0 && !hasOwnRequests;
-  const hasWrites = hasOwnRequests || requests?.working?.some((f) => !f.startsWith("GET ")) === true;
+  const hasWrites = hasOwnRequests || requests?.hasWorkingWrite === true;
   const { trialsMs = Number.POSITIVE_INFINITY, deadlineMs: learningEndsMs = trialsMs } = job.limits ?? {};
   // A project in which no write works gets its advice within the time for learning.
   const deadlineMs = Math.min(performance.now() + trialsMs, hasWrites ? Number.POSITIVE_INFINITY : learningEndsMs);
@@ -139,8 +139,12 @@ export async function initApp(
 
   const start = { ...explored.start, config, observations: [...observed(explored.start, "sql-error"), ...observations] };
   const isUntried = hasStarted && "problem" in tried && tried.problem === timeIsUp;
-  const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [!isUntried && (tried.problem || undefined)] };
-  const isRunnable = isLive || isUntried ? hasStarted && !lacksWrites && hasWrites : trial.works.length > 0;
+  const trial =
+    "run" in tried
+      ? judgeTrial(tried.run)
+      : { works: [], hasWritten: false, needed: [!isUntried && (tried.problem || undefined)] };
+  const isRunnable =
+    isLive || isUntried ? hasStarted && !lacksWrites && hasWrites : trial.works.length > 0 && (hasWrites || trial.hasWritten);
   const nodes =
     isRunnable && !isLive
       ? await addTwoNodes(job, config, requests, casesOf(config), deadlineMs, earlier.hasTwoNodes)
@@ -165,6 +169,9 @@ export async function initApp(
       ...advice(server, start),
       ...(requests?.needed ?? []),
       ...missingSettings(job, requests),
+    ]),
+    ...section("do this first", [
+      hasStarted && !isRunnable && !lacksWrites && firstStep(advice(server, start), requests?.needed ?? []),
     ]),
   ];
   return {

@@ -65,7 +65,11 @@ export function findings({ base, survey }: Server, { config, outcome }: Start): 
 }
 
 /** What one run without faults shows. */
-export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly needed: string[] } {
+export function judgeTrial(run: TracedRun): {
+  readonly works: string[];
+  readonly needed: string[];
+  readonly hasWritten: boolean;
+} {
   const withStatus = (min: number, max: number): string[] => {
     const own = run.history.filter(({ output }) => Object(output).status >= min && Object(output).status <= max);
     return [...new Set(own.map(({ input }) => input.f))].sort();
@@ -80,6 +84,7 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
   // A server that has served requests and then crashes has shown a bug, and needs no other configuration.
   const isFinding = run.violation !== undefined && good.length > 0;
   return {
+    hasWritten: isFinding || good.some((f) => !f.startsWith("GET ")),
     works: [
       ...(good.length === 0 ? [] : [`in a trial run these succeeded: ${good.join(", ")}`]),
       ...(isFinding ? [`that run has found something: ${run.violation!.sentence}`] : []),
@@ -93,6 +98,15 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
           ]),
     ],
   };
+}
+
+/** Where several things are needed, the action that unblocks the most. An item about a write ends with its action. */
+export function firstStep(forServer: ReturnType<typeof advice>, forRequests: readonly string[]): string | undefined {
+  const steps = [
+    ...forServer.filter((one) => typeof one === "string" && one !== ""),
+    ...forRequests.map((item) => item.split("\n").at(-1)),
+  ];
+  return (steps.length > 1 && steps[0]) || undefined;
 }
 
 /** For a server whose routes were found, and among them no write. */

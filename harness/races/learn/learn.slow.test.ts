@@ -393,6 +393,13 @@ describe("accounts", () => {
     expect(lesson).toMatchObject({ endedBefore: "log-in", working: [], needed: [expect.stringContaining("longer --time")] });
   });
 
+  it("names only the empty table that keeps the sign-up from working", async () => {
+    const register = `try { (await query("SELECT * FROM plans"))[0].id; } catch (error) { return [500, { error: error.message }]; }`;
+    const tables = `${accountTables()}; CREATE TABLE plans (id INTEGER)`;
+    const { needed } = await learnFrom(serverFiles({ ...accounts, "POST /register": register }, tables));
+    expect(needed).toEqual([expect.stringMatching(/^POST \/register, which blocks 1 .*\nadd the rows of plans /s)]);
+  });
+
   it("uses a seeded user where nobody can sign up", async () => {
     const { "POST /register": _, ...handlers } = accounts;
     const files = serverFiles(handlers, `${accountTables()}; INSERT INTO users VALUES (1, 'demo@example.com', 'demo-pass')`);

@@ -50,6 +50,7 @@ export interface Learned {
   readonly working?: readonly string[];
   /** How many of the operations write, whether or not they work. */
   readonly writeCount?: number;
+  readonly hasWorkingWrite?: boolean;
   /** Nothing was learned, because the app or its document could not be loaded. */
   readonly hasFailed?: boolean;
   /** The first step that was not completed, if learning ended early. The first item of `needed` then says why. */
@@ -226,6 +227,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     ],
     endedBefore: explorer.endedBefore,
     writeCount: existing.filter((one) => !isRead(one)).length,
+    hasWorkingWrite: tested.some((one) => isWorking(one) && !isRead(one)),
     working: tested.filter(isWorking).map(({ f }) => f),
     hasServerErrors: tested.some(
       (one) =>

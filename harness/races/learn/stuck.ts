@@ -7,7 +7,8 @@ import { checksPassword, hasLogInPath, hasPassword, hasSignUpPath } from "./acco
 import { isDenied } from "./client.ts";
 import { type Field, isIdentity } from "./fields.ts";
 import { mentions, messagesOf } from "./messages.ts";
-import { type Attempt, isRead, nounOfOperation, type Operation, sentFieldsOf } from "./operation.ts";
+import { tableWithoutRow } from "./missing-rows.ts";
+import { type Attempt, hasParameters, isRead, nounOfOperation, type Operation, sentFieldsOf } from "./operation.ts";
 
 export interface Places {
   readonly appFile: string;
@@ -61,15 +62,32 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     (hasSignUpPath(one) ||
       (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !hasLogInPath(one) && !isDenied(one.last!)));
   const denied = stuck.filter((one) => isDenied(one.last!) && !isSignUp(one) && !checksPassword(one));
-  const others = stuck.filter((one) => !denied.includes(one));
+  // Log-ins and denied writes need no advice of their own until the sign-up works.
+  const lacksSignUp = stuck.some(isSignUp) && !operations.some((one) => one.outcome === "works" && isSignUp(one));
+  const others = stuck.filter((one) => !denied.includes(one) && !(lacksSignUp && hasLogInPath(one)));
+  const rowAdvice = (operation: Operation): string | undefined => {
+    // Another write may add the row once it works.
+    if (hasParameters(operation) || hasLogInPath(operation) || stuck.some((one) => needs(operation, one))) return undefined;
+    const table = tableWithoutRow(
+      operation.last!,
+      operations.flatMap(({ last }) => last ?? []),
+    );
+    return (
+      table &&
+      `add the rows of ${table} that this needs, since no request has added any: let the server insert them when it starts, or give the database a \`setup\` in ${places.appFile}`
+    );
+  };
   const byCause = new Map<unknown, Operation[]>();
   for (const one of others) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
   const items = [...byCause.values()].map((alike) => {
     const operation = alike[0]!;
     if (alike.length > 1) {
       const head = `${alike.map(({ f }) => f).join(", ")}: fail with the same error`;
-      const advice = `correct the app, or what ${places.appFile} gives it`;
-      return { weight: alike.length, lines: [head, ...exchangeLines(operation.last!), advice] };
+      const advice = rowAdvice(operation) ?? `correct the app, or what ${places.appFile} gives it`;
+      return {
+        weight: alike.length + (alike.some(isSignUp) ? denied.length : 0),
+        lines: [head, ...exchangeLines(operation.last!), advice],
+      };
     }
     const blocked = stuck.filter((one) => needs(one, operation) || (isSignUp(operation) && denied.includes(one))).length;
     const messages = operation.outcome === "accepted" ? [] : messagesOf(operation.last!);
@@ -78,11 +96,11 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     const lines = [
       `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
       ...exchangeLines(operation.last!),
-      `edit ${places.inDocument(operation, field)}: ${what}`,
+      rowAdvice(operation) ?? `edit ${places.inDocument(operation, field)}: ${what}`,
     ];
     return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
   });
-  if (denied.length > 0) {
+  if (denied.length > 0 && !lacksSignUp) {
     const advice = isSignedIn
       ? "let `login` sign in an account that may do this (docs/guides/api-races.md#several-accounts)"
       : "add a function `login` that signs a user in (docs/guides/api-races.md#flows-and-log-in)";
