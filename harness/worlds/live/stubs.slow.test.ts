@@ -8,6 +8,8 @@ import { project } from "./testing/project.ts";
 const { folder, write, run, read } = project();
 
 it("leads a command and a program under Node to the stubs, and copies only the env files that are named", async () => {
+  // Each node gets a link to this folder, a stub too.
+  write("node_modules/.keep", "");
   write("config/plain.json", "{}");
   write("config/hidden.env", "A=hidden-secret");
   write("config/named.env", "B=named-secret");

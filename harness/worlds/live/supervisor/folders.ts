@@ -15,6 +15,8 @@ export function copyProgram({ main, files, empty = [], translated }: Entry, { ro
     const [packages, place] = [join(from, "node_modules"), join(into, "node_modules")];
     if (existsSync(packages) && !existsSync(place)) symlinkSync(packages, place);
   };
+  // A stub has no files.
+  mkdirSync(home, { recursive: true });
   for (const path of empty) {
     mkdirSync(join(home, path.endsWith("/") ? path : dirname(path)), { recursive: true });
     if (!path.endsWith("/")) writeFileSync(join(home, path), "", { flag: "a" });
