@@ -145,6 +145,8 @@ export class Explorer {
       this.progress(
         `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
       );
+      // Further rounds would meet the same data, and have no write to confirm.
+      if (writes.every(({ outcome }) => outcome !== "works")) return;
       if (this.testable().every(({ outcome }) => outcome === "works")) break;
     }
     await this.round(false);
