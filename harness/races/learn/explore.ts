@@ -98,6 +98,8 @@ export class Explorer {
   cutShort: string | undefined;
   /** The first step that was not completed, if learning ended early. */
   endedBefore: "log-in" | "accounts" | "last-round" | undefined;
+  /** The operations for which a request was searched with the final log-in. */
+  readonly searched = new Set<Operation>();
   private readonly host: Host;
   private readonly resources: Resources;
   private readonly operations: readonly Operation[];
@@ -108,8 +110,7 @@ export class Explorer {
   private readonly beganMs = realNowMs();
   private restarts = 0;
   private hasOwnLogin = false;
-  /** Whether the first user has been given more rights, after which some requests may need an ordinary user. */
-  private isElevated = false;
+  private finder: AccountFinder | undefined;
 
   constructor(host: Host, resources: Resources, progress: (line: string) => void) {
     this.host = host;
@@ -122,11 +123,10 @@ export class Explorer {
   async explore(hasOwnLogin: boolean): Promise<void> {
     this.hasOwnLogin = hasOwnLogin;
     for (const operation of this.operations.filter(isLogOut)) operation.skipped = "it ends the user's session";
-    let finder: AccountFinder | undefined;
     if (!hasOwnLogin) {
       await this.tryAnonymously();
-      finder = new AccountFinder(this.resources);
-      this.login = await finder.find(this.host);
+      this.finder = new AccountFinder(this.resources);
+      this.login = await this.finder.find(this.host);
       if (this.login !== undefined) this.progress("signed in");
       else if (!this.hasTime()) this.endedBefore = "log-in";
     }
@@ -137,7 +137,8 @@ export class Explorer {
       let login: Login | undefined;
       do {
         ({ login } = this);
-        await this.round(true, round === 0 ? finder : undefined);
+        if (round === 0) this.searched.clear();
+        await this.round(true, round === 0 ? this.finder : undefined);
       } while (this.login !== login);
       if (round === 0 && (this.cutShort !== undefined || (this.host.isOutOfTime && !this.hasTime())))
         this.endedBefore ??= "accounts";
@@ -213,13 +214,14 @@ export class Explorer {
     const { client, accounts, pool } = learner;
     if (login === undefined && !hasOwnLogin) return [];
     const ownAccounts = hasOwnLogin ? client.ownAccounts() : [];
-    const names = users.slice(0, hasOwnLogin || this.isElevated ? 3 : 2);
+    const isElevated = this.finder?.isElevated === true;
+    const names = users.slice(0, hasOwnLogin || isElevated ? 3 : 2);
     const signedIn = names.map((name, nth) => (login === undefined ? client.runOwnLogin(name) : signIn(client, login, nth)));
     // Requests that name a user get bob's values first. They may block or delete him, so cat is the ordinary sender.
     for (const [nth, { exchanges }] of signedIn.entries())
       for (const exchange of exchanges.filter(isOk))
         for (const part of ["request", "response"] as const) pool.add(exchange, part, "user", undefined, nth < 2 ? 0.45 : 0.42);
-    for (const nth of hasOwnLogin ? [0, 2, 1] : this.isElevated ? [0, 2] : [0])
+    for (const nth of hasOwnLogin ? [0, 2, 1] : isElevated ? [0, 2] : [0])
       accounts.set(names[nth]!, new TestUser(client, signedIn[nth]!, login, nth));
     for (const name of ownAccounts) accounts.set(name, new TestUser(client, client.runOwnLogin(name)));
     for (const account of login?.accounts ?? [])
@@ -230,6 +232,8 @@ export class Explorer {
   /** Repeats what works, without proxies. `isLearning`: also searches for the other requests. With a `finder`, it ends by looking for more rights. */
   private round(isLearning: boolean, finder?: AccountFinder): Promise<void> {
     const { login } = this;
+    /** These are not searched for again when the app is restarted within the round. */
+    const failed = new Set<Operation>();
     return this.inRun(
       () => this.testable(),
       (client) => {
@@ -237,11 +241,14 @@ export class Explorer {
         const signedIn = this.signInAll(learner);
         learner.signUp = login?.steps.find(({ purpose }) => purpose === "sign-up")?.operation;
         const work = (operation: Operation): boolean => {
+          if (failed.has(operation)) return true;
           const wasKnown = this.minimized.has(operation);
           if (wasKnown && (operation.outcome === "works" || !isLearning)) learner.replay(operation);
           if (isLearning && (!wasKnown || operation.outcome !== "works")) {
             if (this.hasTime()) learner.learn(operation);
             else learner.probe(operation);
+            if (this.cutShort === undefined) this.searched.add(operation);
+            if (operation.outcome === "refused" && !isDenied(operation.last!)) failed.add(operation);
           }
           if (isLearning && operation.outcome === "works" && !wasKnown) {
             if (operation !== learner.signUp) learner.minimize(operation);
@@ -264,8 +271,7 @@ export class Explorer {
             (one) => one.outcome === "refused" && isDenied(one.last!) && !checksPassword(one),
           );
           if (finder === undefined || login === undefined || login.accounts !== undefined || denied.length === 0) return;
-          const elevated = this.isElevated ? undefined : finder.elevate(client, login, signedIn[0]!, denied);
-          this.isElevated ||= elevated !== undefined;
+          const elevated = finder.elevate(client, login, signedIn[0]!, denied);
           this.login = elevated ?? finder.addAccounts(client, login, signedIn, denied) ?? login;
         };
         return { work, end };

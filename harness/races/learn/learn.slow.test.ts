@@ -390,7 +390,11 @@ describe("accounts", () => {
 
   it("sends nothing after the deadline, and says where it stopped", async () => {
     const lesson = await learnFrom(serverFiles(accounts, accountTables()), { deadlineMs: 0 });
-    expect(lesson).toMatchObject({ endedBefore: "log-in", working: [], needed: [expect.stringContaining("longer --time")] });
+    expect(lesson).toMatchObject({
+      endedBefore: "log-in",
+      working: [],
+      needed: [expect.stringContaining("longer --time"), "not learned yet: POST /register, POST /login, POST /notes"],
+    });
   });
 
   it("names only the empty table that keeps the sign-up from working", async () => {

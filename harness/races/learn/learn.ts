@@ -205,6 +205,14 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     const line = lineOf(text ?? readFileSync(join(project, path), "utf8"), f, field);
     return line === undefined ? path : `${path}:${line}`;
   };
+  const unsearched = tested.filter(
+    (one) =>
+      explorer.cutShort !== undefined &&
+      !isRead(one) &&
+      one.outcome !== "works" &&
+      one.skipped === undefined &&
+      !explorer.searched.has(one),
+  );
   const skipped = tested.filter((one) => one.skipped !== undefined && !isRead(one));
   return {
     openapi: writesFile ? own : source,
@@ -235,7 +243,12 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     ),
     needed: [
       ...(explorer.cutShort === undefined ? [] : [`learning ended early: ${explorer.cutShort}`]),
-      ...stuckWrites(tested, hasLogin || login !== undefined, { appFile: `${folder}/${name}.app.ts`, inDocument }),
+      ...listOf("not learned yet", unsearched),
+      ...stuckWrites(
+        tested.filter((one) => !unsearched.includes(one)),
+        hasLogin || login !== undefined,
+        { appFile: `${folder}/${name}.app.ts`, inDocument },
+      ),
       ...unwritten.map(
         ({ producer, consumer, input, origin }) =>
           `${consumer.f} needs a link from ${producer.f}, which you have edited\nedit ${inDocument(producer, undefined)}: add a link that gives ${input.path.join(".")} the value ${expressionOf(origin)} (docs/guides/api-races.md#links)`,

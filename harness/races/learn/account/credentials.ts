@@ -34,7 +34,7 @@ export function findCredential(
   for (const protectedRequest of protectedRequests) {
     const refusals = new Set<string>();
     // A token outlasts a restart of the server more often than a session does.
-    for (const token of tokens) {
+    for (const token of tokens.filter((one) => likely === undefined || one === likely.token)) {
       const value = String(valueAt(granting.response!, token.place));
       const sendWith = (text: string): Exchange => send(protectedRequest, { [token.header]: token.prefix + text });
       const exchange = sendWith(value);

@@ -33,7 +33,7 @@ export interface Resources {
   readonly mailRoles: readonly string[];
 }
 
-const limits = { signUps: 4, logIns: 3, protectedRequests: 6 };
+const limits = { signUps: 4, logIns: 3, protectedRequests: 6, denied: 12 };
 const leavesIn = (operation: Operation): Field[] =>
   fieldsOf(operation).filter((field) => isLeaf(field) && field.place[0] === "body");
 export const hasPassword = (operation: Operation): boolean => leavesIn(operation).some(isPassword);
@@ -50,6 +50,10 @@ const isPlainPost = (operation: Operation): boolean =>
   operation.method === "POST" && !isRead(operation) && !hasParameters(operation);
 
 export class AccountFinder {
+  /** Whether the first user has been given more rights, after which some requests may need an ordinary user. */
+  isElevated = false;
+  /** Whether those are the rights of a role, which a further change could take away again. */
+  private isPromoted = false;
   private readonly resources: Resources;
   private readonly protectedRequests: readonly ProtectedRequest[];
   private readonly carriers: readonly Carrier[];
@@ -135,7 +139,7 @@ export class AccountFinder {
       return login && { ...login, steps: [signUp, ...more] };
     };
     const plain = attempt([]);
-    if (plain !== undefined) return plain;
+    if (plain !== undefined) return this.elevateAtOnce(client, plain, first);
     for (const steps of this.verifications(client, signUp)) {
       const verified = signIn(client, { steps }, 0);
       if (verified.exchanges.at(-1)!.status >= 400) continue;
@@ -149,15 +153,35 @@ export class AccountFinder {
           this.carriers,
         );
       const login = attempt(steps) ?? direct();
-      if (login !== undefined) return login;
+      if (login !== undefined) return this.elevateAtOnce(client, login, first);
     }
     for (const { step, undo } of findUserRecords(client, signUp, exchange).verifications()) {
       client.send(step.requests[0]!);
       const login = attempt([step]);
-      if (login !== undefined) return login;
+      if (login !== undefined) return this.elevateAtOnce(client, login, first);
       undo();
     }
     return undefined;
+  }
+
+  /** A request that names no resource is denied for lack of a right. Getting that now saves a round of denied requests. */
+  private elevateAtOnce(client: Client, login: Login, signedUp: SignedIn): Login {
+    const steps = login.steps.filter(({ purpose }) => purpose === "log-in");
+    if (steps.length === 0) return login;
+    const { session } = signIn(client, { steps, token: login.token }, 0);
+    const guarded = this.resources.operations.filter(
+      (one) =>
+        one.last !== undefined &&
+        isDenied(one.last) &&
+        !hasParameters(one) &&
+        !checksPassword(one) &&
+        (isRead(one) || one.method === "POST"),
+    );
+    const denied = guarded.filter(({ last }) => isDenied(client.send(last!.request, session)));
+    // One of those requests may have ended the session.
+    const { session: fresh } = signIn(client, { steps, token: login.token }, 0);
+    const confirmed = denied.slice(0, limits.denied).filter(({ last }) => isDenied(client.send(last!.request, fresh)));
+    return (confirmed.length > 0 && this.elevate(client, login, signedUp, confirmed)) || login;
   }
 
   /** Candidate log-ins with the values of each user's sign-up. */
@@ -311,8 +335,9 @@ export class AccountFinder {
    * `signedUp`: what the first user's log-in did in this run. Undefined if there is none.
    */
   elevate(client: Client, login: Login, signedUp: SignedIn, denied: readonly Operation[]): Login | undefined {
+    if (this.isPromoted) return undefined;
     let stillDenied = byRank(denied, (one) => Number(isDeletion(one)))
-      .slice(0, 12)
+      .slice(0, limits.denied)
       .map(({ last }) => last!.request);
     let best = login;
     const signUp = login.steps.find(({ purpose }) => purpose === "sign-up");
@@ -326,7 +351,7 @@ export class AccountFinder {
         return isDenied(exchange) || exchange.status === 0;
       });
       if (left.length === stillDenied.length) return false;
-      [stillDenied, best] = [left, { ...best, steps }];
+      [stillDenied, best, this.isElevated] = [left, { ...best, steps }, true];
       return true;
     };
     const tryProposals = (proposals: readonly Proposal[]): void => {
@@ -348,9 +373,12 @@ export class AccountFinder {
           requests: logIn!.requests.with(0, requests[0]!),
           comment: `ann logs in as ${account.identity}, from ${account.source}, because some requests need that account.`,
         };
-        if (operation === logIn!.operation && improves(best.steps.with(best.steps.indexOf(logIn!), step), [])) return best;
+        this.isPromoted = operation === logIn!.operation && improves(best.steps.with(best.steps.indexOf(logIn!), step), []);
+        if (this.isPromoted) return best;
       }
+    const ordinary = best;
     if (stillDenied.length > 0) tryProposals(table?.promotions() ?? []);
+    this.isPromoted = best !== ordinary;
     return best === login ? undefined : best;
   }
 

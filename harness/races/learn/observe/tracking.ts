@@ -35,7 +35,7 @@ const placeKey = Symbol("place");
 
 /** Properties by which libraries recognise their own objects. */
 const noise =
-  /^(?:then|toJSON|inspect|nodeType|prototype|window|to[A-Z]\w*|\$.*|_(?!id$).*|@@.*|is[A-Z]\w*(?:Model|Method|Object|Instance|Builder|Error)|isJoi)$/;
+  /^(?:then|toJSON|inspect|nodeType|prototype|window|to[A-Z]\w*|\$.*|_(?!id$).*|@@.*|is[A-Z]\w*(?:Model|Method|Object|Instance|Builder|Error)|isJoi|isMongoose\w*)$/;
 /** These inspect every value that is passed to them. */
 const inspecting =
   /\/node_modules\/(?:knex|mongoose|mongodb|bson|mysql2?|sqlstring|sql-escaper|sequelize|pg[\w-]*|postgres|[\w-]*sqlite[\w-]*|typeorm|drizzle-orm|kysely|objection|\.?@?prisma|pino|winston|handlebars)\//;
