@@ -1,7 +1,13 @@
 /** Formats users' strings and data on one line that is safe to print. */
 
-function isControl(code: number): boolean {
-  return code < 0x20 || (code >= 0x7f && code < 0xa0) || code === 0x2028 || code === 0x2029;
+const controls = /[\p{Cc}\u2028\u2029]/gu;
+const escapes: string[] = [];
+
+/** Cached, because the pages that a database writes are mostly control characters. */
+function escapeOf(character: string): string {
+  const code = character.charCodeAt(0);
+  escapes[code] ??= `\\u${code.toString(16).padStart(4, "0")}`;
+  return escapes[code];
 }
 
 /**
@@ -9,12 +15,7 @@ function isControl(code: number): boolean {
  * printed through this.
  */
 export function visible(text: string): string {
-  let clean = "";
-  for (const character of text) {
-    const code = character.codePointAt(0)!;
-    clean += isControl(code) ? `\\u${code.toString(16).padStart(4, "0")}` : character;
-  }
-  return clean;
+  return text.replace(controls, escapeOf);
 }
 
 /** Escapes what GitHub's runner would read as a command: "::" at the start of a line, and "##[" anywhere. JSON keeps its meaning. */
@@ -25,7 +26,8 @@ export function withoutCommands(text: string): string {
 /** At most `width` characters; a "~" at the end says that something was cut off. */
 export function cut(text: string, width: number): string {
   if (text.length <= width) return text;
-  const characters = [...text];
+  // A character has at most two code units.
+  const characters = [...(width > 0 ? text.slice(0, 2 * width + 1) : text)];
   return characters.length <= width ? text : `${characters.slice(0, width - 1).join("")}~`;
 }
 
