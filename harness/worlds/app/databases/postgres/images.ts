@@ -7,6 +7,7 @@ import { type Image, imageOf } from "../../image.ts";
 import { usualFolders } from "../../machine.ts";
 import { cached } from "./cache.ts";
 import { dataFolder } from "./engine/data-files.ts";
+import { withLateTierUp } from "./engine/tiering.ts";
 import { workshopMs } from "./workshop.ts";
 
 interface Packed {
@@ -56,7 +57,8 @@ export function newImage(folder: string): Promise<string> {
   return cached(folder, "initdb", async () => {
     const worker = new Worker(initdb, { eval: true, execArgv: [], workerData: { folder, now: workshopMs } });
     try {
-      const [found] = (await once(worker, "message")) as [[path: string, bytes?: Uint8Array][]];
+      await once(worker, "online");
+      const [found] = (await withLateTierUp(() => once(worker, "message"))) as [[path: string, bytes?: Uint8Array][]];
       const folders = found.flatMap(([path, bytes]) => (bytes === undefined ? [dataFolder + path] : []));
       const files = found.flatMap(([path, bytes]) =>
         bytes === undefined ? [] : [[dataFolder + path, Buffer.from(bytes)] as const],
