@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
-import { beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it, vi } from "vitest";
+import { askerOf } from "./server.ts";
+import { PostgresStore } from "./store.ts";
 import { freshServers, type Sessions, schema } from "./testing/sessions.ts";
 import { message, startup } from "./wire.ts";
 import { imageOfFiles } from "./workshop.ts";
@@ -139,5 +141,63 @@ describe("a connection", () => {
     const [first, other, again] = [generate(1), generate(2), generate(1)];
     expect(again).toEqual(first);
     expect(new Set([...first, ...other]).size).toBe(4);
+  });
+});
+
+describe("the status cache of a store", () => {
+  function stores() {
+    const db = fresh();
+    const { database } = db.workshop;
+    db.send("a", "create sequence s; create unlogged sequence u; create materialized view m as select id from account");
+    db.send("a", "create unique index on m (id)");
+    const act = (work: () => void): void => {
+      work();
+      database.settle();
+    };
+    const ask = vi.fn(askerOf(database, act));
+    const cached = new PostgresStore(ask, { shortcuts: database.postmaster });
+    cached.restore(cached.read()!);
+    return { db, ask, cached, plain: new PostgresStore(askerOf(database, act)) };
+  }
+
+  it("reads the same as a store without one", () => {
+    const { db, cached, plain } = stores();
+    const evict = "insert into once select g from generate_series(1, 30000) g";
+    for (const sql of [
+      ...["s", "s", "s", "u", "u"].map((name) => `select nextval('${name}')`),
+      "select setval('u', 2, false)",
+      `begin; select nextval('s'); ${evict}; rollback`,
+      "begin; comment on table card is 'new'",
+      "select 1",
+      "commit",
+      "select lo_from_bytea(7, 'a')",
+      "select lo_put(7, 0, 'b')",
+      "insert into account values (9, 0)",
+      "refresh materialized view concurrently m",
+      "alter sequence s restart",
+      "select nextval('s')",
+      "vacuum full pg_largeobject",
+      "select lo_put(7, 0, 'c')",
+      "do $$ begin create table late (id serial); end $$",
+      "insert into late default values",
+    ]) {
+      expect(db.send("a", sql), sql).not.toContain("ERROR");
+      const state = cached.read();
+      const { fixed, sequences } = plain.read()!;
+      expect(state, sql).toMatchObject({ fixed, sequences });
+      // Reading evicts pages, which count as changed once more.
+      cached.read();
+      cached.read();
+    }
+  });
+
+  it("queries only the sequences that have changed", () => {
+    const { db, ask, cached } = stores();
+    db.send("a", "checkpoint");
+    cached.read();
+    ask.mockClear();
+    db.send("a", "select nextval('u')");
+    expect(cached.read()).toEqual(cached.read());
+    expect(ask.mock.calls).toEqual([["SELECT (SELECT last_value || ', ' || is_called FROM public.u)"]]);
   });
 });

@@ -123,14 +123,14 @@ function listen(proc: AppProcess, database: Database, port: number): Act {
     };
   };
   host.tcp.listen(port, { accept });
-  host.probe?.addStore(proc, "postgres", new PostgresStore(askerOf(database, act)));
+  host.probe?.addStore(proc, "postgres", new PostgresStore(askerOf(database, act), { shortcuts: database.postmaster }));
   proc.hasListened = true;
   proc.handles.add(() => true);
   return act;
 }
 
 /** Asks over a connection of its own, which is opened when it is first needed. */
-function askerOf(database: Database, act: (work: () => void) => void): Ask {
+export function askerOf(database: Database, act: (work: () => void) => void): Ask {
   let session: ReturnType<Database["connect"]> | undefined;
   let received: Buffer[] = [];
   return (sql) => {

@@ -39,6 +39,8 @@ export interface Catalog {
   readonly version: string;
 }
 
+export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+
 /** An expression that changes with the rows: every insert and update gives a row a new xmin, and every delete changes the count. */
 export const versionOf = (rows: string): string =>
   `(SELECT count(*) || ' ' || coalesce(sum(xmin::text::bigint), 0) FROM ${rows})`;
@@ -66,6 +68,7 @@ const catalogs: Readonly<Record<string, readonly [oid: string, columns: string, 
   pg_description: ["objoid", "c.*"],
   pg_authid: ["oid", "oid, rolname", "rolname !~ '^seedquake_'"],
 };
+export const catalogNames = Object.keys(catalogs);
 const firstUserOid = 16_384;
 
 /** An expression that changes with every statement that changes a definition, whoever sent it. */

@@ -2,7 +2,8 @@
 
 import type { Table } from "../../../../check/checkers/instruments.ts";
 import { type Contents, maxRows, tooManyRows } from "../../probe/store.ts";
-import { type Catalog, catalogVersion, type Queries, type Relation, readCatalog, versionOf } from "./store-catalog.ts";
+import { type Catalog, catalogVersion, literal, type Queries, type Relation, readCatalog, versionOf } from "./store-catalog.ts";
+import { fixedRelationsOf, type Status, type StatusCache, valueOfSequence } from "./store-status.ts";
 
 /** `literals`: each row as the text of a record, from which it can be inserted again without loss. Undefined for a table that is too large. */
 interface Rows {
@@ -12,13 +13,9 @@ interface Rows {
   readonly version: string | undefined;
 }
 
-export interface State extends Contents {
-  /** A digest of what cannot be restored: definitions, large objects and materialized views. */
-  readonly fixed: string;
+export interface State extends Contents, Pick<Status, "fixed" | "sequences"> {
   /** By the quoted name. */
   readonly rows: ReadonlyMap<string, Rows>;
-  /** `last_value` and `is_called` of each sequence, as arguments of `setval`, in the order of the catalog. */
-  readonly sequences: readonly string[];
 }
 
 /** The rows that a table had when it was last read or restored. */
@@ -28,18 +25,12 @@ interface Known {
   readonly version: string | undefined;
 }
 
-/** What is read for every snapshot. `versions`: of each table, if the store polls. */
-interface Status extends Pick<State, "fixed" | "sequences"> {
-  readonly versions: readonly string[];
-}
-
 /** A smaller table is written again as a whole, which keeps its rows in their order. */
 const smallTable = 200;
 
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-
 /** The schema may change at any time. A state cannot be restored after a change of a definition, a large object or a materialized view. */
 export class StoreQueries {
+  statusCache: StatusCache | undefined;
   private readonly polls: boolean;
   private readonly isBorrowed: boolean;
   private statusQuery = "EXECUTE status";
@@ -134,7 +125,12 @@ export class StoreQueries {
   }
 
   private *status(): Queries<Status | undefined> {
-    return (yield* this.readStatus()) ?? ((yield* this.prepareStatus()) ? yield* this.readStatus() : undefined);
+    const { statusCache } = this;
+    const cached = statusCache && (yield* statusCache.get());
+    if (cached !== undefined) return cached;
+    const status = (yield* this.readStatus()) ?? ((yield* this.prepareStatus()) ? yield* this.readStatus() : undefined);
+    if (status !== undefined && statusCache !== undefined) yield* statusCache.set(status, this.catalog!);
+    return status;
   }
 
   /** Reads the catalog, and prepares the query of `readStatus`, which takes longer to plan than to execute. */
@@ -144,8 +140,8 @@ export class StoreQueries {
     if (catalog === undefined) return false;
     const values = [
       catalogVersion,
-      ["pg_largeobject", "pg_largeobject_metadata", ...catalog.views].map(versionOf).join(" || ' ' || "),
-      ...catalog.sequences.map(({ quoted }) => `(SELECT last_value || ', ' || is_called FROM ${quoted})`),
+      fixedRelationsOf(catalog).map(versionOf).join(" || ' ' || "),
+      ...catalog.sequences.map(valueOfSequence),
       ...(this.polls ? catalog.relations : []).map(({ quoted }) => versionOf(`ONLY ${quoted}`)),
     ];
     const select = `SELECT unnest(ARRAY[${values.join()}])`;

@@ -2,6 +2,7 @@
 
 import type { Entry, Image } from "../../../image.ts";
 import { FileError, type Files } from "../../../kernel/files.ts";
+import { ChangedFiles } from "./changed-files.ts";
 
 export const dataFolder = "/data";
 export const walFolder = `${dataFolder}/pg_wal`;
@@ -26,6 +27,7 @@ export function startOfSegment(path: string): number | undefined {
 }
 
 export class DataFiles {
+  readonly changes = new ChangedFiles();
   private readonly files: Files;
   private readonly installation: Image;
   private readonly watcher: FileWatcher;
@@ -71,6 +73,7 @@ export class DataFiles {
     // There is no checkpointer that is told what each backend has written. So the backend that ends a checkpoint syncs all files.
     if (path === controlFile) for (const entry of [...this.unsynced.values()]) this.sync(entry, "");
     this.files.write(this.changed(file), at, bytes);
+    this.changes.noteWrite(path);
     const start = startOfSegment(path);
     // The last page is written whole, with zeros after the last record.
     if (start !== undefined) this.walEnd = Math.max(this.walEnd, start + at + bytes.findLastIndex((byte) => byte !== 0) + 1);

@@ -40,6 +40,8 @@ export class Postmaster {
   /** Those that wait, in the order in which they began to. */
   private readonly waiting = new Set<Backend>();
   private readonly inTransaction = new Set<Backend>();
+  /** Those that have had input since they last reported being idle. This includes implicit transactions. */
+  private readonly busy = new Set<Backend>();
   private readonly slots = new Map<Backend, number>();
   /** Backends that were started ahead, because a start takes as long as twenty statements. Their output is their greeting. */
   private readonly spares: Backend[] = [];
@@ -141,6 +143,7 @@ export class Postmaster {
   /** Gives whole messages to a backend that is ready. `takesLocks` is a guess, on which only the speed depends. */
   feed(backend: Backend, bytes: Buffer, takesLocks: boolean): void {
     backend.input = Buffer.concat([backend.input, bytes]);
+    this.busy.add(backend);
     const othersHoldLocks = this.inTransaction.size > Number(this.inTransaction.has(backend));
     if (backend.wait === undefined) this.run(backend, () => this.engine.serve(), takesLocks && othersHoldLocks);
     else this.resume(backend);
@@ -159,6 +162,18 @@ export class Postmaster {
   get walPosition(): number {
     this.engine.turns.enter(this.group);
     return this.group.shared!.walPosition;
+  }
+
+  /** Makes switching between backends faster from now on. It changes the digest of the run. */
+  skipFreeMemory(): void {
+    this.group.skipsFreeMemory = true;
+  }
+
+  /** The file nodes of the logged tables and sequences that may read differently than at the last call. */
+  takeChangedFiles(): ReadonlySet<number> {
+    this.engine.turns.enter(this.group);
+    const isIdle = this.busy.size === 0 && this.waiting.size === 0;
+    return this.surroundings.files.changes.take(this.engine.memory, this.point.layout.buffers, isIdle);
   }
 
   /** When the next timer of a backend is due, by the stopwatch. */
@@ -236,6 +251,7 @@ export class Postmaster {
       if (thrown !== exited) throw thrown;
       this.group.processes.delete(backend);
       this.slots.delete(backend);
+      this.busy.delete(backend);
       this.inTransaction.delete(backend);
       if (this.spares.includes(backend)) this.spares.splice(this.spares.indexOf(backend), 1);
     }
@@ -246,8 +262,10 @@ export class Postmaster {
     if (listener === undefined) return;
     const said = Buffer.concat(backend.output.splice(0));
     if (said.length > 0) {
-      if (said.subarray(-idle.length).equals(idle)) this.inTransaction.delete(backend);
-      else if (said.at(-idle.length) === idle[0]) this.inTransaction.add(backend);
+      if (said.subarray(-idle.length).equals(idle)) {
+        this.inTransaction.delete(backend);
+        this.busy.delete(backend);
+      } else if (said.at(-idle.length) === idle[0]) this.inTransaction.add(backend);
       listener.said(said);
     }
     if (!this.group.processes.has(backend)) {

@@ -32,6 +32,8 @@ export interface Layout {
   readonly caches: readonly number[];
   readonly signals: Range;
   readonly wal: number;
+  /** The buffer pool. */
+  readonly buffers: { readonly descriptors: Range; readonly pages: Range };
 }
 
 /** Finds the segments that PostgreSQL has just made on the heap. */
@@ -57,6 +59,7 @@ export function findLayout(memory: Memory, heap: number): Layout {
     caches: pageCaches.map((name) => structure(name)[0]),
     signals: structure("ProcSignal"),
     wal: structure("XLOG Ctl")[0],
+    buffers: { descriptors: structure("Buffer Descriptors"), pages: structure("Buffer Blocks") },
   };
 }
 

@@ -6,6 +6,7 @@
  * Copying shared memory before each call would be slow, so a replay begins some calls earlier, at the last copy.
  */
 
+import { freeRanges } from "./heap.ts";
 import type { Memory, Range, Snapshot } from "./memory.ts";
 import type { Exports } from "./pglite.ts";
 import type { SharedMemory } from "./shared-memory.ts";
@@ -49,6 +50,8 @@ export interface Group {
   /** Its shared memory, while another group is in place. */
   parked: Snapshot | undefined;
   readonly processes: Set<Process>;
+  /** Whether free memory is neither copied nor cleared. That is deterministic too, but changes the padding that PostgreSQL writes to disk. */
+  skipsFreeMemory?: boolean;
 }
 
 /** The beginning of main(), up to the point at which a new process can branch off. */
@@ -73,6 +76,8 @@ export class Turns {
   private chain: Chain | undefined;
   private turn: Turn | undefined;
   private next = 0;
+  /** Above both this address and the heap, memory holds only zeros. */
+  private usedEnd = 0;
   private gave: [number, Uint8Array][] = [];
 
   constructor(memory: Memory, exports: Exports) {
@@ -133,7 +138,7 @@ export class Turns {
     this.saveLoaded();
     if (this.group?.shared !== undefined) this.group.parked = this.copyShared();
     // PostgreSQL writes a few bytes to disk that it has never set, so they must not depend on earlier runs.
-    if (this.groups.size === 0) this.clear();
+    if (this.groups.size === 0) this.clearFrom(this.exports.__heap_base.value - usedStackBytes);
     this.groups.add(group);
     if (group.parked !== undefined) this.memory.put(group.parked);
     [this.group, this.chain, group.parked] = [group, undefined, undefined];
@@ -214,7 +219,10 @@ export class Turns {
   /** Copies the private memory that is in place: variables, the stack in use, and the heap around the shared segments. */
   save(): Saved {
     const stackPointer = this.exports.__stack_pointer.value;
-    const edges = [stackPointer, ...(this.group?.shared?.layout.segments.flat() ?? []), this.heapEnd];
+    const free =
+      this.group?.skipsFreeMemory === true ? freeRanges(this.memory, [this.exports.__heap_base.value, this.heapEnd]) : [];
+    const gaps = [...(this.group?.shared?.layout.segments ?? []), ...free].sort(([a], [b]) => a - b);
+    const edges = [stackPointer, ...gaps.flat(), this.heapEnd];
     const heap = edges.flatMap((at, i): Range[] => (i % 2 === 0 ? [[at, edges[i + 1]!]] : []));
     const variables: Range = [this.constantsEnd, this.exports.__heap_base.value - stackBytes];
     return { ...this.memory.copy([variables, ...heap], this.inUse()), stackPointer };
@@ -225,15 +233,17 @@ export class Turns {
   }
 
   private load(saved: Saved): void {
-    const before = this.heapEnd;
+    this.usedEnd = Math.max(this.usedEnd, this.heapEnd);
     this.memory.put(saved);
     this.exports.__stack_pointer.value = saved.stackPointer;
-    // A heap that grows must find zeros.
-    if (before > this.heapEnd) this.memory.bytes.fill(0, this.heapEnd, before);
+    // A heap that grows must find zeros, at least where it is about to create shared memory.
+    const { skipsFreeMemory, shared } = this.group!;
+    if (skipsFreeMemory !== true || this.heapEnd < shared!.layout.segments[0][1]) this.clearFrom(this.heapEnd);
   }
 
-  private clear(): void {
-    this.memory.bytes.fill(0, this.exports.__heap_base.value - usedStackBytes, this.heapEnd);
+  private clearFrom(at: number): void {
+    this.memory.bytes.fill(0, at, Math.max(this.usedEnd, this.heapEnd));
+    this.usedEnd = 0;
   }
 
   private get heapEnd(): number {
