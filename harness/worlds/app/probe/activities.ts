@@ -77,8 +77,15 @@ export class Activities {
 
 /** Whether the statement has changed data, committed or not. A SELECT that only locks rows lists them as written, and changes nothing. */
 export function changesData({ writes = [], error, rowCount, language, verb, text }: Statement): boolean {
-  const onlyLocks = verb === "SELECT" && /\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDATE|SHARE)\b|…$/i.test(text);
+  const onlyLocks = verb === "SELECT" && isLockingRead(text);
   return writes.length > 0 && error === undefined && (language !== "sql" || (!onlyLocks && rowCount !== 0));
+}
+
+/** A SELECT writes by a lock or by a function. The text of a long one is cut before its FOR UPDATE, so there it must show no call. */
+function isLockingRead(text: string): boolean {
+  if (/\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDATE|SHARE)\b/i.test(text)) return true;
+  const call = /\b(?!(?:SELECT|FROM|JOIN|ON|WHERE|AND|OR|NOT|IN|ANY|EXISTS|CAST|COALESCE)\b)\w+["`]? ?\(/i;
+  return /(?:\.{3}|…)$/.test(text) && !call.test(text);
 }
 
 /** The name under which a snapshot has a Redis key. */
