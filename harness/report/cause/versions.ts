@@ -1,12 +1,12 @@
 /** What the story of an upgrade adds: each node's version, the changes of the schema, and whether both versions are needed. */
 
 import type { TracedRun } from "../../run/run.ts";
+import { schemaVerbs } from "../../sim/model/rollout.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { sentText } from "../words/events.ts";
 import type { CauseStep } from "./step.ts";
 
 const maxStatements = 8;
-const schemaVerbs = new Set(["ALTER", "CREATE", "DROP"]);
 const routineVerbs = new Set(["BEGIN", "COMMIT", "SELECT", "SET", "SHOW"]);
 
 /** The steps with those of the upgrade added, unsorted. Without `old`, only a change of the schema that precedes a failed statement is added. */

@@ -2,10 +2,10 @@
 
 import type { MigrationWait } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { migratorOf } from "../../../sim/model/rollout.ts";
+import { migratorOf, schemaVerbs } from "../../../sim/model/rollout.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 
-const schemaVerbs = new Set(["ALTER", "CREATE", "DROP", "LOCK", "TRUNCATE", "REINDEX", "CLUSTER"]);
+const tableLockingVerbs = new Set([...schemaVerbs, "LOCK", "TRUNCATE", "REINDEX", "CLUSTER"]);
 
 export class LockWaits {
   private readonly ended: MigrationWait[] = [];
@@ -20,7 +20,7 @@ export class LockWaits {
     const { from, verb, connection, blocked, waitsFor, lockOn = "", writes } = statement;
     if (stage !== this.stage) [this.stage, this.locking] = [stage, []];
     const migrator = migratorOf(database);
-    if (stage > 0 && (schemaVerbs.has(verb) || (from === migrator && writes !== undefined))) this.locking.push(statement);
+    if (stage > 0 && (tableLockingVerbs.has(verb) || (from === migrator && writes !== undefined))) this.locking.push(statement);
     if (verb === "BEGIN") this.locking = this.locking.filter((one) => one.connection !== connection);
     const waiting = this.open.get(connection);
     if (waiting !== undefined && !blocked) {
