@@ -6,6 +6,7 @@ import type { PairCoverage } from "../../../check/coverage.ts";
 import { type Call, describeResponse, isSuccess } from "../../call.ts";
 import { logTablesOf } from "../../checks/severity.ts";
 import { GeneratedValues } from "../../compare/generated-values.ts";
+import { subjectOf } from "../../hazards/hazard.ts";
 import { searchLockOrder } from "../../hazards/lock-order.ts";
 import { hasEffect } from "../../requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../../runner/runner.ts";
@@ -91,7 +92,7 @@ export class SuiteSearch {
         return self.logTables(1);
       },
       confirmed: (finding, violation, execution) => {
-        const held = finding.plan.find((one) => preemptionsOf(one) !== undefined)!;
+        const held = subjectOf(finding.plan);
         const activity = execution.activities.get(held.id);
         if (finding.kind === "wrong-data" && activity !== undefined) this.knownRaces.add(activity, preemptionsOf(held)!);
         onRace({ finding, violation, execution, race: this.raceOf(finding.plan) });

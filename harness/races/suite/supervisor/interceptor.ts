@@ -123,38 +123,39 @@ export class Interceptor {
     const call = callOfRequest(request, route);
     const hasSucceeded = response !== undefined && isSuccess(apiResponseOf(response, call));
     log.called(call.f, request.url);
-    if (!hasSucceeded) return watched && this.respondToRefusal(message, watched, call);
-    if (watched === undefined) return log.notRaced(call.f, "the test sent it together with another request");
+    if (watched === undefined) {
+      if (hasSucceeded) log.notRaced(call.f, "the test sent it together with another request");
+      return;
+    }
+    if (response === undefined || response.status >= 500) return;
+    const { test, before } = watched;
     const tookMs = monotonicMs() - watched.beganMs;
     traffic.gate.responded(client, response.status, () => {});
-    // A write may follow the response.
-    if (watched.before !== undefined) await traffic.settle();
+    // A write may follow the response, also that of a refusal.
+    if (before !== undefined) await traffic.settle();
     const activity = traffic.tracker.activities.of(`t${this.requests}`);
     const otherStores = this.otherStoresOf(watched, message);
-    const hasChanged = this.hasChangedData();
-    if (!hasChanged && otherStores.length === 0) return;
-    if (isListed(runner.settings.skip, call.f)) return log.skipped(call.f);
-    if (!hasChanged) return log.wroteElsewhere(call.f, otherStores);
-    log.wrote(call.f);
-    const { test, before } = watched;
-    if (!search.wants({ call, test, activity }) || before === undefined || this.parts.isOver()) return;
-    const obstacle = this.obstacleTo(watched, message, otherStores);
-    const reason = obstacle ?? (await this.race({ ...watched, before }, { call, activity, tookMs }));
-    if (reason !== undefined) log.notRaced(call.f, reason);
+    const isWanted = hasSucceeded
+      ? this.recordSuccess(call.f, otherStores) && search.wants({ call, test, activity })
+      : this.hasChangedData() && !isListed(runner.settings.skip, call.f) && search.wantsRefused({ call, test, activity });
+    if (!isWanted || before === undefined || this.parts.isOver()) return;
+    const reason =
+      this.obstacleTo(watched, message, otherStores) ??
+      (await this.race({ ...watched, before }, { call, activity, tookMs }, hasSucceeded ? "race" : "raceRefused"));
+    if (reason === undefined) return;
+    if (hasSucceeded) log.notRaced(call.f, reason);
+    else log.notes.add(notTested(`a refused request to ${call.f} that writes: ${reason}`));
   }
 
-  private async respondToRefusal(message: MessageOf<"response">, watched: Watched, call: Call): Promise<void> {
-    const { traffic, search, runner } = this.parts;
-    const [{ test, before }, status] = [watched, message.response?.status ?? 500];
-    if (status >= 500 || before === undefined || !this.hasChangedData() || isListed(runner.settings.skip, call.f)) return;
-    const tookMs = monotonicMs() - watched.beganMs;
-    traffic.gate.responded(client, status, () => {});
-    await traffic.settle();
-    const activity = traffic.tracker.activities.of(`t${this.requests}`);
-    if (!search.wantsRefused({ call, test, activity }) || this.parts.isOver()) return;
-    const obstacle = this.obstacleTo(watched, message, this.otherStoresOf(watched, message));
-    const reason = obstacle ?? (await this.race({ ...watched, before }, { call, activity, tookMs }, "raceRefused"));
-    if (reason !== undefined) this.parts.log.notes.add(notTested(`a refused request to ${call.f} that writes: ${reason}`));
+  /** Logs where a successful request has written, and returns whether it can be raced. */
+  private recordSuccess(route: string, otherStores: string[]): boolean {
+    const { log, runner } = this.parts;
+    const [hasChanged, isSkipped] = [this.hasChangedData(), isListed(runner.settings.skip, route)];
+    if (!hasChanged && otherStores.length === 0) return false;
+    if (isSkipped) log.skipped(route);
+    else if (hasChanged) log.wrote(route);
+    else log.wroteElsewhere(route, otherStores);
+    return hasChanged && !isSkipped;
   }
 
   private hasChangedData(): boolean {
@@ -189,7 +190,7 @@ export class Interceptor {
   private async race(
     { agent, id, test, before }: Watched & { readonly before: States },
     { call, activity, tookMs }: { readonly call: Call; readonly activity: Activity; readonly tookMs: number },
-    method: "race" | "raceRefused" = "race",
+    method: "race" | "raceRefused",
   ): Promise<string | undefined> {
     const { databases, runner, search, log } = this.parts;
     const paused = [...log.agents].filter(({ forks }) => !forks);
