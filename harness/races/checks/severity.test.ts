@@ -21,6 +21,11 @@ interface Model {
   write(tables: Tables, call: Call): unknown;
 }
 
+function snapshotOf(state: Tables) {
+  const rows = Object.entries(state).map(([name, all]) => [name, { kind: "sql", rows: all.map((row) => JSON.stringify(row)) }]);
+  return { clockMs: 0, tables: Object.fromEntries(rows), omitted: {}, hasDatabase: true, can: inSimulation };
+}
+
 /**
  * Races two requests against a model of an app. `check` reads the tables and returns a status to refuse with; `write` changes them. In
  * the overlap both pass the check before either writes.
@@ -40,10 +45,9 @@ function race({ tables, calls, steps, check, write }: Model, allow: string[] = [
         activities.set(id, { steps: refusals[nth] === undefined ? steps : steps.slice(0, 1), files: { reads: [], writes: [] } });
       }
     }
-    const rows = Object.entries(state).map(([name, all]) => [name, { kind: "sql", rows: all.map((row) => JSON.stringify(row)) }]);
-    const snapshot = { clockMs: 0, tables: Object.fromEntries(rows), omitted: {}, hasDatabase: true, can: inSimulation };
+    const snapshot = snapshotOf(state);
     const ending = { state: snapshot, stateAfterReads: snapshot, tookMs: 1, restarts: [], firstFaultUs: Infinity };
-    return { attempts, activities, ...ending } as Execution;
+    return { attempts, activities, stateBeforeLastAction: snapshotOf(tables), ...ending } as Execution;
   };
   const runner = { settings: { allow }, can: inSimulation, rewinds: true } as AppRunner;
   const findings = new Findings(runner, new GeneratedValues(), { logTables: ["audit"] });
@@ -107,39 +111,16 @@ describe("the severity of a race", () => {
   });
 
   it("is wrong data if a single-use token is accepted twice, but not if a log-out is", () => {
-    const token = "k3J9x0Pq7Lm2Zt5Vb8Nc1Rd4";
-    const spend = (call: Call, steps: Step[], refusal: number): Model => ({
-      tables: { tokens: [{ token }] },
+    const spend = (call: Call, user: object): Model => ({
+      tables: { tokens: [{ token: "sample" }], users: [{ id: 1, verified: false }] },
       calls: [call, call],
-      steps: [step("SELECT", ["tokens"], [], `SELECT ${token}`), step("DELETE", [], ["tokens"]), ...steps],
-      check: ({ tokens }) => (tokens!.length === 0 ? refusal : undefined),
-      write: ({ tokens }) => tokens!.pop(),
+      steps: [step("SELECT", ["tokens"]), step("DELETE", [], ["tokens"]), step("UPDATE", [], ["users"])],
+      check: ({ tokens }) => (tokens!.length === 0 ? 401 : undefined),
+      write: ({ tokens, users }) => [tokens!.pop(), Object.assign(users![0]!, user)],
     });
-    const reset = spend({ f: "POST /reset", url: "/reset", body: { token } }, [step("UPDATE", [], ["users"])], 404);
-    expect(race(reset).severity).toBe("wrong-data");
-    const byWord = [step("SELECT", ["tokens"], [], "SELECT WHERE token = 'sampleToken'"), step("UPDATE", [], ["users"])];
-    const withWord = spend({ f: "POST /reset", url: "/reset", body: { token: "sampleToken" } }, byWord, 404);
-    expect(race(withWord).severity).toBe("wrong-data");
-    const logOut = spend({ f: "POST /logout", url: "/logout", headers: { authorization: token } }, [], 401);
-    expect(race(logOut).severity).toBe("status-differences");
-    const closeAccount = spend({ f: "DELETE /me", url: "/me" }, [step("DELETE", [], ["users"])], 401);
-    expect(race(closeAccount).severity).toBe("status-differences");
-  });
-
-  it.each([
-    ["a short token", "k3J9x0Pq7Lm2Zt5V", "SELECT 'k3J9x0Pq7Lm2Zt5V'", "wrong-data"],
-    ["a token that is cut", "a1".repeat(32), `SELECT '${"a1".repeat(18)}...'`, "wrong-data"],
-    ["a statement that is cut before the token", "k3J9x0Pq7Lm2Zt5V", "SELECT id, user_id...", "wrong-data"],
-    ["a text that is not looked up", "k3J9x0Pq7Lm2Zt5V", "SELECT id", "status-differences"],
-  ])("is found for %s", (_, token, select, severity) => {
-    const reset: Model = {
-      tables: { tokens: [{ token }] },
-      calls: [0, 1].map(() => ({ f: "POST /reset", url: "/reset", body: { token } })),
-      steps: [step("SELECT", ["tokens"], [], select), step("UPDATE", [], ["users"]), step("DELETE", [], ["tokens"])],
-      check: ({ tokens }) => (tokens!.length === 0 ? 404 : undefined),
-      write: ({ tokens }) => tokens!.pop(),
-    };
-    expect(race(reset).severity).toBe(severity);
+    const body = { token: "sample" };
+    expect(race(spend({ f: "POST /verify", url: "/verify", body }, { verified: true })).severity).toBe("wrong-data");
+    expect(race(spend({ f: "POST /logout", url: "/logout", body }, {})).severity).toBe("status-differences");
   });
 
   it("fails unless `allow` lists it, and is then a warning with the line that hides it", () => {

@@ -9,7 +9,7 @@ export type TableDifference = ValueDifference & { readonly source: string; reado
 export const rowsOf = (table: Table | undefined): unknown[] => (table?.rows ?? []).map((row) => JSON.parse(row));
 
 /** The rows of `table` that `other` does not have with the same text. */
-function rowsOnlyIn(table: Table | undefined, other: Table | undefined): unknown[] {
+export function rowsOnlyIn(table: Table | undefined, other: Table | undefined): unknown[] {
   const counts = new Map<string, number>();
   for (const row of other?.rows ?? []) counts.set(row, (counts.get(row) ?? 0) + 1);
   return (table?.rows ?? []).flatMap((row) => {

@@ -81,6 +81,7 @@ export class RunningApp {
     if (advancedMs > this.maxAdvanceMs) return undefined;
     const jobs = actions.flatMap(callsOf).filter(({ job }) => job !== undefined);
     const held = director === undefined ? [] : heldAfter(actions, pace);
+    if (options.readsBeforeLastAction === true) keys.splice(actions.length - 1);
     // A job that is held is in no snapshot, and a cron job moves the clocks before the set-up.
     if (held.includes(true)) keys.splice(held.indexOf(true));
     if (jobs.some(({ job }) => job!.source === "cron")) keys.length = 0;
@@ -106,8 +107,11 @@ export class RunningApp {
     director?.begin(jobs, variation);
     this.jobLog = director && new JobLog(director, driver.instruments!, from?.jobs ?? []);
 
+    let stateBeforeLastAction: Snapshot | undefined;
     for (const [i, action] of actions.entries()) {
       if (i < skipped) continue;
+      if (options.readsBeforeLastAction === true && i === actions.length - 1)
+        stateBeforeLastAction = driver.instruments?.snapshot();
       this.holdJobs(actions, i);
       const responses = this.make(action);
       if (held[i] === false) this.runJobs(action, jobs);
@@ -144,6 +148,7 @@ export class RunningApp {
     const attempts = attemptsIn(session.history);
     return {
       ...ending,
+      ...(stateBeforeLastAction && { stateBeforeLastAction }),
       attempts,
       activities: this.activitiesOf(attempts, known),
       usesRandom: driver.instruments?.randomCalls !== 0,

@@ -45,6 +45,8 @@ export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly maxCheckpoints?: number;
   /** It ends with the first request that fails, and neither settles nor reads the databases. */
   readonly isTrial?: true;
+  /** The databases are also read before the last action. A separate execution would generate other ids and tokens. */
+  readonly readsBeforeLastAction?: true;
   /** After the requests, time passes, so that slow timers and delayed jobs run. */
   readonly survey?: Survey;
 }
@@ -61,6 +63,7 @@ export interface Execution {
   readonly hasEscapedJob?: boolean | undefined;
   /** In a variation: what each final read got the first time. */
   readonly firstReads?: ReadonlyMap<string, ApiResponse | undefined>;
+  readonly stateBeforeLastAction?: Snapshot | undefined;
   /** The databases before the final reads, and after them. */
   readonly state?: Snapshot | undefined;
   readonly stateAfterReads?: Snapshot | undefined;

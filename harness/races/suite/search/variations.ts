@@ -2,9 +2,10 @@
 
 import type { Snapshot } from "../../../check/checkers/instruments.ts";
 import { type Call, isSuccess } from "../../call.ts";
+import { amountOf } from "../../compare/row-changes.ts";
 import { differencesOfTables } from "../../compare/tables.ts";
 import { scalarsOf, strictEquality } from "../../compare/values.ts";
-import { isTimeNumber, looksVolatile } from "../../names.ts";
+import { looksVolatile } from "../../names.ts";
 import { type Experiment, execute } from "../../runner/runner.ts";
 import { responseTo } from "../../runner/sequence.ts";
 import { fieldsOf, withFields } from "./captured.ts";
@@ -98,7 +99,7 @@ export class Variations {
   /** Whether the request adds to a table that it has read, or changes a count or an amount. Nothing else can reach a limit. */
   private mayHaveLimit(): boolean {
     const { steps } = this.request.activity;
-    const isAmount = (value: unknown): boolean => /^-?\d+(?:\.\d+)?$/.test(String(value)) && !isTimeNumber(Number(value));
+    const isAmount = (value: unknown): boolean => !Number.isNaN(amountOf(value));
     return differencesOfTables(this.after, this.before, () => strictEquality).some((one) =>
       one.kind === "length"
         ? one.found > one.expected && steps.some(({ reads, writes }) => writes.length === 0 && reads.includes(one.source))

@@ -111,7 +111,10 @@ export class TestRunner implements AppRunner {
     traffic.clear();
     const beganMs = monotonicMs();
     const sent: SentRequest[] = [];
+    let stateBeforeLastAction: Snapshot | undefined;
     for (const action of actions) {
+      if (options.readsBeforeLastAction === true && action === actions.at(-1))
+        stateBeforeLastAction = snapshotOf(sent.length === 0 ? before : await databases.read(before));
       if ("group" in action) sent.push(...(await this.sendAll(action.group, action.preemptions)));
       else if ("call" in action) sent.push(...(await this.sendAll([action])));
       else throw new Error("an app inside a test process cannot be restarted");
@@ -131,6 +134,7 @@ export class TestRunner implements AppRunner {
     const execution: Execution = {
       attempts: new Map(sent.map((one) => [one.planned.id, operationOf(one, sent, beganMs)])),
       activities: new Map(sent.map(({ planned, id }) => [planned.id, traffic.tracker.activities.of(id)])),
+      stateBeforeLastAction,
       state,
       stateAfterReads: state,
       tookMs: monotonicMs() - beganMs,
