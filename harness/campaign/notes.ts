@@ -1,29 +1,34 @@
 /** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, and the remarks of its checkers. */
 
+import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts";
 import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
 import type { Prepared } from "../run/prepared.ts";
-import type { System } from "../worlds/world.ts";
+import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 
 type Results = Pick<Campaign, "runs" | "valid" | "operations" | "metrics" | "notes" | "coverage">;
 
 /** The field `notes`, which is absent if there are none. */
-export function notesOf({ scenario, protocol }: Prepared, results: Results): Pick<Campaign, "notes"> {
+export function notesOf({ scenario, protocol, world }: Prepared, results: Results): Pick<Campaign, "notes"> {
   const notes = [
     ...(scenario.notes ?? []),
     ...((protocol as System).notes ?? []),
     ...trafficNotes(results),
     ...(results.notes ?? []),
-    ...(results.coverage === undefined ? [] : kindsLeftOut(scenario)),
+    ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
   ];
   return notes.length === 0 ? {} : { notes };
 }
 
-function kindsLeftOut({ workload, live, servers, policy }: Prepared["scenario"]): string[] {
+function kindsLeftOut({ workload, servers, policy }: Prepared["scenario"], world: World): string[] {
   const role = policy.role ?? servers[0]!.role;
   const nodes = servers.filter((server) => server.role === role).length;
-  return notesOnKinds(workload.settings as Settings, { isLive: live === true, role, nodes });
+  return notesOnKinds(workload.settings as Settings, {
+    can: world.isLive === true ? onRealProcesses : inSimulation,
+    role,
+    nodes,
+  });
 }
 
 /** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */

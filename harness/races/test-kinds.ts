@@ -1,5 +1,7 @@
 /** The kinds of test that a scenario turns on with the setting `also`. They are off by default, so that existing scenarios keep their verdicts. */
 
+import type { Capabilities } from "../check/checkers/instruments.ts";
+
 /** Each kind, with the words by which a summary names it. */
 export const testKinds = {
   background: "jobs, timers and other background work",
@@ -12,6 +14,10 @@ export const testKinds = {
 export type TestKind = keyof typeof testKinds;
 
 export const testKindNames = Object.keys(testKinds) as [TestKind, ...TestKind[]];
+
+/** Two kinds need only statements. The others must see an app's timers, its outgoing calls or its start. */
+export const isPossible = ({ seeInside }: Capabilities, kind: TestKind): boolean =>
+  seeInside || kind === "deadlocks" || kind === "inputs";
 
 /** Whether the settings turn this kind of test on. */
 export function isEnabled({ also }: { readonly also?: readonly TestKind[] | undefined }, kind: TestKind): boolean {

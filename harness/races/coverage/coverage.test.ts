@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { inSimulation, onRealProcesses } from "../../check/checkers/instruments.ts";
 import { testKindNames } from "../test-kinds.ts";
 import { sqlite } from "../testing/database-apps.ts";
 import { campaignRunner } from "../testing/searching.ts";
@@ -44,12 +45,12 @@ it("says of each place that writes whether it was tested, and names the other co
 });
 
 it("recommends the kinds of test that are off, and names those that real processes cannot do", () => {
-  const deployment = { isLive: false, role: "api", nodes: 2 };
+  const deployment = { can: inSimulation, role: "api", nodes: 2 };
   expect(notesOnKinds({ also: testKindNames }, deployment)).toEqual([]);
   expect(notesOnKinds({ also: testKindNames.filter((kind) => kind !== "retries") }, deployment)).toEqual([
     `not tested: requests that a client retries. Give the workload also: [${testKindNames.join(", ")}]`,
   ]);
-  expect(notesOnKinds({ also: testKindNames }, { ...deployment, isLive: true })).toEqual([
-    expect.stringMatching(/^not tested: jobs, timers .* need the simulation$/),
+  expect(notesOnKinds({ also: testKindNames }, { ...deployment, can: onRealProcesses })).toEqual([
+    expect.stringMatching(/^not tested: jobs, timers .* retries; replicas .* code ran. These need the simulation$/),
   ]);
 });

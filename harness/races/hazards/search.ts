@@ -11,7 +11,7 @@ import { conflict, footprintOf } from "../search/conflicts.ts";
 import type { Findings } from "../search/findings.ts";
 import { type OperationPair, searchRaces } from "../search/races.ts";
 import { isListed } from "../settings.ts";
-import { isEnabled, testKinds } from "../test-kinds.ts";
+import { isEnabled, isPossible, testKinds } from "../test-kinds.ts";
 import { faultsAtCalls, searchRetries } from "./client-retries.ts";
 import { deliveriesOf, likelyWebhooksIn } from "./deliveries.ts";
 import { mayHoldLocks, searchLockOrder } from "./lock-order.ts";
@@ -36,16 +36,16 @@ export interface HazardSearch {
 export function* searchHazards(search: HazardSearch): Experiment<void> {
   const { runner, reruns, findings } = search;
   const withOneClient = reruns.clients.length < 2 ? "the scenario has only one client" : undefined;
-  const unlessSimulated = (why: string): string | undefined => (runner.can.seeInside ? undefined : `on real processes ${why}`);
   const kinds = [
-    ["start-up", unlessSimulated("a start cannot be held") ?? withOneClient, () => searchStartUp(runner, findings, reruns)],
+    ["start-up", withOneClient, () => searchStartUp(runner, findings, reruns)],
     ["inputs", withOneClient, () => pairRefusals(search)],
-    ["retries", unlessSimulated("outgoing calls are not compared"), () => retryWrites(search)],
+    ["retries", undefined, () => retryWrites(search)],
     ["deadlocks", withOneClient, () => provokeDeadlocks(search)],
   ] as const;
   yield* deliverWebhooks(search);
   for (const [kind, whyNot, run] of kinds) {
-    if (!isEnabled(runner.settings, kind)) continue;
+    // `notesOnKinds` names those that are off or impossible.
+    if (!isEnabled(runner.settings, kind) || !isPossible(runner.can, kind)) continue;
     if (whyNot === undefined) yield* run();
     else findings.warnings.add(notTested(`${testKinds[kind]}, because ${whyNot}`));
   }
