@@ -12,10 +12,10 @@ import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, responseTo, sequenceOf } from "../runner/sequence.ts";
 import type { RacePlan } from "../search/candidates.ts";
 import type { Findings } from "../search/findings.ts";
-import { describeSent, type Judgement, report, subjectOf, withoutFinalReads, withSubject } from "./hazard.ts";
+import { describeSent, type Judgement, type Problem, report, subjectOf, withoutFinalReads, withSubject } from "./hazard.ts";
 
 /** Most drivers have 5 or 10 connections by default, and PostgreSQL accepts 100. */
-const burstSizes = [12, 32, 64] as const;
+export const burstSizes = [12, 32, 64] as const;
 /** A burst that takes this long with half as many requests may time out without a deadlock, in microseconds. */
 const slowUs = 8_000_000;
 
@@ -24,8 +24,12 @@ export const connectionCountOf = (activity: Activity | undefined): number =>
   Math.max(0, ...Object.values(activity?.connections ?? {}).map(({ length }) => length));
 
 /** With 503 an app sheds load on purpose. A 5xx that is blamed on a stub counts, since the request has succeeded alone. */
-const hasFailed = (execution: Execution, id: string): boolean =>
+export const hasFailed = (execution: Execution, id: string): boolean =>
   execution.attempts.get(id)?.timedOut === true || isServerError({ status: responseTo(execution, id)?.status ?? 0 });
+
+/** Queries before the transaction spread the requests out, so a burst that barely fills the pool proves little. */
+export const isConclusive = (copies: number, poolSize: number): boolean =>
+  poolSize * (copies === burstSizes.at(-1) ? 1 : 2) <= copies;
 
 function durationUsOf({ attempts }: Execution, id: string): number {
   const sent = attempts.get(id);
@@ -43,8 +47,7 @@ export function* searchPool(runner: AppRunner, findings: Findings, single: RaceP
     if (execution.stop !== undefined) return skip(`${copies} at once ended the run: ${execution.stop.sentence}`);
     const poolSize = connectionCountOf(execution.activities.get(id));
     if (!hasFailed(execution, id)) {
-      // Queries before the transaction spread the requests out, so a burst that barely fills the pool proves little.
-      if (poolSize * (copies === burstSizes.at(-1) ? 1 : 2) <= copies) return;
+      if (isConclusive(copies, poolSize)) return;
       continue;
     }
     // With exactly as many requests as connections, the delays of a replay may let one finish first.
@@ -81,7 +84,22 @@ export function* judgeBurst(_runner: AppRunner, plan: RacePlan, execution: Execu
   if ((response !== undefined && hasFailed(control, id)) || connectionCountOf(control.activities.get(id)) <= fewer)
     return undefined;
   const alone = yield* execute(sequenceOf(withSubject(plan, { copies: 1 })));
-  const statement = alone.activities.get(id)?.nestedStatement;
+  return exhaustedPool(
+    subject,
+    execution,
+    alone.activities.get(id)?.nestedStatement,
+    `with ${fewer} at once, that does not happen`,
+  );
+}
+
+/** `statement`: what the request sends on its second connection. `evidence`: why the pool is to blame. */
+export function exhaustedPool(
+  subject: RacePlan[number],
+  execution: Execution,
+  statement: string | undefined,
+  evidence: string,
+): Problem {
+  const [response, poolSize] = [responseTo(execution, subject.id), connectionCountOf(execution.activities.get(subject.id))];
   const purpose = statement === undefined ? "" : ` (for ${cut(visible(statement), 100)})`;
   const outcome =
     response === undefined
@@ -89,7 +107,7 @@ export function* judgeBurst(_runner: AppRunner, plan: RacePlan, execution: Execu
       : `got ${describeResponse({ status: response.status, body: response.body }, 80)}`;
   return {
     kind: "no-response",
-    sentence: `exhausted pool: ${describeSent(subject, execution)} ${outcome}; each request takes a second connection${purpose} while it holds one, and the pool has ${countOf(poolSize, "connection")}; with ${fewer} at once, that does not happen`,
+    sentence: `exhausted pool: ${describeSent(subject, execution)} ${outcome}; each request takes a second connection${purpose} while it holds one, and the pool has ${countOf(poolSize, "connection")}; ${evidence}`,
     causes: [subject],
     remedy: "send every statement on the connection or transaction that the request already holds, or release that first",
   };

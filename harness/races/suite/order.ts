@@ -1,7 +1,7 @@
 /** What `raceTests` and the process of its supervisor send each other. Each message is one line of JSON. */
 
 import type { AgentSettings, Test } from "./protocol.ts";
-import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
+import type { SavedRace, SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
 
 /** The first line. Any further line interrupts the run. */
 export interface Order extends SuiteOptions {
@@ -16,7 +16,9 @@ export interface Order extends SuiteOptions {
 export interface Outcome extends Pick<SuiteResult, "findings" | "coverage" | "uncalled" | "notes" | "attempts"> {
   /** Undefined if the command was stopped. */
   readonly exitCode: number | undefined;
-  readonly stoppedBy: "time" | "bail" | "interrupt" | "hang" | undefined;
+  /** The replays that would show whether a request can exhaust its pool. Each ends with `stoppedBy: "burst"`. */
+  readonly bursts: readonly SavedRace[];
+  readonly stoppedBy: "time" | "bail" | "interrupt" | "hang" | "burst" | undefined;
   /** Why the command could not be run, or a database did not start. */
   readonly error: string | undefined;
   readonly lastLines: readonly string[];

@@ -66,7 +66,7 @@ export function problemOf(
     return inconclusive(
       `a test failed, and the command then neither exited nor began another test for ${maxIdleMs / 1_000} s; add the runner's option that forces an exit, such as --forceExit, --exit or --test-force-exit`,
     );
-  if (stoppedBy !== undefined) return undefined;
+  if (stoppedBy !== undefined && stoppedBy !== "burst") return undefined;
   const isJudged = (first: string, second = first): boolean =>
     coverage.pairs.some(
       (pair) => /held|failed/.test(pair.status) && [pair.first, pair.second].sort().join() === [first, second].sort().join(),

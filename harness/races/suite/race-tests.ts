@@ -9,6 +9,7 @@ import { standards } from "../../worlds/live/isolation/endpoints.ts";
 import { startIsolated } from "../../worlds/live/isolation/sandbox.ts";
 import { hostsIn, readProjectVariables } from "./addresses.ts";
 import type { Order, Outcome, SupervisorEvent } from "./order.ts";
+import { withPoolRuns } from "./pool-runs.ts";
 import { problemOf } from "./problems.ts";
 import type { Test } from "./protocol.ts";
 import type { SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
@@ -25,11 +26,11 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
   const beganMs = performance.now();
   const hosts = [...options.hosts, ...hostsIn([process.env, ...readProjectVariables(options.folder).reverse()])];
   const agents = { node: helperFile("race-agent"), python: fileURLToPath(new URL("agents/python", import.meta.url)) };
-  const run = (races: boolean, only: Order["only"]): Promise<Outcome> => {
+  const run = (races: boolean, only: Order["only"], own = options): Promise<Outcome> => {
     const timeMs = options.timeMs === undefined ? undefined : Math.max(0, options.timeMs - (performance.now() - beganMs));
     return runSupervisor(
-      { ...options, hosts, agents, races, only, timeMs },
-      races ? listener : { ...listener, progress() {} },
+      { ...own, hosts, agents, races, only, timeMs },
+      races && own === options ? listener : { ...listener, progress() {} },
       interrupt,
     );
   };
@@ -50,7 +51,11 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
     failing: isKnown ? outcome.failed.filter(failsToo) : [],
     failsByItself: isKnown && (outcome.failed.length > 0 ? outcome.failed.some(failsToo) : plain.exitCode !== 0),
   };
-  const { findings, coverage, uncalled, notes, attempts } = outcome;
+  const { findings, coverage, uncalled, notes, attempts } = await withPoolRuns(outcome, (race) => {
+    const own = { ...options, saved: [race], isReplay: true };
+    listener.output(`\nseedquake: running the test of ${race.route} again, with many requests at once\n`);
+    return replay(own, (only) => run(true, only, own));
+  });
   const problem = problemOf(
     options,
     { ...outcome, stoppedBy: outcome.stoppedBy ?? plain.stoppedBy, error: outcome.error ?? plain.error },

@@ -11,6 +11,8 @@ export interface CapturedRequest {
   readonly activity: Activity;
   /** The databases just before it was sent. */
   readonly before: Snapshot;
+  /** Each attempt runs in a fork of the process, which has a connection pool of its own. */
+  readonly isForked?: boolean;
 }
 
 /** Where the router is unknown, a segment with a digit or an @ is taken for a parameter, apart from a version such as v2. */

@@ -2,7 +2,7 @@
 
 import type { Activity, Snapshot } from "../../../check/checkers/instruments.ts";
 import { notTested } from "../../../text/notes.ts";
-import { type Call, nameOf } from "../../call.ts";
+import type { Call } from "../../call.ts";
 import { searchRetries } from "../../hazards/client-retries.ts";
 import { mayHoldLocks, pointsBetweenLocks, withReversedLists } from "../../hazards/lock-order.ts";
 import type { AppRunner, Experiment } from "../../runner/runner.ts";
@@ -10,7 +10,7 @@ import type { Findings } from "../../search/findings.ts";
 import type { Variation } from "./variations.ts";
 
 export const untestedKinds = notTested(
-  "background jobs, webhook deliveries, exhausted pools, and replicas that start together; these need a scenario, which `npx seedquake init` writes",
+  "queue jobs and timers; webhook deliveries; replicas that start together; values that no test sends; which of the app's code ran. These need a scenario, which `npx seedquake init` writes",
 );
 
 /** The request beside one with its lists reversed, if it takes locks in a loop. */
@@ -22,17 +22,7 @@ export function oppositeOrderOf(call: Call, activity: Activity): Variation | und
 }
 
 /** Adds warnings about the request by itself. `after`: the state after one execution of it. */
-export function* checkAlone(
-  runner: AppRunner,
-  findings: Findings,
-  { call, activity }: { readonly call: Call; readonly activity: Activity },
-  after: Snapshot,
-): Experiment<void> {
-  // Requests that hang would keep their connections, and all later tests would fail.
-  if (activity.nestsConnections === true)
-    findings.warnings.add(
-      notTested(`whether ${nameOf(call.f)} can exhaust its pool; it takes a second connection during a transaction`),
-    );
+export function* checkAlone(runner: AppRunner, findings: Findings, call: Call, after: Snapshot): Experiment<void> {
   if (!Object.values(after.tables).some(({ kind }) => kind === "call")) return;
   const single = [{ id: "o1", client: "c1", atUs: 0, op: { ...call, group: 1, preempt: [] } }];
   yield* searchRetries(runner, findings, single, ["lost-response"]);

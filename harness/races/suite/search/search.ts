@@ -17,11 +17,12 @@ import { type OperationPair, scheduled, searchRaces } from "../../search/races.t
 import { databasesOfRaces } from "../../search/real-processes.ts";
 import { conflictingPoints } from "../../search/schedules.ts";
 import type { Test } from "../protocol.ts";
-import type { SavedRace, SuiteOptions } from "../result.ts";
+import type { SavedRace, SuiteOptions, TimedStatement } from "../result.ts";
 import type { CapturedRequest } from "./captured.ts";
 import { checkAlone, oppositeOrderOf } from "./hazards.ts";
 import { KnownRaces } from "./known-races.ts";
 import { partnersOf } from "./partners.ts";
+import { burstVariation, sendBursts, untestedPool } from "./pools.ts";
 import { type KnownRequest, referencesOf } from "./references.ts";
 import { type Variation, Variations } from "./variations.ts";
 
@@ -30,6 +31,11 @@ export interface ConfirmedRace {
   readonly violation: Violation;
   readonly execution: Execution;
   readonly race: Omit<SavedRace, "logTables">;
+}
+
+interface SuiteRunner extends AppRunner {
+  /** Those of each execution with a `bootSeed`. */
+  readonly statements: WeakMap<Execution, readonly TimedStatement[]>;
 }
 
 type Source = Pick<SavedRace, "partner" | "variation">;
@@ -68,7 +74,10 @@ export class SuiteSearch {
   readonly readElsewhere = new Set<string>();
   /** The routes whose search ended with its budget. */
   readonly cutShort = new Set<string>();
-  private readonly runner: AppRunner;
+  /** By route: the requests that may exhaust their pool, which only a replay tries. */
+  readonly bursts = new Map<string, SavedRace>();
+  hasSentBursts = false;
+  private readonly runner: SuiteRunner;
   private readonly options: Pick<SuiteOptions, "saved" | "isReplay">;
   /** One request for each state that was raced. */
   private readonly known: KnownRequest[] = [];
@@ -82,7 +91,7 @@ export class SuiteSearch {
   /** The state that is being searched. `sources`: where each of its plans came from, by their last request. */
   private current: { readonly request: Pick<KnownRequest, "call" | "test">; readonly sources: Map<unknown, Source> } | undefined;
 
-  constructor(runner: AppRunner, options: Pick<SuiteOptions, "saved" | "isReplay">, onRace: (race: ConfirmedRace) => void) {
+  constructor(runner: SuiteRunner, options: Pick<SuiteOptions, "saved" | "isReplay">, onRace: (race: ConfirmedRace) => void) {
     this.runner = runner;
     this.options = options;
     const self = this;
@@ -158,6 +167,9 @@ export class SuiteSearch {
     this.shapes.set(call.f, (this.shapes.get(call.f) ?? new Set<string>()).add(shapeOf(captured.activity)));
     const request: KnownRequest = { call, test, activity: activity!, references: referencesOf(captured) };
     const saved = this.savedFor(call.f, test);
+    if (this.options.isReplay && saved.some(({ variation }) => variation === burstVariation))
+      return yield* this.burst(request, alone);
+    if (!this.options.isReplay && activity!.nestsConnections === true) this.planBurst(captured);
     const variations: Variation[] = [{ name: "copy", pair: [call, call] }];
     if (conflictingPoints(activity!, activity!).length > 0) {
       this.needOverlap.set(call.f, [...databasesOfRaces({ activity: activity! }, { activity: activity! })]);
@@ -205,8 +217,32 @@ export class SuiteSearch {
     const races = yield* searchRaces(this.runner, pairs, this.findings, limits);
     for (const pair of races.pairs) this.add(pair);
     if (races.cutShortBy === "budget") this.cutShort.add(call.f);
-    if (isFirstState && !this.options.isReplay) yield* checkAlone(this.runner, this.findings, request, alone.state!);
+    if (isFirstState && !this.options.isReplay) yield* checkAlone(this.runner, this.findings, call, alone.state!);
     return undefined;
+  }
+
+  private planBurst({ call: { f: route }, test, isForked }: CapturedRequest): void {
+    if (isForked === true) this.findings.warnings.add(untestedPool(route, "under Python each request has a pool of its own"));
+    else if (!this.bursts.has(route))
+      this.bursts.set(route, { test, route, variation: burstVariation, schedule: [], logTables: [] });
+  }
+
+  private *burst(request: KnownRequest, alone: Execution): Experiment<string | undefined> {
+    const { call, activity } = request;
+    const pair = { first: call.f, second: call.f, interleavings: 1 };
+    // The bug has been fixed, or a later request of this test takes the branch that has it.
+    if (activity.nestsConnections !== true) return void this.add({ ...pair, status: "held" });
+    const sources = new Map<unknown, Source>();
+    const burstOf = (copies: number): RacePlan => {
+      const plan = [{ id: "o1", client: "c1", atUs: 0, op: { ...call, copies, group: 1, preempt: [] } }];
+      sources.set(keyOfPlan(plan), { variation: burstVariation });
+      return plan;
+    };
+    this.current = { request, sources };
+    this.hasSentBursts = true;
+    const result = yield* sendBursts(this.findings, burstOf, alone, (execution) => this.runner.statements.get(execution) ?? []);
+    this.pairs.set(keyOf(call.f, call.f), { ...pair, ...result });
+    return result.reason;
   }
 
   private pairOf(first: string, second: string, plans: readonly RacePlan[]): OperationPair {

@@ -26,6 +26,8 @@ export interface InterceptorParts {
   isOver(): boolean;
   /** The addresses of other database servers to which this process is connected. */
   foreignServersOf(pid: number): readonly string[];
+  /** Ends the test command, because nothing is left to try. */
+  finish(): void;
   fail(error: unknown): void;
 }
 
@@ -213,13 +215,15 @@ export class Interceptor {
         return `a database could not be read after it (${databases.lastError})`;
       }
       runner.test = { ...(own === undefined ? { agent, id } : { agent: own, id: appServerId }), before, tookMs };
-      return await runner.run(search[method]({ call, test, activity, before: snapshotOf(before) }));
+      return await runner.run(search[method]({ call, test, activity, before: snapshotOf(before), isForked: agent.forks }));
     } catch (error) {
       if (error instanceof Error) error.message = `${call.f}: ${error.message}`;
       if (error !== stopped) throw error;
       return "the search was stopped";
     } finally {
-      if (after !== undefined && !(await databases.restore(after))) log.notRestored(test);
+      // The requests of a burst may still hold locks, and no further test will run.
+      if (search.hasSentBursts) this.parts.finish();
+      else if (after !== undefined && !(await databases.restore(after))) log.notRestored(test);
       appServer?.suspend();
       for (const other of paused) other.send({ kind: "resume" });
       this.racing = undefined;

@@ -5,7 +5,7 @@ import { onRealProcesses, type Preemption, type Snapshot } from "../../../check/
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import { mergeContents, splitName } from "../../../worlds/app/probe/store.ts";
 import { Schedule } from "../../../worlds/schedule.ts";
-import { isSuccess } from "../../call.ts";
+import { type Call, isSuccess } from "../../call.ts";
 import { type AppRunner, type Experiment, overlapsIn, stoppedExecution } from "../../runner/runner.ts";
 import type { Execution, ExecutionOptions, RequestSequence } from "../../runner/sequence.ts";
 import type { PlannedRequest } from "../../runner/session.ts";
@@ -171,7 +171,7 @@ export class TestRunner implements AppRunner {
       await gate.obey({ kind: "request", request: id, client, operation: planned.call.f });
       const request: SentRequest = { planned, id, client, beganMs: monotonicMs() };
       sent.push(request);
-      void this.test.agent.request({ kind: "send", id, request: requestOfCall(planned.call) }).then((result) => {
+      void this.sendCopies(id, planned.call).then((result) => {
         if (tracker.schedule !== schedule) return;
         const endedMs = monotonicMs();
         gate.responded(client, result?.response?.status ?? 0, () => {
@@ -181,9 +181,10 @@ export class TestRunner implements AppRunner {
         });
       });
     };
+    const { copies = 1 } = group[0]!.call;
     tracker.follow(schedule);
-    await gate.obey({ kind: "holding", isOn: preemptions !== undefined });
-    const untilMs = monotonicMs() + baseTimeoutMs + 10 * this.test.tookMs * group.length;
+    await gate.obey({ kind: "holding", isOn: preemptions !== undefined && copies === 1 });
+    const untilMs = monotonicMs() + baseTimeoutMs + this.test.tookMs * Math.max(10 * group.length, copies);
     for (let nowMs = monotonicMs(); !schedule.isOver && nowMs < untilMs; nowMs = monotonicMs()) {
       const turn = schedule.next(1_000 * nowMs);
       if (turn?.action === "start") await start(turn.id);
@@ -195,6 +196,14 @@ export class TestRunner implements AppRunner {
     await gate.obey({ kind: "holding", isOn: false });
     for (const { client, endedMs } of sent) if (endedMs === undefined) gate.responded(client, 0, () => {});
     return sent;
+  }
+
+  /** The gate takes the copies of a burst for one request, whose result is the worst of theirs. */
+  private async sendCopies(id: string, call: Call): Promise<SentRequest["result"]> {
+    const request = requestOfCall(call);
+    const ids = Array.from({ length: call.copies ?? 1 }, (_, nth) => (nth === 0 ? id : `${id}.${nth}`));
+    const results = await Promise.all(ids.map((one) => this.test.agent.request({ kind: "send", id: one, request })));
+    return results.reduce((worst, one) => ((one?.response?.status ?? 0) > (worst?.response?.status ?? 0) ? one : worst));
   }
 
   /** Adds the outgoing calls as tables, and leaves out what background jobs change. */
@@ -215,11 +224,12 @@ export class TestRunner implements AppRunner {
     return this.traffic.statements.flatMap(({ node, statement, atMs }) => {
       const request = sent.find(({ id }) => id === statement.operation);
       if (request === undefined) return [];
+      const sites = request.planned.call.copies === undefined ? request.result?.sites : undefined;
       return {
         atUs: Math.round(1_000 * (atMs - beganMs)),
         database: node.replace(/^copy /, "").split(" ")[0]!,
         statement: { ...statement, operation: request.planned.id },
-        site: request.result?.sites.findLast(([sentMs]) => sentMs <= atMs)?.[1] || undefined,
+        site: sites?.findLast(([sentMs]) => sentMs <= atMs)?.[1] || undefined,
       };
     });
   }

@@ -133,6 +133,7 @@ export class SuiteRun {
               service && !socketPaths.includes(address) && !(isLoopback(address) && ports.includes(port!)),
           )
           .map(({ address }) => address),
+      finish: () => this.stop("burst"),
       fail: (error) => supervisor.fail(error instanceof TypeError ? new Error(`internal error: ${error.stack}`) : error),
     });
     const socket = join(supervisor.folder, "agents");
@@ -213,6 +214,7 @@ export class SuiteRun {
         ...search.findings.warnings,
         ...search.generatedValues.notes(),
       ],
+      bursts: [...search.bursts.values()],
       attempts: runner.cost,
       exitCode: command?.code,
       stoppedBy,

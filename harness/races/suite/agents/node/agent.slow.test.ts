@@ -130,6 +130,16 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     expect(run.notes.filter((note) => note.includes("retried"))).toEqual([expect.stringMatching(/POST \/refund .* 2 calls/)]);
   });
 
+  it("finds an exhausted pool without disturbing later tests, and a race after the response", async () => {
+    const run = await race("node --test test/hazards/pools.spec.js");
+    expectPassingTests(run, 3);
+    expect(run.findings.map(({ violation }) => violation.sentence)).toEqual([
+      expect.stringMatching(/^lost update: POST \/after-response/),
+      expect.stringMatching(/^exhausted pool: POST \/same-pool .*never got a response.*insert into audit.* has 3 connections/),
+    ]);
+    expect(run.notes.filter((note) => note.startsWith("not tested"))).toEqual([expect.stringContaining("app's code ran")]);
+  });
+
   it("follows the tests of jest's older runner", async () => {
     const { tests, output } = await race("node_modules/.bin/jest --testRunner jest-jasmine2 test/runners/a.spec", {
       variables: { TEST_LOG: join(folder, "log.txt") },
