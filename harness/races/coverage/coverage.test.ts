@@ -44,6 +44,27 @@ it("says of each place that writes whether it was tested, and names the other co
   expect(notes).toContain("not tested: two nodes of api, as this case has one");
 });
 
+it("attributes the statement of a lazy query to the call that built it", async () => {
+  const { coverage } = await run({
+    settings: "budget: 5",
+    operations: { "POST /visits": null },
+    server: `${sqlite("CREATE TABLE visits (n INT); CREATE TABLE logs (n INT)")}
+      const lazy = (...words) => ({ then: (done) => { db.exec(words.join(" ")); done(); } });
+      const table = (name) => ({ insert: (n) => lazy("INSERT", "INTO", name, "SELECT", n), del: () => lazy("DELETE", "FROM", name, "WHERE 0") });
+      route("POST /visits", async () => {
+        await Promise.all([table("logs").del(), table("visits").insert(1)]);
+        const query = table("logs").insert(2);
+        await query;
+        return [201, {}];
+      });`,
+  });
+  expect(coverage!.code!.writes.map(({ status, text }) => [text, status === "no-change"])).toEqual([
+    ['table("logs").del()', true],
+    ['table("visits").insert(1)', false],
+    ['table("logs").insert(2)', false],
+  ]);
+});
+
 it("recommends the kinds of test that are off, and names those that real processes cannot do", () => {
   const deployment = { can: inSimulation, role: "api", nodes: 2 };
   expect(notesOnKinds({ also: testKindNames }, deployment)).toEqual([]);

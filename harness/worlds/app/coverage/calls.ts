@@ -72,7 +72,8 @@ export function sqlOf(node: AnyNode | undefined): string | undefined {
 const distinctWrites =
   /^(?:(?:insert|update|delete|create|replace)(?:One|Many)|insertInto|updateTable|deleteFrom|upsert|bulk(?:Create|Write)|findOrCreate|find\w+And(?:Update|Delete|Remove|Replace)|soft(?:Delete|Remove)|(?:persist|remove)AndFlush|h?(?:incr|decr)(?:by)?|hm?set|hdel|set[en]x|[lr]push|[szx]add|[lsz]rem|(?:write|append)File(?:Sync)?)$/i;
 /** These are writes only where their result is used like a promise, since maps and streams have such methods too. */
-const commonWrites = /^(?:insert|update|create|save|destroy|delete|del|remove|increment|decrement|post|put|patch|sendMail)$/;
+const commonWrites =
+  /^(?:insert|update|create|save|destroy|delete|del|truncate|remove|increment|decrement|post|put|patch|sendMail)$/;
 const awaitedWrites = /^(?:set|add|addBulk|publish|flush|expire|eval|multi)$/;
 const noStores = /^(?:Object|Reflect|axios\.create|res|reply|response|console|\w*Factory)\b/;
 

@@ -28,6 +28,8 @@ export interface MarkedNode {
   readonly kind: CodePlace["kind"];
   /** Whether the statements that follow are attributed to it. False in a helper that only forwards its caller's statement. */
   readonly isOrigin: boolean;
+  /** It looks like a write and is not awaited at once, so a later call may send its statement. */
+  readonly mayBeLazy?: boolean | undefined;
   readonly sql?: string | undefined;
   readonly route?: string;
 }
@@ -83,7 +85,10 @@ export function findMarks(root: AnyNode): MarkedNode[] {
       return [{ node, path, kind, isOrigin: true, sql }];
     }
     const write = chain.find((call) => isVisibleWrite(call, chain, use));
-    if (write !== undefined) return [{ node: write, path, kind: "write", isOrigin: true }];
+    if (write !== undefined) return [{ node: write, path, kind: "write", isOrigin: true, mayBeLazy: use !== "awaited" }];
+    // Only a statement shows whether `const query = table.delete(id)` is a write.
+    const kept = isKept(path) ? chain.find((call) => isVisibleWrite(call, chain, "passed")) : undefined;
+    if (kept !== undefined) return [{ node: kept, path, kind: "incidental", isOrigin: true, mayBeLazy: true }];
     const isHelper = helpers.has(enclosing);
     const isDeferred = use === "awaited" || (use === "passed" && enclosing?.async === true);
     if (isDeferred || (methodOf(last) === "run" && !isHelper))
@@ -145,6 +150,16 @@ function useOf(path: Path): Use {
   return isPassed || isFunction(argumentsOf(last).at(-1)) || /^(?:run|exec|execute|returning)$/.test(methodOf(last))
     ? "passed"
     : "other";
+}
+
+/** Whether the result is assigned to a variable or added to a list. */
+function isKept(path: Path): boolean {
+  const parent = path.at(-2);
+  return (
+    parent?.type === "VariableDeclarator" ||
+    parent?.type === "AssignmentExpression" ||
+    (isCall(parent) && methodOf(parent) === "push")
+  );
 }
 
 function isParameter(node: AnyNode | undefined, path: Path): boolean {

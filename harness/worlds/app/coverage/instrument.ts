@@ -69,7 +69,7 @@ export function instrument(source: Source, root: string): Instrumented {
   const places = new Map<string, CodePlace>([[own, whole]]);
   const marks: Mark[] = [];
   const insertions: Insertion[] = [];
-  for (const { node, path, kind, isOrigin, sql, route } of found) {
+  for (const { node, path, kind, isOrigin, mayBeLazy, sql, route } of found) {
     const position = positionOf(node);
     if (position === undefined) continue;
     const functions = functionsIn(path).map(idOf);
@@ -89,7 +89,7 @@ export function instrument(source: Source, root: string): Instrumented {
     };
     places.set(place.id, place);
     insertions.push(...insertionsFor(node, path, marks.length));
-    marks.push({ place, isOrigin, sql, method: isCall(node) ? methodOf(node) : "" });
+    marks.push({ place, isOrigin, mayBeLazy, sql, method: isCall(node) ? methodOf(node) : "" });
   }
   return {
     source: { ...source, code: insertAll(text, insertions).slice(head.length, -2) },

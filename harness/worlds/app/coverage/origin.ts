@@ -5,7 +5,7 @@ import type { CodePlace } from "../../../check/checkers/code-events.ts";
 import type { MarkedNode } from "./find-marks.ts";
 
 /** A marked expression of a loaded module. */
-export interface Mark extends Pick<MarkedNode, "isOrigin" | "sql"> {
+export interface Mark extends Pick<MarkedNode, "isOrigin" | "mayBeLazy" | "sql"> {
   readonly place: CodePlace;
   /** The name of the method that it calls, if any. */
   readonly method: string;

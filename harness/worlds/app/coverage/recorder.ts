@@ -12,6 +12,7 @@ import { changesData } from "../probe/activities.ts";
 import { currentRequest } from "../probe/context.ts";
 import { writeIn } from "./calls.ts";
 import { type Instrumented, instrument } from "./instrument.ts";
+import { LazyWrites } from "./lazy-writes.ts";
 import { currentOrigin, followOrigins, type Mark, setOrigin } from "./origin.ts";
 
 type Footprint = Pick<Step, "reads" | "writes">;
@@ -50,6 +51,7 @@ class CoverageRecorder {
   private readonly sends = new Map<number, { readonly segment: number; readonly origin: Mark | undefined }[]>();
   /** By verb and table: the last call that ran with such a statement in its source. */
   private readonly lastLiterals = new Map<string, Mark>();
+  private readonly lazyWrites = new LazyWrites();
   /** By table: the places that have updated it since `baseline`. Undefined stands for any other write. */
   private readonly updates = new Map<string, Set<CodePlace | undefined>>();
   private baseline: Snapshot | undefined;
@@ -105,7 +107,8 @@ class CoverageRecorder {
 
   /** A statement has finished. Called in the process that executed it. */
   executed(statement: Statement, step: Omit<Step, "turn">, request: string | undefined): void {
-    const isWrite = statement.language === "sql" ? /^(?:INSERT|UPDATE|DELETE|REPLACE|MERGE|WITH)$/.test(step.verb) : true;
+    const isWrite =
+      statement.language === "sql" ? /^(?:INSERT|UPDATE|DELETE|REPLACE|MERGE|TRUNCATE|WITH)$/.test(step.verb) : true;
     const origin = step.from === step.to ? currentOrigin() : this.originOn(statement.connection);
     const place = isWrite && step.writes.length > 0 ? this.placeOf(statement, origin, request) : undefined;
     this.accessed(step, request, place);
@@ -165,6 +168,7 @@ class CoverageRecorder {
     if (mark === undefined) return;
     this.add(mark.place, "ran");
     if (mark.isOrigin) setOrigin(mark);
+    if (mark.mayBeLazy === true) this.lazyWrites.built(mark);
     if (mark.sql !== undefined && mark.place.kind === "write") this.lastLiterals.set(writeIn(mark.sql)!, mark);
   }
 
@@ -186,7 +190,9 @@ class CoverageRecorder {
       return origin?.sql === undefined && (isVisible || origin?.method.toUpperCase() === verb) ? origin?.place : undefined;
     const write = writeIn(text);
     if (origin?.sql === undefined) {
-      if (isVisible) return origin.place;
+      if (isVisible) this.lazyWrites.sent(origin);
+      const builder = isVisible ? origin : origin && this.lazyWrites.take(origin, write ?? "");
+      if (builder !== undefined) return builder.place;
       return (
         this.lastLiterals.get(write ?? "")?.place ?? (request === undefined || write === undefined ? undefined : origin?.place)
       );
