@@ -1,8 +1,8 @@
 /** What the story of an upgrade adds: each node's version, the changes of the schema, and whether both versions are needed. */
 
 import type { TracedRun } from "../../run/run.ts";
-import { schemaVerbs } from "../../sim/model/rollout.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { schemaVerbs } from "../../text/sql-verbs.ts";
 import { sentText } from "../words/events.ts";
 import type { CauseStep } from "./step.ts";
 

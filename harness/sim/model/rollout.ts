@@ -25,6 +25,3 @@ export const mixedGoal = "an operation succeeded during the upgrade";
 
 /** The node that applies the migrations of this database. */
 export const migratorOf = (database: NodeId): NodeId => `${database}-migration`;
-
-/** The first words of the statements that change a schema. */
-export const schemaVerbs: ReadonlySet<string> = new Set(["ALTER", "CREATE", "DROP"]);

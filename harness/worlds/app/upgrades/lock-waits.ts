@@ -2,8 +2,9 @@
 
 import type { MigrationWait } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { migratorOf, schemaVerbs } from "../../../sim/model/rollout.ts";
+import { migratorOf } from "../../../sim/model/rollout.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
+import { schemaVerbs } from "../../../text/sql-verbs.ts";
 
 const tableLockingVerbs = new Set([...schemaVerbs, "LOCK", "TRUNCATE", "REINDEX", "CLUSTER"]);
 
