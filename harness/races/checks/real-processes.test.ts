@@ -5,7 +5,7 @@ import { onRealProcesses, type Snapshot } from "../../check/checkers/instruments
 import { differencesOfTables } from "../compare/tables.ts";
 import { strictEquality } from "../compare/values.ts";
 import type { Execution } from "../runner/sequence.ts";
-import { whyNoVerdict } from "./real-processes.ts";
+import { isStaleWrite, whyNoVerdict } from "./real-processes.ts";
 
 const empty: Snapshot = { clockMs: 0, tables: {}, omitted: {}, hasDatabase: true, can: onRealProcesses };
 const job = (writes: string[], ambiguous: string[] = []) => ({ background: { statements: [], writes, ambiguous } });
@@ -38,4 +38,17 @@ it("gives a verdict where a job or a closed connection cannot have changed it", 
 it("compares a collection that only one execution has created", () => {
   const found: Snapshot = { ...empty, tables: { refunds: { kind: "sql", rows: ['{"amount":1}'] } } };
   expect(differencesOfTables(found, empty, () => strictEquality)).toMatchObject([{ source: "refunds", found: 1, expected: 0 }]);
+});
+
+it("recognizes a lost update, which work after the response does not excuse", () => {
+  const [read, write] = [
+    { reads: ["totals"], writes: [] },
+    { reads: [], writes: ["totals"] },
+  ];
+  const isStale = (steps: object[], overlappedIn?: string[], source = "totals"): boolean => {
+    const activities = new Map(["o1", "o2"].map((id) => [id, { steps, overlappedIn }]));
+    return isStaleWrite({ activities } as unknown as Execution, [{ kind: "value", source }]);
+  };
+  expect(isStale([read, write], ["db"])).toBe(true);
+  expect([isStale([write, read], ["db"]), isStale([read, write]), isStale([read, write], ["db"], "users")]).not.toContain(true);
 });

@@ -1,6 +1,8 @@
 /** What rules out a verdict on real processes: a database that could not be read, a timeout that holding caused, and background jobs. */
 
+import type { Activity } from "../../check/checkers/instruments.ts";
 import { isServerError } from "../call.ts";
+import type { Difference } from "../compare/generated-values.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { isNamed, type Settings } from "../settings.ts";
 
@@ -27,4 +29,20 @@ export function whyNoVerdict(execution: Execution, isExplained: boolean, { ignor
     shared &&
     `a background job uses ${shared} on the connections of requests, so their statements cannot be told from its own; turn the job off, give it a connection of its own, or list the table under \`ignore\``
   );
+}
+
+/**
+ * Whether the statuses are right, and two overlapping requests have each read a table that differs and then written it. Sending them without a
+ * wait cannot explain that: their work after the response then overlaps by chance, and may lose the same update.
+ */
+export function isStaleWrite({ activities }: Execution, differences: readonly Pick<Difference, "kind" | "source">[]): boolean {
+  if (differences.some(({ kind }) => kind === "status")) return false;
+  return differences.some(({ source }) => {
+    const readsThenWrites = ({ steps }: Activity): boolean => {
+      const read = steps.findIndex(({ reads, writes }) => writes.length === 0 && reads.includes(source));
+      return read >= 0 && steps.slice(read).some(({ writes }) => writes.includes(source));
+    };
+    const writers = [...activities.values()].filter(readsThenWrites);
+    return writers.length > 1 && writers.some(({ overlappedIn }) => overlappedIn !== undefined);
+  });
 }

@@ -14,7 +14,7 @@ import { type Mismatch, mismatchOf } from "./match.ts";
 import { isRequest, type Observed, overlaps, type Step, serialSequence } from "./observed.ts";
 import { orderingsOfEvents } from "./orderings.ts";
 import { overwritesRequest } from "./overwrites.ts";
-import { whyNoVerdict } from "./real-processes.ts";
+import { isStaleWrite, whyNoVerdict } from "./real-processes.ts";
 import { checkRewinding } from "./rewinding.ts";
 
 /** An ordering, with its result. */
@@ -243,6 +243,7 @@ export class SerialChecker {
     if (late !== observed) searches.push(yield* this.search(late, "usual"));
     for (const pace of ["no-wait", "long-wait"] as const) {
       if (searches.some(({ explanation }) => explanation !== undefined)) break;
+      if (pace === "no-wait" && isStaleWrite(observed.execution, closest.differences)) continue;
       const serial = yield* this.execution(serialSequence(closest.order, observed.last), { pace });
       const hasOtherOutcome = rawDifferences(closest.serial, serial).some(({ kind }) => kind === "status");
       const matters = hasOtherOutcome || differ(serial, closest.serial) || (pace === "no-wait" ? hasQueue : late !== observed);

@@ -173,9 +173,11 @@ export class TestRunner implements AppRunner {
       sent.push(request);
       void this.sendCopies(id, planned.call).then((result) => {
         if (tracker.schedule !== schedule) return;
-        const endedMs = monotonicMs();
+        const respondedMs = monotonicMs();
         gate.responded(client, result?.response?.status ?? 0, () => {
-          Object.assign(request, { result, endedMs });
+          // Work after the response belongs to the request, and may be all that overlaps the other one.
+          const lastMs = traffic.statements.findLast(({ statement }) => statement.operation === id)?.atMs ?? 0;
+          Object.assign(request, { result, endedMs: Math.max(respondedMs, lastMs) });
           schedule.ended(id);
           traffic.notify();
         });

@@ -134,7 +134,7 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     const run = await race("node --test test/hazards/pools.spec.js");
     expectPassingTests(run, 3);
     expect(run.findings.map(({ violation }) => violation.sentence)).toEqual([
-      expect.stringMatching(/^lost update: POST \/after-response/),
+      expect.stringMatching(/^lost update: both requests POST \/after-response/),
       expect.stringMatching(/^exhausted pool: POST \/same-pool .*never got a response.*insert into audit.* has 3 connections/),
     ]);
     expect(run.notes.filter((note) => note.startsWith("not tested"))).toEqual([expect.stringContaining("app's code ran")]);
