@@ -100,7 +100,8 @@ function build(
     const carry = (nth: number, own = word): Request => {
       if (item === "initial") builder.pick = nth;
       builder.current.sort((a, b) => Number(b === items[nth]) - Number(a === items[nth]));
-      return builder.make(carrier, user, { word: item === "named" ? names[nth]! : own, amount: 1 });
+      const usesSecondExample = item === "initial" && nth === 1;
+      return builder.make(carrier, user, { word: item === "named" ? names[nth]! : own, amount: 1, usesSecondExample });
     };
     const [first, second] = [carry(side), carry(1 - side)];
     const both = { ...first, call: withJoinedLists(first.call, second.call) };

@@ -275,9 +275,10 @@ function producedValueFor(produced: ProducedValue, nth: number, buildContext: Bu
 function ownValue(
   slot: Slot,
   from: Source["from"],
-  { word, amount, hasOwnValues }: Pick<BuildContext, "word" | "amount" | "hasOwnValues">,
+  { word, amount, hasOwnValues, usesSecondExample }: Pick<BuildContext, "word" | "amount" | "hasOwnValues" | "usesSecondExample">,
   { amounts }: Knowledge,
 ): unknown {
+  if (usesSecondExample === true && from === "usual" && slot.secondExample !== undefined) return slot.secondExample;
   return generateValue(slot, { word, amount, isUnique: from === "word", avoidsExample: hasOwnValues, seenAmounts: amounts });
 }
 

@@ -52,6 +52,8 @@ export interface Style {
   readonly hasOwnValues?: boolean | undefined;
   /** Two fields with one source, such as "from" and "to", exchange their values. */
   readonly isReversed?: boolean | undefined;
+  /** A list has the second item of its example instead of the first. */
+  readonly usesSecondExample?: boolean | undefined;
 }
 
 export interface BuildContext extends Style {

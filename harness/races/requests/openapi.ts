@@ -52,6 +52,8 @@ export interface Slot {
   readonly schema: Schema;
   readonly isRequired: boolean;
   readonly example?: unknown;
+  /** In a list: the value of this field in the second item of the example. */
+  readonly secondExample?: unknown;
   /** The values that the document's links give it. Absent if there are none. */
   readonly links?: readonly LinkedValue[];
 }
@@ -378,8 +380,13 @@ function addFields(
       );
     }
   } else if (type === "array") {
+    const known = slots.length;
     for (let i = 0; i < Math.min(Math.max(1, schema.minItems ?? 1), 10); i++)
       addFields(document, slots, schema.items, listOf(example)[i], [...path, i], isRequired, emptyAt);
+    for (const slot of slots.splice(known)) {
+      const secondExample = slot.path.slice(path.length + 1).reduce((part, step) => Object(part)[step], listOf(example)[1]);
+      slots.push(secondExample === undefined ? slot : { ...slot, secondExample });
+    }
   } else {
     const name = path.findLast((step) => typeof step === "string") ?? "";
     slots.push({ in: "body", path, name, schema: { ...schema, type }, isRequired, example });
