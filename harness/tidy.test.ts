@@ -234,7 +234,8 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     instead: "ctx.random, or a counter",
     allowed: ["harness/sim/contract/guards.ts", "harness/protocol.ts"],
   },
-  { what: /from "node:/, instead: "an argument from one of the doors", allowed: [] },
+  // That file only hashes and decodes texts.
+  { what: /from "node:/, instead: "an argument from one of the doors", allowed: ["harness/races/checks/spending.ts"] },
   { what: /\bprocess\.(?!hrtime|nextTick)\w/, instead: "an argument from one of the doors", allowed: [] },
   {
     what: /\b(async|await)\b(?! and)/,
