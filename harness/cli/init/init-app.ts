@@ -24,7 +24,7 @@ import { type Evidence, observing, probeStart, type Started } from "./start/prob
 import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
-import { advice, findings, firstStep, judgeTrial, noWrites, section, untested, warnings } from "./summary.ts";
+import { advice, findings, firstStep, judgeTrial, noWrites, section, untested, warnings, withoutSucceeded } from "./summary.ts";
 import { type Tried, timeIsUp, tryScenario, withOneClient } from "./trial.ts";
 import { webhookAdvice } from "./workload-text.ts";
 
@@ -142,7 +142,7 @@ export async function initApp(
   const trial =
     "run" in tried
       ? judgeTrial(tried.run)
-      : { works: [], hasWritten: false, needed: [!isUntried && (tried.problem || undefined)] };
+      : { works: [], succeeded: [], hasWritten: false, needed: [!isUntried && (tried.problem || undefined)] };
   const isRunnable =
     isLive || isUntried ? hasStarted && !lacksWrites && hasWrites : trial.works.length > 0 && (hasWrites || trial.hasWritten);
   const nodes =
@@ -167,7 +167,7 @@ export async function initApp(
     ...section("still needed", [
       ...trial.needed,
       ...advice(server, start),
-      ...(requests?.needed ?? []),
+      ...withoutSucceeded(requests?.needed ?? [], trial.succeeded),
       ...missingSettings(job, requests),
     ]),
     ...section("do this first", [

@@ -1,6 +1,7 @@
 /** Formats the summary of `init`: what it found, what works, and what is still needed. */
 
 import { stripVTControlCharacters } from "node:util";
+import { noChange } from "../../races/learn/stuck.ts";
 import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
@@ -68,6 +69,7 @@ export function findings({ base, survey }: Server, { config, outcome }: Start): 
 export function judgeTrial(run: TracedRun): {
   readonly works: string[];
   readonly needed: string[];
+  readonly succeeded: string[];
   readonly hasWritten: boolean;
 } {
   const withStatus = (min: number, max: number): string[] => {
@@ -84,6 +86,7 @@ export function judgeTrial(run: TracedRun): {
   // A server that has served requests and then crashes has shown a bug, and needs no other configuration.
   const isFinding = run.violation !== undefined && good.length > 0;
   return {
+    succeeded: good,
     hasWritten: isFinding || good.some((f) => !f.startsWith("GET ")),
     works: [
       ...(good.length === 0 ? [] : [`in a trial run these succeeded: ${good.join(", ")}`]),
@@ -123,12 +126,20 @@ export function noWrites({ name }: Server): string {
 
 /** The operations that the workload could not make succeed, apart from those about which `needed` says more. */
 export function untested({ notes = [] }: TracedRun, needed: readonly string[]): string[] {
-  const listed = new Set(needed.flatMap((item) => item.split(/: |\n/)[0]!.split(", ")));
+  const listed = new Set(needed.flatMap(operationsIn));
   return notes.map(withoutLevel).filter((note) => {
     const f = /^(.+?) never succeeded/.exec(note)?.[1];
     return f !== undefined && !listed.has(f) && (needed.length === 0 || !f.startsWith("GET "));
   });
 }
+
+/** Without the items about writes that were refused during learning and have succeeded in the trial run. */
+export function withoutSucceeded(needed: readonly string[], succeeded: readonly string[]): string[] {
+  return needed.filter((item) => item.includes(noChange) || !operationsIn(item).every((f) => succeeded.includes(f)));
+}
+
+/** The operations with which an item of `Learned.needed` begins. */
+const operationsIn = (item: string): string[] => item.split(/: |\n|, which /)[0]!.split(", ");
 
 /** `start.observations`: those of the last runs, so only what no repair has removed. */
 export function advice({ project, name, base, survey }: Server, start: Start): (string | false | undefined)[] {

@@ -56,6 +56,15 @@ describe("bodies", () => {
     await expectToSend(lesson, "POST /orders");
   });
 
+  it("retries a write on a new resource if another write has closed the first", async () => {
+    const handlers = {
+      "POST /items": insert('"a"'),
+      "POST /items/{id}/archive": 'await query("UPDATE items SET n = 0 WHERE id = $1", id); return [200, {}];',
+      "POST /items/{id}/likes": `return [(await query("UPDATE items SET n = n + 1 WHERE id = $1 AND n > 0 RETURNING n", id)).length ? 200 : 409, {}];`,
+    };
+    expect((await learnFrom(serverFiles(handlers, tables))).working).toEqual(Object.keys(handlers));
+  });
+
   it("takes fields and values from messages where the handler reads a copy", async () => {
     const handler = `const { label, size } = { ...body };
       if (size === undefined) return [400, { error: "size is required" }];

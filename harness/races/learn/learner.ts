@@ -135,7 +135,7 @@ export class Learner {
     let attempt = this.send(operation);
     if (this.outcomeOf(operation, attempt) !== "works" && operation.outcome === "works") {
       const before = choicesOf(operation);
-      for (const siblings of siblingCounts(operation))
+      for (const siblings of new Set([...siblingCounts(operation), 0]))
         if (this.outcomeOf(operation, attempt) !== "works" && this.prepare(operation, operation.last, siblings))
           attempt = this.send(operation);
       // In this run, the right resource may have another rank.
@@ -173,7 +173,14 @@ export class Learner {
       const next = change() ? this.search(operation, limit) : best;
       if (next.score > best.score) best = next;
     };
+    const withNewResources = (siblings: number): boolean => {
+      for (const field of sentFieldsOf(operation))
+        if (field.place[0] === "path" && field.choices[0]!.kind === "link") field.choice = field.choices[0]!;
+      return this.prepare(operation, best.attempt, siblings);
+    };
     if (!isRead(operation)) {
+      // An earlier write may have closed the resource.
+      retryWith(() => !isDeletion(operation) && withNewResources(0), maxAttempts / 4);
       retryWith(() => !isDenied(best.attempt) && this.tryForm(operation, best.attempt));
       if (best.attempt.request.form === undefined && operation.documented === undefined) operation.encoding = "body";
       retryWith(() => this.borrowFields(operation));
@@ -181,12 +188,7 @@ export class Learner {
       retryWith(
         () => best.attempt.status >= 400 && !isDenied(best.attempt) && best.attempt.status !== 404 && omitOptional(operation),
       );
-      for (const siblings of siblingCounts(operation))
-        retryWith(() => {
-          for (const field of sentFieldsOf(operation))
-            if (field.place[0] === "path" && field.choices[0]!.kind === "link") field.choice = field.choices[0]!;
-          return this.prepare(operation, best.attempt, siblings);
-        });
+      for (const siblings of siblingCounts(operation)) retryWith(() => withNewResources(siblings));
     }
     // The resource may have to be the sender's own, and an app may refuse a role with any status.
     for (const sender of this.otherSenders(best.attempt.sender))

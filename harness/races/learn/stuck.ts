@@ -16,6 +16,9 @@ export interface Places {
   inDocument(operation: Operation, field: Field | undefined): string;
 }
 
+/** Marks a write that got a 2xx and had no effect. */
+export const noChange = ", but no store changed";
+
 const width = 200;
 /** Tokens and hashes are of no use to a reader, and a log of CI should not have them. */
 const shown = (data: unknown): string =>
@@ -33,7 +36,7 @@ function exchangeLines({ request, response, errors, changed, status }: Attempt):
     response === undefined ? "no response" : `${response.status}${response.body === undefined ? "" : ` ${shown(response.body)}`}`;
   return [
     `sent ${request.f.split(" ")[0]} ${shown(request.url)}${payload === undefined ? "" : ` ${shown(payload)}`}`,
-    `got ${got}${status < 300 && status > 0 && changed.length === 0 ? ", but no store changed" : ""}`,
+    `got ${got}${status < 300 && status > 0 && changed.length === 0 ? noChange : ""}`,
     ...(response?.lacked === undefined
       ? errors.slice(0, 1).map((error) => `cause: ${shown(error)}`)
       : [`cause: ${response.lacked}`]),
