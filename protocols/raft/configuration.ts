@@ -28,10 +28,15 @@ export function formatMembers({ servers, next }: Configuration): string {
   return next === undefined ? servers.join(", ") : `${servers.join(", ")} and ${next.join(", ")}`;
 }
 
+/** Whether this summary in a fact is that of a configuration. */
+export function isMembersEntry(summary: string | null | undefined): boolean {
+  return summary?.startsWith("members ") === true;
+}
+
 /** The configuration of an entry, from its summary in a fact ("members n1, n2"); undefined for other entries. */
 export function parseMembers(summary: string | null | undefined): Configuration | undefined {
-  if (!summary?.startsWith("members ")) return undefined;
-  const [servers = [], next] = summary
+  if (!isMembersEntry(summary)) return undefined;
+  const [servers = [], next] = summary!
     .slice("members ".length)
     .split(" and ")
     .map((list) => list.split(", "));

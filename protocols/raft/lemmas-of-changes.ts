@@ -1,7 +1,7 @@
 /** The lemmas behind changes of members (§6, thesis §4): majorities of successive configurations overlap. */
 
 import type { ClusterView, FactSource, Invariant, Monitor, NodeId, Sending } from "../../harness/protocol.ts";
-import { allMembers, type Configuration, formatMembers, parseMembers } from "./configuration.ts";
+import { allMembers, type Configuration, formatMembers } from "./configuration.ts";
 import type { Fact } from "./logs-of-facts.ts";
 import { withMembers } from "./members-of-facts.ts";
 import type { InstallSnapshot } from "./messages.ts";
@@ -36,7 +36,7 @@ function changes(
       },
       appended(entry: Fact, { node }: FactSource) {
         if (!members.haveChanged) return;
-        const after = parseMembers(entry.request);
+        const after = members.configurationIn(entry.request);
         const leader = leaders.get(node);
         if (after !== undefined && leader?.term === entry.term)
           judge({ node, before: members.of(node, entry.index - 1), after, committed: leader.committed });

@@ -2,6 +2,7 @@
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { sharedAmongMonitors } from "../monitoring/index.ts";
+import { isMembersEntry } from "./configuration.ts";
 
 /** An entry in a fact. */
 export interface Fact {
@@ -30,6 +31,8 @@ export interface InstalledFact extends Fact {
 export class Log {
   private base: Fact | undefined;
   private entries: Fact[] = [];
+  /** For each entry, the request of the latest configuration up to it. */
+  private members: (string | undefined)[] = [];
 
   get lastIndex(): number {
     return this.first - 1 + this.entries.length;
@@ -53,19 +56,34 @@ export class Log {
     return index === this.base?.index ? this.base : this.entries[index - this.first];
   }
 
+  /** "members n1, n2": the latest configuration among the known entries up to this index. */
+  latestMembers(upTo: number): string | undefined {
+    const position = Math.min(upTo, this.lastIndex) - this.first;
+    return position < 0 ? undefined : this.members[position];
+  }
+
   append(entry: Fact): void {
     this.truncate(entry.index - 1);
+    this.push(entry);
+  }
+
+  private push(entry: Fact): void {
     this.entries.push(entry);
+    this.members.push(isMembersEntry(entry.request) ? entry.request! : this.members.at(-1));
   }
 
   truncate(length: number): void {
     const kept = Math.max(0, length - this.first + 1);
-    if (this.entries.length > kept) this.entries.length = kept;
+    if (this.entries.length <= kept) return;
+    this.entries.length = kept;
+    this.members.length = kept;
   }
 
   replace({ snapshot, entries }: Recovered): void {
     this.base = snapshot;
-    this.entries = [...entries];
+    this.entries = [];
+    this.members = [];
+    for (const entry of entries) this.push(entry);
   }
 
   install({ index, term, length }: InstalledFact): void {
@@ -77,6 +95,7 @@ export class Log {
     const copy = new Log();
     copy.base = this.base;
     copy.entries = [...this.entries];
+    copy.members = [...this.members];
     return copy;
   }
 }

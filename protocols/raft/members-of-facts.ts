@@ -2,7 +2,7 @@
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { sharedAmongMonitors } from "../monitoring/index.ts";
-import { type Configuration, electorates, parseMembers } from "./configuration.ts";
+import { type Configuration, electorates, isMembersEntry, parseMembers } from "./configuration.ts";
 import { type Fact, Logs, type Recovered } from "./logs-of-facts.ts";
 import { majority } from "./quorum.ts";
 
@@ -34,18 +34,13 @@ export class Members {
   of(node: NodeId, upTo = Number.POSITIVE_INFINITY): Configuration {
     if (!this.changed) return this.initial;
     const log = this.logs.of(node);
-    for (let index = Math.min(upTo, log.lastIndex); index >= log.first; index -= 1) {
-      const configuration = this.configurationIn(log.at(index)?.request);
-      if (configuration !== undefined) return configuration;
-    }
-    return this.at(log.first - 1);
+    return this.configurationIn(log.latestMembers(upTo)) ?? this.at(log.first - 1);
   }
 
   /** Parses each text once: checks ask for a server's configuration at most of its messages. */
-  private configurationIn(request: string | null | undefined): Configuration | undefined {
-    if (!request?.startsWith("members ")) return undefined;
-    if (!this.parsed.has(request)) this.parsed.set(request, parseMembers(request));
-    return this.parsed.get(request);
+  configurationIn(request: string | null | undefined): Configuration | undefined {
+    if (!isMembersEntry(request)) return undefined;
+    return this.parsed.get(request!) ?? this.parsed.set(request!, parseMembers(request)).get(request!);
   }
 
   /** The configuration in force at an entry that was applied. */
@@ -66,7 +61,7 @@ export class Members {
   follow(): Monitor {
     const { facts } = this.logs.follow();
     const look = ({ request }: Fact): void => {
-      this.changed ||= parseMembers(request) !== undefined;
+      this.changed ||= isMembersEntry(request);
     };
     const own = {
       ...facts,
@@ -83,7 +78,7 @@ export class Members {
         this.changed = true;
       },
       applied: ({ index, request }: Fact): void => {
-        const configuration = parseMembers(request);
+        const configuration = this.configurationIn(request);
         if (configuration !== undefined && index > (this.applied.at(-1)?.index ?? 0)) this.applied.push({ index, configuration });
       },
     };
