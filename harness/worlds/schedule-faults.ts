@@ -59,5 +59,6 @@ function nodesOfMoment(cluster: Cluster, { place, what, by }: PlannedMoment, par
 function nodesCalled(cluster: Cluster, name: string): (node: NodeId) => boolean {
   const fixed = [...cluster.servers, ...cluster.clients].filter((node) => node === name || cluster.role(node) === name);
   if (cluster.hasSelector(name)) return (node) => fixed.includes(node) || node === cluster.select(name);
-  return (node) => fixed.includes(node);
+  const [only] = fixed;
+  return fixed.length === 1 ? (node) => node === only : (node) => fixed.includes(node);
 }

@@ -23,6 +23,7 @@ import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { endsEnumeration } from "../verdict.ts";
+import { interned } from "./interned.ts";
 
 export interface BatchTask {
   readonly kind: "batch";
@@ -227,7 +228,7 @@ export class TaskRunner {
   private prepared(scenario: Scenario): Prepared {
     const key = JSON.stringify(scenario);
     if (this.kept === undefined || this.key !== key) {
-      this.kept = prepare(scenario, this.catalogue);
+      this.kept = prepare(interned(scenario), this.catalogue);
       this.key = key;
     }
     return this.kept;
