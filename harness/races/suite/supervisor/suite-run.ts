@@ -220,7 +220,8 @@ export class SuiteRun {
       stoppedBy,
       error: this.error,
       lastLines: command?.printed ?? [],
-      testCount: log.testCount,
+      // The test of a burst never ends.
+      testCount: log.testCount + Number(stoppedBy === "burst"),
       failed: [...log.failed.values()],
       evidence: {
         databases: [...this.databases.used],
