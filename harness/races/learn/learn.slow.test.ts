@@ -65,6 +65,11 @@ describe("bodies", () => {
     expect((await learnFrom(serverFiles(handlers, tables))).working).toEqual(Object.keys(handlers));
   });
 
+  it("keeps the plain values of a write that no guess has given an effect", async () => {
+    const lesson = await learnFrom(serverFiles({ "POST /quotes": "return [body.amount ? 200 : 400, {}];" }, tables));
+    expect(lesson.needed).toEqual([expect.stringContaining('sent POST /quotes {"amount":1}')]);
+  });
+
   it("takes fields and values from messages where the handler reads a copy", async () => {
     const handler = `const { label, size } = { ...body };
       if (size === undefined) return [400, { error: "size is required" }];

@@ -219,6 +219,7 @@ export class Learner {
     const repair = this.repairOf(operation);
     const signatures = new Set<string>();
     let best: Best | undefined;
+    let hasGuessed = false;
     /** The request from which single changes are tried. */
     let base: (Best & { readonly guessed: readonly Field[] }) | undefined;
     for (let tries = 0; tries < (isRead(operation) ? maxAttempts / 3 : limit); tries++) {
@@ -233,8 +234,9 @@ export class Learner {
       const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6 + links, refused: progressOf(attempt) + links / 10 }[outcome];
       const isNewResponse = !signatures.has(signatureOf(attempt));
       signatures.add(signatureOf(attempt));
-      if (best === undefined || score > best.score || (score === best.score && (isNewResponse || outcome !== "refused")))
-        best = { attempt, choices, score };
+      // A guess that is accepted and changes nothing either only makes the request stranger.
+      const winsTie = { works: true, accepted: !hasGuessed, refused: isNewResponse }[outcome];
+      if (best === undefined || score > best.score || (score === best.score && winsTie)) best = { attempt, choices, score };
       // An empty object in place of a text may have spoiled the resource that it was written to.
       if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, 0);
       // The app has read further fields in a request that worked. They are worth a few more tries.
@@ -262,6 +264,7 @@ export class Learner {
       const [action] = attempt.status === 401 ? repair.missingHeaders() : repair.guesses(attempt);
       if (action === undefined) break;
       base = { ...(base ?? { attempt, choices, score }), guessed: [...action.keys()] };
+      hasGuessed ||= outcome === "accepted";
       repair.apply(action);
     }
     return best!;

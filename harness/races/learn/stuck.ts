@@ -95,7 +95,10 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     const blocked = stuck.filter((one) => needs(one, operation) || (isSignUp(operation) && denied.includes(one))).length;
     const messages = operation.outcome === "accepted" ? [] : messagesOf(operation.last!);
     const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));
-    const what = field === undefined ? "correct the request" : `give ${field.name} an \`example\` that the app accepts`;
+    const what =
+      field === undefined
+        ? `correct the request${operation.outcome === "accepted" ? ", if it is meant to change data" : ""}`
+        : `give ${field.name} an \`example\` that the app accepts`;
     const lines = [
       `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
       ...exchangeLines(operation.last!),
