@@ -70,6 +70,20 @@ describe("bodies", () => {
     expect(lesson.needed).toEqual([expect.stringContaining('sent POST /quotes {"amount":1}')]);
   });
 
+  it("makes a parent again for the deletion of its child", async () => {
+    const remove = (table: string): string =>
+      `return [(await query("DELETE FROM ${table} WHERE id = $1 RETURNING id", id)).length ? 200 : 404, {}];`;
+    const handlers = {
+      "POST /items": insert('"a"'),
+      "POST /items/{id}/tags": `const [tag] = await query("INSERT INTO tags SELECT $1, id FROM items WHERE id = $2 RETURNING id", randomUUID(), id);
+        return [tag ? 201 : 404, tag];`,
+      "DELETE /items/{id}": `await query("DELETE FROM tags"); ${remove("items")}`,
+      "DELETE /tags/{id}": remove("tags"),
+    };
+    const lesson = await learnFrom(serverFiles(handlers, `${tables}; CREATE TABLE tags (id TEXT, item INTEGER)`));
+    expect(lesson.needed).toEqual([]);
+  });
+
   it("takes fields and values from messages where the handler reads a copy", async () => {
     const handler = `const { label, size } = { ...body };
       if (size === undefined) return [400, { error: "size is required" }];
@@ -416,6 +430,16 @@ describe("accounts", () => {
     const tables = `${accountTables()}; CREATE TABLE plans (id INTEGER)`;
     const { needed } = await learnFrom(serverFiles({ ...accounts, "POST /register": register }, tables));
     expect(needed).toEqual([expect.stringMatching(/^POST \/register, which blocks 1 .*\nadd the rows of plans /s)]);
+  });
+
+  it("sends the password of the sign-up where a write asks for it again", async () => {
+    const handlers = {
+      ...accounts,
+      "POST /register": `if (body.password?.includes?.("-")) return [400, { error: "password has a hyphen" }]; ${accounts["POST /register"]}`,
+      "PUT /vault": `if (!user || body.password !== user.password) return [401, {}];
+        await query("INSERT INTO notes (text) VALUES ('a')"); return [200, {}];`,
+    };
+    expect((await learnFrom(serverFiles(handlers, accountTables()))).working).toContain("PUT /vault");
   });
 
   it("uses a seeded user where nobody can sign up", async () => {

@@ -37,10 +37,12 @@ import {
   sentFieldsOf,
 } from "./operation.ts";
 import { Pool } from "./pool.ts";
-import { applyObservation, Repair } from "./repair.ts";
+import { applyObservation, choose, Repair } from "./repair.ts";
 
 /** How many requests one search may send. */
 const maxAttempts = 24;
+/** How many levels above a resource are made again with it. */
+const maxAncestors = 2;
 /** The first words are the names of the test users. */
 const firstWord = 3;
 
@@ -107,6 +109,13 @@ export class Learner {
       for (const header of ["location", "etag"] as const) this.pool.add(exchange, header, noun, source, 0);
     }
     return { ...exchange, values, linked, sender };
+  }
+
+  /** A handler that asks for a password again wants that of the sign-up, so each such field tries it first. */
+  private useOwnPassword(operation: Operation): void {
+    const own = this.signUp && sentFieldsOf(this.signUp).find(isPassword)?.choice;
+    if (own?.kind !== "constant" || operation.isEdited === true || operation === this.signUp) return;
+    for (const field of sentFieldsOf(operation).filter(isPassword)) if (!field.choices.includes(own)) choose(field, own);
   }
 
   /** Sends the operation once, to see whether it needs a session. */
@@ -223,6 +232,7 @@ export class Learner {
     /** The request from which single changes are tried. */
     let base: (Best & { readonly guessed: readonly Field[] }) | undefined;
     for (let tries = 0; tries < (isRead(operation) ? maxAttempts / 3 : limit); tries++) {
+      this.useOwnPassword(operation);
       const choices = choicesOf(operation);
       const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
       let attempt = this.send(operation, true);
@@ -296,7 +306,7 @@ export class Learner {
   }
 
   /** Makes new resources for the operation's links. `maxSiblings`: how many of the other writes to those resources it repeats. */
-  private prepare(operation: Operation, attempt: Attempt | undefined, maxSiblings: number): boolean {
+  private prepare(operation: Operation, attempt: Attempt | undefined, maxSiblings: number, depth = 0): boolean {
     const isUsable = (one: Operation): boolean =>
       one !== operation && one.outcome === "works" && one.skipped === undefined && !isRead(one) && !isDeletion(one);
     const sources = [...(attempt?.linked.values() ?? [])].flatMap(({ source }) => source ?? []);
@@ -308,8 +318,12 @@ export class Learner {
     const creates = this.operations.filter(({ f }) => f.startsWith("POST ") && `POST ${operation.path}`.startsWith(`${f}/{`));
     const needed = [...new Set([...creates, ...sources, ...siblings])].filter(isUsable);
     for (const one of needed.slice(0, 5)) {
-      const attempt = this.send(one, false, operation.sender ?? one.sender);
-      if (attempt.sender !== one.sender && this.outcomeOf(one, attempt) !== "works") this.send(one);
+      const sender = operation.sender ?? one.sender;
+      let attempt = this.send(one, false, sender);
+      if (attempt.sender !== one.sender && this.outcomeOf(one, attempt) !== "works") attempt = this.send(one);
+      // Its own parent may have been deleted.
+      const hasFailed = this.outcomeOf(one, attempt) !== "works" && !siblings.includes(one);
+      if (hasFailed && depth < maxAncestors && this.prepare(one, one.last, 0, depth + 1)) this.send(one, false, attempt.sender);
     }
     return needed.length > 0;
   }

@@ -64,7 +64,9 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     !isSignedIn &&
     (hasSignUpPath(one) ||
       (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !hasLogInPath(one) && !isDenied(one.last!)));
-  const denied = stuck.filter((one) => isDenied(one.last!) && !isSignUp(one) && !checksPassword(one));
+  const hasWrongPassword = (one: Operation): boolean =>
+    hasPassword(one) && messagesOf(one.last!).some((message) => mentions(message, "password"));
+  const denied = stuck.filter((one) => isDenied(one.last!) && !isSignUp(one) && !checksPassword(one) && !hasWrongPassword(one));
   // Log-ins and denied writes need no advice of their own until the sign-up works.
   const lacksSignUp = stuck.some(isSignUp) && !operations.some((one) => one.outcome === "works" && isSignUp(one));
   const others = stuck.filter((one) => !denied.includes(one) && !(lacksSignUp && hasLogInPath(one)));
