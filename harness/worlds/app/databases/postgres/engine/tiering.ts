@@ -3,7 +3,7 @@
 import { setFlagsFromString } from "node:v8";
 
 /** A function is optimized after it has executed about this many bytes. */
-const budgets = { ofNode20: 1_800_000, ours: 100_000_000 };
+const budgets = { ofNode20: 1_800_000, ours: 1_000_000_000 };
 
 /**
  * An instance takes its budget when it is created. The flag is then set back, because V8 rejects code caches that were made with other
