@@ -61,6 +61,11 @@ export function runTraced(prepared: Prepared, seed: number, options: RunOptions 
   return judgeTraced(prepared, seed, plan, recording, rerunsOf(prepared, record, { ...options, seed, plan }));
 }
 
+/** The operations of a seed's run, which is neither traced nor judged. */
+export function historyOf(prepared: Prepared, seed: number): TracedRun["history"] {
+  return record(prepared, seed, { plan: prepared.plan(seed) }).history;
+}
+
 /** A failing run with its trace: the one that it kept, or that of running it again. */
 export function tracedOf(prepared: Prepared, run: Run, options: RunOptions = {}): TracedRun {
   return "trace" in run ? (run as TracedRun) : runTraced(prepared, run.seed, options);

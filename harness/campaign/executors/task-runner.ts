@@ -16,7 +16,7 @@ import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run, TracedRun, Violation } from "../../run/run.ts";
 import { secretsOf, withoutSecrets } from "../../run/secrets.ts";
-import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
+import { historyOf, type RunWatcher, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
 import { stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
@@ -52,8 +52,8 @@ export interface SearchTask {
   readonly untilMs: number;
 }
 
-/** The traced run of a seed, or its plan: generating a plan may take dry runs, which are the protocol's code. */
-export interface SeedTask<Kind extends "trace" | "plan"> {
+/** The traced run of a seed, its history, or its plan: generating a plan may take dry runs, which are the protocol's code. */
+export interface SeedTask<Kind extends "trace" | "history" | "plan"> {
   readonly kind: Kind;
   readonly scenario: Scenario;
   readonly seed: number;
@@ -112,6 +112,7 @@ export type Task =
   | FailureTask
   | UnfinishedTask
   | SeedTask<"trace">
+  | SeedTask<"history">
   | SurveyTask
   | TrialTask;
 
@@ -122,6 +123,7 @@ interface Results {
   readonly search: Searched | undefined;
   readonly plan: Plan;
   readonly trace: TracedRun;
+  readonly history: TracedRun["history"];
   readonly failure: FoundFailure;
   readonly unfinished: FoundFailure;
   readonly why: FailureAnalysis;
@@ -180,6 +182,8 @@ export class TaskRunner {
         return find(prepare(task.scenario, this.catalogue), task, outside.begins);
       case "trace":
         return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed, task.seeksNearest);
+      case "history":
+        return historyOf(this.prepared(task.scenario), task.seed);
       case "survey":
         return survey(this.prepared(task.scenario), task);
       case "trial":

@@ -147,7 +147,7 @@ export async function initApp(
     isLive || isUntried ? hasStarted && !lacksWrites && hasWrites : trial.works.length > 0 && (hasWrites || trial.hasWritten);
   const nodes =
     isRunnable && !isLive
-      ? await addTwoNodes(job, config, requests, casesOf(config), deadlineMs, earlier.hasTwoNodes)
+      ? await addTwoNodes(job, config, requests, casesOf(config), deadlineMs, earlier.hasTwoNodes, tried)
       : undefined;
   const lines = [
     ...section("found", [
@@ -362,6 +362,7 @@ async function addTwoNodes(
   cases: Cases,
   deadlineMs: number,
   hadTwoNodes: boolean,
+  tried: Tried,
 ): Promise<string | undefined> {
   const { project, name, base, progress } = job;
   const [, scenario] = filesOf(name);
@@ -377,7 +378,7 @@ async function addTwoNodes(
   progress("comparing one node with two");
   const text = scenarioText(name, requests, { ...cases, doubled: ["api", ...workers] });
   const [result] = await observing(() =>
-    compareNodes(join(project, scenario), deadlineMs).catch((error: unknown) => {
+    compareNodes(join(project, scenario), deadlineMs, "loaded" in tried ? tried.loaded : undefined).catch((error: unknown) => {
       if (error instanceof CodedError) return "fails" as const;
       throw error;
     }),

@@ -13,8 +13,11 @@ import { loadNamed } from "../open-scenario.ts";
 import { usualSeed } from "../options.ts";
 import { isUserError } from "../user-errors.ts";
 
-/** A run, or the sentence that says why there was none. */
-export type Tried = { readonly run: TracedRun } | { readonly problem: string };
+/** A later task for the same catalogue gets the same worker, which has loaded the app already. */
+export type Loaded = Awaited<ReturnType<typeof loadNamed>>;
+
+/** A run with the files that were loaded for it, or the sentence that says why there was none. */
+export type Tried = { readonly run: TracedRun; readonly loaded: Loaded } | { readonly problem: string };
 
 /**
  * With one client nothing overlaps, so the workload only finds out which requests succeed, and does not search for races.
@@ -63,11 +66,12 @@ export async function tryScenario(
   { chosen, isLive = false, adapt = (scenario) => scenario, deadlineMs = Number.POSITIVE_INFINITY }: TrialOptions,
 ): Promise<Tried> {
   try {
-    const { catalogue, scenario } = await loadNamed(file, chosen, isLive);
+    const loaded = await loadNamed(file, chosen, isLive);
+    const { catalogue, scenario } = loaded;
     const run = await withWorkerUntil(deadlineMs, catalogue.own, (executor) =>
       executor.submit({ kind: "trace", scenario: adapt(scenario), seed: usualSeed }),
     );
-    return run === undefined ? { problem: timeIsUp } : { run };
+    return run === undefined ? { problem: timeIsUp } : { run, loaded };
   } catch (error) {
     if (isUserError(error) || error instanceof CodedError) return { problem: error.message };
     throw error;

@@ -8,7 +8,7 @@ import { loadNamed } from "../../open-scenario.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { deployedServices } from "../survey/deployments.ts";
 import { type Program, programsOf } from "../survey/programs.ts";
-import { withOneClient, withWorkerUntil } from "../trial.ts";
+import { type Loaded, withOneClient, withWorkerUntil } from "../trial.ts";
 
 /** For each role, the Compose, Kubernetes, PM2 or hosting file that runs several instances of it, if there is one. */
 export function replicatedRoles(base: Codebase, worker: Program | undefined): { api?: string; worker?: string } {
@@ -27,12 +27,14 @@ const seeds = [1, 2, 3];
  * `file`: a scenario with the case `races`. Sends the requests of a few runs one at a time, to one node and alternately to
  * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded. "start-up" if they
  * differ or fail only when they start together. Undefined at the deadline, a value of `performance.now()`.
+ * `loaded`: that case, if the trial run has loaded it.
  */
 export async function compareNodes(
   file: string,
   deadlineMs: number,
+  loaded?: Loaded,
 ): Promise<"same" | "differs" | "fails" | "unknown" | "start-up" | undefined> {
-  const { catalogue, scenario: races } = await loadNamed(file, "races");
+  const { catalogue, scenario: races } = loaded ?? (await loadNamed(file, "races"));
   // The trial run has left in the cache what this scenario's requests are.
   const one = withOneClient(races);
   const [server, ...others] = one.servers;
@@ -44,7 +46,7 @@ export async function compareNodes(
       const plan = alternating(await executor.submit({ kind: "plan", scenario: one, seed }));
       const run = (scenario: Scenario, first: Plan["operations"] = []) =>
         executor.submit({
-          kind: "trace",
+          kind: "history",
           scenario: { ...scenario, check: [], explicit: { seed, plan: { ...plan, operations: [...first, ...plan.operations] } } },
           seed,
         });
@@ -58,10 +60,10 @@ export async function compareNodes(
             one.clients,
           ),
         );
-        if (responsesOf(onOne) !== responsesOf(inTurn)) return onTwo.history.length === 0 ? "fails" : "differs";
+        if (responsesOf(onOne) !== responsesOf(inTurn)) return onTwo.length === 0 ? "fails" : "differs";
         hasStartUpRace = true;
       }
-      hasSucceeded ||= onOne.history.some(({ input, output }) => !input.f.startsWith("GET ") && Object(output).status < 300);
+      hasSucceeded ||= onOne.some(({ input, output }) => !input.f.startsWith("GET ") && Object(output).status < 300);
     }
     return hasStartUpRace ? "start-up" : hasSucceeded ? "same" : "unknown";
   });
@@ -76,7 +78,7 @@ function alternating(plan: Plan): Plan {
 }
 
 /** Without strings and times, because each node generates its own ids and tokens. */
-function responsesOf({ history }: TracedRun): string {
+function responsesOf(history: TracedRun["history"]): string {
   const responses = history
     .filter(({ input }) => startedNodeOf(input) === undefined)
     .map(({ input, output }) => [input.f.length, Object(output).status, Object(output).body]);

@@ -4,6 +4,7 @@
  */
 
 import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
 export type Observation =
@@ -58,5 +59,6 @@ export function observe(make: () => Observation): void {
   const line = `${JSON.stringify(make())}\n`;
   if (written.lines.has(line) || written.lines.size >= maxObservations) return;
   written.lines.add(line);
-  appendFileSync(file, line);
+  // A worker that is used again outlives its observer, which removes the folder.
+  if (existsSync(dirname(file))) appendFileSync(file, line);
 }
