@@ -84,6 +84,18 @@ describe("bodies", () => {
     expect(lesson.needed).toEqual([]);
   });
 
+  it("links the id of a new row to its own route where the path ends with its parent", async () => {
+    const handlers = {
+      "POST /items": insert('"a"'),
+      "POST /tags/item/{id}": 'return [201, { tag: (await query("INSERT INTO tags (n) VALUES (0) RETURNING id"))[0] }];',
+      "PUT /tags/{id}":
+        'return [(await query("UPDATE tags SET n = n + 1 WHERE id = $1 RETURNING n", id)).length ? 200 : 404, {}];',
+      "POST /pins": insert("body.label"),
+    };
+    const { text } = await learnFrom(serverFiles(handlers, `${tables}; CREATE TABLE tags (id INTEGER PRIMARY KEY, n INTEGER)`));
+    expect(text).toContain("$response.body#/tag/id");
+  });
+
   it("takes fields and values from messages where the handler reads a copy", async () => {
     const handler = `const { label, size } = { ...body };
       if (size === undefined) return [400, { error: "size is required" }];

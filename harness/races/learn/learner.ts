@@ -1,7 +1,7 @@
 /** Learns one operation at a time in a run: finds a request that works, and then the smallest one. */
 
 import { isIdempotencyKey } from "../call.ts";
-import { withoutVolatile, wordsOf } from "../names.ts";
+import { nounOf, withoutVolatile, wordsOf } from "../names.ts";
 import { nounsOf } from "../requests/outputs.ts";
 import type { TestUser } from "./account/test-user.ts";
 import { type Client, type Exchange, isDenied, isOk, newSession } from "./client.ts";
@@ -103,7 +103,7 @@ export class Learner {
     if (isRead(operation) && !operation.f.includes("{")) this.client.ignoreChanges(exchange);
     const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
     if (this.outcomeOf(operation, exchange) !== "refused" && !isDeletion(operation) && !hasProbes) {
-      const [noun, source] = [nounOfOperation(operation), isRead(operation) ? undefined : operation];
+      const [noun, source] = [nounOfResult(operation, exchange), isRead(operation) ? undefined : operation];
       this.pool.add(exchange, "request", noun, source, -0.2, linked);
       this.pool.add(exchange, "response", noun, source, undefined, linked);
       for (const header of ["location", "etag"] as const) this.pool.add(exchange, header, noun, source, 0);
@@ -398,6 +398,13 @@ export class Learner {
     if (candidates.length === 0 || worksWithout(candidates)) return;
     for (const field of candidates) if (candidates.length === 1 || !worksWithout([field])) field.isRequired = true;
   }
+}
+
+/** What a response is about. For POST /comments/post/{id}, only the table of the new row shows that it is not a post. */
+function nounOfResult(operation: Operation, { statements }: Exchange): string {
+  const inserted = statements.flatMap(({ verb, writes = [] }) => (/^insert$/i.test(verb) ? writes.map(nounOf) : []));
+  const own = nounOfOperation(operation);
+  return [own, ...operation.path.split("/").map(nounOf).reverse()].find((noun) => inserted.includes(noun)) ?? own;
 }
 
 /** How many other writes to repeat first. An undo needs them; a cancellation may be refused after them. */
