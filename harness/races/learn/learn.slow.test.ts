@@ -454,6 +454,11 @@ describe("accounts", () => {
     expect((await learnFrom(serverFiles(handlers, accountTables()))).working).toContain("PUT /vault");
   });
 
+  it("logs in to an app that refuses a missing token with 404", async () => {
+    const handlers = Object.entries(accounts).map(([f, code]) => [f, f.includes("notes") ? code.replace("401", "404") : code]);
+    expect((await learnFrom(serverFiles(Object.fromEntries(handlers), accountTables()))).working).toContain("POST /notes");
+  });
+
   it("uses a seeded user where nobody can sign up", async () => {
     const { "POST /register": _, ...handlers } = accounts;
     const files = serverFiles(handlers, `${accountTables()}; INSERT INTO users VALUES (1, 'demo@example.com', 'demo-pass')`);

@@ -45,6 +45,8 @@ export const hasLogInPath = ({ path }: Operation): boolean =>
   /(?:log-?_?in|sign-?_?in|sessions?|tokens?|auth(?!ors?\b)\w*)(?:\/(?:email|local|password|credentials))?\/?$/i.test(path) &&
   !hasSignUpPath({ path });
 export const hasSignUpPath = ({ path }: Pick<Operation, "path">): boolean => /regist|sign-?_?up/i.test(path);
+const readsToken = ({ last }: Operation): boolean =>
+  last!.observation.reads.some(([root, name]) => root === "header" && mayCarryToken(name!));
 const byRank = <T>(items: readonly T[], rankOf: (item: T) => number): T[] => items.toSorted((a, b) => rankOf(a) - rankOf(b));
 const isPlainPost = (operation: Operation): boolean =>
   operation.method === "POST" && !isRead(operation) && !hasParameters(operation);
@@ -64,7 +66,7 @@ export class AccountFinder {
     const refused = resources.operations.filter((one) => one.outcome === "refused" && !checksPassword(one) && !isDeletion(one));
     const denied = refused.filter(({ last }) => isDenied(last!));
     const others = refused.filter(
-      (one) => !isDenied(one.last!) && !hasParameters(one) && (one.last!.status !== 404 || isGraphql(one)),
+      (one) => !isDenied(one.last!) && !hasParameters(one) && (one.last!.status !== 404 || isGraphql(one) || readsToken(one)),
     );
     const rankOf = (one: Operation): number =>
       Number(!isRead(one)) * 2 + Number(hasParameters(one)) + Number(/admin|refresh/i.test(one.path)) * 4;
@@ -170,12 +172,7 @@ export class AccountFinder {
     if (steps.length === 0) return login;
     const { session } = signIn(client, { steps, token: login.token }, 0);
     const guarded = this.resources.operations.filter(
-      (one) =>
-        one.last !== undefined &&
-        isDenied(one.last) &&
-        !hasParameters(one) &&
-        !checksPassword(one) &&
-        (isRead(one) || one.method === "POST"),
+      (one) => one.outcome === "refused" && !hasParameters(one) && !checksPassword(one) && (isRead(one) || one.method === "POST"),
     );
     const denied = guarded.filter(({ last }) => isDenied(client.send(last!.request, session)));
     // One of those requests may have ended the session.
