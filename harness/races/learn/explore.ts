@@ -26,6 +26,8 @@ const limits = { rounds: 3, restarts: 12 };
 /** After this share of the time, no new request is searched for. The rest is for repeating those that are known. */
 const searchShare = 0.8;
 
+export const timeWasUp = "its time was up; to continue with more, run init again with a longer --time, such as 10m";
+
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
 const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
 
@@ -98,8 +100,6 @@ export class Explorer {
   cutShort: string | undefined;
   /** The first step that was not completed, if learning ended early. */
   endedBefore: "log-in" | "accounts" | "last-round" | undefined;
-  /** The operations for which a request was searched with the final log-in. */
-  readonly searched = new Set<Operation>();
   private readonly host: Host;
   private readonly resources: Resources;
   private readonly operations: readonly Operation[];
@@ -108,6 +108,10 @@ export class Explorer {
   /** Operations after which the session was lost once. */
   private readonly suspects = new Set<Operation>();
   private readonly beganMs = realNowMs();
+  /** The operations for which a request was searched with the current log-in, and those that used up their share of the time. */
+  private readonly searched = new Set<Operation>();
+  private readonly postponed = new Set<Operation>();
+  private isFirstRound = true;
   private restarts = 0;
   private hasOwnLogin = false;
   private finder: AccountFinder | undefined;
@@ -132,6 +136,7 @@ export class Explorer {
     }
     const working = (): number => this.operations.filter(({ outcome }) => outcome === "works").length;
     for (let round = 0, before = -1; round < limits.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
+      this.isFirstRound = round === 0;
       before = round === 0 ? -1 : working();
       // The round is repeated after the first user has got more rights, and after accounts have been added.
       let login: Login | undefined;
@@ -147,7 +152,7 @@ export class Explorer {
         `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
       );
       // Further rounds would meet the same data, and have no write to confirm.
-      if (writes.every(({ outcome }) => outcome !== "works")) return;
+      if (this.postponed.size === 0 && writes.every(({ outcome }) => outcome !== "works")) return;
       if (this.testable().every(({ outcome }) => outcome === "works")) break;
     }
     await this.round(false);
@@ -185,8 +190,24 @@ export class Explorer {
 
   private hasTime(): boolean {
     if (this.host.isOutOfTime || realNowMs() - this.beganMs >= searchShare * (this.host.deadlineMs - this.beganMs))
-      this.cutShort ??= "its time was up; to continue with more, run init again with a longer --time, such as 10m";
+      this.cutShort ??= timeWasUp;
     return this.cutShort === undefined;
+  }
+
+  /** In the first round, a write that is hard to learn must leave time for the others. Returns whether its share still lasts. */
+  private timeShareOf(operation: Operation): () => boolean {
+    const waiting = this.testable().filter((one) => !isRead(one) && !this.searched.has(one)).length;
+    const untilMs = realNowMs() + (searchShare * (this.host.deadlineMs - realNowMs())) / Math.max(1, waiting);
+    this.postponed.delete(operation);
+    return () => {
+      if (this.isFirstRound && realNowMs() >= untilMs) this.postponed.add(operation);
+      return !this.postponed.has(operation);
+    };
+  }
+
+  /** Whether the search for this operation's request was completed with the final log-in. */
+  hasSearched(operation: Operation): boolean {
+    return this.searched.has(operation) && !this.postponed.has(operation);
   }
 
   /** Shows which operations need a session, and learns those that may give one. */
@@ -245,7 +266,7 @@ export class Explorer {
           const wasKnown = this.minimized.has(operation);
           if (wasKnown && (operation.outcome === "works" || !isLearning)) learner.replay(operation);
           if (isLearning && (!wasKnown || operation.outcome !== "works")) {
-            if (this.hasTime()) learner.learn(operation);
+            if (this.hasTime()) learner.learn(operation, this.timeShareOf(operation));
             else learner.probe(operation);
             if (this.cutShort === undefined) this.searched.add(operation);
             if (operation.outcome === "refused" && !isDenied(operation.last!)) failed.add(operation);

@@ -432,6 +432,7 @@ describe("accounts", () => {
     const lesson = await learnFrom(serverFiles(accounts, accountTables()), { deadlineMs: 0 });
     expect(lesson).toMatchObject({
       endedBefore: "log-in",
+      needsTime: true,
       working: [],
       needed: [expect.stringContaining("longer --time"), "not learned yet: POST /register, POST /login, POST /notes"],
     });

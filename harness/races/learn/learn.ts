@@ -11,7 +11,7 @@ import { isUsual, loginText } from "./account/login-text.ts";
 import { type ProjectFiles, seededAccounts } from "./account/seeded.ts";
 import { type Client, Host, isDenied } from "./client.ts";
 import { entryOf, LearnedDocument, lineOf, originalEntry } from "./document.ts";
-import { Explorer, listOperations } from "./explore.ts";
+import { Explorer, listOperations, timeWasUp } from "./explore.ts";
 import { generated, isIdentity, isLeaf, isPassword, omit, unlinked } from "./fields.ts";
 import { definitionOf, expressionOf, type FoundLink, foundLinksOf, nameOf } from "./links.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
@@ -55,6 +55,8 @@ export interface Learned {
   readonly hasFailed?: boolean;
   /** The first step that was not completed, if learning ended early. The first item of `needed` then says why. */
   readonly endedBefore?: Explorer["endedBefore"];
+  /** Whether the time ran out with more writes left to learn than were learned. */
+  readonly needsTime?: boolean;
   /** Whether a write that does not work got a 5xx or no response. */
   readonly hasServerErrors?: boolean;
 }
@@ -211,7 +213,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
       !isRead(one) &&
       one.outcome !== "works" &&
       one.skipped === undefined &&
-      !explorer.searched.has(one),
+      !explorer.hasSearched(one),
   );
   const skipped = tested.filter((one) => one.skipped !== undefined && !isRead(one));
   return {
@@ -234,6 +236,8 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
       ),
     ],
     endedBefore: explorer.endedBefore,
+    needsTime:
+      explorer.cutShort === timeWasUp && unsearched.length > tested.filter((one) => isWorking(one) && !isRead(one)).length,
     writeCount: existing.filter((one) => !isRead(one)).length,
     hasWorkingWrite: tested.some((one) => isWorking(one) && !isRead(one)),
     working: tested.filter(isWorking).map(({ f }) => f),

@@ -161,8 +161,8 @@ export class Learner {
     operation.last = attempt;
   }
 
-  /** Searches for a request that works. Without one, it keeps the request that got furthest. */
-  learn(operation: Operation): void {
+  /** Searches for a request that works. Without one, it keeps the request that got furthest. Further approaches begin only while `hasTime`. */
+  learn(operation: Operation, hasTime = (): boolean => true): void {
     if (operation.method !== "POST" && operation.isEdited !== true && this.accounts.size > 0) omitCredentials(operation, true);
     // Only other links can help a request that gets the same response as before.
     const repeated = operation.stuckAt === undefined ? undefined : this.send(operation);
@@ -175,9 +175,12 @@ export class Learner {
       return;
     }
     let best = this.search(operation, isAsBefore ? maxAttempts / 3 : maxAttempts);
+    let isPostponed = false;
     const retryWith = (change: () => boolean, limit = maxAttempts): void => {
       if (isAsBefore || this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status))
         return;
+      isPostponed = !hasTime();
+      if (isPostponed) return;
       restore(operation, best.choices);
       const next = change() ? this.search(operation, limit) : best;
       if (next.score > best.score) best = next;
@@ -211,7 +214,9 @@ export class Learner {
     operation.outcome = this.outcomeOf(operation, best.attempt);
     operation.last = best.attempt;
     operation.stuckAt =
-      operation.outcome === "works" || [401, 403, 404].includes(best.attempt.status) ? undefined : signatureOf(best.attempt);
+      operation.outcome === "works" || isPostponed || [401, 403, 404].includes(best.attempt.status)
+        ? undefined
+        : signatureOf(best.attempt);
     if (operation.outcome !== "works") return;
     // A link that led to nothing must not find something in a later run.
     for (const field of fieldsOf(operation)) if (!best.attempt.linked.has(field)) field.choice = unlinked(field);
