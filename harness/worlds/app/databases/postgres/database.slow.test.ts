@@ -201,3 +201,21 @@ describe("the status cache of a store", () => {
     expect(ask.mock.calls).toEqual([["SELECT (SELECT last_value || ', ' || is_called FROM public.u)"]]);
   });
 });
+
+it("skipping free memory changes no response, repeats exactly, and leaves nothing for the next server", () => {
+  const run = (skips: boolean) => {
+    const db = fresh();
+    if (skips) db.workshop.database.postmaster.skipFreeMemory();
+    const responses = [db.send("a", `select length(repeat('x', 3000000)); begin; ${take(1)}`)];
+    // More than there are spare backends.
+    for (let i = 0; i < 13; i++) responses.push(db.send(`b${i}`, `${take(i < 11 ? 2 : 1)} returning balance`));
+    responses.push(db.send("a", "commit"), db.send("b0", "checkpoint"));
+    const hash = createHash("sha1");
+    for (const bytes of imageOfFiles(db.workshop.files).contents.values()) hash.update(bytes);
+    return { responses, files: hash.digest("hex") };
+  };
+  const [plain, skipping] = [run(false), run(true)];
+  expect(plain.responses.at(-2)).toBe("a: COMMIT | b11: (102) UPDATE 1 | b12: (103) UPDATE 1");
+  expect(skipping.responses).toEqual(plain.responses);
+  expect([run(true), run(false)]).toEqual([skipping, plain]);
+});
