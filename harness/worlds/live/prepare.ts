@@ -24,6 +24,7 @@ import type { LiveApp } from "./host.ts";
 import { ancestorsOf, isTooWide, isWithin } from "./isolation/visible.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
+import { sourcePathOptions, withSourcePaths } from "./source-paths.ts";
 import { isStub } from "./stubs.ts";
 import { shapeOf } from "./upgrades/compare.ts";
 
@@ -183,7 +184,7 @@ async function findEntry(
   // With the source map, `init` shows the user's own lines in the stack of a failed start.
   const map = { sourcemap: "inline", sourcesContent: false, outfile: `${main}.js` } as const;
   const { text, inputs } = isOwn
-    ? await bundle(main, { format: isModule ? "esm" : "cjs", ...map }, swapped)
+    ? await bundle(main, { format: isModule ? "esm" : "cjs", ...map, ...sourcePathOptions(isModule) }, swapped)
     : { text: "", inputs: [] };
   const all = [...new Set([...listed, ...inputs, join(root, "package.json"), ...(isOwn ? [manifest] : [])])].filter(existsSync);
   const near = all.map((file) => relative(root, file));
@@ -191,7 +192,7 @@ async function findEntry(
   const inside = near.filter((file) => !file.startsWith(".."));
   if (!isOwn) return { entry: { main, files: inside } };
   if (!needsBundle) return { entry: { main: relative(root, main), files: inside } };
-  const translated = named(text);
+  const translated = named(withSourcePaths(text, main, inputs));
   const beside = `${relative(root, main).replace(/^(?:\.\.\/)+/, "")}.${isModule ? "mjs" : "cjs"}`;
   return { entry: { main: beside, files: inside, translated: translated.name }, translated };
 }
