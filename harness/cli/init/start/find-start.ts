@@ -1,5 +1,6 @@
 /** Gets a server running by trial and repair: starts it, reads why it failed, changes the configuration, and tries again. */
 
+import { enginePackage as sqliteEngine } from "../../../worlds/app/databases/sqlite/wasm.ts";
 import { type Codebase, isDatabaseFile } from "../survey/codebase.ts";
 import { ormOf } from "../survey/models.ts";
 import type { ProjectSurvey } from "../survey/survey.ts";
@@ -56,6 +57,9 @@ export async function findStart(
     isCutShort = outcome === timeIsUp;
     if (isCutShort && tried.length === 0) return start;
     if (isCutShort) break;
+    // The server has chosen SQLite. No other configuration is worth a trial until its engine is installed.
+    if (started === undefined && String(outcome).includes(`${sqliteEngine.name}, which is not installed`))
+      return { ...start, config: { ...config, stores: { ...config.stores, sqlite: true } } };
     tried.push(start);
     if (config.tables === "first-start" && typeof outcome === "string" && started !== undefined) break;
     const isRepeated = tried.filter((one) => isSameFailure(one.outcome, outcome)).length >= maxRepeats;

@@ -21,3 +21,7 @@ it("keeps the error and the project's own frames, however much follows", () => {
   ]);
   expect(lines.at(-1)).toBe("field29: 1,");
 });
+
+it("leaves out the folder of a run, so that two equal failures have the same text", () => {
+  expect(excerptOf("open '/tmp/seedquake-init-a/seedquake-live-b/api/x.yaml'", "/shop")).toEqual(["  open '<run>/api/x.yaml'"]);
+});

@@ -16,6 +16,7 @@ export function excerptOf(printed: string, project: string): string[] {
     .replaceAll(`${project}/`, "")
     // A real process runs in a copy of the project.
     .replace(/(?<=^|[\s('"])\/[^\s('"]*?\/seedquake-[^\s('"]*?\/app\//gm, "")
+    .replace(/(?<=^|[\s('"])\/[^\s('"]*\/seedquake-live-\w+/gm, "<run>")
     .split("\n")
     .flatMap((line) => {
       if (!isFrame(line)) {

@@ -53,6 +53,8 @@ function cutWhenAbandoned(response: http.ServerResponse, { errors }: Observation
 // Node loads this file into the thread of its module hooks too.
 if (isMainThread) {
   process.setSourceMapsEnabled(true);
+  // The first ten frames of a failed start are often all in packages.
+  Error.stackTraceLimit = 30;
   observer.install();
   observer.watchModules(process, Module);
   watchEsModules(
