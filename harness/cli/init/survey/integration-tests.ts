@@ -21,17 +21,20 @@ const maxFiles = 500;
 const nodeClient = /(?:from|require\()\s*["'](?:supertest|chai-http|light-my-request)["']|\.inject\(\s*\{[^}]*\b(?:url|method)\b/;
 const pythonClient =
   /\b(?:fastapi|starlette)\.testclient\b|\bASGITransport\(|\.test_client\(|\bAPIClient\(|\bself\.client\.(?:post|put|patch|delete)\(/;
+const write = /(?:\.|["'`])(?:post|put|patch|delete)\b/i;
 const nodeRunner = /\b(?:jest|vitest|mocha)\b|\s--test\b/;
 /** With these, the tests do not use a server that seedquake starts. */
 const ownDatabases = ["mongodb-memory-server", "@shelf/jest-mongodb", "pg-mem", "testcontainers", "@testcontainers/postgresql"];
 
 export function findIntegrationTests(project: string, base: Codebase): IntegrationTests | undefined {
   if (base.uses(...ownDatabases).length > 0) return undefined;
-  const file = globSync(testFiles, { cwd: project, ignore, deep: 8, followSymbolicLinks: false })
+  const files = globSync(testFiles, { cwd: project, ignore, deep: 8, followSymbolicLinks: false })
     .filter((path) => !base.packages.some((folder) => path.startsWith(`${folder}/`)))
     .sort()
-    .slice(0, maxFiles)
-    .find((path) => (path.endsWith(".py") ? pythonClient : nodeClient).test(base.text(path)));
+    .slice(0, maxFiles);
+  // A generated project comes with a test that only reads.
+  if (!files.some((path) => write.test(base.text(path)))) return undefined;
+  const file = files.find((path) => (path.endsWith(".py") ? pythonClient : nodeClient).test(base.text(path)));
   const command = file === undefined ? undefined : file.endsWith(".py") ? pythonCommand(base) : nodeCommand(base, file);
   return command === undefined ? undefined : { file: file!, command };
 }

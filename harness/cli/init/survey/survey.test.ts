@@ -172,10 +172,11 @@ it("keeps the options of a database URL, except those that lead elsewhere or nee
 });
 
 it.each([
-  [{ "test/a.test.js": 'require("supertest")' }, "npm test"],
-  [{ "test/a.e2e-spec.ts": 'app.inject({ url: "/" })' }, "npm run test:e2e"],
+  [{ "test/a.test.js": 'require("supertest")(app).post("/")' }, "npm test"],
+  [{ "test/a.test.js": 'require("supertest")(app).get("/")' }, undefined],
+  [{ "test/a.e2e-spec.ts": 'app.inject({ method: "PUT", url: "/" })' }, "npm run test:e2e"],
   [{ "manage.py": "", "shop/tests.py": 'self.client.post("/")' }, "python manage.py test"],
-  [{ "tests/conftest.py": "from fastapi.testclient import TestClient" }, "pytest"],
+  [{ "tests/conftest.py": "from fastapi.testclient import TestClient", "tests/test_a.py": "client.post()" }, "pytest"],
   [{ "test/a.test.js": "TestBed.inject(Service)" }, undefined],
 ])("finds the command of the integration tests in %j", (files, command) => {
   const project = mkdtempSync(join(folder, "project-"));
