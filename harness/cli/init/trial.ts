@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { type ExecutorOptions, withExecutor } from "../../campaign/executors/open.ts";
 import { CodedError } from "../../codes.ts";
+import type { Settings } from "../../races/settings.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -21,13 +22,19 @@ export type Tried = { readonly run: TracedRun; readonly loaded: Loaded } | { rea
 
 /**
  * With one client nothing overlaps, so the workload only finds out which requests succeed, and does not search for races.
- * Other strategies would begin with dry runs.
+ * Of the kinds of test, only `inputs` affects that. Other strategies would begin with dry runs.
  */
-export const withOneClient = (scenario: Scenario): Scenario => ({
-  ...scenario,
-  clients: scenario.clients.slice(0, 1),
-  strategy: "random",
-});
+export function withOneClient(scenario: Scenario): Scenario {
+  const { workload, clients } = scenario;
+  const settings = Object(workload.settings) as Settings;
+  const also = settings.also?.filter((kind) => kind === "inputs");
+  return {
+    ...scenario,
+    workload: also === undefined ? workload : { ...workload, settings: { ...settings, also } },
+    clients: clients.slice(0, 1),
+    strategy: "random",
+  };
+}
 
 /** The problem of a run that was stopped at its deadline. */
 export const timeIsUp = "the time was up";
