@@ -40,6 +40,8 @@ export interface Written {
   readonly packages: Readonly<Record<string, string>>;
   /** Whether requests succeeded in the trial run, so that a search makes sense. */
   readonly isRunnable: boolean;
+  /** Whether the next step is to learn for longer. */
+  readonly needsTime?: boolean;
   /** The operations that are reported as working, such as "POST /orders". */
   readonly working?: readonly string[];
   /** Whether the server was meant to be started, and did not start. */
@@ -76,6 +78,7 @@ interface Job extends Server, InitOptions {
 
 /** How often the requests are learned, if they keep showing that something is missing. */
 const maxRounds = 3;
+const slowStartMs = 20_000;
 /** While requests are learned, the stub serves every outside host. The app file then lists those that were called. */
 const anyHost = ["*:80", "*:443"];
 
@@ -143,8 +146,12 @@ export async function initApp(
     "run" in tried
       ? judgeTrial(tried.run)
       : { works: [], succeeded: [], hasWritten: false, needed: [!isUntried && (tried.problem || undefined)] };
+  // A live search is not cached, so it would be lost when the other writes are learned.
+  const needsTime = requests?.needsTime === true && (isLive || !hasWrites);
   const isRunnable =
-    isLive || isUntried ? hasStarted && !lacksWrites && hasWrites : trial.works.length > 0 && (hasWrites || trial.hasWritten);
+    isLive || isUntried
+      ? hasStarted && !lacksWrites && hasWrites && !needsTime
+      : trial.works.length > 0 && (hasWrites || trial.hasWritten);
   const nodes =
     isRunnable && !isLive
       ? await addTwoNodes(job, config, requests, casesOf(config), deadlineMs, earlier.hasTwoNodes, tried)
@@ -164,7 +171,7 @@ export async function initApp(
         : [isUntried && isRunnable && "the trial run did not finish in time"],
     ),
     ...section("warnings", warnings(server, start)),
-    ...section("still needed", [
+    ...section(isRunnable ? "still needed to test more" : "still needed", [
       ...trial.needed,
       ...advice(server, start),
       ...withoutSucceeded(requests?.needed ?? [], trial.succeeded),
@@ -180,6 +187,7 @@ export async function initApp(
     scenario,
     packages: missingPackages(project, base, config),
     isRunnable,
+    needsTime: needsTime || outcome === timeIsUp,
     working: requests?.working ?? [],
     isLive,
     hasFailed: !hasStarted || lacksWrites,
@@ -282,7 +290,12 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
     // A server error may come from a variable that only a handler needs, such as the lifetime of a token.
     const filled =
       !hasLacked && requests.hasServerErrors === true ? withLackingVariables(base, repaired, seen, "read") : repaired;
-    if ((!hasLacked && isSame(filled, repaired)) || requests.needed.length === 0 || round === maxRounds)
+    if (
+      (!hasLacked && isSame(filled, repaired)) ||
+      requests.needed.length === 0 ||
+      requests.needsTime === true ||
+      round === maxRounds
+    )
       return { start: { ...seen, config: repaired }, requests };
     if (!hasTime) {
       const more =
@@ -312,7 +325,11 @@ async function getRunning(job: Job, first: Config, deadlineMs: number): Promise<
   const tryConfig = async (config: Config, trial: number): Promise<Evidence> => {
     progress(trial === 1 ? "starting the server" : `starting the server with a changed configuration (trial ${trial})`);
     writeHelpers(job, config);
-    const evidence = await probe(appText(job, config));
+    const timer =
+      trial > 1
+        ? undefined
+        : setTimeout(progress, slowStartMs, "still starting; the first start also prepares the databases and the packages");
+    const evidence = await probe(appText(job, config)).finally(() => clearTimeout(timer));
     const { outcome } = evidence;
     if (typeof outcome !== "string") return evidence;
     const isKnown = failures.some((one) => isSameFailure(one, outcome));

@@ -164,7 +164,9 @@ async function setUpNamed(entry: string, folder: string, limits: TimeLimits): Pr
       ...(missing.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${missing.join(" ")}`]),
       isRunnable
         ? `next: npx seedquake run ${scenario}${isLive === true ? " --live" : ""}`
-        : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,
+        : written.needsTime === true
+          ? `next: npx seedquake init --app ${argument(entry)} --time 10m`
+          : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,
     ],
     search: searchOf(written),
     hasFailed: written.hasFailed,
@@ -232,16 +234,7 @@ async function setUp(
       ...[...notes, ...elsewhere].map((note) => `note: ${note}`),
       ...(app?.lines ?? []),
     ];
-    const last =
-      !hasServer || app?.isRunnable === true
-        ? texts.has("scenarios/mirror.yaml")
-          ? "example"
-          : app?.isLive === true
-            ? "live"
-            : "run"
-        : app
-          ? "init"
-          : undefined;
+    const last = lastStepOf(app, hasServer, texts.has("scenarios/mirror.yaml"));
     const next = nextSteps(target, { isNew, installs: needsPackage || packages.length > 0, last });
     return { lines, next, search: app && searchOf(app), hasFailed: app?.hasFailed };
   } catch (error) {
@@ -356,7 +349,13 @@ const lastSteps = {
   run: "npx seedquake run        # runs your scenarios",
   live: "npx seedquake run --live # runs your scenarios on real processes",
   init: "npx seedquake init       # after what is still needed; it keeps your changes",
+  time: "npx seedquake init --time 10m   # continues with more time",
 };
+
+function lastStepOf(app: Written | undefined, hasServer: boolean, hasExample: boolean): keyof typeof lastSteps | undefined {
+  if (!hasServer || app?.isRunnable === true) return hasExample ? "example" : app?.isLive === true ? "live" : "run";
+  return app && (app.needsTime === true ? "time" : "init");
+}
 
 /** `installs`: the project got a package just now. */
 function nextSteps(
