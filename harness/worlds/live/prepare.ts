@@ -166,7 +166,7 @@ function readOutline(name: string, { name: file, text }: Bundle): string {
 }
 
 /** JavaScript runs as it is. TypeScript, and a program with `replace`, is bundled into one file beside its entry. */
-async function findEntry(
+export async function findEntry(
   whose: string,
   { entry, files = [], modules = [], replace }: RoleOutline,
   path: string,
@@ -245,6 +245,8 @@ async function bundle(
       platform: "node",
       target: "node20",
       conditions: [],
+      // Node runs every import, whatever `sideEffects` in a package.json says.
+      ignoreAnnotations: true,
       absWorkingDir: process.cwd(),
       logLevel: "silent",
       banner: { js: options.format === "esm" ? withRequire : "" },
@@ -276,7 +278,8 @@ function leavePackages(swapped: Readonly<Record<string, string>>, isModule: bool
         if (other !== undefined && other !== importer) return { path: other };
         // Node says so when the program comes to it, as the import may be optional.
         if (found.errors.length > 0 || found.external) return { path, external: true };
-        if (!found.path.includes("/node_modules/")) return { path: found.path };
+        // esbuild applies a tsconfig.json only to the files that it has resolved itself.
+        if (!found.path.includes("/node_modules/")) return undefined;
         const isImport = kind === "dynamic-import" || (isModule && kind === "import-statement");
         return { path: isImport ? pathToFileURL(found.path).href : found.path, external: true };
       });
