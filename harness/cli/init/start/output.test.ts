@@ -25,3 +25,7 @@ it("keeps the error and the project's own frames, however much follows", () => {
 it("leaves out the folder of a run, so that two equal failures have the same text", () => {
   expect(excerptOf("open '/tmp/seedquake-init-a/seedquake-live-b/api/x.yaml'", "/shop")).toEqual(["  open '<run>/api/x.yaml'"]);
 });
+
+it("leaves out frames outside the project", () => {
+  expect(excerptOf("  at Object.apply (/opt/a.cjs:2:1)\n  at load (/shop/a.js:3:1)", "/shop")).toEqual(["    at load (a.js:3)"]);
+});

@@ -23,7 +23,7 @@ export function excerptOf(printed: string, project: string): string[] {
         frames = 0;
         return /^[\s^{}[\],]*$|^Node\.js v\d/.test(line) ? [] : line;
       }
-      const [, caller = "", place] = /^\s+at (?:(.*) \(|async )?([^\s/(][^:]*:\d+):\d+\)?(?: \{)?$/.exec(line) ?? [];
+      const [, caller = "", place] = /^\s+at (?:(.*) \(|async )?([^\s/(](?!.* \(\/)[^:]*:\d+):\d+\)?(?: \{)?$/.exec(line) ?? [];
       return place === undefined || place.includes("node_modules") || ++frames > max.frames
         ? []
         : `  at ${caller && `${caller} `}(${place})`;
