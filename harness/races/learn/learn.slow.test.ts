@@ -96,6 +96,11 @@ describe("bodies", () => {
     expect(text).toContain("$response.body#/tag/id");
   });
 
+  it("says that a write needs an uploaded file", async () => {
+    const { needed } = await learnFrom(serverFiles({ "POST /photos": "return [request.file ? 201 : 400, {}];" }, tables));
+    expect(needed).toEqual([expect.stringContaining("it reads an uploaded file")]);
+  });
+
   it("takes fields and values from messages where the handler reads a copy", async () => {
     const handler = `const { label, size } = { ...body };
       if (size === undefined) return [400, { error: "size is required" }];

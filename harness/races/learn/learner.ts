@@ -99,6 +99,7 @@ export class Learner {
       const other = sendAs(name);
       if (!isDenied(other)) [sender, exchange] = [name, other];
     }
+    operation.readsUpload ||= exchange.observation.readsUpload === true;
     if (preferred === operation.sender) operation.sender = sender;
     if (isRead(operation) && !operation.f.includes("{")) this.client.ignoreChanges(exchange);
     const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");

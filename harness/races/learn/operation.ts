@@ -48,6 +48,8 @@ export interface Operation {
   sender?: string | undefined;
   /** Its handler fails on the proxies that track reads, so it is sent without them. */
   isUntracked?: boolean;
+  /** Its handler has looked for an uploaded file. */
+  readsUpload?: boolean;
   /** For GraphQL: leaves a field that failed out of the selection. False if there is none. */
   narrow?(exchange: Exchange): boolean;
   /** "works": a read succeeded, or a write changed a store. "accepted": a write got 2xx and changed nothing. */

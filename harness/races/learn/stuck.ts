@@ -19,6 +19,9 @@ export interface Places {
 /** Marks a write that got a 2xx and had no effect. */
 export const noChange = ", but no store changed";
 
+const uploadAdvice =
+  "it reads an uploaded file, and uploads are not learned; seed any rows that other writes need from it. If the file is optional, ";
+
 const width = 200;
 /** Tokens and hashes are of no use to a reader, and a log of CI should not have them. */
 const shown = (data: unknown): string =>
@@ -104,7 +107,8 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     const lines = [
       `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
       ...exchangeLines(operation.last!),
-      rowAdvice(operation) ?? `edit ${places.inDocument(operation, field)}: ${what}`,
+      rowAdvice(operation) ??
+        `${operation.readsUpload === true ? uploadAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}`,
     ];
     return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
   });

@@ -137,6 +137,7 @@ export class Observer<Process extends object> {
     if (!current.isTracked) return;
     const { tracker } = current;
     request.headers = tracker.track(request.headers, ["header"]) as http.IncomingHttpHeaders;
+    for (const name of ["file", "files"]) trackProperty(request, name, (value) => tracker.trackUpload(value));
     trackProperty(request, "cookies", (value) => tracker.track(value, ["cookie"]));
     trackProperty(request, "query", (value) => tracker.track(value, ["query"]));
     if (current.json === undefined && request.headers["content-type"] !== undefined)

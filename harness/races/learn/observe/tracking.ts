@@ -17,6 +17,8 @@ export interface Observation {
   readonly schemas: { readonly place: Place; readonly schema: Schema }[];
   /** Whether it parsed the body. */
   isParsed: boolean;
+  /** Whether its own code looked for an uploaded file. */
+  readsUpload?: boolean;
   /** Uncaught errors. */
   readonly errors: string[];
 }
@@ -95,6 +97,12 @@ export class Tracker {
       return Reflect.ownKeys(own);
     };
     return new Proxy(target, { get: noting("get"), has: noting("has"), getOwnPropertyDescriptor, ownKeys });
+  }
+
+  /** For the value of `file` or `files` of a request. */
+  trackUpload(value: unknown): unknown {
+    if (!this.isInPackage()) this.observation.readsUpload = true;
+    return value;
   }
 
   private isInPackage(): boolean {

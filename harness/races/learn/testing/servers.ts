@@ -1,6 +1,6 @@
 /** Small servers on node:http for the tests of learning. Their documents name only the routes, so all else must be observed. */
 
-/** Each handler gets `{ body, id, user, headers }` and returns `[status, body]`. `query` runs SQL with $1, $2 as its parameters. */
+/** Each handler gets `{ body, id, user, headers, request }` and returns `[status, body]`. `query` runs SQL with $1, $2 as its parameters. */
 export function serverFiles(
   handlers: Readonly<Record<string, string>>,
   tables: string,
@@ -18,7 +18,7 @@ export function serverFiles(
     const sessionFor = (user) => { const token = randomBytes(16).toString("hex"); sessions.set(token, user.id); return token; };
     const mail = (to, text) => connect(25, "mail").end(\`HELO a\\r\\nMAIL FROM:<a@example.com>\\r\\nRCPT TO:<\${to}>\\r\\nDATA\\r\\nSubject: Hi\\r\\n\\r\\n\${text}\\r\\n.\\r\\nQUIT\\r\\n\`).resume();
     const handlers = { ${Object.entries(handlers)
-      .map(([f, body]) => `"${f}": async ({ body, id, user, headers }) => { ${body} }`)
+      .map(([f, body]) => `"${f}": async ({ body, id, user, headers, request }) => { ${body} }`)
       .join(",\n")} };
     createServer(async (request, response) => {
       let text = "";
@@ -29,7 +29,7 @@ export function serverFiles(
         if (match === null) continue;
         const session = sessions.get(request.headers["x-session"] ?? request.headers.authorization?.replace("Bearer ", ""));
         const [user] = session === undefined ? [] : await query("SELECT * FROM users WHERE id = $1", session);
-        result = await handler({ body: JSON.parse(text || "{}"), id: match[1], user, headers: request.headers }).catch(() => [500, {}]);
+        result = await handler({ body: JSON.parse(text || "{}"), id: match[1], user, headers: request.headers, request }).catch(() => [500, {}]);
       }
       response.writeHead(result[0], { "content-type": "application/json" }).end(JSON.stringify(result[1]));
     }).listen(3000);`;
