@@ -78,6 +78,7 @@ function write(): void {
   });
   const out = join(folder, "reports");
   writeReports(out, { campaigns, baseSeed: 1, interrupted: false }, { ...setting(catalogue, "reports", campaigns), page });
+  pages.set("blank", writePage(join(folder, "blank.html"), "<!doctype html>"));
   pages.set("suite", join(out, "index.html"));
   for (const name of examples) {
     const own = readdirSync(out).find((entry) => entry.startsWith(name));
@@ -176,15 +177,27 @@ interface Opened {
 interface How {
   readonly dark?: boolean;
   readonly phone?: boolean;
+  /** For measurements, which must not profit from the caches of earlier pages. */
+  readonly newTab?: boolean;
   /** What stands behind "#" in the address. */
   readonly at?: string;
 }
 
+/** A new tab starts several processes, which takes longer than most tests. The reports store nothing in the browser, so tabs are reused. */
+const idleTabs: Page[] = [];
+
+async function release(page: Page): Promise<void> {
+  for (const event of ["console", "pageerror", "request"]) page.removeAllListeners(event);
+  await page.mouse.move(0, 0);
+  // A local file, because about:blank may get another process.
+  await page.goto(pathToFileURL(pages.get("blank")!).href);
+  idleTabs.push(page);
+}
+
 async function open(name: string, how: How = {}): Promise<Opened> {
-  const page = await browser.newPage({
-    viewport: how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 800 },
-    colorScheme: how.dark === true ? "dark" : "light",
-  });
+  const page = (how.newTab === true ? undefined : idleTabs.pop()) ?? (await browser.newPage());
+  await page.setViewportSize(how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 800 });
+  await page.emulateMedia({ colorScheme: how.dark === true ? "dark" : "light" });
   page.setDefaultTimeout(180_000);
   const complaints: string[] = [];
   // What this file does with a canvas is no doing of the page.
@@ -309,7 +322,7 @@ const countShapes = `{
 }`;
 
 async function measurePage(name: string): Promise<PageCost> {
-  const { page, complaints, worked } = await open(name);
+  const { page, complaints, worked } = await open(name, { newTab: true });
   await settled(page);
   const openMs = await worked();
   await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
@@ -337,7 +350,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     rmSync(shots, { recursive: true, force: true });
     mkdirSync(shots, { recursive: true });
     write();
-    browser = await chromium.launch({ executablePath: executable, args: ["--no-sandbox"] });
+    browser = await chromium.launch({ executablePath: executable, args: ["--no-sandbox", "--disable-gpu"] });
   });
   afterAll(async () => {
     await browser?.close();
@@ -365,7 +378,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.screenshot({ path: join(shots, `${name}.png`) });
     expect(complaints).toEqual([]);
     expect(statSync(pages.get(name)!).size).toBeLessThan(250_000);
-    await page.close();
+    await release(page);
   });
 
   it.each([
@@ -383,7 +396,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await step.evaluate((element) => element.ownerDocument.defaultView.getComputedStyle(element).color)).toBe(red.rgb);
     expect(await page.evaluate(brokenWords)).toEqual([]);
     await page.screenshot({ path: join(shots, `first-screen-${name}.png`) });
-    await page.close();
+    await release(page);
   });
 
   it("opens the diagram on the whole story, without the search's own delays", async () => {
@@ -403,7 +416,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     const written = ((await page.evaluate("written")) as string[]).join("\n");
     expect(written).toContain("cut: partition");
     expect(written).not.toContain("bias");
-    await page.close();
+    await release(page);
   });
 
   it("shows contradicting operations on the first screen, however far apart they are", async () => {
@@ -413,7 +426,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     const { y: top } = (await page.locator("#history canvas").boundingBox())!;
     expect(Math.max(...labels.map(({ y }) => top + y))).toBeLessThan(780);
     await page.screenshot({ path: join(shots, "far-apart.png") });
-    await page.close();
+    await release(page);
   });
 
   it("draws and counts a failed operation, and calls no ordinary response an outage", async () => {
@@ -424,7 +437,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(measures).toContain("2 of 3 succeeded");
     expect(measures).not.toMatch(/outage|messages/i);
     await page.screenshot({ path: join(shots, "failed-write.png"), fullPage: true });
-    await page.close();
+    await release(page);
   });
 
   it("gives a verdict at most two lines in the index, and folds the rest", async () => {
@@ -434,7 +447,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await cells.first().getByText("details").click();
     expect(await cells.first().innerText()).toContain("expects");
     expect(await page.evaluate(brokenWords)).toEqual([]);
-    await page.close();
+    await release(page);
   });
 
   it("shows a step in the diagram, the states and the source, and leaves the story where it is", async () => {
@@ -453,7 +466,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await step.boundingBox()).toEqual(before);
     await page.locator(".beside button").or(page.locator("#beside button")).first().click();
     expect(await page.locator("#beside .source .marked").count()).toBe(2);
-    await page.close();
+    await release(page);
   });
 
   it("opens at the moment that its address names, with filter, zoom and followed operation", async () => {
@@ -475,7 +488,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await chip.getAttribute("aria-pressed")).toBe("false");
     expect(again.complaints).toEqual([]);
     await again.page.close();
-    await page.close();
+    await release(page);
   });
 
   it("leads from failure to failure, and back to all", async () => {
@@ -486,7 +499,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
       const address = new URL((await way.getAttribute("href"))!, pathToFileURL(pages.get(quorum)!));
       expect(existsSync(address)).toBe(true);
     }
-    await page.close();
+    await release(page);
   });
 
   it("zooms and moves by buttons, keys, wheel and mouse", async () => {
@@ -519,7 +532,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect((await windowOf(page))[0]).toBeLessThan(before);
     await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
     expect(await width()).toBeGreaterThan(first - 1);
-    await page.close();
+    await release(page);
   });
 
   it("zooms in when two fingers part, and out when they meet", async () => {
@@ -551,7 +564,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(second).toBeLessThan(first * 0.6);
     await pinch(180, 130, 90, 60);
     expect(await width()).toBeGreaterThan(second * 1.5);
-    await page.close();
+    await release(page);
   });
 
   it("leaves out nodes, messages and kinds of events, and shows them again", async () => {
@@ -570,7 +583,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
       await page.getByRole("button", { name: "all of it" }).click();
       expect(await changed(page)).toBe(0);
     }
-    await page.close();
+    await release(page);
   });
 
   it("steps through the story and the events, by buttons and keys, and marks what changed", async () => {
@@ -590,7 +603,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await page.locator(".states .changed del").first().innerText()).not.toBe("");
     await page.keyboard.press("[");
     await page.screenshot({ path: join(shots, "step.png") });
-    await page.close();
+    await release(page);
   });
 
   it("shows contents under the pointer, pins an event by a click, and lights up what it has to do with", async () => {
@@ -612,7 +625,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await diagram(page).focus();
     await page.keyboard.press("Escape");
     expect(await page.locator("#event-title").innerText()).not.toContain("pinned");
-    await page.close();
+    await release(page);
   });
 
   it("copies the command and the scenario", async () => {
@@ -624,7 +637,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await page.evaluate("getSelection().toString() || document.activeElement.value")).toBeTruthy();
     await page.getByText("This run", { exact: true }).click();
     expect(await page.getByLabel("the scenario", { exact: true }).inputValue()).toContain("format: 1");
-    await page.close();
+    await release(page);
   });
 
   it("follows one operation through the cluster", async () => {
@@ -637,7 +650,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await changed(page)).toBeGreaterThan(50);
     await page.locator("#diagram").screenshot({ path: join(shots, "followed.png") });
     await expect.poll(() => page.evaluate("location.hash")).toContain("operation=");
-    await page.close();
+    await release(page);
   });
 
   it("draws the history with what no order explains", async () => {
@@ -645,7 +658,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.getByRole("button", { name: "what cannot be explained" }).click();
     expect(await page.locator("#history .panel").innerText()).toContain("no ordering explains its response");
     await page.locator("#history").screenshot({ path: join(shots, "history.png") });
-    await page.close();
+    await release(page);
   });
 
   it("draws a recorded history with its nemesis's lines, and leaves out what it does not have", async () => {
@@ -654,7 +667,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     for (const absent of ["#story", "#diagram", "#follow"]) expect(await page.locator(absent).count()).toBe(0);
     await page.screenshot({ path: join(shots, "recorded.png"), fullPage: true });
     expect(complaints).toEqual([]);
-    await page.close();
+    await release(page);
   });
 
   it("lists a suite, searches it, and leads to each failure", async () => {
@@ -668,7 +681,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     const link = await page.locator(".failure a").first().getAttribute("href");
     expect(existsSync(join(folder, "reports", link!))).toBe(true);
     expect(complaints).toEqual([]);
-    await page.close();
+    await release(page);
   });
 
   it("is dark where the system is, or where the reader says so", async () => {
@@ -681,14 +694,14 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(light).not.toBe(dark);
     await page.getByLabel("colours").selectOption("dark");
     expect(await background(page)).toBe(dark);
-    await page.close();
+    await release(page);
   });
 
   it.each([quorum, "suite", "recorded"])("fits a phone: %s", async (name) => {
     const { page } = await open(name, { phone: true });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(390);
     await page.screenshot({ path: join(shots, `phone-${name}.png`), fullPage: true });
-    await page.close();
+    await release(page);
   });
 
   it.each([late, "suite"])("has a name for everything that can be pressed or chosen: %s", async (name) => {
@@ -697,7 +710,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
       .filter((one) => !(one.getAttribute("aria-label") || one.textContent?.trim() || one.labels?.length))
       .map((one) => one.outerHTML.slice(0, 120))`);
     expect(nameless).toEqual([]);
-    await page.close();
+    await release(page);
   });
 
   it("draws more than 10,000 events with fewer shapes than events, for little more work than a short run takes", async () => {
