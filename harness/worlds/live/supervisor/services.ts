@@ -1,11 +1,12 @@
 /** `postgres()` and `redis()` as the installed servers. Like the simulated ones, they take any user, password and name of a database. */
 
-import { chownSync, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { readMigrations } from "../../app/databases/postgres/migrations.ts";
 import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
 import { loginRewriter } from "../databases/postgres/login.ts";
+import { createDataFolder, saveTemplate } from "./data-folder.ts";
 import type { Rewrite } from "./links.ts";
 import { acceptPostgresTls } from "./postgres-tls.ts";
 import { findProgram } from "./programs.ts";
@@ -68,11 +69,6 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
   const beside = (name: string): string => (existsSync(join(dirname(server), name)) ? join(dirname(server), name) : find(name));
   const [initdb, psql, data] = [beside("initdb"), beside("psql"), join(folder, "data")];
   const owner = serverOwner();
-  const handOver = (): void => {
-    if (owner === undefined) return;
-    for (const name of ["", ...readdirSync(folder, { recursive: true, encoding: "utf8" })])
-      chownSync(join(folder, name), owner, owner);
-  };
   // A kill leaves what the system has cached, so nothing needs to reach the disk.
   const all = {
     fsync: "off",
@@ -101,21 +97,13 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
     farewell: "SIGQUIT",
     // A fast shutdown, as in its Docker image. After SIGTERM it would wait until all clients have left.
     stopSignal: "SIGINT",
-    async before() {
-      const template = isPrepared ? prepared : join(kept, "postgres");
-      if (existsSync(template)) cpSync(template, data, { recursive: true });
-      else {
-        mkdirSync(data, { recursive: true });
-        handOver();
-        await run(
+    before: () =>
+      createDataFolder(data, isPrepared ? prepared : join(kept, "postgres"), owner, () =>
+        run(
           [initdb, "-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync", "--wal-segsize=1"],
           owner,
-        );
-        keep(data, template);
-      }
-      await run(["chmod", "700", data]);
-      handOver();
-    },
+        ),
+      ),
     async after() {
       for (const statements of readMigrations(isPrepared ? [] : sql, { app: from, role, from }).scripts) {
         const script = join(folder, "migration.sql");
@@ -146,20 +134,9 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
     async savePrepared() {
       // Nothing else is connected, so the copy is what a kill would leave.
       await run([...client, "-c", "CHECKPOINT"]);
-      keep(data, prepared!);
+      saveTemplate(data, prepared!);
     },
   };
-}
-
-/** Several runs may make the template at once, and the first one counts. */
-function keep(data: string, template: string): void {
-  const own = `${template}.${process.pid}`;
-  cpSync(data, own, { recursive: true, filter: (path) => !path.endsWith("postmaster.pid") });
-  try {
-    renameSync(own, template);
-  } catch {
-    rmSync(own, { recursive: true, force: true });
-  }
 }
 
 export function realRedis({ appendfsync }: RedisOptions, { role, folder, from, real }: ServiceSite): RealService {

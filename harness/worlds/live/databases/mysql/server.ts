@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { migrationFiles } from "../../../app/databases/postgres/migration-files.ts";
 import { downMarker } from "../../../app/databases/postgres/sql-script.ts";
 import type { MysqlOptions } from "../../../app/define.ts";
+import { createDataFolder } from "../../supervisor/data-folder.ts";
 import { findProgram } from "../../supervisor/programs.ts";
 import { type RealService, type ServiceSite, serverOwner } from "../../supervisor/services.ts";
 import { quote } from "./catalog.ts";
@@ -12,7 +13,7 @@ import { toleratingDatabase } from "./create-database.ts";
 import { loginRewriter } from "./login.ts";
 
 export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOptions, site: ServiceSite): RealService {
-  const { role, folder, from, real, run } = site;
+  const { role, folder, from, kept, real, run } = site;
   const [server, install, client] = ["mariadbd", "mariadb-install-db", "mariadb"].map((name) =>
     findProgram(`the role ${role}`, name, from),
   ) as [string, string, string];
@@ -73,11 +74,11 @@ export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOp
       const schema = sql.find((one) => one.endsWith(".prisma"));
       if (schema !== undefined)
         throw new Error(`the role ${role} lists the Prisma schema ${schema} under \`sql\`; list its migrations instead`);
-      for (const path of [folder, data, temporary]) {
-        mkdirSync(path, { recursive: true });
-        if (owner !== undefined) chownSync(path, owner, owner);
-      }
-      await run([install, ...common, "--skip-test-db", "--skip-name-resolve", "--auth-root-authentication-method=normal"], owner);
+      mkdirSync(temporary, { recursive: true });
+      if (owner !== undefined) chownSync(temporary, owner, owner);
+      await createDataFolder(data, join(kept, "mysql"), owner, () =>
+        run([install, ...common, "--skip-test-db", "--skip-name-resolve", "--auth-root-authentication-method=normal"], owner),
+      );
     },
     async after() {
       await apply(`CREATE DATABASE IF NOT EXISTS ${quote(database)};`);
