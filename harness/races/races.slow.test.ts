@@ -11,7 +11,7 @@ const findings = async (app: SmallApp): Promise<string[]> =>
   (await run(app, 5)).failures.map(({ violation }) => violation.sentence);
 
 it.each(Object.entries(correctWithDatabase))("an app with %s holds, and is rewound", async (_name, app) => {
-  const { verdict, reason, notes = [], coverage } = await run(app, 4);
+  const { verdict, reason, notes = [], coverage } = await run({ settings: "budget: 120", ...app }, 4);
   expect(`${verdict}: ${reason}`).toMatch(/^as expected/);
   expect(coverage!.operations.filter(({ status }) => status !== "exercised")).toEqual([]);
   expect(notes.filter((note) => /started again|fresh start/.test(note))).toEqual([]);

@@ -47,14 +47,24 @@ function initWithStatus(expected: number, cwd: string, ...args: string[]): strin
 const withRedis = 'const redis = new (require("ioredis"))({ host: "keys" }).on("error", () => {});';
 
 it("finds a lock that lives in the memory of one process, with nothing written", () => {
-  const said = init(
-    project(`${withRedis} let last;
+  const own = project(`${withRedis} let last;
       const read = async () => Number(await redis.get("n"));
-      const add = () => (last = Promise.resolve(last).then(async () => { const n = (await read()) + 1; await redis.set("n", n); return n; }));`),
-  );
+      const add = () => (last = Promise.resolve(last).then(async () => { const n = (await read()) + 1; await redis.set("n", n); return n; }));`);
+  const said = init(own, "--no-search");
   expect(said).toContain("starting the server with a changed configuration");
   expect(said).toContain("two nodes: tested, because requests that alternate between two behave as on one");
-  expect(said).toMatch(/as expected shop\.races .*✗ \w+ shop\.two-nodes/);
+  // The search of `init` would first make 200 runs of the case that passes.
+  const { stdout } = spawnSync(process.execPath, [cli, "run", "--runs", "3", "--bail", "--workers", "1"], {
+    cwd: own,
+    encoding: "utf8",
+  });
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/as expected shop\.races .*✗ \w+ shop\.two-nodes/);
+});
+
+it("ends with a search, which reports a race", () => {
+  const own = project(`let n = 0; const read = () => n;
+    const add = async () => { const next = n + 1; await new Promise((done) => setTimeout(done, 5)); return (n = next); };`);
+  expect(init(own)).toMatch(/searching for up to .*✗ violation shop\.races/);
 });
 
 it("tests no second node where state is in memory, and leads an outside call to the stub", () => {

@@ -8,8 +8,12 @@ const { folder, write, start, run, read, leftOver } = project();
 const python = ["python3", "/usr/bin/python3"].find((name) => spawnSync(name, ["-c", "import psycopg"]).status === 0);
 if (python === undefined) console.warn("skipped: Python lacks psycopg; run: sudo apt-get install python3-psycopg postgresql");
 
-/** `variant`: the words that wallet.py takes. `settings`: more of those of the workload. */
-function scenario(variant: string, settings = "", ...lines: string[]): string {
+/** Budgets. The short one finds the lost update, so it also tests the twins. A start of the app uses half of it. */
+const shortSearch = 100;
+const fullSearch = 840;
+
+/** `variant`: the words that wallet.py takes. */
+function scenario(variant: string, budget = shortSearch, ...lines: string[]): string {
   const name = variant.replaceAll(" ", "-");
   const hasRedis = variant.includes("redis");
   write(
@@ -25,7 +29,13 @@ function scenario(variant: string, settings = "", ...lines: string[]): string {
     hasRedis ? "  cache: redis()," : "",
     "} });",
   );
-  return write(`${name}.yaml`, `app: ./${name}.app.ts`, `workload: { api: { openapi: /openapi.json, ${settings} } }`, ...lines);
+  return write(
+    `${name}.yaml`,
+    `app: ./${name}.app.ts`,
+    `workload: { api: { openapi: /openapi.json, budget: ${budget} } }`,
+    "runs: 1",
+    ...lines,
+  );
 }
 
 describe.skipIf(python === undefined)("the workload api on real processes", () => {
@@ -46,18 +56,20 @@ describe.skipIf(python === undefined)("the workload api on real processes", () =
   });
 
   it("holds the statements that follow a response", async () => {
-    const { status, said } = await run(scenario("row-lock after-response"), "--bail");
+    const { status, said } = await run(scenario("row-lock after-response", fullSearch), "--bail");
     expect(said).toMatch(/as-if-serial is violated.*withdrawals 1; one after the other, it has 2/);
     expect(status).toBe(1);
   });
 
   it("finds a partial write by a kill between two statements", async () => {
-    const { said } = await run(scenario("mutex no-transaction", "", "clients: 1", "faults: [{ kill: api, at: 1s, for: 100ms }]"));
+    const { said } = await run(
+      scenario("mutex no-transaction", fullSearch, "clients: 1", "faults: [{ kill: api, at: 1s, for: 100ms }]"),
+    );
     expect(said).toMatch(/as-if-serial is violated.*partial write/);
   });
 
   it("gives no verdict while a background job changes the table of the requests", async () => {
-    const { status, said } = await run(scenario("polling interest", "budget: 5"));
+    const { status, said } = await run(scenario("polling interest", 5));
     expect(said).toContain("a background job changes wallets");
     expect(status).toBe(3);
   });

@@ -35,7 +35,7 @@ describe.each([
       expect(said).toMatch(/the server starts still needed no routes were found/);
 
       write("scenarios/wallets.json", JSON.stringify(collection));
-      const scenario = read("scenarios/server.yaml").replace("  api:\n", "  api:\n    har: ./wallets.json\n");
+      const scenario = read("scenarios/server.yaml").replace("  api:\n", "  api:\n    har: ./wallets.json\n    budget: 100\n");
       write("scenarios/server.yaml", scenario);
       const wrong = await run("scenarios/server.yaml", "--live", "--shrink", "none");
       expect(wrong).toEqual({ status: 1, said: expect.stringMatching(/as-if-serial.*balance 5; one after the other, .* 10/) });
