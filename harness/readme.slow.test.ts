@@ -38,7 +38,7 @@ describe("README.md", () => {
     const project = join(folder, "raft");
     const codeOf = (language: string): string => blocksOf("README.md").find((block) => block.language === language)!.code;
     save({ "raft/scenarios/stale.yaml": codeOf("yaml") });
-    const { status, out } = await type(project, "run", "--bail", "--workers", "1");
+    const { status, out } = await type(project, "run", "--bail", "--workers", "1", ...quickly);
     expect(status).toBe(1);
     const story = /^ {4}linearizable is violated \(seed[\s\S]*? ms +linearizable is violated$/m.exec(out)![0];
     const size = /^ {4}size .*/m.exec(out)![0];
@@ -48,7 +48,7 @@ describe("README.md", () => {
     const statuses: (number | null)[] = [];
     for (const line of codeOf("sh").trimEnd().split("\n")) {
       const args = line.replace(/^npx seedquake | +#.*/g, "").split(" ");
-      statuses.push((await type(project, ...args, ...(args[0] === "run" ? ["--workers", "1"] : []))).status);
+      statuses.push((await type(project, ...args, ...(args[0] === "run" ? ["--workers", "1", ...quickly] : []))).status);
     }
     expect(statuses).toEqual([1, 1, 0, 0]);
   });

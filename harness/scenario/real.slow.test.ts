@@ -29,12 +29,20 @@ const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
   (file) => file.endsWith(".yaml") && !/^(?:apps|live|maelstrom)\b/.test(file),
 );
 
+/** A plan has hundreds of entries that differ only in their numbers, and reading YAML is slow. */
+function firstOfEachShape<Entry>(entries: readonly Entry[]): Entry[] {
+  const shapes = entries.map((entry) => JSON.stringify(entry).replace(/\d+/g, "0"));
+  return entries.filter((_, i) => shapes.indexOf(shapes[i]!) === i);
+}
+
 describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed) => {
   const text = readFileSync(new URL(file, folder), "utf8");
+  const scenarios = loadScenarios(text, file, catalogue);
 
   test("its plans are written and read back", () => {
-    for (const scenario of loadScenarios(text, file, catalogue)) {
-      const explicit = asExplicit(scenario, seed, generatePlan(scenario, catalogue, source(seed)), catalogue);
+    for (const scenario of scenarios) {
+      const plan = generatePlan(scenario, catalogue, source(seed));
+      const explicit = asExplicit(scenario, seed, { ...plan, operations: firstOfEachShape(plan.operations) }, catalogue);
       const written = writeExplicit(explicit, catalogue);
       expect(accepts(schema, parse(written))).toBe(true);
       expect(loadScenario(written, file, catalogue).explicit).toEqual(explicit.explicit);
@@ -42,7 +50,7 @@ describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed)
   });
 
   test("a case that is written out is the same scenario", () => {
-    for (const scenario of loadScenarios(text, file, catalogue)) {
+    for (const scenario of scenarios) {
       const { case: one, claim, line: _line, aliases: _aliases, faults, ...rest } = scenario;
       const own = one === undefined && claim !== undefined ? { ...rest, claim } : rest;
       const alone = loadScenario(writeCase(text, scenario.case), file, catalogue);

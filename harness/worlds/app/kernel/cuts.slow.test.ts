@@ -31,7 +31,7 @@ async function resultsOf(name: string, onRequest: string, lines: string, format:
   const prepared = prepare({ ...readCases(file, catalogue)[0]!, format }, catalogue);
   const results = new Set<string>();
   for (let seed = 1; seed <= 8; seed++)
-    for (const { outcome, output } of (await inMacrotask(() => runTraced(prepared, seed))).history)
+    for (const { outcome, output } of (await inMacrotask(() => runTraced(prepared, seed, { sites: false }))).history)
       if (outcome === "ok") results.add(String(output));
   return [...results].sort();
 }

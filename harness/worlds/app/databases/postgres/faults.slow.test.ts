@@ -66,7 +66,12 @@ it.each([
 ])("%s with synchronous commits %s loses commits: %s", async (fault, commits, loses) => {
   const prepared = await prepareFile(scenario(commits, fault));
   const runs = [];
-  for (const seed of [...seeds, 1]) runs.push(await inMacrotask(() => runOnce(prepared, seed)));
+  for (const seed of seeds) {
+    runs.push(await inMacrotask(() => runOnce(prepared, seed)));
+    // One loss shows it, unless the losses are being counted.
+    if (runs.at(-1)!.violation !== undefined && seeds.length <= 5) break;
+  }
+  runs.push(await inMacrotask(() => runOnce(prepared, 1)));
   if (seeds.length > 5) console.log(`${fault}, ${commits}: ${runs.slice(1).filter(({ violation }) => violation).length} lose`);
   const violated = new Set(runs.flatMap(({ violation }) => violation?.check ?? []));
   expect([...violated], runs.map(({ violation }) => violation?.sentence).join("\n")).toEqual(loses ? ["linearizable"] : []);
