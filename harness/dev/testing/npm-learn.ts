@@ -99,6 +99,17 @@ describe("routers", () => {
     expect(lesson.found).toContain("in the document, but not served by the app: POST /removed");
   });
 
+  it("sends JSON to a write that is documented as a multipart form", async () => {
+    const post = { requestBody: { content: { "multipart/form-data": { schema: { type: "object" } } } }, responses: {} };
+    writeFiles(project, { "upload.json": JSON.stringify({ openapi: "3.1.0", paths: { "/lamps": { post } } }) });
+    const lesson = await learnFrom(
+      `import express from "express";
+      express().use(express.json()).post("/lamps", ({ body }, res) => res.status(body.label ? 201 : 400).json({})).listen(3000);`,
+      "../upload.json",
+    );
+    expect([lesson.working, lesson.bodyOf("POST /lamps")]).toMatchObject([["POST /lamps"], { required: ["label"] }]);
+  });
+
   it("keeps two resources that one generic handler serves", async () => {
     const lesson = await learnFrom(`import express from "express";
       const bulk = (req, res) => res.status(201).json({ of: req.path });

@@ -93,12 +93,17 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     const data = source?.startsWith("/") === true ? servedDocument(client, source) : Object.values(prepared.documents ?? {})[0];
     api = whyNoOpenApi(data) === undefined ? readOpenApi(data) : undefined;
     hasLogin = client.hasOwnLogin();
+    // Most handlers of multipart forms also take JSON, as long as the file is optional. They are learned from the router.
+    const uploads = (api?.endpoints ?? []).flatMap(({ f, body }) =>
+      typeof body === "object" && body.unsupported.includes("multipart/") ? f : [],
+    );
     operations = listOperations(
       client,
       api?.endpoints ?? [],
       nextRoutes(project),
-      (f) => document.wasStuck(f) && !document.isEdited(f),
+      (f) => (document.wasStuck(f) || uploads.includes(f)) && !document.isEdited(f),
     ).filter(({ f, documented }) => documented !== undefined || !document.isEdited(f));
+    for (const operation of operations) operation.readsUpload = uploads.includes(operation.f);
   });
   if (operations.length === 0) {
     const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/guides/api-races.md#flows-and-log-in)`;
