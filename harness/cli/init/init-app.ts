@@ -302,6 +302,7 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
         "some requests lacked a variable, host or file, and no time was left to retry them; run init again with --time 10m";
       return { start: { ...seen, config: repaired }, requests: { ...requests, needed: [more, ...requests.needed] } };
     }
+    job.progress("some requests lacked a variable, host or file; learning again with those");
     const next = await getRunning(job, filled, deadlineMs);
     if (typeof next.outcome === "string" || performance.now() >= deadlineMs) return { start: seen, requests };
     if (!hadDocument && job.written.delete(document)) rmSync(join(project, document));

@@ -104,10 +104,13 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
       field === undefined
         ? `correct the request${operation.outcome === "accepted" ? ", if it is meant to change data" : ""}`
         : `give ${field.name} an \`example\` that the app accepts`;
+    const create =
+      operation.last!.status === 404 ? others.find((one) => needs(operation, one) && !needs(one, operation)) : undefined;
     const lines = [
       `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
       ...exchangeLines(operation.last!),
-      rowAdvice(operation) ??
+      (create && `first get ${create.f} to work`) ??
+        rowAdvice(operation) ??
         `${operation.readsUpload === true ? uploadAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}`,
     ];
     return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
