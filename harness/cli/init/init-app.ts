@@ -123,8 +123,10 @@ export async function initApp(
   const lacksWrites = requests?.writeCount === 0 && !hasOwnRequests;
   const hasWrites = hasOwnRequests || requests?.hasWorkingWrite === true;
   const { trialsMs = Number.POSITIVE_INFINITY, deadlineMs: learningEndsMs = trialsMs } = job.limits ?? {};
-  // A project in which no write works gets its advice within the time for learning.
-  const deadlineMs = Math.min(performance.now() + trialsMs, hasWrites ? Number.POSITIVE_INFINITY : learningEndsMs);
+  // A project in which no write works gets its advice within the time for learning. So does one that was too slow to be learned in that
+  // time, since a trial run would not finish either.
+  const hasOwnLimit = hasWrites && requests?.endedBefore === undefined;
+  const deadlineMs = Math.min(performance.now() + trialsMs, hasOwnLimit ? Number.POSITIVE_INFINITY : learningEndsMs);
   const writeAndTry = async (config: Config): Promise<[Tried, readonly Observation[]]> => {
     writeApp(job, config, requests);
     write(job, scenario, isLive ? liveScenarioText(name, requests) : scenarioText(name, requests, casesOf(config)));

@@ -72,6 +72,7 @@ export async function tryScenario(
   file: string,
   { chosen, isLive = false, adapt = (scenario) => scenario, deadlineMs = Number.POSITIVE_INFINITY }: TrialOptions,
 ): Promise<Tried> {
+  if (performance.now() >= deadlineMs) return { problem: timeIsUp };
   try {
     const loaded = await loadNamed(file, chosen, isLive);
     const { catalogue, scenario } = loaded;

@@ -34,6 +34,7 @@ export async function compareNodes(
   deadlineMs: number,
   loaded?: Loaded,
 ): Promise<"same" | "differs" | "fails" | "unknown" | "start-up" | undefined> {
+  if (performance.now() >= deadlineMs) return undefined;
   const { catalogue, scenario: races } = loaded ?? (await loadNamed(file, "races"));
   // The trial run has left in the cache what this scenario's requests are.
   const one = withOneClient(races);
