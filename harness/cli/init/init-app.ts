@@ -302,7 +302,7 @@ async function explore(job: Job, isFirst: boolean): Promise<{ readonly start: St
     if (!hasTime) {
       const more =
         "some requests lacked a variable, host or file, and no time was left to retry them; run init again with --time 10m";
-      return { start: { ...seen, config: repaired }, requests: { ...requests, needed: [more, ...requests.needed] } };
+      return { start: { ...seen, config: repaired }, requests: { ...requests, needed: [...requests.needed, more] } };
     }
     job.progress("some requests lacked a variable, host or file; learning again with those");
     const next = await getRunning(job, filled, deadlineMs);

@@ -53,7 +53,7 @@ export interface Learned {
   readonly hasWorkingWrite?: boolean;
   /** Nothing was learned, because the app or its document could not be loaded. */
   readonly hasFailed?: boolean;
-  /** The first step that was not completed, if learning ended early. The first item of `needed` then says why. */
+  /** The first step that was not completed, if learning ended early. Before the last round, `needed` begins with the reason. */
   readonly endedBefore?: Explorer["endedBefore"];
   /** Whether the time ran out with more writes left to learn than were learned. */
   readonly needsTime?: boolean;
@@ -220,6 +220,9 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
       one.skipped === undefined &&
       !explorer.hasSearched(one),
   );
+  const earlyEnd = explorer.cutShort === undefined ? [] : [`learning ended early: ${explorer.cutShort}`];
+  // More time is then the least likely remedy.
+  const hasSearchedAll = explorer.cutShort === timeWasUp && explorer.endedBefore === "last-round" && unsearched.length === 0;
   const skipped = tested.filter((one) => one.skipped !== undefined && !isRead(one));
   return {
     openapi: writesFile ? own : source,
@@ -251,7 +254,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         !isRead(one) && one.outcome !== "works" && one.last !== undefined && (one.last.status >= 500 || one.last.status === 0),
     ),
     needed: [
-      ...(explorer.cutShort === undefined ? [] : [`learning ended early: ${explorer.cutShort}`]),
+      ...(hasSearchedAll ? [] : earlyEnd),
       ...listOf("not learned yet", unsearched),
       ...stuckWrites(
         tested.filter((one) => !unsearched.includes(one)),
@@ -262,6 +265,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         ({ producer, consumer, input, origin }) =>
           `${consumer.f} needs a link from ${producer.f}, which you have edited\nedit ${inDocument(producer, undefined)}: add a link that gives ${input.path.join(".")} the value ${expressionOf(origin)} (docs/guides/api-races.md#links)`,
       ),
+      ...(hasSearchedAll ? earlyEnd : []),
     ],
   };
 }
