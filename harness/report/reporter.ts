@@ -87,6 +87,8 @@ export interface Look {
   readonly nameWidth: number;
   /** Omits the stories of expected violations, which are noise when many scenarios run. */
   readonly short: boolean;
+  /** All scenarios of the run, including those that are still to come. */
+  readonly scenarios?: readonly Scenario[];
 }
 
 /** A reporter's incremental output while scenarios run. The pieces together equal the output of `render`. */

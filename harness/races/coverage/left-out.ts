@@ -12,6 +12,10 @@ export interface Deployment {
   readonly nodes: number;
 }
 
+/** The role of which this note says that it had only one node. */
+export const singleRoleIn = (note: string): string | undefined =>
+  /two nodes of ([^\s,]+).*, as this case has one$/.exec(note)?.[1];
+
 export function notesOnKinds(settings: Pick<Settings, "also">, { can, role, nodes }: Deployment): string[] {
   const possible = testKindNames.filter((kind) => isPossible(can, kind));
   const off = possible.filter((kind) => !isEnabled(settings, kind));

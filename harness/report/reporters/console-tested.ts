@@ -1,8 +1,12 @@
 /** The lines below a verdict in the terminal: warnings first, then what was and was not tested. Routine notes of a search are folded. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
+import { singleRoleIn } from "../../races/coverage/left-out.ts";
+import { withoutVolatile } from "../../races/names.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import type { Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
+import { isExpectedFind } from "../words/sentences.ts";
 import { gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
@@ -11,21 +15,35 @@ const maxGapsOfKind = 5;
 /** More notes than this would bury a failure. */
 const maxNotesBesideFailure = 3;
 
-/** `earlier`: the campaigns above this one. The cases of one file mostly have the same gaps, which are printed once. */
-export function searchLines(campaign: Campaign, earlier: readonly Campaign[], setting: Setting): string[] {
+/**
+ * `earlier`: the campaigns above this one. `scenarios`: all of the run. The cases of one file mostly have the same warnings and gaps, which
+ * are printed once.
+ */
+export function searchLines(
+  campaign: Campaign,
+  earlier: readonly Campaign[],
+  setting: Setting,
+  scenarios: readonly Scenario[] = [],
+): string[] {
   const { width = usualWidth, verbose = false, out, paint } = setting;
   const wrap = (line: string): string[] => wrapped(line, "  ", "    ", width);
   const tested = testedSentence(campaign);
-  const above = new Set(earlier.filter(({ scenario }) => scenario.file === campaign.scenario.file).flatMap(mainGapsOf));
-  const [gaps, notes] = [gapLists(campaign).flat(), noteLines(campaign)];
-  const wantedGaps = verbose ? gaps : mainGapsOf(campaign);
+  // A case that finds its expected violation prints only one line.
+  const cases = earlier.filter((one) => one.scenario.file === campaign.scenario.file && !isExpectedFind(one));
+  const above = new Set(cases.flatMap((one) => [...mainGapsOf(one), ...warningLines(one).map(withoutVolatile)]));
+  const warnings = warningLines(campaign);
+  const shownWarnings = warnings.filter((line) => verbose || !above.has(withoutVolatile(line)));
+  const repeated = warnings.length - shownWarnings.length;
+  const isOpen = (gap: string): boolean => verbose || !scenarios.some((other) => closesGap(other, campaign.scenario, gap));
+  const [gaps, notes] = [gapLists(campaign).flat().filter(isOpen), noteLines(campaign)];
+  const wantedGaps = verbose ? gaps : mainGapsOf(campaign).filter(isOpen);
   const shownGaps = verbose ? gaps : wantedGaps.filter((line) => !above.has(line));
   const shownNotes = verbose ? notes : notes.slice(0, maxNotesOf(campaign));
   const rest = (all: readonly string[], shown: readonly string[], noun: string): string[] =>
     all.length === shown.length ? [] : [count(all.length - shown.length, shown.length === 0 ? noun : `more ${noun}`)];
   const folded = [...rest(gaps, wantedGaps, "gap"), ...rest(notes, shownNotes, "note")];
   return [
-    ...warningLines(campaign)
+    ...[...shownWarnings, ...(repeated === 0 ? [] : [`${count(repeated, "warning")} listed above`])]
       .flatMap(wrap)
       .map((line) => paint("yellow", line)),
     ...(tested === undefined ? [] : wrap(`tested: ${tested}`)),
@@ -36,6 +54,12 @@ export function searchLines(campaign: Campaign, earlier: readonly Campaign[], se
     ...shownNotes.flatMap(wrap),
     ...(folded.length === 0 ? [] : [paint("dim", `  ${folded.join(" and ")}: --verbose, or ${inFolder(out, "index.html")}`)]),
   ];
+}
+
+/** Whether another case of the file runs the same workload on the second node that the gap asks for. */
+function closesGap(other: Scenario, { file, workload }: Scenario, gap: string): boolean {
+  if (other.file !== file || other.workload.name !== workload.name || other.expect.kind !== "valid") return false;
+  return other.servers.filter(({ role }) => role === singleRoleIn(gap)).length > 1;
 }
 
 /** A search ends early after a finding, so its gaps mean little until that is fixed. */

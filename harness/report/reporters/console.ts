@@ -1,6 +1,7 @@
 /** What a terminal shows: a line for each scenario, and each failure as its story with the command that repeats it. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { withoutVolatile } from "../../races/names.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { formatUs } from "../../text/units.ts";
@@ -175,7 +176,7 @@ export function campaignLines(
   campaign: Campaign,
   reported: ReadonlyMap<Failure, ReportedRun>,
   setting: Setting,
-  { nameWidth, short }: Look,
+  { nameWidth, short, scenarios }: Look,
   earlier: readonly Campaign[] = [],
 ): string[] {
   const status = standing(campaign, setting);
@@ -188,7 +189,7 @@ export function campaignLines(
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
-  lines.push(...searchLines(campaign, earlier, setting));
+  lines.push(...searchLines(campaign, earlier, setting, scenarios));
   // A campaign that ends at its first violation has scored too few runs to compare anything.
   if (!expected && !(short && status === "as expected" && scenarioJudgesAlerts(campaign) && !verbose))
     lines.push(...scoreLines(campaign.alerts, (setting.width ?? usualWidth) - 2, paint).map((line) => `  ${line}`));
@@ -266,7 +267,7 @@ export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, s
     .filter(([n]) => n > 0)
     .map(([n, name, style]) => paint(style, `${n} ${name}`));
   const runs = campaigns.reduce((sum, campaign) => sum + campaign.runs, 0);
-  const warnings = new Set(campaigns.flatMap(warningLines)).size;
+  const warnings = new Set(campaigns.flatMap(warningLines).map(withoutVolatile)).size;
   const said = [
     counted.length === 0 ? "nothing ran" : counted.join(", "),
     ...(warnings === 0 ? [] : [paint("yellow", count(warnings, "warning"))]),
@@ -304,7 +305,7 @@ export function nameWidth(names: readonly string[]): number {
 
 /** A single scenario always shows its story. With several, those that are as expected are only listed. */
 export function lookAt(scenarios: readonly Scenario[]): Look {
-  return { nameWidth: nameWidth(scenarios.map(fullName)), short: scenarios.length > 1 };
+  return { nameWidth: nameWidth(scenarios.map(fullName)), short: scenarios.length > 1, scenarios };
 }
 
 function lookOfSuite({ campaigns, notRun = [] }: Suite): Look {

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { inSimulation } from "../../check/checkers/instruments.ts";
 import type { Coverage } from "../../check/coverage.ts";
+import { notesOnKinds } from "../../races/coverage/left-out.ts";
 import { suitePage } from "../html/suite-page.ts";
 import { reporters } from "../index.ts";
 import { searchLines } from "../reporters/console-tested.ts";
@@ -76,6 +78,28 @@ describe("warnings, gaps and notes", () => {
     expect(searchLines(campaign, [campaign], setting).filter((line) => /^ {2}(?:not|never) /.test(line))).toEqual([
       "  not tested: 7 gaps listed above",
     ]);
+  });
+
+  it("have a warning once for a file, whatever its generated ids", () => {
+    const withKey = (key: string): Campaign => ({ ...campaign, notes: [`warning: a double refund with the key ${key}`] });
+    const campaigns = ["30148dca-5599-4816-bcfb-2819c8a99a84", "a61afa2f-fce4-425c-91cb-6ef46a675db0"].map(withKey);
+    const text = reporters.find(({ name }) => name === "console")!.render({ ...suiteOf(campaign), campaigns }, setting);
+    expect(text.match(/warning: a double refund|1 warning listed above|; \d warnings?;/g)).toEqual([
+      "warning: a double refund",
+      "1 warning listed above",
+      "; 1 warning;",
+    ]);
+  });
+
+  it("do not ask for two nodes if another case of the run has them", () => {
+    const { scenario } = campaign;
+    const notes = notesOnKinds({ also: ["start-up"] }, { can: inSimulation, role: scenario.servers[0]!.role, nodes: 1 });
+    const asks = (other: Campaign["scenario"]): boolean =>
+      searchLines({ ...campaign, notes }, [], setting, [other])
+        .join()
+        .includes("two nodes");
+    const others = [scenario, { ...scenario, file: "other.yaml" }, { ...scenario, servers: scenario.servers.slice(0, 1) }];
+    expect(others.map(asks)).toEqual([false, true, true]);
   });
 
   it("have a section, a list and a folded list in Markdown", () => {

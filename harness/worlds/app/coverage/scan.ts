@@ -1,7 +1,7 @@
 /** Finds the writes and routes in those files of a project that no process has loaded, such as a worker that is no role of the app. */
 
 import { readFileSync, realpathSync } from "node:fs";
-import { relative } from "node:path";
+import { join, relative, sep } from "node:path";
 import type { CodePlace } from "../../../check/checkers/code-events.ts";
 import { codeOfProject } from "../modules/shown.ts";
 import { translate } from "../modules/translate.ts";
@@ -26,6 +26,10 @@ export function scanProject(folder: string, from: string, loaded: readonly strin
     return /\.[cm]?[jt]s$/.test(name) && !isAside.test(name) && !known.has(stemOf(name));
   });
   if (files.length > maxFiles) {
+    // An app that has all its code in a subfolder of its own does not use the rest of the repository.
+    const own = realpathSync(from);
+    if (own.startsWith(root + sep) && loaded.length > 0 && loaded.every((name) => join(root, name).startsWith(own + sep)))
+      return [];
     const file = `${files.length} files that no role has loaded`;
     return [{ id: file, file, line: 1, text: "too many", kind: "unmeasured-file", functions: [] }];
   }
