@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import {
+  bestEffortCancel,
   canceledExport,
   dailyCharge,
   earlyJob,
@@ -10,6 +11,7 @@ import {
   librarySweep,
   overlappingRounds,
   retriedCharge,
+  statusPoll,
   twoPollers,
   workAfterResponse,
 } from "./testing/background-apps.ts";
@@ -48,6 +50,15 @@ describe.each([
     expect(statuses).not.toContain("unknown");
     expect(verdict).toBe("as expected");
   });
+});
+
+it.each([
+  ["a job that finishes after a cancellation came too late", bestEffortCancel],
+  ["a call that every round of a poller makes", statusPoll],
+])("does not blame %s", async (_, app) => {
+  const { verdict, failures } = await run(app);
+  expect(failures.map(({ violation }) => violation.sentence)).toEqual([]);
+  expect(verdict).toBe("as expected");
 });
 
 it("waits for the lease of a poller that was killed, also without background", async () => {

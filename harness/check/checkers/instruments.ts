@@ -32,6 +32,8 @@ export interface Step {
   readonly writes: readonly string[];
   /** Whether it made a change permanent. */
   readonly commits: boolean;
+  /** It is an UPDATE whose condition no row met. */
+  readonly matchesNoRow?: true;
   /** It touches only what a queue library keeps for itself. */
   readonly isQueue?: true;
   /** What an outgoing call sent: its row in a snapshot, and the idempotency key in its headers. */

@@ -46,7 +46,7 @@ export function* overwritesRequest(
   if (job?.call.job === undefined || job.pausesAfter === undefined || request === undefined || request.call.job !== undefined)
     return false;
   const writesIn = (execution: Execution): readonly Statement[] => {
-    const steps = execution.activities.get(request.id)?.steps ?? [];
+    const steps = execution.activities.get(request.id)?.steps.filter(({ matchesNoRow }) => matchesNoRow !== true) ?? [];
     return isSuccess(responseTo(execution, request.id)) && steps.some(({ commits }) => commits) ? steps : [];
   };
   const uninterrupted = others

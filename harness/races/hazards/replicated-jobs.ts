@@ -2,7 +2,7 @@
 
 import type { Step } from "../../check/checkers/instruments.ts";
 import type { Experiment } from "../runner/runner.ts";
-import { callOf } from "../runner/sequence.ts";
+import { callOf, type Execution } from "../runner/sequence.ts";
 import type { RacePlan } from "../search/candidates.ts";
 import { isNamed } from "../settings.ts";
 import { effectCountOf, repeatedEffect } from "./client-retries.ts";
@@ -23,6 +23,17 @@ function repeats({ text, call }: Step, earlier: Step): boolean {
   return !hasSameKey && effectCountOf(text, [call.row, call.row]) > 1;
 }
 
+const maxPollMs = 60_000;
+
+/** Whether one replica makes this call in round after round of a short interval, as it does to poll a status or to push a gauge. */
+function isRoutine(call: Step, { background = [] }: Execution): boolean {
+  const rounds = background.filter(
+    ({ node, intervalMs = Number.POSITIVE_INFINITY, activity }) =>
+      node === call.from && intervalMs <= maxPollMs && activity.steps.some((step) => repeats(step, call)),
+  );
+  return rounds.length > 1;
+}
+
 export const judgeReplicas: Judge = function* ({ settings }, plan, execution): Experiment<Judgement> {
   const causes = plan.filter((one) => callOf(one).job !== undefined);
   const names = causes.map((one) => describeSent(one, execution)).join(" and then ");
@@ -31,7 +42,7 @@ export const judgeReplicas: Judge = function* ({ settings }, plan, execution): E
     commits && execution.state?.tables[text]?.kind === "call" && !isNamed(settings.ignore, text);
   const [first = [], second = []] = causes.map(({ id }) => execution.activities.get(id)?.steps.filter(isCompared));
   if (first.length === 0) return `${names}, because the first made no outgoing call`;
-  const repeated = second.find((step) => first.some((earlier) => repeats(step, earlier)));
+  const repeated = second.find((step) => first.some((earlier) => repeats(step, earlier)) && !isRoutine(step, execution));
   if (repeated === undefined) return undefined;
   return repeatedEffect(settings, {
     sentence: `${names} ran for the same time, and both made the same call to ${repeated.text}`,

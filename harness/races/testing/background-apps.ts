@@ -103,6 +103,21 @@ export const canceledExport = (isFixed: boolean): SmallApp => ({
     }, 1000);`,
 });
 
+/** A cancellation that comes after the poller has claimed the export is only recorded. */
+export const bestEffortCancel: SmallApp = {
+  ...canceledExport(false),
+  server: `${sqlite("CREATE TABLE IF NOT EXISTS exports (id INTEGER PRIMARY KEY, status TEXT DEFAULT 'queued', unwanted DEFAULT 0)")}
+    route("POST /exports", async () => [201, await get("INSERT INTO exports DEFAULT VALUES RETURNING id")]);
+    route("POST /exports/{id}/cancel", async ({ id }) => {
+      await run("UPDATE exports SET status = 'canceled' WHERE id = ? AND status = 'queued'", id);
+      return [(await get("UPDATE exports SET unwanted = 1 WHERE id = ? AND status <> 'done' RETURNING id", id)) ? 200 : 410, {}];
+    });
+    setInterval(async () => {
+      for (const { id } of await all("UPDATE exports SET status = 'running' WHERE status = 'queued' RETURNING id"))
+        await run("UPDATE exports SET status = 'done' WHERE id = ?", id);
+    }, 1000);`,
+};
+
 /** On a single node, a round of an interval starts before the previous one has finished. */
 export const overlappingRounds = (isFixed: boolean): SmallApp => ({
   settings,
@@ -140,6 +155,14 @@ export const dailyCharge = (isFixed: boolean): SmallApp =>
     }, 86_400_000);`,
     2,
   );
+
+/** Each of two workers sends the same POST for every member twice a minute. */
+export const statusPoll: SmallApp = billing(
+  `setInterval(async () => {
+    for (const id of await cache.lrange("members", 0, -1)) await charge(id, {}).catch(() => {});
+  }, 30_000);`,
+  2,
+);
 
 /** A worker puts its job back when a charge times out. */
 export const retriedCharge = (isFixed: boolean): SmallApp =>

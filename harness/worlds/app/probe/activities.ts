@@ -66,7 +66,8 @@ export class Activities {
       } else if (verb === "ROLLBACK" && !/\bTO\b/i.test(text)) this.transactions.delete(key);
     }
     if (reads.length + writes.length === 0) return undefined;
-    return { kind: language, verb, text, from, to, reads, writes, commits, ...(error !== undefined && { error }) };
+    const step = { kind: language, verb, text, from, to, reads, writes, commits, ...(error !== undefined && { error }) };
+    return verb === "UPDATE" && statement.rowCount === 0 ? { ...step, matchesNoRow: true } : step;
   }
 
   /** A process that starts again numbers its connections from the beginning. */
