@@ -16,7 +16,11 @@ describe("the ledger", () => {
     expect(nextSeed(lines, new Set(["a 1", "b 2"]), "1.0.0")).toBe(501);
   });
 
-  it("starts over for a changed scenario or another version", () => {
+  it("continues after an upgrade", () => {
+    expect(nextSeed(lines, new Set(["a 1"]), "0.10.0")).toBe(9_000);
+  });
+
+  it("starts over for a changed scenario or another major version", () => {
     expect(nextSeed(lines, new Set(["a 7"]), "1.0.0")).toBe(1);
     expect(nextSeed(lines, new Set(["a 1"]), "2.0.0")).toBe(1);
   });

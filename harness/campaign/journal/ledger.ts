@@ -29,14 +29,14 @@ export function readLedger(text: string): readonly LedgerLine[] {
   });
 }
 
-/** The first seed behind all that were run of these scenarios, as they are now, under this version; 1 when none was. */
+/** The first seed behind all that were run of these scenarios, as they are now, under this major version; 1 when none was. */
 export function nextSeed(lines: readonly LedgerLine[], campaigns: ReadonlySet<string>, version: string): number {
   const names = new Set([...campaigns].map(withoutHash));
-  // Version 0.3 goes on where the earlier ones stopped, many of whose seeds it would repeat.
-  const versions = /^0\.[23]\./.test(version) ? [version, "0.2.0", "0.1.0"] : [version];
+  // A release keeps many seeds of the earlier ones, so only a new major version starts over.
+  const majorOf = (text: string): number => Number.parseInt(text, 10);
   // The first release hashed scenarios differently. Its lines count by name, as it does no harm to skip seeds.
   const counts = (one: LedgerLine): boolean =>
-    versions.includes(one.version) &&
+    majorOf(one.version) === majorOf(version) &&
     (one.edition === undefined ? names.has(withoutHash(one.campaign)) : campaigns.has(one.campaign));
   return lines.reduce((next, one) => (counts(one) ? Math.max(next, one.to) : next), 1);
 }
