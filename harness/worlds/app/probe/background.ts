@@ -223,8 +223,14 @@ export class Background implements BackgroundControl {
     if (statement.blocked === true && sender !== undefined) this.stopAwaiting(statement.connection);
     const job = this.jobs.get(context ?? "");
     if (job !== undefined && job.id !== context) {
-      if (statement.blocked === true && statement.language === "command" && job.source !== "response") {
-        this.jobs.set(context!, this.newJob(job.name.replace(/^TIMER/, "JOB"), "queue", job.proc));
+      const blocks = statement.blocked === true && statement.language === "command" && job.source !== "response";
+      // A timer that the previous job left behind, such as that of an idle connection, may have started this one before it had any work.
+      const hasStartedEarly = job.awaitsWorkOn === statement.connection && job.state === "running" && job.steps === 0;
+      if (job.awaitsWorkOn === statement.connection) job.awaitsWorkOn = undefined;
+      if (blocks || hasStartedEarly) {
+        const next = this.newJob(job.name.replace(/^TIMER/, "JOB"), "queue", job.proc);
+        if (blocks) next.awaitsWorkOn = statement.connection;
+        this.jobs.set(context!, next);
         // The read waits for the next job, and is no part of this one.
         return { operation: this.actorOf(context!) };
       }

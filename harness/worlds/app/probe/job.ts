@@ -12,6 +12,8 @@ const maxResponseUs = 5_000_000;
 
 export class Job implements JobRun {
   id: string;
+  /** The connection of the blocking read that will hand it its work. */
+  awaitsWorkOn: number | undefined;
   readonly name: string;
   readonly source: JobSource;
   readonly proc: AppProcess;

@@ -176,9 +176,8 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const writers: Writers = [];
     this.writers.set(Math.abs(connection.number), writers);
     const opener = currentRequest();
-    // A held job connects without sending. The service that accepts must work for it, or that work would be held as another job.
-    if (opener !== undefined && this.background?.isJob(opener) === true)
-      writers.push({ request: opener, segment: connection.nextSegment });
+    // Nothing may have been sent when a service accepts. It must work for the opener, or its work would be held as a job.
+    if (opener !== undefined && this.background !== undefined) writers.push({ request: opener, segment: connection.nextSegment });
     const number = Math.abs(connection.number);
     this.background?.sent(opener, proc, number);
     const lastWriter = (): string | undefined => (writers.length === 0 ? opener : writers.at(-1)!.request);
