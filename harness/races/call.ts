@@ -37,6 +37,8 @@ export interface Call extends HttpRequest, Op {
   readonly event?: number;
   /** It is meant to be refused, as a log-in with a wrong password is. */
   readonly expectsRefusal?: true;
+  /** Neither it nor the request that it overlaps stores anything, so their responses are checked. */
+  readonly readOnly?: true;
 }
 
 export type { ApiResponse };

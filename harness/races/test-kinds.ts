@@ -9,15 +9,16 @@ export const testKinds = {
   deadlocks: "deadlocks and exhausted pools",
   "start-up": "replicas that start together",
   inputs: "every allowed value, and refused requests that write",
+  reads: "reads that overlap",
 } as const;
 
 export type TestKind = keyof typeof testKinds;
 
 export const testKindNames = Object.keys(testKinds) as [TestKind, ...TestKind[]];
 
-/** Two kinds need only statements. The others must see an app's timers, its outgoing calls or its start. */
+/** Three kinds need only statements. The others must see an app's timers, its outgoing calls or its start. */
 export const isPossible = ({ seeInside }: Capabilities, kind: TestKind): boolean =>
-  seeInside || kind === "deadlocks" || kind === "inputs";
+  seeInside || kind === "deadlocks" || kind === "inputs" || kind === "reads";
 
 /** Whether the settings turn this kind of test on. */
 export function isEnabled({ also }: { readonly also?: readonly TestKind[] | undefined }, kind: TestKind): boolean {

@@ -167,3 +167,47 @@ it("pairs a wrong PIN, and a code that is never right, if they count failures", 
     ),
   );
 });
+
+const sharedState: SmallApp = {
+  operations: {
+    "POST /notes": { title: "milk" },
+    "DELETE /notes/{id}": null,
+    "GET /notes": null,
+    "GET /notes/{id}": null,
+    "GET /notes/{id}/page": null,
+    "GET /notes/{id}/suggestion": null,
+    "POST /previews": { title: "tea" },
+  },
+  server: `${sqlite("CREATE TABLE IF NOT EXISTS notes (id INTEGER PRIMARY KEY, title TEXT)")}
+    const find = (id) => get("SELECT * FROM notes WHERE id = ?", id);
+    const shared = {};
+    let active = 0;
+    route("POST /notes", async ({ body }) => [201, await get("INSERT INTO notes (title) VALUES (?) RETURNING id", body.title)]);
+    route("DELETE /notes/{id}", async ({ id }) => (await run("DELETE FROM notes WHERE id = ?", id), [200, {}]));
+    route("GET /notes", async () => {
+      const titles = [];
+      for (const { id } of await all("SELECT id FROM notes")) titles.push((await find(id)).title);
+      return [200, titles];
+    });
+    route("GET /notes/{id}", async ({ id }) => (active++, [200, { ...(await find(id)), active: active--, at: Date.now() }]));
+    route("GET /notes/{id}/page", async ({ id }) => {
+      shared.note = await find(id);
+      await all("SELECT count(*) FROM notes");
+      return [200, { html: "<h1>" + shared.note?.title + "</h1>" }];
+    });
+    route("GET /notes/{id}/suggestion", async ({ id }) => (await find(id), [200, { id: 1 + Math.floor(Math.random() * 2) }]));
+    route("POST /previews", async ({ body }) => ((shared.draft = body), await find(1), [200, shared.draft]));`,
+};
+
+it("finds reads that mix up their data or fail during a write, and accepts counters, times and random choices", async () => {
+  expect(await findings({ ...sharedState, settings: "budget: 30, also: [reads]" }, 2)).toEqual([
+    expect.stringMatching(
+      /^data of another request: the response to GET \/notes\/1\/page has \w+ in html, .* GET \/notes\/2\/page$/,
+    ),
+    expect.stringMatching(/^data of another request: the response to POST \/previews .* in title/),
+  ]);
+  const settings = 'budget: 30, skip: ["GET /notes/{id}/page", "POST /previews"]';
+  expect(await findings({ ...sharedState, settings: `${settings}, also: [reads]` })).toEqual([
+    expect.stringMatching(/^GET \/notes got 500 .* while DELETE \/notes\/1 was in progress/),
+  ]);
+});

@@ -9,6 +9,7 @@ import { isRetryPlan, judgeRetry } from "./client-retries.ts";
 import { type Judge, noteOf, violationOfProblem } from "./hazard.ts";
 import { judgeBurst } from "./pools.ts";
 import { isReplicaPlan, judgeReplicas } from "./replicated-jobs.ts";
+import { isReadOnlyPlan, judgeSharedState } from "./shared-state.ts";
 import { isStartPlan, judgeOfStarts } from "./start-up.ts";
 import { deliveriesIn, judgeDeliveries } from "./webhooks.ts";
 
@@ -18,6 +19,7 @@ function judgeOf(reruns: Reruns): Judge | undefined {
   if (isStartPlan(plan)) return judgeOfStarts(reruns);
   if (deliveriesIn(plan).length > 0) return judgeDeliveries;
   if (isReplicaPlan(plan)) return judgeReplicas;
+  if (isReadOnlyPlan(plan)) return judgeSharedState;
   if (isRetryPlan(plan)) return judgeRetry;
   return plan.some((one) => callOf(one).copies !== undefined) ? judgeBurst : undefined;
 }

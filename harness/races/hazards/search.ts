@@ -18,6 +18,7 @@ import { mayHoldLocks, searchLockOrder } from "./lock-order.ts";
 import { oppositeOrdersOf } from "./opposite-orders.ts";
 import { connectionCountOf, searchPool } from "./pools.ts";
 import { findRefusals } from "./refusals.ts";
+import { readPairsOf, searchSharedState } from "./shared-state.ts";
 import { searchStartUp } from "./start-up.ts";
 import { searchDeliveries } from "./webhooks.ts";
 
@@ -49,6 +50,30 @@ export function* searchHazards(search: HazardSearch): Experiment<void> {
     if (whyNot === undefined) yield* run();
     else findings.warnings.add(notTested(`${testKinds[kind]}, because ${whyNot}`));
   }
+}
+
+/** Overlaps each request that stores nothing with another of its operation. It follows the search for races, which finds more. */
+export function* overlapReads(search: HazardSearch): Experiment<void> {
+  const { runner, reruns, discovery, findings } = search;
+  if (!isEnabled(runner.settings, "reads")) return;
+  if (reruns.clients.length < 2) {
+    findings.warnings.add(notTested(`${testKinds.reads}, because the scenario has only one client`));
+    return;
+  }
+  // A POST that changes no database may still write to memory, unless rewinding has shown that the app keeps no state there.
+  const reads = distinctRequestsOf(search).filter(
+    ({ template, activity }) =>
+      activity.steps.length + activity.waits > 0 &&
+      (isRead(template) || (runner.rewinds && !hasEffect(activity) && !discovery.authentication.has(template.f))),
+  );
+  yield* withinBudget(search, "overlapping reads of", reads, (one) =>
+    searchSharedState(
+      runner,
+      findings,
+      one,
+      readPairsOf(one.template, discovery, reruns.clients, runner.settings.users === "shared"),
+    ),
+  );
 }
 
 const operationOf = ({ template }: Pick<WorkingRequest, "template">): string => template.f;

@@ -221,7 +221,12 @@ export class Findings {
       this.has({ kind: "serial-error", f: callOf(failed).f, impact: serverError })
     )
       return undefined;
-    const sentence = `${describeCall(execution.attempts.get(failed.id)!.input as Call, 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
+    const partner = members.find((one) => callOf(one).f !== callOf(failed).f);
+    const other =
+      partner === undefined
+        ? "another request"
+        : describeCall((execution.attempts.get(partner.id)?.input as Call) ?? callOf(partner), 60);
+    const sentence = `${describeCall(execution.attempts.get(failed.id)!.input as Call, 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} while ${other} was in progress`;
     const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
     const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
     const hasDeadlocked = execution.activities.get(failed.id)?.steps.some(isDeadlock) === true;

@@ -11,7 +11,7 @@ import { logTablesOf, severities, severityOf } from "../checks/severity.ts";
 import { GeneratedValues, listPlaces, placeOf } from "../compare/generated-values.ts";
 import type { Rule } from "../compare/rules.ts";
 import { type Measured, withCodeCoverage } from "../coverage/with-code.ts";
-import { searchHazards } from "../hazards/search.ts";
+import { overlapReads, searchHazards } from "../hazards/search.ts";
 import { type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { hasEffect } from "../requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -111,15 +111,9 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
       notes.push(notTested("the app has no database and no read shows its state, so only the statuses of writes are judged"));
   }
   const limits = { budget: budgetOf(settings, writes.length), maxMembers: reruns.clients.length, goesDeeper: true };
-  yield* searchHazards({
-    runner,
-    reruns,
-    discovery,
-    candidates,
-    findings,
-    logTables,
-    budget: Math.max(minHazardBudget, limits.budget / 8),
-  });
+  const budget = Math.max(minHazardBudget, limits.budget / 8);
+  const hazards = { runner, reruns, discovery, candidates, findings, logTables, budget };
+  yield* searchHazards(hazards);
   const jobs = yield* backgroundPairsOf(runner, discovery, candidates, reruns.clients);
   jobNotesOf = jobs.notes;
   yield* jobs.searchRepeatedCalls(findings);
@@ -135,8 +129,9 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
   const races = seeInside ? searched : yield* withoutEmptyPasses(searched, runner, discovery, candidates);
   addBroken();
   timed.ifCutShort("the tests that follow the search for races", () => resultOf(races));
+  yield* overlapReads(hazards);
   if (reruns.clients.length > 1 && findings.all.length === 0)
-    notes.push(...(yield* searchTornReads(runner, discovery, candidates, budgetOf(settings, writes.length) / 5)));
+    notes.push(...(yield* searchTornReads(runner, discovery, candidates, findings, budgetOf(settings, writes.length) / 5)));
   return resultOf(races);
 
   function addBroken(): void {

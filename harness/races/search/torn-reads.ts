@@ -1,10 +1,10 @@
 /**
  * Finds reads that mix the states before and after a write (read skew). Most apps that read with several statements accept this, so it
- * is a warning and not a violation.
+ * is a warning and not a violation. With `also: [reads]`, a read that fails for that reason is a finding like any other 5xx.
  */
 
 import { notTested, warning } from "../../text/notes.ts";
-import { isRead, isSuccess } from "../call.ts";
+import { isRead, isServerError, isSuccess } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
 import { type Difference, GeneratedValues } from "../compare/generated-values.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
@@ -20,7 +20,10 @@ import {
   sequenceOf,
 } from "../runner/sequence.ts";
 import { isListed } from "../settings.ts";
+import { isEnabled } from "../test-kinds.ts";
 import type { Candidates } from "./candidates.ts";
+import { conflict, footprintOf } from "./conflicts.ts";
+import type { Findings } from "./findings.ts";
 import { conflictingPoints } from "./schedules.ts";
 
 const maxPoints = 3;
@@ -30,20 +33,36 @@ export function* searchTornReads(
   runner: AppRunner,
   { known }: Discovery,
   candidates: Candidates,
+  findings: Findings,
   budget: number,
 ): Experiment<string[]> {
-  const maxCost = runner.cost + budget;
   const usual = known.filter(({ template }) => template.base === undefined && !isListed(runner.settings.exempt, template.f));
   const torn = new Map<string, string>();
-  for (const write of usual.filter(({ template }) => !isRead(template))) {
-    for (const read of usual.filter(({ template }) => isRead(template) && !torn.has(template.f))) {
+  const writes = usual.filter(({ template }) => !isRead(template));
+  const reads: WorkingRequest[] = [];
+  for (const read of usual.filter(({ template }) => isRead(template)))
+    reads.push(isEnabled(runner.settings, "reads") ? yield* withRows(read, writes, candidates) : read);
+  const maxCost = runner.cost + budget;
+  for (const write of writes) {
+    for (const read of reads.filter(({ template }) => !torn.has(template.f))) {
       if (conflictingPoints(read.activity, write.activity).length === 0) continue;
       if (runner.cost >= maxCost)
         return [...describe(torn), notTested("the budget ended before every read was tried for read skew")];
-      if (yield* isTorn(runner, candidates, write, read)) torn.set(read.template.f, write.template.f);
+      if (yield* isTorn(runner, candidates, findings, write, read)) torn.set(read.template.f, write.template.f);
     }
   }
   return describe(torn);
+}
+
+/** A list may have been empty when it was discovered. Returns it with the steps that it makes once it has an item. */
+function* withRows(read: WorkingRequest, writes: readonly WorkingRequest[], candidates: Candidates): Experiment<WorkingRequest> {
+  const listed = read.activity.steps.findLast(({ reads }) => reads.length > 0);
+  const write = writes.find(({ activity }) => listed !== undefined && conflict(footprintOf(activity), listed));
+  const [plan] = write === undefined ? [] : candidates.ofPair([write], [read], false);
+  if (plan === undefined) return read;
+  const actions = plan.filter((one) => callOf(one).last !== true).map(plannedRequestOf);
+  const activity = (yield* execute({ actions, last: [] }, { isTrial: true })).activities.get(actions.at(-1)!.id);
+  return activity !== undefined && activity.steps.length > read.activity.steps.length ? { ...read, activity } : read;
 }
 
 function describe(torn: ReadonlyMap<string, string>): string[] {
@@ -57,7 +76,13 @@ function describe(torn: ReadonlyMap<string, string>): string[] {
 }
 
 /** What a rewind does not restore, such as the memory of a stand-in, can look like read skew. So it is confirmed from fresh starts. */
-function* isTorn(runner: AppRunner, candidates: Candidates, write: WorkingRequest, read: WorkingRequest): Experiment<boolean> {
+function* isTorn(
+  runner: AppRunner,
+  candidates: Candidates,
+  findings: Findings,
+  write: WorkingRequest,
+  read: WorkingRequest,
+): Experiment<boolean> {
   const [plan] = candidates.ofPair([write], [read], false);
   const [writing, reading] = plan?.filter((one) => preemptionsOf(one) !== undefined) ?? [];
   if (plan === undefined || writing === undefined || reading === undefined) return false;
@@ -81,8 +106,11 @@ function* isTorn(runner: AppRunner, candidates: Candidates, write: WorkingReques
   const expected = yield* executeSerials({});
   let varied: Execution[] | undefined;
   for (const point of conflictingPoints(read.activity, write.activity).slice(0, maxPoints)) {
-    const sequence = sequenceOf([...setUp, { ...reading, op: { ...reading.op, preempt: [point] } }, writing]);
+    const overlapped = [...setUp, { ...reading, op: { ...reading.op, preempt: [point] } }, writing];
+    const sequence = sequenceOf(overlapped);
     const found = yield* execute(sequence);
+    if (isEnabled(runner.settings, "reads") && isServerError(responseTo(found, reading.id)))
+      yield* findings.attempt(overlapped, findings.newChecker());
     if (!isUnexplained(found, expected)) continue;
     varied ??= yield* executeSerials({ variation: 1 });
     const isIgnored = (one: Difference): boolean => comparer.isListedAsIgnored(one);
