@@ -101,13 +101,14 @@ function isDatabaseFile({ kind, who, owner }: Act, acts: readonly Act[]): boolea
   return kind === "other" && acts.some((other) => other.kind === "statement" && other.who === who && other.owner === owner);
 }
 
-/** The work of one operation in a race. File accesses are shown only if there is nothing else, and writes have priority over reads. */
+/** The work of one operation in a race. File accesses are shown only if there is nothing else. Writes have priority, then reads of what it writes. */
 function chooseRacingActs(acts: readonly Act[], id: string): Act[] {
   const own = acts.filter(({ owner, kind, isRoutine }) => owner === id && kind !== "answer" && !isRoutine);
   const withoutFiles = own.filter(({ kind }) => kind !== "other");
-  return (withoutFiles.length > 0 ? withoutFiles : own)
-    .toSorted((a, b) => Number(b.writes || b.isOdd) - Number(a.writes || a.isOdd))
-    .slice(0, max.actsPerSide);
+  const written = own.flatMap(({ record }) => (record.kind === "statement" ? (record.writes ?? []) : []));
+  const rankOf = ({ writes, isOdd, record }: Act): number =>
+    writes || isOdd ? 2 : Number(record.kind === "statement" && (record.reads ?? []).some((table) => written.includes(table)));
+  return (withoutFiles.length > 0 ? withoutFiles : own).toSorted((a, b) => rankOf(b) - rankOf(a)).slice(0, max.actsPerSide);
 }
 
 /** For an invariant: its key facts, and the last fact of each other name at the nodes that it mentions. */

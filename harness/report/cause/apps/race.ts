@@ -21,11 +21,12 @@ export function findRace(
   const pairs = busy.flatMap((one) =>
     busy.flatMap((other) => {
       const [first, second] = [work.get(one.id)!, work.get(other.id)!];
-      const isOverlap = one.invoked < endOf(other) && other.invoked < endOf(one);
+      // Statements show whether one came between two of the other's, even after its response. Reads of files leave no record.
+      const isBetween = second[0]!.record.n < first.at(-1)!.record.n;
+      const isOverlap =
+        (one.invoked < endOf(other) && other.invoked < endOf(one)) || (isBetween && named.has(one.id) && named.has(other.id));
       if (first[0]!.record.n >= second[0]!.record.n || !isOverlap || !(conflicts(first, second) || conflicts(second, first)))
         return [];
-      // Statements show whether one came between two of the other's. Reads of files leave no record.
-      const isBetween = second[0]!.record.n < first.at(-1)!.record.n;
       if (!isBetween && first.every(({ kind }) => kind === "statement")) return [];
       const writers = [first, second].filter((own) => own.some(({ writes }) => writes)).length;
       return [
