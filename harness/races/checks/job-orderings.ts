@@ -45,3 +45,21 @@ export function variantsOf({ execution }: Observed, order: readonly Step[], seri
     ...pausesOf(activity, isAgainstItself).map((pausesAfter) => changed({ pausesAfter })),
   ];
 }
+
+/**
+ * Whether two requests of a schedule, after their responses, each read a table that such work writes, and then change one of the `sources`.
+ * Sending those without a wait is no serial ordering: their work then overlaps by chance, and may show the same race.
+ */
+export function racesAfterResponse({ requests, execution }: Observed, sources: readonly string[]): boolean {
+  const lateStepsOf = ({ id }: ObservedRequest): Activity["steps"] => {
+    const { steps = [], stepsBeforeResponse = steps.length } = execution.activities.get(id) ?? {};
+    return steps.slice(stepsBeforeResponse);
+  };
+  const members = requests.filter(({ continues }) => continues === true).map(lateStepsOf);
+  const written = members.flat().flatMap(({ writes }) => writes);
+  const actsOnRead = (steps: Activity["steps"]): boolean => {
+    const read = steps.findIndex(({ reads, writes }) => writes.length === 0 && reads.some((table) => written.includes(table)));
+    return read >= 0 && steps.slice(read).some(({ text, writes }) => [text, ...writes].some((name) => sources.includes(name)));
+  };
+  return members.filter(actsOnRead).length > 1;
+}

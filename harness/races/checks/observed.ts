@@ -4,7 +4,7 @@ import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type ApiResponse, type Call, isRead, isRecord, isSuccess, referencesIn } from "../call.ts";
-import { type Action, callOf, type Execution, type RequestSequence, responseOf } from "../runner/sequence.ts";
+import { type Action, callOf, type Execution, preemptionsOf, type RequestSequence, responseOf } from "../runner/sequence.ts";
 import { isListed, type Settings } from "../settings.ts";
 import type { Event } from "./orderings.ts";
 
@@ -19,6 +19,8 @@ export interface ObservedRequest extends Event {
    * something up. "lost": it was applied completely, at any later time, or not at all. "last": it was sent after settling.
    */
   readonly category: "answered" | "read" | "refused" | "lost" | "last";
+  /** It is part of a schedule, and makes steps after its response, at which it may have been held. Known only where jobs are tested. */
+  readonly continues?: boolean;
   /** In a serial ordering, for background work: the next of its group runs after this step, or it skips its round. */
   readonly pausesAfter?: number;
   readonly isSkipped?: true;
@@ -70,10 +72,10 @@ function categoryOf(
 /** When the client stopped waiting for the operation, in microseconds of simulated time. */
 export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
 
-/** The requests of a schedule always do, since one may be held in work that follows its response. */
+/** In a schedule, the work that follows a response counts too. */
 export function overlaps(a: ObservedRequest, b: ObservedRequest): boolean {
   if (a === b) return false;
-  if (a.call.preempt !== undefined && b.call.preempt !== undefined) return true;
+  if (a.call.group === b.call.group && (a.continues === true || b.continues === true)) return true;
   return a.operation.invokedAtUs <= endOf(b.operation) && b.operation.invokedAtUs <= endOf(a.operation);
 }
 
@@ -92,8 +94,10 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
       endOf(operation) >= firstFaultUs,
       activities.get(one.id)?.steps.some(({ commits }) => commits) === true,
     );
+    const { steps = [], stepsBeforeResponse = steps.length } = activities.get(one.id) ?? {};
+    const continues = preemptionsOf(one) !== undefined && stepsBeforeResponse < steps.length;
     // After a 202, no request but those of its group is sent before the app has settled.
-    const mayGoOn = status === 202 || call.preempt !== undefined;
+    const mayGoOn = status === 202 || continues;
     const awaited = operations.filter((other) => other === one || (mayGoOn && callOf(other).group === (call.group ?? -1)));
     const untilUs =
       category === "lost" && status >= 500
@@ -108,6 +112,7 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
         operation,
         response,
         category,
+        continues,
         ...times,
         isOptional,
         isLikely: category === "refused" && (status < 400 || status === 409),

@@ -9,7 +9,7 @@ import { type Difference, type GeneratedValues, placeOf, rawDifferences } from "
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { type Execution, type ExecutionOptions, type Pace, type RequestSequence, responseTo } from "../runner/sequence.ts";
 import { staleForUs } from "../settings.ts";
-import { variantsOf } from "./job-orderings.ts";
+import { racesAfterResponse, variantsOf } from "./job-orderings.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
 import { isRequest, type Observed, overlaps, type Step, serialSequence } from "./observed.ts";
 import { orderingsOfEvents } from "./orderings.ts";
@@ -244,6 +244,15 @@ export class SerialChecker {
     for (const pace of ["no-wait", "long-wait"] as const) {
       if (searches.some(({ explanation }) => explanation !== undefined)) break;
       if (pace === "no-wait" && isStaleWrite(observed.execution, closest.differences)) continue;
+      if (
+        pace === "no-wait" &&
+        closest.steps === undefined &&
+        racesAfterResponse(
+          observed,
+          closest.differences.map(({ source }) => source),
+        )
+      )
+        continue;
       const serial = yield* this.execution(serialSequence(closest.order, observed.last), { pace });
       const hasOtherOutcome = rawDifferences(closest.serial, serial).some(({ kind }) => kind === "status");
       const matters = hasOtherOutcome || differ(serial, closest.serial) || (pace === "no-wait" ? hasQueue : late !== observed);

@@ -10,17 +10,19 @@ import { budget, type Verdict } from "./serial-checker.ts";
 export const asIfSerialName = "as-if-serial";
 
 export function violationOf(
-  { requests }: Observed,
+  { requests, execution }: Observed,
   { sentence, code, causes, witness, pattern, rows, remedy }: Explanation,
 ): Violation {
   const involved = witness === undefined ? causes : [...causes, witness];
+  // Work after a response has certainly ended only when the databases are read.
+  const settledUs = witness === undefined && causes.some(({ continues }) => continues) ? (execution.endUs ?? 0) : 0;
   return {
     family: "checker",
     check: asIfSerialName,
     sentence,
     code,
     data: { ...(pattern && { pattern }), ...(rows.length > 0 && { rows: rows.join("\n") }), ...(remedy && { remedy }) },
-    atUs: Math.max(...(involved.length > 0 ? involved : requests).map(({ operation }) => endOf(operation))),
+    atUs: Math.max(settledUs, ...(involved.length > 0 ? involved : requests).map(({ operation }) => endOf(operation))),
   };
 }
 

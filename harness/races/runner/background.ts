@@ -198,7 +198,8 @@ export class BackgroundDirector {
     }
   }
 
-  private awaitIdle(): void {
+  /** Waits for the work that is running. Jobs that are held stay held. */
+  awaitIdle(): void {
     const { driver } = this;
     const fromUs = driver.nowUs;
     while (driver.nowUs < fromUs + (this.control.isBusy ? maxBusyUs : lookEveryUs)) driver.wait(lookEveryUs);

@@ -118,6 +118,8 @@ export class RunningApp {
       if (held[i] === true) driver.pause(pace === "no-wait" && jobs.length === 0 ? 0 : heldPauseUs);
       else if (pace !== "no-wait")
         driver.pause(pace === "long-wait" || responses.some((one) => one?.status === 202) ? driver.settleUs : pauseUs);
+      // Slow work after this response would otherwise overlap the next request of a serial ordering.
+      if (held[i] === true && pace !== "no-wait" && jobs.length === 0) director!.awaitIdle();
       // A session in the app's memory may have ended since the state was saved.
       if (skipped > 0 && !("group" in action) && responses[0]?.status === 401) {
         this.checkpoints.clear();

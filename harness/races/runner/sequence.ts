@@ -69,6 +69,8 @@ export interface Execution {
   readonly stateAfterReads?: Snapshot | undefined;
   /** How long it lasted up to the second of those, in ms. */
   readonly tookMs: number;
+  /** When it ended, if it was a whole run. */
+  readonly endUs?: number;
   readonly restarts: readonly { readonly node: NodeId; readonly atUs: number }[];
   /** When a fault first had an effect; Infinity if none had. */
   readonly firstFaultUs: number;
@@ -155,6 +157,7 @@ export function executionOf(
     stateAfterReads,
     // The clocks may have been set ahead for a job.
     tookMs: endUs / 1_000 + (observations?.jobs?.advancedMs ?? 0),
+    endUs,
     hasEscapedJob: observations?.jobs?.hasEscaped,
     restarts,
     firstFaultUs: Math.min(firstFaultUs, observations?.firstInterruptionUs ?? Number.POSITIVE_INFINITY),

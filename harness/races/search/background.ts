@@ -30,7 +30,11 @@ export interface BackgroundPairs {
   notes(searched: readonly PairCoverage[]): string[];
 }
 
-const max = { triggersPerShape: 2, templatesPerOperation: 2, overlappingIntervalMs: 60_000 } as const;
+const max = {
+  triggersPerShape: 2,
+  templatesPerOperation: 2,
+  overlappingIntervalMs: { usual: 10_000, withCall: 60_000 },
+} as const;
 
 const hasEffect = ({ steps }: Activity): boolean => steps.some(({ commits, isQueue }) => commits && isQueue !== true);
 const shapeOf = ({ name, activity }: ObservedJob): string =>
@@ -83,6 +87,10 @@ export function* backgroundPairsOf(
     for (const other of jobs.slice(i).filter((one) => areInConflict(job, one)))
       if (other.name !== name || !isPeriodic(job) || plans.nodesOf(job).length > 1 || mayOverlapItself(job))
         add(name, other.name, suspicion(other), () => plans.withJob(job, other));
+    if (isPeriodic(job) && (plans.nodesOf(job).length > 1 || mayOverlapItself(job)) && updatesAfterClaim(job))
+      add(name, name, suspicion(job), () => plans.withBacklog(job));
+    if (source === "queue" && job.after !== undefined && areInConflict(job, job))
+      add(name, name, suspicion(job), () => plans.withDuplicate(job));
   }
   const pairs = [...byPair.values()].map(
     ({ builds, ...pair }): OperationPair => ({
@@ -121,8 +129,20 @@ export function withoutJobs(plans: readonly (readonly RacePlan[])[]): (readonly 
 }
 
 /** A slow query or call can make a round last until the next one starts. */
-const mayOverlapItself = ({ intervalMs = Number.POSITIVE_INFINITY }: ObservedJob): boolean =>
-  intervalMs <= max.overlappingIntervalMs;
+const mayOverlapItself = ({ intervalMs = Number.POSITIVE_INFINITY, activity }: ObservedJob): boolean =>
+  intervalMs <= max.overlappingIntervalMs[activity.steps.some(({ kind }) => kind === "call") ? "withCall" : "usual"];
+
+/**
+ * Whether the job commits, and then reads another table without a lock and updates it. Claiming different items does not protect a row
+ * that they share. Without that first commit, no serial ordering would let the second item overtake the first.
+ */
+function updatesAfterClaim({ activity }: ObservedJob): boolean {
+  const { steps } = activity;
+  const end = steps.findIndex(({ commits }) => commits) + 1;
+  const claimed = steps.slice(0, end).flatMap(({ writes }) => writes);
+  const rest = { ...activity, steps: steps.slice(end).filter(({ writes }) => !writes.some((table) => claimed.includes(table))) };
+  return suspicionOf(rest, rest) === 3;
+}
 
 /** Times out the outgoing calls of each job, and runs each periodic one on a second replica. */
 function* searchRepeatedCalls(

@@ -60,9 +60,29 @@ export class JobPlans {
     return this.finish(this.after(sharesTrigger ? [job] : [job, other]), [job, other], []);
   }
 
-  private after(jobs: readonly KnownJob[]): SequenceBuilder {
+  /** Two rounds of a periodic job, with work for each. */
+  withBacklog(job: KnownJob): RacePlan {
+    return this.finish(this.after([job, job]), [job, job], []);
+  }
+
+  /** Two runs of a job, for two requests with the same values. Undefined if its request has no values. */
+  withDuplicate(job: KnownJob): RacePlan | undefined {
+    const plan = this.finish(this.after([job, job], true), [job, job], []);
+    return JSON.stringify(plan) === JSON.stringify(this.withJob(job, job)) ? undefined : plan;
+  }
+
+  private after(jobs: readonly KnownJob[], areIdentical = false): SequenceBuilder {
+    const { user } = this.trials;
     const builder = this.trials.newBuilder();
-    for (const { trigger } of jobs) builder.send(trigger.template, this.trials.user);
+    const word = areIdentical ? builder.word() : undefined;
+    for (const [server, { trigger, source }] of jobs.entries()) {
+      const { call, resources } = builder.make(trigger.template, user, { word: word ?? builder.word() });
+      // Work after a response stays on the node of its request, where both might have to share a connection.
+      builder.add(trigger.template, user, {
+        call: { ...call, ...(server > 0 && source === "response" && { server }) },
+        resources,
+      });
+    }
     return builder;
   }
 

@@ -174,6 +174,55 @@ export const retriedCharge = (isFixed: boolean): SmallApp =>
     1,
   );
 
+/** Two nodes accept the same order. After its response, each checks whether it has been charged. */
+export function chargeAfterResponse(isFixed: boolean): SmallApp {
+  const { roles, files } = shopThatPays("");
+  return {
+    settings,
+    roles: `cache: redis(), ${roles}`,
+    scenario: "nodes: { api: 2 }",
+    operations: { "POST /orders": { name: "ann" } },
+    files: { ...files },
+    server: `${redis}
+      async function charge(name) {
+        if (!(await cache.sadd("claimed", name)) && ${isFixed}) return;
+        if (await cache.sismember("charged", name)) return;
+        await fetch("http://pay.example/charges", { method: "POST", body: name });
+        await cache.sadd("charged", name);
+      }
+      route("POST /orders", ({ body }) => (charge(body.name), [202, {}]));`,
+  };
+}
+
+/** Two workers each claim a payout of their own, and add it to one total. */
+export const sharedTotal = (isFixed: boolean): SmallApp => ({
+  ...twoPollers(isFixed),
+  settings: settings.replace("30", "60"),
+  files: {
+    "worker.js": `${redis}
+      setInterval(async () => {
+        if (await cache.spop("due"))
+          await cache.${isFixed ? 'incrby("paid", (await cache.get("paid")) > 1000 ? 0 : 5)' : 'set("paid", Number(await cache.get("paid")) + 5)'};
+      }, 1000);`,
+  },
+});
+
+/** The same member is enqueued twice, and each of two workers checks whether that member has been charged. */
+export const duplicateJob = (isFixed: boolean): SmallApp => ({
+  ...billing(
+    `for (;;) {
+      const [, name] = await cache.brpop("members", 0);
+      if (${isFixed ? '!(await cache.sadd("charged", name))' : 'await cache.sismember("charged", name)'}) continue;
+      await charge(name);
+      await cache.sadd("charged", name);
+    }`,
+    2,
+  ),
+  settings: settings.replace("30", "80"),
+  operations: { "POST /members": { name: "ann" } },
+  server: `${redis} route("POST /members", async ({ body }) => (await cache.lpush("members", body.name), [201, {}]));`,
+});
+
 /** A poller leases the rows of an outbox for ten seconds, and is killed while it works on them. */
 export const leasedOutbox: SmallApp = {
   settings: "budget: 5, stale-for: 20s",
