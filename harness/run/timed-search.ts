@@ -14,9 +14,14 @@ export interface Searched {
 }
 
 /** Undefined if the workload has no search. `seed` chooses the cluster, where its size varies. */
-export function searchUntil(prepared: Prepared, seed: number, isOutOfTime: () => boolean): Searched | undefined {
+export function searchUntil(
+  prepared: Prepared,
+  seed: number,
+  isOutOfTime: () => boolean,
+  onlyDiscovers = false,
+): Searched | undefined {
   const shared = new Map<string, unknown>();
   const reruns = rerunsOf(withoutPlantedBug(prepared), record, { seed, plan: { operations: [], faults: [], healAtUs: 0 } });
-  const result = watchingRuns({ isOutOfTime, shared }, () => prepared.workload.search?.(reruns));
+  const result = watchingRuns({ isOutOfTime, shared }, () => prepared.workload.search?.(reruns, onlyDiscovers));
   return result && { coverage: result.coverage, notes: result.notes, shared };
 }

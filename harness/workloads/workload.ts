@@ -44,8 +44,11 @@ export interface Workload<Settings = unknown> {
   ): readonly PlannedOperation[];
   /** For a workload that searches by itself: the operations of each failing plan that it has found. If there are any, seeds run them in turn. */
   findings?(reruns: Reruns): readonly (readonly PlannedOperation[])[];
-  /** Makes that search, until `reruns.isOutOfTime()` at the latest, and returns what it tested. */
-  search?(reruns: Reruns): { readonly coverage: Coverage; readonly notes: readonly string[] };
+  /**
+   * Makes that search, until `reruns.isOutOfTime()` at the latest, and returns what it tested. With `onlyDiscovers`, it ends once it knows
+   * which operations succeed, and plans that share its result overlap nothing.
+   */
+  search?(reruns: Reruns, onlyDiscovers?: boolean): { readonly coverage: Coverage; readonly notes: readonly string[] };
   /** Whether a failing plan needs no shrinking, as such a search has made it. */
   isMinimal?(operations: readonly PlannedOperation[]): boolean;
   /** What each operation of an explicit plan must satisfy. */

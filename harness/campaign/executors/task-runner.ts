@@ -50,6 +50,8 @@ export interface SearchTask {
   readonly scenario: Scenario;
   readonly seed: number;
   readonly untilMs: number;
+  /** See `Workload.search`. */
+  readonly onlyDiscovers?: boolean;
 }
 
 /** The traced run of a seed, its history, or its plan: generating a plan may take dry runs, which are the protocol's code. */
@@ -59,6 +61,8 @@ export interface SeedTask<Kind extends "trace" | "history" | "plan"> {
   readonly seed: number;
   /** For a trace: false leaves out the nearest run that passes. */
   readonly seeksNearest?: boolean;
+  /** From an earlier search task. */
+  readonly shared?: Searched["shared"] | undefined;
 }
 
 /** What a violation takes and when it was lost, of an explicit scenario as it is. */
@@ -215,7 +219,9 @@ export class TaskRunner {
 
   private search(task: SearchTask, outside: TaskObserver): Searched | undefined {
     outside.plans?.(true);
-    return announcing(outside, () => searchUntil(this.prepared(task.scenario), task.seed, () => isLate(task, outside)));
+    return announcing(outside, () =>
+      searchUntil(this.prepared(task.scenario), task.seed, () => isLate(task, outside), task.onlyDiscovers),
+    );
   }
 
   private failure(task: FailureTask, outside: TaskObserver): FoundFailure {

@@ -25,7 +25,7 @@ import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
 import { advice, findings, firstStep, judgeTrial, noWrites, section, untested, warnings, withoutSucceeded } from "./summary.ts";
-import { type Tried, timeIsUp, tryScenario, withOneClient } from "./trial.ts";
+import { type Tried, timeIsUp, tryScenario } from "./trial.ts";
 import { webhookAdvice } from "./workload-text.ts";
 
 export { findServer, namedServer } from "./server.ts";
@@ -206,7 +206,7 @@ function makeTrialRun({ project, name, progress, limits }: Job, deadlineMs: numb
   const file = join(project, filesOf(name)[1]);
   progress(`making a trial run${forUpTo(limits?.trialsMs)}`);
   const firstCase = /^cases:\s+([\w-]+):/m.exec(readFileSync(file, "utf8"))?.[1];
-  return observing(() => tryScenario(file, { chosen: firstCase, adapt: withOneClient, deadlineMs }));
+  return observing(() => tryScenario(file, { chosen: firstCase, isSerial: true, deadlineMs }));
 }
 
 /** The settings of the workload in a scenario that the user has changed. */
@@ -397,11 +397,13 @@ async function addTwoNodes(
   if (worker !== undefined && deployment === undefined) return `two nodes: tested for the worker, because ${worker} runs several`;
   progress("comparing one node with two");
   const text = scenarioText(name, requests, { ...cases, doubled: ["api", ...workers] });
-  const [result] = await observing(() =>
-    compareNodes(join(project, scenario), deadlineMs, "loaded" in tried ? tried.loaded : undefined).catch((error: unknown) => {
-      if (error instanceof CodedError) return "fails" as const;
-      throw error;
-    }),
+  const [result] = await observing(async () =>
+    "problem" in tried
+      ? undefined
+      : compareNodes(tried.loaded, deadlineMs).catch((error: unknown) => {
+          if (error instanceof CodedError) return "fails" as const;
+          throw error;
+        }),
   );
   if (result === undefined && !hadTwoNodes)
     return "two nodes: not tested, because the comparison did not finish in time; run init again with a longer --time, such as 10m";

@@ -5,36 +5,25 @@ import { join } from "node:path";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { type ExecutorOptions, withExecutor } from "../../campaign/executors/open.ts";
 import { CodedError } from "../../codes.ts";
-import type { Settings } from "../../races/settings.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import type { TracedRun } from "../../run/run.ts";
+import type { Searched } from "../../run/timed-search.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { registry } from "../command.ts";
 import { loadNamed } from "../open-scenario.ts";
 import { usualSeed } from "../options.ts";
 import { isUserError } from "../user-errors.ts";
 
-/** A later task for the same catalogue gets the same worker, which has loaded the app already. */
-export type Loaded = Awaited<ReturnType<typeof loadNamed>>;
+/** What further runs need. Tasks for the same files get the same worker, which has loaded the app already. */
+export interface Loaded {
+  readonly own: ExecutorOptions["own"];
+  readonly scenario: Scenario;
+  /** The requests that were discovered. */
+  readonly shared: Searched["shared"] | undefined;
+}
 
 /** A run with the files that were loaded for it, or the sentence that says why there was none. */
 export type Tried = { readonly run: TracedRun; readonly loaded: Loaded } | { readonly problem: string };
-
-/**
- * With one client nothing overlaps, so the workload only finds out which requests succeed, and does not search for races.
- * Of the kinds of test, only `inputs` affects that. Other strategies would begin with dry runs.
- */
-export function withOneClient(scenario: Scenario): Scenario {
-  const { workload, clients } = scenario;
-  const settings = Object(workload.settings) as Settings;
-  const also = settings.also?.filter((kind) => kind === "inputs");
-  return {
-    ...scenario,
-    workload: also === undefined ? workload : { ...workload, settings: { ...settings, also } },
-    clients: clients.slice(0, 1),
-    strategy: "random",
-  };
-}
 
 /** The problem of a run that was stopped at its deadline. */
 export const timeIsUp = "the time was up";
@@ -62,7 +51,8 @@ interface TrialOptions {
   /** The name of a case. */
   readonly chosen?: string | undefined;
   readonly isLive?: boolean;
-  readonly adapt?: (scenario: Scenario) => Scenario;
+  /** Whether the run sends the workload's requests one at a time. A later search gets their discovery from the cache. */
+  readonly isSerial?: boolean;
   /** A value of `performance.now()`. Default: none. */
   readonly deadlineMs?: number;
 }
@@ -70,16 +60,28 @@ interface TrialOptions {
 /** One run of a scenario's file, or of one of its cases. */
 export async function tryScenario(
   file: string,
-  { chosen, isLive = false, adapt = (scenario) => scenario, deadlineMs = Number.POSITIVE_INFINITY }: TrialOptions,
+  { chosen, isLive = false, isSerial = false, deadlineMs = Number.POSITIVE_INFINITY }: TrialOptions,
 ): Promise<Tried> {
   if (performance.now() >= deadlineMs) return { problem: timeIsUp };
   try {
-    const loaded = await loadNamed(file, chosen, isLive);
-    const { catalogue, scenario } = loaded;
-    const run = await withWorkerUntil(deadlineMs, catalogue.own, (executor) =>
-      executor.submit({ kind: "trace", scenario: adapt(scenario), seed: usualSeed }),
-    );
-    return run === undefined ? { problem: timeIsUp } : { run, loaded };
+    const { catalogue, scenario: written } = await loadNamed(file, chosen, isLive);
+    const tried = await withWorkerUntil(deadlineMs, catalogue.own, async (executor) => {
+      const discovery = {
+        kind: "search",
+        scenario: written,
+        seed: usualSeed,
+        untilMs: Number.POSITIVE_INFINITY,
+        onlyDiscovers: true,
+      } as const;
+      const shared = isSerial ? (await executor.submit(discovery))?.shared : undefined;
+      // Other strategies would begin with dry runs. A workload without a search overlaps the requests of its clients.
+      const scenario: Scenario = isSerial
+        ? { ...written, strategy: "random", clients: shared === undefined ? written.clients.slice(0, 1) : written.clients }
+        : written;
+      const run = await executor.submit({ kind: "trace", scenario, seed: usualSeed, shared });
+      return { run, loaded: { own: catalogue.own, scenario, shared } };
+    });
+    return tried ?? { problem: timeIsUp };
   } catch (error) {
     if (isUserError(error) || error instanceof CodedError) return { problem: error.message };
     throw error;

@@ -29,6 +29,8 @@ export class ScriptedRunner implements AppRunner {
   rewinds: boolean;
   cost = 0;
   isConfirming = false;
+  /** Once set, the current segment ends at the next start of the app, and the time is then up. No execution is lost or changed. */
+  isLastSegment = false;
   can: Capabilities = inSimulation;
   readonly overlaps = new Set<string>();
   readonly code = new CodeLog();
@@ -60,6 +62,7 @@ export class ScriptedRunner implements AppRunner {
       },
     };
     for (let index = 0; next.done !== true; index++) {
+      if (this.isLastSegment) throw new OutOfTimeError();
       const before = next;
       const segment = cached?.(index, () => this.executeSegment(cursor));
       if (segment === undefined) this.startAndExecute(cursor, false);
@@ -76,7 +79,8 @@ export class ScriptedRunner implements AppRunner {
       cursor.advance(execution);
     };
     // An interrupt stops the app at an arbitrary point, where no segment may end. The next start then throws.
-    const isComplete = (): boolean => this.cost - costBefore >= segmentCostOf(this.startCost) / 2 && !this.reruns.isInterrupted();
+    const isComplete = (): boolean =>
+      (this.isLastSegment || this.cost - costBefore >= segmentCostOf(this.startCost) / 2) && !this.reruns.isInterrupted();
     while (cursor.job() !== undefined && !isComplete()) this.startAndExecute({ ...cursor, advance }, true);
     return { executions, cost: this.cost, can: this.can, limited: [...this.limited] };
   }

@@ -63,12 +63,12 @@ const nothingTested: SearchResult = {
   logTables: [],
 };
 
-export function searchOf(reruns: Reruns): SearchResult {
-  const timed = new TimedSearch<SearchResult>(reruns);
+export function searchOf(reruns: Reruns, onlyDiscovers = false): SearchResult {
+  const timed = new TimedSearch<SearchResult>(reruns, onlyDiscovers);
   const searchAll = (): SearchResult => {
     const races = timed.part("races", true, (runner) => search(runner, reruns, timed));
     const points = races.singles.map((single) => faultPointsOf(single, reruns));
-    if (points.flat().length === 0) return races;
+    if (onlyDiscovers || points.flat().length === 0) return races;
     return timed.part(`faults ${JSON.stringify(points)}`, races.rewinds, (runner) => withFaults(races, runner, reruns, timed));
   };
   return reruns.share("search", () => withCodeCoverage(timed.resultOf(searchAll), reruns));
@@ -92,6 +92,12 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     addBroken();
     const soFar = firstLook.addTo(racesSoFar?.());
     return resultOf(seeInside ? soFar : withoutUnprovenPasses(soFar, runner, discovery));
+  });
+  timed.afterDiscovery(() => {
+    // The search goes on, so its own findings must not change. Rewinding has not been checked yet.
+    const broken = new Findings(runner, evidence, { logTables });
+    addBroken(broken);
+    return { ...resultOf({ pairs: [], plans: [], cutShortBy: undefined }, broken), rewinds: false };
   });
   if (reruns.clients.length > 1)
     yield* firstLook.search(pairsOf(discovery, candidates, runner), budgetOf(settings, writes.length) / 8);
@@ -134,16 +140,15 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     notes.push(...(yield* searchTornReads(runner, discovery, candidates, findings, budgetOf(settings, writes.length) / 5)));
   return resultOf(races);
 
-  function addBroken(): void {
+  function addBroken(target = findings): void {
     for (const { builder, execution } of discovery.broken)
-      findings.addSerialError(planOf(builder, reruns.clients), execution, true);
+      target.addSerialError(planOf(builder, reruns.clients), execution, true);
   }
 
-  function resultOf(races: Races): SearchResult {
+  function resultOf(races: Races, found = findings): SearchResult {
     const idle = runner.rewinds && seeInside ? idleWritesOf(discovery) : [];
-    if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
     // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
-    const operations = operationsOf(discovery, races.pairs, findings.all, settings).map(
+    const operations = operationsOf(discovery, races.pairs, found.all, settings).map(
       (one): OperationCoverage =>
         one.status === "exercised" && idle.includes(one.name)
           ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
@@ -151,12 +156,12 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     );
     const unreached = [...discovery.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
     return {
-      findings: bySeriousness(findings.all, logTables),
-      coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
+      findings: bySeriousness(found.all, logTables),
+      coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: found.all.length },
       notes: [
-        ...describeAccepted(findings.accepted),
+        ...describeAccepted(found.accepted),
         ...unreached.map(([f, why]) => notTested(`${f} never succeeded: ${why}`)),
-        ...[...findings.alwaysFailing.values()]
+        ...[...found.alwaysFailing.values()]
           .filter((names) => names.length > 1)
           .map(
             ([first, ...others]) =>
@@ -166,7 +171,8 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
         ...notesOnPairs(races),
         ...jobNotesOf(races.pairs),
         ...notes,
-        ...notesOf(findings),
+        ...(idle.length === 0 ? [] : [`these succeeded without changing a database or a file: ${idle.join(", ")}`]),
+        ...notesOf(found),
       ],
       plans: withoutJobs(races.plans),
       singles: discovery.known

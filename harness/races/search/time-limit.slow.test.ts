@@ -97,7 +97,7 @@ describe("a search with a time limit", () => {
   });
 
   it("continues from the cache, with the result of a search that was never stopped", async () => {
-    const search = async (folder: string, maxExecutions: number) => {
+    const search = async (folder: string, maxExecutions: number, onlyDiscovers = false) => {
       const { catalogue, scenario } = await load("");
       const prepared = prepare(scenario, catalogue);
       const store = resultCache(join(root, folder), { hash: "", late: () => 0, isUnchanged: () => true });
@@ -105,7 +105,9 @@ describe("a search with a time limit", () => {
       const cache: typeof store = (key, ...rest) => store(JSON.parse(key)[0], ...rest);
       const world = { ...prepared.world, cache: () => cache };
       let executions = 0;
-      const searched = await inMacrotask(() => searchUntil({ ...prepared, world }, 1, () => ++executions > maxExecutions)!);
+      const searched = await inMacrotask(
+        () => searchUntil({ ...prepared, world }, 1, () => ++executions > maxExecutions, onlyDiscovers)!,
+      );
       return { ...searched, executions };
     };
     const whole = await search("whole", Number.POSITIVE_INFINITY);
@@ -114,5 +116,14 @@ describe("a search with a time limit", () => {
     const second = await search("parts", whole.executions / 2);
     expect(second.executions).toBeGreaterThanOrEqual(5);
     expect([...second.shared.values()]).toEqual([...whole.shared.values()]);
+
+    const trial = await search("init", Number.POSITIVE_INFINITY, true);
+    expect(trial.coverage).toMatchObject({ operations: { length: names.length }, pairs: [] });
+    const rest = await search("init", Number.POSITIVE_INFINITY);
+    expect(Math.min(trial.executions, rest.executions)).toBeGreaterThan(names.length);
+    expect(trial.executions + rest.executions).toBe(whole.executions);
+    expect([...rest.shared.values()]).toEqual([...whole.shared.values()]);
+    const cachedTrial = await search("init", 0, true);
+    expect([...cachedTrial.shared.values()]).toEqual([...trial.shared.values()]);
   });
 });

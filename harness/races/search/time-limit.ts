@@ -9,14 +9,25 @@ import { OutOfTimeError, SegmentMismatchError } from "../runner/segments.ts";
 
 export class TimedSearch<Result extends Measured> {
   private readonly reruns: Reruns;
+  private readonly onlyDiscovers: boolean;
+  private discovered: Result | undefined;
   private remaining = "";
   private resultSoFar: (() => Result) | undefined;
   private hasSavedSegments = false;
   /** That of the part that ran last. */
   private runner: ScriptedRunner | undefined;
 
-  constructor(reruns: Reruns) {
+  /** `onlyDiscovers`: see `Workload.search`. */
+  constructor(reruns: Reruns, onlyDiscovers: boolean) {
     this.reruns = reruns;
+    this.onlyDiscovers = onlyDiscovers;
+  }
+
+  /** A search that only discovers has this result. It still finishes its segment, from which a later search continues. */
+  afterDiscovery(result: () => Result): void {
+    if (!this.onlyDiscovers) return;
+    this.discovered = result();
+    this.runner!.isLastSegment = true;
   }
 
   /** Sets what is reported if the time runs out from now on. `remaining`: what is then not tested, as in "the remaining faults". */
@@ -38,16 +49,17 @@ export class TimedSearch<Result extends Measured> {
           return segment;
         });
       });
-      return this.withCodeEvents(result);
+      return this.discovered ?? this.withCodeEvents(result);
     };
-    return this.reruns.keepOnDisk(key, () => {
+    const compute = (): Result => {
       try {
         return run(true);
       } catch (error) {
         if (!(error instanceof SegmentMismatchError)) throw error;
         return run(false);
       }
-    });
+    };
+    return this.onlyDiscovers ? compute() : this.reruns.keepOnDisk(key, compute);
   }
 
   /** The result of `search`, which calls `part`, or what it had when the time ran out. */
@@ -56,6 +68,7 @@ export class TimedSearch<Result extends Measured> {
       return search();
     } catch (error) {
       if (!(error instanceof OutOfTimeError) || this.resultSoFar === undefined) throw error;
+      if (this.discovered !== undefined) return this.discovered;
       const result = this.withCodeEvents(this.resultSoFar());
       const advice = !this.reruns.hasDiskCache()
         ? "allow more time, since the search of this scenario is not cached"

@@ -4,11 +4,10 @@ import { startsOf } from "../../../races/hazards/start-up.ts";
 import { startedNodeOf } from "../../../races/http.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { Plan, Scenario } from "../../../scenario/scenario.ts";
-import { loadNamed } from "../../open-scenario.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { deployedServices } from "../survey/deployments.ts";
 import { type Program, programsOf } from "../survey/programs.ts";
-import { type Loaded, withOneClient, withWorkerUntil } from "../trial.ts";
+import { type Loaded, withWorkerUntil } from "../trial.ts";
 
 /** For each role, the Compose, Kubernetes, PM2 or hosting file that runs several instances of it, if there is one. */
 export function replicatedRoles(base: Codebase, worker: Program | undefined): { api?: string; worker?: string } {
@@ -24,31 +23,32 @@ export function replicatedRoles(base: Codebase, worker: Program | undefined): { 
 const seeds = [1, 2, 3];
 
 /**
- * `file`: a scenario with the case `races`. Sends the requests of a few runs one at a time, to one node and alternately to
+ * Sends the requests of a few runs one at a time, to one node and alternately to
  * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded. "start-up" if they
  * differ or fail only when they start together. Undefined at the deadline, a value of `performance.now()`.
- * `loaded`: that case, if the trial run has loaded it.
  */
 export async function compareNodes(
-  file: string,
+  { own, scenario: one, shared }: Loaded,
   deadlineMs: number,
-  loaded?: Loaded,
 ): Promise<"same" | "differs" | "fails" | "unknown" | "start-up" | undefined> {
-  if (performance.now() >= deadlineMs) return undefined;
-  const { catalogue, scenario: races } = loaded ?? (await loadNamed(file, "races"));
-  // The trial run has left in the cache what this scenario's requests are.
-  const one = withOneClient(races);
+  // Jobs run freely, and the app starts without the time that is needed to find them.
+  const workload = { ...one.workload, settings: { ...Object(one.workload.settings), also: [] } };
   const [server, ...others] = one.servers;
   const two = { ...one, servers: [...[1, 2].map((nth) => ({ ...server!, id: `${server!.role}${nth}` })), ...others] };
-  return withWorkerUntil(deadlineMs, catalogue.own, async (executor) => {
+  return withWorkerUntil(deadlineMs, own, async (executor) => {
     let hasSucceeded = false;
     let hasStartUpRace = false;
     for (const seed of seeds) {
-      const plan = alternating(await executor.submit({ kind: "plan", scenario: one, seed }));
+      const plan = alternating(await executor.submit({ kind: "plan", scenario: one, seed, shared }));
       const run = (scenario: Scenario, first: Plan["operations"] = []) =>
         executor.submit({
           kind: "history",
-          scenario: { ...scenario, check: [], explicit: { seed, plan: { ...plan, operations: [...first, ...plan.operations] } } },
+          scenario: {
+            ...scenario,
+            workload,
+            check: [],
+            explicit: { seed, plan: { ...plan, operations: [...first, ...plan.operations] } },
+          },
           seed,
         });
       const [onOne, onTwo] = [await run(one), await run(two)];
@@ -58,7 +58,7 @@ export async function compareNodes(
           startsOf(
             server!.role,
             two.servers.slice(0, 2).map(({ id }) => id),
-            one.clients,
+            one.clients.slice(0, 1),
           ),
         );
         if (responsesOf(onOne) !== responsesOf(inTurn)) return onTwo.length === 0 ? "fails" : "differs";
