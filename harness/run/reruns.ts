@@ -104,6 +104,9 @@ export function rerunsOf(
     announce(violation, operations) {
       for (const watcher of runWatchers()) watcher.suspects?.(violation, { ...noPlan, operations });
     },
+    showProgress(text) {
+      for (const watcher of runWatchers()) watcher.searches?.(text);
+    },
     isInterrupted: () => runWatchers().some((watcher) => watcher.interrupted?.() === true),
     document: (name) => prepared.documents?.[name],
   };

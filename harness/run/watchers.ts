@@ -12,6 +12,8 @@ export interface RunWatcher {
   ends?(): void;
   /** A search has confirmed a violation in this plan. */
   suspects?(violation: Violation, plan: Plan): void;
+  /** See `Reruns.showProgress`. */
+  searches?(progress: string): void;
   /** Present during a search with a time limit. */
   readonly isOutOfTime?: () => boolean;
   /** The values of `Reruns.share`. */

@@ -28,6 +28,8 @@ export interface PoolOptions {
   readonly onViolation?: ((scenario: Scenario, run: Pick<Run, "seed" | "violation" | "coverage">) => void) | undefined;
   /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
+  /** See `Reruns.showProgress`. */
+  readonly onSearchProgress?: ((scenario: Scenario, text: string) => void) | undefined;
 }
 
 interface Job {
@@ -216,9 +218,13 @@ export class Pool implements Executor {
       seen: -1,
       seenAt: readClocks(),
     };
-    worker.on("message", ({ id, result, error, thrown, found, suspicion }: WorkerMessage) => {
+    worker.on("message", ({ id, result, error, thrown, found, suspicion, searchProgress }: WorkerMessage) => {
       const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
+      if (searchProgress !== undefined) {
+        pool.options.onSearchProgress?.(job.task.scenario, searchProgress);
+        return;
+      }
       if (suspicion !== undefined) {
         pool.suspect(job.task.scenario, suspicion);
         return;

@@ -27,7 +27,7 @@ export interface WorkerJob {
   readonly task: Task;
 }
 
-/** What a worker says about a job. Only `found` and `suspicion` may come before its last word. */
+/** What a worker says about a job. Only `found`, `suspicion` and `searchProgress` may come before its last word. */
 export interface WorkerMessage {
   readonly id: number;
   readonly result?: unknown;
@@ -38,6 +38,7 @@ export interface WorkerMessage {
   /** A run of a batch that goes on has a violation. */
   readonly found?: Pick<Run, "seed" | "violation" | "coverage">;
   readonly suspicion?: Suspicion;
+  readonly searchProgress?: string;
 }
 
 /** The bundle's entry file uses this to keep the compiled code. */
@@ -95,6 +96,7 @@ const observer: TaskObserver = {
       beat(0, 0, 0);
       wide[wideAt.seed] = seed;
     },
+    searches: (searchProgress) => say({ id: job, searchProgress }),
     ends: () => beat(0, 0, wide[wideAt.atUs]!),
   },
   begins,

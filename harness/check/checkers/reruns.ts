@@ -120,6 +120,8 @@ export interface Reruns {
   hasFault(word: string, nodes: readonly NodeId[]): boolean;
   /** Tells the user at once of a violation that a search has confirmed, and of the operations that showed it. */
   announce(violation: Violation, operations: readonly PlannedOperation[]): void;
+  /** Tells the user how far a search has come, as in "40 tries, 3 of 9 conflicting pairs tested". */
+  showProgress(text: string): void;
   /** Whether the user has interrupted the command. The next run then does not begin. */
   isInterrupted(): boolean;
   /** The contents of a file of data that the settings name, such as an OpenAPI document. */

@@ -217,7 +217,8 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   if (scenarios.some(({ live, workload }) => live === true && workload.name === "api")) flags = { ...flags, workers: 1 };
   const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
   const expectedTasks = flags.time === undefined ? scenarios.reduce((sum, { runs }) => sum + (flags.runs ?? runs), 0) : undefined;
-  const threads = { workers: flags.workers, expectedTasks, registry, own: catalogue.own, ...listeners };
+  const onSearchProgress = (scenario: Scenario, text: string): void => status.search(scenario, text);
+  const threads = { workers: flags.workers, expectedTasks, registry, own: catalogue.own, onSearchProgress, ...listeners };
   const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));
   const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
 

@@ -12,13 +12,16 @@ it("shows the progress of shrinking", () => {
 const scenarioOf = (name: string, workload: string): Scenario => ({ name, workload: { name: workload } }) as Scenario;
 
 it.each([
-  [scenarioOf("shop", "api"), "shop: still starting the app or searching for races"],
+  [scenarioOf("shop", "api"), "shop: still starting the app"],
+  [scenarioOf("bank", "api"), "bank: 40 tries"],
   [scenarioOf("raft-calm", "key-value"), "raft-calm: waiting for the first runs"],
   [undefined, "analysing the failures"],
 ])("logs a line every 30 s while nothing else shows progress: %#", (scenario, text) => {
   vi.useFakeTimers();
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  const stop = new Status().logWhileSilent(() => scenario);
+  const status = new Status();
+  status.search(scenarioOf("bank", "api"), "40 tries");
+  const stop = status.logWhileSilent(() => scenario);
   vi.advanceTimersByTime(31_000);
   stop();
   vi.advanceTimersByTime(60_000);

@@ -16,6 +16,8 @@ export class Status {
   private shown = false;
   private loggedMs = Number.NEGATIVE_INFINITY;
   private latest: string | undefined;
+  /** By the scenario's name. */
+  private readonly searches = new Map<string, string>();
 
   get isShown(): boolean {
     return this.shown;
@@ -46,6 +48,11 @@ export class Status {
       );
   }
 
+  /** Records how far the search of a scenario has come, for `logWhileSilent`. */
+  search(scenario: Scenario, text: string): void {
+    this.searches.set(fullName(scenario), text);
+  }
+
   /**
    * Logs a line every 30 s while no bar is shown, until the returned function is called. It needs a timer, because the first run of a
    * scenario may wait minutes for the search for races. `current`: the first scenario that has not finished.
@@ -53,7 +60,8 @@ export class Status {
   logWhileSilent(current: () => Scenario | undefined): () => void {
     const sinceMs = performance.now();
     const timer = setInterval(() => {
-      if (!this.shown) complain(`after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? idleText(current())}`);
+      if (!this.shown)
+        complain(`after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? idleText(current(), this.searches)}`);
     }, logEveryMs).unref();
     return () => clearInterval(timer);
   }
@@ -75,9 +83,10 @@ export class Status {
 }
 
 /** What is going on while no run reports progress. */
-function idleText(scenario: Scenario | undefined): string {
+function idleText(scenario: Scenario | undefined, searches: ReadonlyMap<string, string>): string {
   if (scenario === undefined) return "analysing the failures";
-  return `${fullName(scenario)}: ${scenario.workload.name === "api" ? "still starting the app or searching for races" : "waiting for the first runs"}`;
+  const name = fullName(scenario);
+  return `${name}: ${searches.get(name) ?? (scenario.workload.name === "api" ? "still starting the app" : "waiting for the first runs")}`;
 }
 
 function roughly(ms: number): string {

@@ -93,6 +93,11 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
     const soFar = firstLook.addTo(racesSoFar?.());
     return resultOf(seeInside ? soFar : withoutUnprovenPasses(soFar, runner, discovery));
   });
+  timed.describeProgress = () => {
+    const { pairs } = firstLook.addTo(racesSoFar?.());
+    const tested = pairs.filter(({ status }) => status === "held" || status === "failed");
+    return `${tested.length} of ${countOf(pairs.length, "conflicting pair")} tested`;
+  };
   timed.afterDiscovery(() => {
     // The search goes on, so its own findings must not change. Rewinding has not been checked yet.
     const broken = new Findings(runner, evidence, { logTables });
@@ -203,6 +208,7 @@ function* withFaults(
 ): Experiment<SearchResult> {
   const evidence = new GeneratedValues(races.rules);
   const findings = new Findings(runner, evidence, { logTables: races.logTables, announce: reruns.announce });
+  timed.describeProgress = () => "injecting faults at steps";
   timed.ifCutShort("the remaining faults at steps", () => resultOf(findings.attempts, []));
   const { tried, notes } = yield* searchFaults(
     runner,

@@ -44,15 +44,19 @@ async function load(racy: string) {
 async function campaignOf(racy: string, executions: number) {
   const { catalogue, scenario } = await load(racy);
   const announced: string[] = [];
+  const progress: string[] = [];
+  const watcher = { searches: (text: string) => void progress.push(text) };
   const nowMs = (): number => (executions-- > 0 && announced.length === 0 ? 0 : Number.POSITIVE_INFINITY);
   const runner = new TaskRunner(catalogue);
   const executor: Executor = {
     workers: 0,
     submit: (task) =>
-      inMacrotask(() => runner.do(task, { nowMs, suspects: ({ violation }) => void announced.push(violation.sentence) })),
+      inMacrotask(() =>
+        runner.do(task, { nowMs, watcher, suspects: ({ violation }) => void announced.push(violation.sentence) }),
+      ),
     async close() {},
   };
-  return { ...(await runCampaign(executor, scenario, catalogue, { baseSeed: 1, timeMs: 1 })), announced };
+  return { ...(await runCampaign(executor, scenario, catalogue, { baseSeed: 1, timeMs: 1 })), announced, progress };
 }
 
 describe("a search with a time limit", () => {
@@ -63,7 +67,9 @@ describe("a search with a time limit", () => {
   });
 
   it("is inconclusive without a finding, and lists the pairs that it tested", async () => {
-    const { code, coverage } = await campaignOf("", 80);
+    const { code, coverage, progress } = await campaignOf("", 80);
+    expect(progress[0]).toBe("5 tries, discovering the requests");
+    expect(progress.at(-1)).toMatch(/^\d+ tries, [1-9]\d* of 210 conflicting pairs tested$/);
     expect(code).toBe("search-cut-short");
     expect(coverage!.pairs[0]).toMatchObject({ status: "held" });
     expect(coverage!.pairs.at(-1)).toMatchObject({ status: "not-tried", reason: "the time ran out" });

@@ -7,7 +7,11 @@ import type { Experiment } from "../runner/runner.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { OutOfTimeError, SegmentMismatchError } from "../runner/segments.ts";
 
+const triesPerUpdate = 5;
+
 export class TimedSearch<Result extends Measured> {
+  /** What the search is doing, for the progress line. */
+  describeProgress = (): string => "discovering the requests";
   private readonly reruns: Reruns;
   private readonly onlyDiscovers: boolean;
   private discovered: Result | undefined;
@@ -41,7 +45,7 @@ export class TimedSearch<Result extends Measured> {
     const run = (usesCache: boolean): Result => {
       const runner = new ScriptedRunner(this.reruns, rewinds);
       this.runner = runner;
-      const result = runner.run(experiment(runner), (index, execute) => {
+      const result = runner.run(this.withProgress(experiment(runner)), (index, execute) => {
         if (!usesCache) return execute();
         return this.reruns.keepSegment(`${key}, segment ${index}`, () => {
           const segment = execute();
@@ -81,6 +85,15 @@ export class TimedSearch<Result extends Measured> {
         notes: [notTested(`${this.remaining}, because --time ended the search; ${advice}`), ...result.notes],
       };
     }
+  }
+
+  private *withProgress(experiment: Experiment<Result>): Experiment<Result> {
+    let next = experiment.next();
+    for (let tries = 1; next.done !== true; tries++) {
+      next = experiment.next(yield next.value);
+      if (tries % triesPerUpdate === 0) this.reruns.showProgress(`${tries} tries, ${this.describeProgress()}`);
+    }
+    return next.value;
   }
 
   /** A result that builds on that of an earlier part already has that part's events. */
