@@ -110,10 +110,10 @@ async function setUpBy({ app, command, trial, package: from, time }: Flags, fold
   const learningMs = time ?? defaultLearningMs;
   const limits = { learningMs, deadlineMs: performance.now() + (1 - reserve) * learningMs, trialsMs: time ?? defaultTrialsMs };
   if (command === undefined) return app === undefined ? setUp(folder, from, complain, limits) : setUpNamed(app, folder, limits);
-  const written = await initCommand(command, folder, trial, complain);
+  const written = await initCommand(command, folder, trial, complain, limits.deadlineMs);
   const next = written.isRunnable
     ? `next: npx seedquake run ${argument(join(folder, written.scenario))}`
-    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${argument(command)}`;
+    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${argument(command)}${written.needsTime === true ? " --time 10m" : ""}`;
   return {
     lines: [...written.files.map((file) => `wrote ${join(folder, file)}`), ...written.lines],
     next: [next],

@@ -15,7 +15,7 @@ import { filesOf, folder } from "../server.ts";
 import { section } from "../summary.ts";
 import { type Codebase, matchesIn, readCodebase } from "../survey/codebase.ts";
 import { findSchemaFile, schemaPaths } from "../survey/schema.ts";
-import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
+import { problemOf, timeIsUp, tryScenario, withTrialFiles } from "../trial.ts";
 import { readCommand } from "./command.ts";
 import { type Database, findDatabases, findVariables, kinds, usesSqlite } from "./databases.ts";
 import { findHosts } from "./hosts.ts";
@@ -32,6 +32,8 @@ interface Job {
   readonly found: readonly (string | undefined)[];
   /** Why the server must not be started as the app file describes it, unless the user has changed that. */
   readonly risks: readonly string[];
+  /** The value of `performance.now()` at which the start is given up. */
+  readonly deadlineMs: number;
 }
 
 type Progress = (line: string) => void;
@@ -75,7 +77,13 @@ function planIsolation(project: string, app: string): { readonly isIsolated: boo
 }
 
 /** For a server in any language. Without `makesTrial`, nothing is started. @throws UsageError */
-export function initCommand(text: string, project: string, makesTrial: boolean, progress: Progress): Promise<Written> {
+export function initCommand(
+  text: string,
+  project: string,
+  makesTrial: boolean,
+  progress: Progress,
+  deadlineMs = Number.POSITIVE_INFINITY,
+): Promise<Written> {
   const command = readCommand(text);
   const base = readCodebase(project);
   if (base.kindOf(".") !== "folder")
@@ -122,7 +130,7 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
     variables,
     isolation.isIsolated ? findHosts(project, base, databases) : undefined,
   );
-  return writeAndTry({ project, name, base, databases, texts, found, risks }, progress, makesTrial);
+  return writeAndTry({ project, name, base, databases, texts, found, risks, deadlineMs }, progress, makesTrial);
 }
 
 /** For a Node server whose database is not simulated. It needs isolation too, because the guard does not stop native code. */
@@ -165,6 +173,11 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
     needed.push(
       `no OpenAPI document was found. Name one as \`openapi\` in ${scenario}, or a Postman collection or the result of \`seedquake record\` as \`har\`, or write \`flows\` in ${app}`,
     );
+  const needsTime = needed.includes(timeIsUp);
+  if (needsTime)
+    needed.push(
+      "the server had not responded yet; check that the command listens on the port that it is given, or allow more time",
+    );
   const lines = [
     ...section("found", [
       ...(own === undefined
@@ -180,12 +193,21 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
     ...section("works", works),
     ...section("still needed", needed),
   ];
-  return { files: [...files], lines, scenario, packages: {}, isRunnable: needed.length === 0, isLive: true };
+  return {
+    files: [...files],
+    lines,
+    scenario,
+    packages: {},
+    isRunnable: needed.length === 0,
+    needsTime,
+    hasFailed: needsTime,
+    isLive: true,
+  };
 }
 
 /** Starts the server once, and sends it only GET requests. */
 async function findServedDocument(
-  { project, name, base }: Job,
+  { project, name, base, deadlineMs }: Job,
   text: string,
 ): Promise<{ readonly path: string | undefined } | { readonly problem: string }> {
   const sources = base.files.filter((path) => /\.(?:py|go|rb|java|kt|php|rs|cs)$/.test(path));
@@ -206,7 +228,7 @@ async function findServedDocument(
 `;
   const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
   const tried = await withTrialFiles(join(project, folder), extendedAppText(text, fields), scenario, (file) =>
-    tryScenario(file, { isLive: true }),
+    tryScenario(file, { isLive: true, deadlineMs }),
   );
   const succeeded = "run" in tried ? tried.run.history.find(({ outcome }) => outcome === "ok") : undefined;
   if (succeeded !== undefined) return { path: Object(succeeded.output).path };
