@@ -9,6 +9,7 @@ import { parse } from "yaml";
 import { testKindNames } from "../../races/test-kinds.ts";
 import { writeFiles } from "../../worlds/app/testing/project.ts";
 import { namedServer } from "./init-app.ts";
+import { withoutSucceeded } from "./summary.ts";
 
 const cli = join(import.meta.dirname, "../../../dist/harness/cli.js");
 let project: string;
@@ -43,7 +44,7 @@ describe("seedquake init --app", () => {
     const responses = { 200: { description: "" } };
     const paths = {
       "/items": { get: { responses }, post: { responses: { 201: { description: "" } } } },
-      "/admin": { post: { responses } },
+      "/admin": { get: { responses }, post: { responses } },
     };
     const schema = JSON.stringify({ openapi: "3.0.0", info: { title: "", version: "" }, paths });
     const said = initApp(server(`"GET /openapi.json": [200, ${schema}], "POST /admin": [401, {}]`));
@@ -59,6 +60,7 @@ describe("seedquake init --app", () => {
     });
     expect(said).toContain("server: src/server.ts, on port 8080");
     expect(said).toMatch(/these succeeded: .*POST \/items .*POST \/admin .*401/);
+    expect(said).toContain("not tested yet GET /admin: never succeeded");
     expect(said).toContain("next: npx seedquake run scenarios/server.yaml");
   });
 
@@ -84,6 +86,11 @@ describe("seedquake init --app", () => {
     expect(initApp(server(`"GET /openapi.json": [200, ${schema}]`), 3)).toMatch(
       /error: the server has no route that writes.*`files`/,
     );
+  });
+
+  it("asks for nothing that has succeeded in the trial run", () => {
+    const needed = ["POST /a\ngot 409", "POST /b, POST /c: denied\ngot 403"];
+    expect(withoutSucceeded(needed, ["POST /a", "POST /c"])).toEqual(["POST /b: denied\ngot 403"]);
   });
 
   it("overwrites nothing", () => {

@@ -24,7 +24,18 @@ import { type Evidence, observing, probeStart, type Started } from "./start/prob
 import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
-import { advice, findings, firstStep, judgeTrial, noWrites, section, untested, warnings, withoutSucceeded } from "./summary.ts";
+import {
+  advice,
+  changesNothing,
+  findings,
+  firstStep,
+  judgeTrial,
+  noWrites,
+  section,
+  untested,
+  warnings,
+  withoutSucceeded,
+} from "./summary.ts";
 import { type Tried, timeIsUp, tryScenario } from "./trial.ts";
 import { webhookAdvice } from "./workload-text.ts";
 
@@ -158,6 +169,8 @@ export async function initApp(
     isRunnable && !isLive
       ? await addTwoNodes(job, config, requests, casesOf(config), deadlineMs, earlier.hasTwoNodes, tried)
       : undefined;
+  const stuck = withoutSucceeded(requests?.needed ?? [], trial.succeeded);
+  const idle = isRunnable ? stuck.filter(changesNothing) : [];
   const lines = [
     ...section("found", [
       ...(job.own === undefined ? findings(server, start) : [`your changes to ${app}, which are kept`]),
@@ -166,17 +179,17 @@ export async function initApp(
       ownSettings(job)?.["webhooks"] === undefined && webhookAdvice(requests, scenario),
     ]),
     ...section("works", [hasStarted && "the server starts", ...trial.works]),
-    ...section(
-      "not tested yet",
-      "run" in tried
-        ? untested(tried.run, requests?.needed ?? [])
-        : [isUntried && isRunnable && "the trial run did not finish in time"],
-    ),
+    ...section("succeeded without changing data", idle),
+    ...section("not tested yet", [
+      ...("run" in tried ? untested(tried.run, requests?.needed ?? []) : []),
+      isUntried && isRunnable && "the trial run did not finish in time",
+      isRunnable && requests?.droppedReads,
+    ]),
     ...section("warnings", warnings(server, start)),
     ...section(isRunnable ? "still needed to test more" : "still needed", [
       ...trial.needed,
       ...advice(server, start),
-      ...withoutSucceeded(requests?.needed ?? [], trial.succeeded),
+      ...stuck.filter((item) => !idle.includes(item)),
       ...missingSettings(job, requests),
     ]),
     ...section("do this first", [

@@ -127,15 +127,28 @@ export function noWrites({ name }: Server): string {
 /** The operations that the workload could not make succeed, apart from those about which `needed` says more. */
 export function untested({ notes = [] }: TracedRun, needed: readonly string[]): string[] {
   const listed = new Set(needed.flatMap(operationsIn));
-  return notes.map(withoutLevel).filter((note) => {
+  const failed = notes.map(withoutLevel).flatMap((note) => {
     const f = /^(.+?) never succeeded/.exec(note)?.[1];
-    return f !== undefined && !listed.has(f) && (needed.length === 0 || !f.startsWith("GET "));
+    return f === undefined || listed.has(f) ? [] : { f, note };
   });
+  // Reads often fail only because a write does, so they are then just named.
+  const reads = failed.filter(({ f }) => needed.length > 0 && f.startsWith("GET "));
+  return [
+    ...failed.filter((one) => !reads.includes(one)).map(({ note }) => note),
+    ...(reads.length === 0 ? [] : [`${reads.map(({ f }) => f).join(", ")}: never succeeded`]),
+  ];
 }
 
-/** Without the items about writes that were refused during learning and have succeeded in the trial run. */
+/** Whether an item of `Learned.needed` is about a write that got a 2xx and had no effect. */
+export const changesNothing = (item: string): boolean => item.includes(noChange);
+
+/** Without the writes that were refused during learning and have succeeded in the trial run. */
 export function withoutSucceeded(needed: readonly string[], succeeded: readonly string[]): string[] {
-  return needed.filter((item) => item.includes(noChange) || !operationsIn(item).every((f) => succeeded.includes(f)));
+  return needed.flatMap((item) => {
+    const all = operationsIn(item);
+    const left = all.filter((f) => changesNothing(item) || !succeeded.includes(f));
+    return left.length === 0 ? [] : `${left.join(", ")}${item.slice(all.join(", ").length)}`;
+  });
 }
 
 /** The operations with which an item of `Learned.needed` begins. */

@@ -110,6 +110,12 @@ describe("routers", () => {
     expect([lesson.working, lesson.bodyOf("POST /lamps")]).toMatchObject([["POST /lamps"], { required: ["label"] }]);
   });
 
+  it("names a read that it leaves out", async () => {
+    const { droppedReads } = await learnFrom(`import express from "express";
+      express().post("/lamps", (_, res) => res.status(201).json({})).get("/desks", (_, res) => res.sendStatus(410)).listen(3000);`);
+    expect(droppedReads).toMatch(/^GET \/desks: never succeeded.*\nsent GET \/desks\ngot 410/);
+  });
+
   it("keeps two resources that one generic handler serves", async () => {
     const lesson = await learnFrom(`import express from "express";
       const bulk = (req, res) => res.status(201).json({ of: req.path });

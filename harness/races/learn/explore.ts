@@ -16,10 +16,12 @@ import {
   isDeletion,
   isGraphql,
   isRead,
+  isWorking,
   type Operation,
   operationOfEndpoint,
   operationsOfRoutes,
   sentFieldsOf,
+  withoutAbsent,
 } from "./operation.ts";
 
 const limits = { rounds: 3, restarts: 12 };
@@ -147,12 +149,11 @@ export class Explorer {
       } while (this.login !== login);
       if (round === 0 && (this.cutShort !== undefined || (this.host.isOutOfTime && !this.hasTime())))
         this.endedBefore ??= "accounts";
-      const writes = this.testable().filter((one) => !isRead(one));
-      this.progress(
-        `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
-      );
+      const inLogin = loginOperationsOf(this.login);
+      const writes = withoutAbsent(this.operations).filter((one) => !isRead(one) && !inLogin.includes(one));
+      this.progress(`round ${round + 1}: ${writes.filter(isWorking).length} of ${writes.length} writes work`);
       // Further rounds would meet the same data, and have no write to confirm.
-      if (this.postponed.size === 0 && writes.every(({ outcome }) => outcome !== "works")) return;
+      if (this.postponed.size === 0 && !writes.some(isWorking)) return;
       if (this.testable().every(({ outcome }) => outcome === "works")) break;
     }
     await this.round(false);

@@ -15,8 +15,8 @@ import { Explorer, listOperations, timeWasUp } from "./explore.ts";
 import { generated, isIdentity, isLeaf, isPassword, omit, unlinked } from "./fields.ts";
 import { definitionOf, expressionOf, type FoundLink, foundLinksOf, nameOf } from "./links.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
-import { fieldsOf, isRead, type Operation, sentFieldsOf } from "./operation.ts";
-import { stuckWrites } from "./stuck.ts";
+import { fieldsOf, isRead, isUnserved, isWorking, type Operation, sentFieldsOf, withoutAbsent } from "./operation.ts";
+import { stuckReads, stuckWrites } from "./stuck.ts";
 
 export interface LearnOptions {
   readonly project: string;
@@ -46,6 +46,8 @@ export interface Learned {
   /** What was learned, and what is still needed, the most blocking first. An item may have several lines. */
   readonly found: readonly string[];
   readonly needed: readonly string[];
+  /** An item about the reads that never succeeded, and that runs do not know of. */
+  readonly droppedReads?: string | undefined;
   /** The operations that count as working in `found`, such as "POST /orders". */
   readonly working?: readonly string[];
   /** How many of the operations write, whether or not they work. */
@@ -146,7 +148,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   const needsLogin = login !== undefined && (!isUsual(login) || isUndocumented);
   const inLogin = loginOperationsOf(login);
   const unserved = operations.filter(isUnserved);
-  const existing = withoutAbsent(operations).filter((one) => !unserved.includes(one));
+  const existing = withoutAbsent(operations);
   const obsolete = [...unserved, ...duplicates].filter(({ documented }) => documented !== undefined);
   const tested = existing.filter((one) => !inLogin.includes(one));
   // A write that is stuck needs an entry that the user can edit, unless it only lacks a right.
@@ -224,15 +226,28 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   // More time is then the least likely remedy.
   const hasSearchedAll = explorer.cutShort === timeWasUp && explorer.endedBefore === "last-round" && unsearched.length === 0;
   const skipped = tested.filter((one) => one.skipped !== undefined && !isRead(one));
+  const leftOut = tested.filter(
+    (one) => one.skipped !== undefined && one.skipped !== unsupportedBody && !isCrash(one.skipped) && listed.includes(one),
+  );
+  const isInDocument = (one: Operation): boolean => (writesFile ? listed.includes(one) : one.documented !== undefined);
+  const writes = existing.filter((one) => !isRead(one));
   return {
     openapi: writesFile ? own : source,
-    skip: tested.flatMap(({ f, skipped: why }) =>
-      why === undefined || why === unsupportedBody || isCrash(why) || !listed.some((one) => one.f === f) ? [] : [f],
-    ),
+    skip: leftOut.map(({ f }) => f),
     files: text !== undefined && text !== before ? [file] : [],
     fields: needsLogin ? loginText(login) : "",
     found: [
-      summaryOf(tested, host.hasDatabase),
+      [
+        summaryOf(tested, host.hasDatabase),
+        ...listOf(
+          "the search also counts the log-in",
+          writes.filter((one) => inLogin.includes(one) && isInDocument(one)),
+        ),
+        ...listOf(
+          "the search does not count",
+          writes.filter((one) => tested.includes(one) && (leftOut.includes(one) || !isInDocument(one))),
+        ),
+      ].join("\n"),
       ...(login === undefined ? [] : [accountOf(login)]),
       ...listOf("in the document, but not served by the app", unserved),
       ...listOf(
@@ -243,10 +258,14 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
       ),
     ],
+    droppedReads: stuckReads(
+      tested.filter((one) => one.documented === undefined),
+      writesFile ? file : "your OpenAPI document",
+    ),
     endedBefore: explorer.endedBefore,
     needsTime:
       explorer.cutShort === timeWasUp && unsearched.length > tested.filter((one) => isWorking(one) && !isRead(one)).length,
-    writeCount: existing.filter((one) => !isRead(one)).length,
+    writeCount: writes.length,
     hasWorkingWrite: tested.some((one) => isWorking(one) && !isRead(one)),
     working: tested.filter(isWorking).map(({ f }) => f),
     hasServerErrors: tested.some(
@@ -285,23 +304,10 @@ function signatureOf(operation: Operation): string {
   );
 }
 
-/** Middleware may serve a path that the router does not list, so the response must confirm that the operation does not exist. */
-const isUnserved = ({ isUnrouted, isEdited, outcome, last }: Operation): boolean =>
-  isUnrouted === true && !isEdited && outcome === "refused" && [404, 405].includes(last!.status);
-
 function listOf(heading: string, operations: readonly Operation[]): string[] {
   const shown = operations.slice(0, 5).map(({ f }) => f);
   const more = operations.length > shown.length ? `, and ${operations.length - shown.length} more` : "";
   return shown.length === 0 ? [] : [`${heading}: ${shown.join(", ")}${more}`];
-}
-
-/** A route for any method stands for those methods only that the app does not refuse. */
-function withoutAbsent(operations: readonly Operation[]): Operation[] {
-  const isAbsent = ({ isGuessed, outcome, last }: Operation): boolean =>
-    isGuessed === true && outcome !== "works" && (outcome === "accepted" || [0, 404, 405, 501].includes(last?.status ?? 0));
-  // A GET whose path names an action and that changes nothing is usually the page with the form.
-  const isPage = (one: Operation): boolean => one.method === "GET" && !isRead(one) && one.outcome !== "works";
-  return operations.filter((one) => !isAbsent(one) && !isPage(one));
 }
 
 /** Pages are compared only where the app has no reads that return data. */
@@ -325,8 +331,6 @@ function asLogIn(operation: Operation, { steps }: Login): Operation {
   const { last: _, ...rest } = operation;
   return rest;
 }
-
-const isWorking = ({ outcome, skipped }: Operation): boolean => outcome === "works" && skipped === undefined;
 
 function summaryOf(operations: readonly Operation[], hasDatabase: boolean): string {
   const [reads, writes] = [operations.filter(isRead), operations.filter((one) => !isRead(one))];

@@ -243,3 +243,18 @@ export function build(
   };
   return { request, values, linked };
 }
+
+export const isWorking = ({ outcome, skipped }: Operation): boolean => outcome === "works" && skipped === undefined;
+
+/** Middleware may serve a path that the router does not list, so the response must confirm that the operation does not exist. */
+export const isUnserved = ({ isUnrouted, isEdited, outcome, last }: Operation): boolean =>
+  isUnrouted === true && !isEdited && outcome === "refused" && [404, 405].includes(last!.status);
+
+/** A route for any method stands for those methods only that the app does not refuse. */
+export function withoutAbsent(operations: readonly Operation[]): Operation[] {
+  const isAbsent = ({ isGuessed, outcome, last }: Operation): boolean =>
+    isGuessed === true && outcome !== "works" && (outcome === "accepted" || [0, 404, 405, 501].includes(last?.status ?? 0));
+  // A GET whose path names an action and that changes nothing is usually the page with the form.
+  const isPage = (one: Operation): boolean => one.method === "GET" && !isRead(one) && one.outcome !== "works";
+  return operations.filter((one) => !isAbsent(one) && !isPage(one) && !isUnserved(one));
+}

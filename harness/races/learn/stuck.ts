@@ -3,6 +3,7 @@
 import { countOf as count } from "../../text/count.ts";
 import { cut } from "../../text/data.ts";
 import { wordsOf, wordsOfPage } from "../names.ts";
+import { aboutTheServer } from "../requests/discovery.ts";
 import { checksPassword, hasLogInPath, hasPassword, hasSignUpPath } from "./account/find.ts";
 import { isDenied } from "./client.ts";
 import { type Field, isIdentity } from "./fields.ts";
@@ -22,6 +23,9 @@ export const noChange = ", but no store changed";
 const uploadAdvice =
   "it reads an uploaded file, and uploads are not learned; seed any rows that other writes need from it. If the file is optional, ";
 
+const readOnlyAdvice = "nothing is needed if it only reads or computes. Otherwise ";
+
+const maxNamedReads = 8;
 const width = 200;
 /** Tokens and hashes are of no use to a reader, and a log of CI should not have them. */
 const shown = (data: unknown): string =>
@@ -56,6 +60,20 @@ function needs(one: Operation, create: Operation): boolean {
 /** The error behind a 5xx, without the time stamps of a log. */
 function causeOf({ last }: Operation): string | undefined {
   return last!.status < 500 ? undefined : (last!.response?.lacked ?? last!.errors[0]?.replace(/\d+/g, ""));
+}
+
+/** One item for all reads that never succeeded, with the first as an example. `document`: where the user can add them. */
+export function stuckReads(operations: readonly Operation[], document: string): string | undefined {
+  const stuck = operations.filter((one) => isRead(one) && one.outcome !== "works" && !aboutTheServer.test(one.f));
+  if (stuck.length === 0) return undefined;
+  const names = stuck.slice(0, maxNamedReads).map(({ f }) => f);
+  const more = stuck.length > names.length ? `, and ${stuck.length - names.length} more` : "";
+  const example = stuck.find(({ last }) => last !== undefined)?.last;
+  return [
+    `${names.join(", ")}${more}: never succeeded, so left out`,
+    ...(example === undefined ? [] : exchangeLines(example)),
+    `to test such a read, add it to ${document}, with an \`example\` for each parameter that no earlier response supplies`,
+  ].join("\n");
 }
 
 /** One item for each write, or for all that lack the same right or meet the same error. `isSignedIn`: whether the requests had a session. */
@@ -102,7 +120,9 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));
     const what =
       field === undefined
-        ? `correct the request${operation.outcome === "accepted" ? ", if it is meant to change data" : ""}`
+        ? operation.outcome === "accepted"
+          ? "give it values that change data"
+          : "correct the request"
         : `give ${field.name} an \`example\` that the app accepts`;
     const create =
       operation.last!.status === 404 ? others.find((one) => needs(operation, one) && !needs(one, operation)) : undefined;
@@ -111,7 +131,7 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
       ...exchangeLines(operation.last!),
       (create && `first get ${create.f} to work`) ??
         rowAdvice(operation) ??
-        `${operation.readsUpload === true ? uploadAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}`,
+        `${operation.readsUpload === true ? uploadAdvice : operation.outcome === "accepted" ? readOnlyAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}`,
     ];
     return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
   });
