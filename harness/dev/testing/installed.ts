@@ -112,7 +112,16 @@ describe("the package", () => {
       "serve.py": `import os, runpy\nassert os.environ["REDIS_URL"].startswith("redis://127.0.0.1:")\nrunpy.run_module("http.server", run_name="__main__")`,
     });
     const command = "python3 serve.py {port} --bind 127.0.0.1 --directory public";
-    const { status, out } = type(shop, join(prefix, "bin/seedquake"), "init", "--command", command, "--no-search");
+    const { status, out } = type(
+      shop,
+      join(prefix, "bin/seedquake"),
+      "init",
+      "--command",
+      command,
+      "--no-search",
+      "--time",
+      "10m",
+    );
     expect([status, out]).toEqual([0, expect.stringMatching(/the server starts.*starting the server/s)]);
     // Under isolation no call reaches an outside service, so there is no warning about those.
     expect(readFileSync(join(shop, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");
