@@ -408,7 +408,7 @@ async function addTwoNodes(
   const workers = worker === undefined ? [] : ["worker"];
   if (worker !== undefined) write(job, scenario, scenarioText(name, requests, { ...cases, doubled: workers }));
   if (worker !== undefined && deployment === undefined) return `two nodes: tested for the worker, because ${worker} runs several`;
-  progress("comparing one node with two");
+  if ("run" in tried) progress("comparing one node with two");
   const text = scenarioText(name, requests, { ...cases, doubled: ["api", ...workers] });
   const [result] = await observing(async () =>
     "problem" in tried

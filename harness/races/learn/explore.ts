@@ -15,6 +15,7 @@ import {
   hasParameters,
   isDeletion,
   isGraphql,
+  isLogOut,
   isRead,
   isWorking,
   type Operation,
@@ -31,7 +32,6 @@ const searchShare = 0.8;
 export const timeWasUp = "its time was up; to continue with more, run init again with a longer --time, such as 10m";
 
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
-const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
 
 /** The operations of a document, then those that only the router or GraphQL's introspection has. `isStuck`: an entry that is learned again. */
 export function listOperations(

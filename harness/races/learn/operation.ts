@@ -71,6 +71,7 @@ export interface Attempt extends Exchange {
 export const isGraphql = ({ path }: Operation): boolean => path.includes("#");
 export const isRead = (operation: Operation): boolean => operation.path.includes("#query.") || isReadByName(operation);
 export const hasParameters = ({ roots }: Operation): boolean => roots.path.children.size > 0;
+export const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
 export const isDeletion = ({ f }: Operation): boolean => /^DELETE |[/.](?:delete|remove|cancel)/.test(f);
 /** The last part of a path that may name a kind of resource. */
 const nounIn = (path: string): string =>

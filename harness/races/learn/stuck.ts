@@ -9,7 +9,7 @@ import { isDenied } from "./client.ts";
 import { type Field, isIdentity } from "./fields.ts";
 import { mentions, messagesOf } from "./messages.ts";
 import { tableWithoutRow } from "./missing-rows.ts";
-import { type Attempt, hasParameters, isRead, nounOfOperation, type Operation, sentFieldsOf } from "./operation.ts";
+import { type Attempt, hasParameters, isLogOut, isRead, nounOfOperation, type Operation, sentFieldsOf } from "./operation.ts";
 
 export interface Places {
   readonly appFile: string;
@@ -64,7 +64,9 @@ function causeOf({ last }: Operation): string | undefined {
 
 /** One item for all reads that never succeeded, with the first as an example. `document`: where the user can add them. */
 export function stuckReads(operations: readonly Operation[], document: string): string | undefined {
-  const stuck = operations.filter((one) => isRead(one) && one.outcome !== "works" && !aboutTheServer.test(one.f));
+  const stuck = operations.filter(
+    (one) => isRead(one) && one.outcome !== "works" && !isLogOut(one) && !aboutTheServer.test(one.f),
+  );
   if (stuck.length === 0) return undefined;
   const names = stuck.slice(0, maxNamedReads).map(({ f }) => f);
   const more = stuck.length > names.length ? `, and ${stuck.length - names.length} more` : "";
