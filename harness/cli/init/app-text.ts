@@ -123,7 +123,7 @@ export function appText({ name, base, survey }: Server, config: Config, fields =
   const tables = [listed("sql", sql), setup !== undefined && `setup: ${role(setup, args)}`];
   const hasStub = hosts.httpStub.length > 0;
   const roles = [
-    `api: ${role(server, entry.args, onDisk !== false && `setup: ${onDisk}`)},`,
+    `api: ${role(server, entry.args, onDisk !== false && `setup: ${onDisk}`, config.serverHost !== undefined && listed("hosts", [quoted(config.serverHost)]))},`,
     worker !== undefined && `worker: ${role(pathOf(worker.file), worker.args)},`,
     stores.postgres && `${service("postgres", ...tables, "replicas: 1")},`,
     ...databases.map((one) => {

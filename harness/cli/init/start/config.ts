@@ -32,6 +32,8 @@ export interface Config {
   /** Made-up variables that are left out, because the server rejects them. */
   readonly unset?: readonly string[];
   readonly hosts: Readonly<Record<Service, readonly string[]>>;
+  /** The address at which the worker expects the server on its own machine, such as "localhost:3000". */
+  readonly serverHost?: string;
   readonly files: readonly string[];
   readonly empty: readonly string[];
   /** Packages with a native add-on, which are replaced by a module that throws when it is used. */

@@ -90,6 +90,12 @@ it("leads each host to the service of its driver or port, and leaves the others 
   expect(stores).toEqual({ postgres: true, sqlite: false, redis: true, smtp: true });
 });
 
+it("lets a worker reach the server at localhost", () => {
+  const from = (node: string) =>
+    project([]).repaired(started, { ...connection("localhost", 3000), node } as Observation).serverHost;
+  expect([from("worker"), from("api")]).toEqual(["localhost:3000", undefined]);
+});
+
 describe("a missing file", () => {
   const missing = (path: string): Observation => ({ kind: "missing-file", path: `/app/${path}` });
   const opened = (path: string): Observation[] => [missing(path), { kind: "sqlite-file", path: `/app/${path}` }];

@@ -80,7 +80,12 @@ const repairHosts: Repair = (_base, config, evidence) => {
     const entry = isUsual && !isLocal ? name : `${name}:${port}`;
     if (!Object.values(hosts).some((list) => list.includes(entry))) hosts[service] = [...hosts[service], entry];
   }
-  return { ...config, hosts };
+  const callsServer =
+    ownPort !== undefined &&
+    observed(evidence, "connection").some(
+      ({ node, host, port }) => node.startsWith("worker") && isLoopback(host) && port === ownPort,
+    );
+  return { ...config, hosts, ...(callsServer && config.live === undefined && { serverHost: `localhost:${ownPort}` }) };
 };
 
 /** What the project has in the folders that a program has listed, and the program did not get. Tests, notes and secrets do not count. */
