@@ -9,6 +9,7 @@ import { isRead } from "../call.ts";
 import { faultsAtCalls, judgeRetry } from "../hazards/client-retries.ts";
 import { examine, type Judge, subjectOf, withoutFinalReads, withSubject } from "../hazards/hazard.ts";
 import { asReplicaPlan, judgeReplicas } from "../hazards/replicated-jobs.ts";
+import { dependsOn } from "../requests/builder.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import type { ObservedJob, Survey } from "../runner/job-survey.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -84,6 +85,10 @@ export function* backgroundPairsOf(
       add(name, trigger.template.f, suspicion(trigger), () => plans.withTrigger(job));
     for (const request of requests.filter((one) => isWanted(one.template.f) && areInConflict(job, one)))
       add(name, request.template.f, suspicion(request), () => plans.withRequest(job, request));
+    const reads = discovery.known.filter((one) => !requests.includes(one) && isWanted(one.template.f) && areInConflict(job, one));
+    for (const read of job.after === undefined ? [] : reads.filter(({ template }) => dependsOn(template, trigger.template)))
+      if (yield* writesBeforeJob(plans.withRequest(job, read)))
+        add(name, read.template.f, suspicion(read), () => plans.withRequest(job, read));
     for (const other of jobs.slice(i).filter((one) => areInConflict(job, one)))
       if (other.name !== name || !isPeriodic(job) || plans.nodesOf(job).length > 1 || mayOverlapItself(job))
         add(name, other.name, suspicion(other), () => plans.withJob(job, other));
@@ -126,6 +131,13 @@ export function* backgroundPairsOf(
 /** Runs with random timing cannot start a job, so they get only the other plans. */
 export function withoutJobs(plans: readonly (readonly RacePlan[])[]): (readonly RacePlan[])[] {
   return plans.filter((some) => some.flat().every(({ op }) => op["job"] === undefined));
+}
+
+/** A read may write only until a job has run, as one does that creates a missing row. Discovery has seen it only afterwards. */
+function* writesBeforeJob(plan: RacePlan | undefined): Experiment<boolean> {
+  if (plan === undefined) return false;
+  const activity = (yield* execute(sequenceOf(plan), { isTrial: true })).activities.get(subjectOf(plan).id);
+  return activity !== undefined && hasEffect(activity);
 }
 
 /** A slow query or call can make a round last until the next one starts. */

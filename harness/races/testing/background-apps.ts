@@ -89,6 +89,23 @@ export const earlyJob = (isFixed: boolean): SmallApp => ({
   },
 });
 
+/** A read stores a default status for a build that its job has not reached yet. */
+export const readBeforeJob = (isFixed: boolean): SmallApp => ({
+  ...earlyJob(true),
+  operations: { "POST /builds": null, "GET /builds/{id}": null },
+  server: `${redis}
+    route("POST /builds", async () => {
+      const id = await cache.incr("ids");
+      await cache.lpush("todo", id);
+      return [201, { id }];
+    });
+    route("GET /builds/{id}", async ({ id }) => {
+      if (!(await cache.exists("build:" + id))) await cache.${isFixed ? "setnx" : "set"}("build:" + id, "pending");
+      return [200, { status: await cache.get("build:" + id) }];
+    });`,
+  files: { "worker.js": `${redis} for (;;) await cache.set("build:" + (await cache.brpop("todo", 0))[1], "done");` },
+});
+
 /** A poller claims an export, and later stores its result. The export can be canceled until then. */
 export const canceledExport = (isFixed: boolean): SmallApp => ({
   settings,
