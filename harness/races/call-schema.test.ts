@@ -12,6 +12,7 @@ it.each([
   [{ job: { source: "cron", nodes: "api" } }, "job"],
   [{ job: { source: "cron", advance: 5 } }, "job.advance"],
   [{ copies: 0 }, "copies"],
+  [{ readOnly: "yes" }, "readOnly"],
 ])("refuses %j", (call, path) => {
   expect(callSchema.safeParse(call).error?.issues.map((issue) => issue.path.join("."))).toEqual([path]);
 });

@@ -26,7 +26,7 @@ const variations = [0, 1, 2, 3, 4];
 
 const membersOf = (plan: RacePlan): RacePlan => plan.filter((one) => preemptionsOf(one) !== undefined);
 
-export const isReadOnlyPlan = (plan: RacePlan): boolean => plan.filter((one) => callOf(one).readOnly === true).length === 2;
+export const isReadOnlyPlan = (plan: RacePlan): boolean => plan.some((one) => callOf(one).readOnly === true);
 
 /** Two requests of one operation to the same node: first with users, items and values of their own, then with more in common. */
 export function readPairsOf(
@@ -119,6 +119,8 @@ function leakOf(
 export const judgeSharedState: Judge = function* ({ settings }, plan, execution): Experiment<Judgement> {
   const members = plan.filter((one) => callOf(one).readOnly === true);
   const source = callOf(members[0]!).f;
+  if (members.length !== 2)
+    return `${nameOf(source)}, because exactly 2 requests must have \`readOnly: true\`, and the plan has ${members.length}`;
   const comparer = new Comparer(settings, new GeneratedValues());
   const serials: Execution[] = [];
   let leak: Leak | undefined;
