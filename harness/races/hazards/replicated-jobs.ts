@@ -1,8 +1,8 @@
 /** A periodic job that runs on every replica must not repeat its outgoing calls, even if the replicas run it one after the other. */
 
 import type { Step } from "../../check/checkers/instruments.ts";
-import type { Experiment } from "../runner/runner.ts";
-import { callOf, type Execution } from "../runner/sequence.ts";
+import { type Experiment, execute } from "../runner/runner.ts";
+import { callOf, type Execution, sequenceOf } from "../runner/sequence.ts";
 import type { RacePlan } from "../search/candidates.ts";
 import { isNamed } from "../settings.ts";
 import { effectCountOf, repeatedEffect } from "./client-retries.ts";
@@ -42,7 +42,9 @@ export const judgeReplicas: Judge = function* ({ settings }, plan, execution): E
     commits && execution.state?.tables[text]?.kind === "call" && !isNamed(settings.ignore, text);
   const [first = [], second = []] = causes.map(({ id }) => execution.activities.get(id)?.steps.filter(isCompared));
   if (first.length === 0) return `${names}, because the first made no outgoing call`;
-  const repeated = second.find((step) => first.some((earlier) => repeats(step, earlier)) && !isRoutine(step, execution));
+  // The recording of a replay does not list the further rounds.
+  const withRounds = execution.background === undefined ? yield* execute(sequenceOf(plan)) : execution;
+  const repeated = second.find((step) => first.some((earlier) => repeats(step, earlier)) && !isRoutine(step, withRounds));
   if (repeated === undefined) return undefined;
   return repeatedEffect(settings, {
     sentence: `${names} ran for the same time, and both made the same call to ${repeated.text}`,
