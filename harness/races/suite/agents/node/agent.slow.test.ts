@@ -133,7 +133,8 @@ describe.skipIf(lacks("postgres"))("requests", () => {
   it("finds an exhausted pool without disturbing later tests, and a race after the response", async () => {
     const run = await race("node --test test/hazards/pools.spec.js");
     expectPassingTests(run, 3);
-    expect(run.findings.map(({ violation }) => violation.sentence)).toEqual([
+    const sentences = run.findings.map(({ violation }) => violation.sentence);
+    expect(sentences, JSON.stringify([sentences, run.notes, run.coverage.pairs])).toEqual([
       expect.stringMatching(/^lost update: both requests POST \/after-response/),
       expect.stringMatching(/^exhausted pool: POST \/same-pool .*never got a response.*insert into audit.* has 3 connections/),
     ]);
