@@ -61,7 +61,11 @@ export class Databases {
   /** Listens for clients at these endpoints and at a free port, which it returns. `real`: a free port for the server itself. */
   async offer(kind: DatabaseKind, real: number, endpoints: readonly Endpoint[]): Promise<number> {
     this.realPorts.set(kind, real);
-    const destination = (): Duplex => new ClientConnection((client, first) => this.accept(kind, client, first), kind === "mysql");
+    const destination = (): Duplex => {
+      // Its first bytes may be delayed while its user and database are created.
+      this.gate.connecting();
+      return new ClientConnection((client, first) => this.accept(kind, client, first), kind === "mysql");
+    };
     const kept = join(this.supervisor.folder, "templates");
     return (await offerDatabase(this.supervisor, { service: kind, real, kept, endpoints, destination: () => destination })).port;
   }

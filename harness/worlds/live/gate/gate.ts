@@ -5,7 +5,7 @@
  */
 
 import type { Duplex } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "../../../protocol.ts";
 import { tableOfKey } from "../../app/probe/activities.ts";
 import type { Conversation, Inspector, Outcome } from "../databases/database.ts";
@@ -46,6 +46,8 @@ interface Lane {
   readonly conversation: Conversation;
   /** Whether it has sent more than its log-in and settings. */
   isInUse?: true;
+  /** Since when it has waited for the server, before it is in use. */
+  logInSinceMs?: number | undefined;
   /** Whether its open transaction has changed data. */
   hasWritten?: boolean;
   /** Whose statement or transaction is on the connection. */
@@ -65,6 +67,18 @@ const watchMs = { start: 300, write: 150, accepted: 1_500 };
 const maxLagMs = 3_000;
 /** How long the next request waits for the previous one to come to rest. */
 const maxSwitchMs = 500;
+/** How long one step of a log-in counts as work of the app. The connection may instead be one that waits for events. */
+const maxLogInStepMs = 500;
+
+/**
+ * Waits, and reads what the app has sent meanwhile. On a busy machine a timer can fire again before Node.js has polled its sockets. A new
+ * connection needs two polls: one accepts it, and one reads from it.
+ */
+async function sleepAndPoll(ms: number): Promise<void> {
+  await sleep(ms);
+  await setImmediate();
+  await setImmediate();
+}
 
 export class DatabaseGate {
   /** The databases to which a request has sent a statement. */
@@ -94,6 +108,8 @@ export class DatabaseGate {
   private sleptMs = 0;
   /** When the app opened a connection that it has not used yet. */
   private connectingSinceMs = Number.NEGATIVE_INFINITY;
+  /** When the app opened a connection that has no lane yet. */
+  private acceptingSinceMs: number | undefined;
 
   constructor(site: GateSite) {
     this.site = site;
@@ -112,8 +128,15 @@ export class DatabaseGate {
       lane.conversation.onMissingTable = onMissingTable;
       this.lanes.add(lane);
       this.connecting();
-      const connection = new GatedConnection(dial(port, { allowHalfOpen: true }), lane.conversation, {
+      [lane.logInSinceMs, this.acceptingSinceMs] = [this.acceptingSinceMs, undefined];
+      const isForRequest = lane.logInSinceMs !== undefined;
+      const server = dial(port, { allowHalfOpen: true }).on("data", () => {
+        if (lane.logInSinceMs !== undefined) this.progress++;
+        lane.logInSinceMs = undefined;
+      });
+      const connection = new GatedConnection(server, lane.conversation, {
         arrived: () => {
+          if (isForRequest && lane.isInUse !== true) lane.logInSinceMs = performance.now();
           if (lane.current !== undefined) lane.nextOwner ??= this.running();
         },
         statement: (statement, pass) => this.onStatement(lane, statement, pass),
@@ -131,9 +154,10 @@ export class DatabaseGate {
 
   /**
    * The app is opening a connection. A request that waits for a slow log-in looks idle, but has not stalled: if the held request were
-   * released now, the two would not overlap.
+   * released now, the two would not overlap. Nor has the work after its response ended.
    */
   connecting(): void {
+    if (this.running() !== undefined) this.acceptingSinceMs = performance.now();
     if (this.isHolding) this.connectingSinceMs = performance.now();
   }
 
@@ -254,6 +278,7 @@ export class DatabaseGate {
     const { shape, touchesData } = statement;
     if (touchesData && lane.isInUse !== true) {
       lane.isInUse = true;
+      lane.logInSinceMs = undefined;
       this.connectingSinceMs = Number.NEGATIVE_INFINITY;
     }
     if (touchesData && this.isIdle === true) this.background.seenWhileIdle(shape, lane.number, performance.now());
@@ -333,13 +358,16 @@ export class DatabaseGate {
   }
 
   private isBusy(): boolean {
-    return this.runningLanes().length > 0 || this.site.processes.isRunnable();
+    const isLoggingIn = [this.acceptingSinceMs, ...[...this.lanes].map((lane) => lane.logInSinceMs)].some(
+      (sinceMs) => sinceMs !== undefined && performance.now() - sinceMs < maxLogInStepMs,
+    );
+    return isLoggingIn || this.runningLanes().length > 0 || this.site.processes.isRunnable();
   }
 
   /** Waits until nothing has happened between two looks. */
   private async awaitQuiet(maxMs: number): Promise<void> {
     const untilMs = performance.now() + maxMs;
-    for (let quietAt = -1; performance.now() < untilMs; await sleep(1)) {
+    for (let quietAt = -1; performance.now() < untilMs; await sleepAndPoll(1)) {
       if (this.isBusy()) quietAt = -1;
       else if (quietAt === this.progress) return;
       else quietAt = this.progress;
