@@ -61,13 +61,15 @@ export class Databases {
   /** Listens for clients at these endpoints and at a free port, which it returns. `real`: a free port for the server itself. */
   async offer(kind: DatabaseKind, real: number, endpoints: readonly Endpoint[]): Promise<number> {
     this.realPorts.set(kind, real);
-    const destination = (): Duplex => {
-      // Its first bytes may be delayed while its user and database are created.
-      this.gate.connecting();
-      return new ClientConnection((client, first) => this.accept(kind, client, first), kind === "mysql");
-    };
+    const destination = (): Duplex => new ClientConnection((client, first) => this.accept(kind, client, first), kind === "mysql");
     const kept = join(this.supervisor.folder, "templates");
     return (await offerDatabase(this.supervisor, { service: kind, real, kept, endpoints, destination: () => destination })).port;
+  }
+
+  /** Whether a client has begun to log in, and has not reached the gate yet. */
+  isAccepting(): boolean {
+    const clients = [...this.all.values()].flatMap((database) => [...database.clients]);
+    return clients.some(({ far, destroyed }) => far === undefined && !destroyed) || this.supervisor.links.isRewriting();
   }
 
   /** A statement has changed the schema or the roles, so a scratch copy is out of date. */

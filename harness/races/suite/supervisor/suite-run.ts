@@ -35,7 +35,7 @@ export class SuiteRun {
   private readonly supervisor: Supervisor;
   private readonly order: Order;
   private readonly emit: (event: SupervisorEvent) => void;
-  private readonly traffic = new Traffic();
+  private readonly traffic: Traffic = new Traffic(() => this.databases.isAccepting());
   private readonly log = new SuiteLog();
   private readonly databases: Databases;
   private readonly runner: TestRunner;

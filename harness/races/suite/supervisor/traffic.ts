@@ -1,6 +1,6 @@
 /** Sends and follows requests at the gate: the test's own, and those of attempts. */
 
-import { DatabaseGate } from "../../../worlds/live/gate/gate.ts";
+import { DatabaseGate, type GateSite } from "../../../worlds/live/gate/gate.ts";
 import type { GateNews, Quiet, StatementNews } from "../../../worlds/live/gate/messages.ts";
 import { RequestTracker } from "../../../worlds/live/gate/tracker.ts";
 import { cpuMsOf, familyOf, watchThreads } from "../../../worlds/live/supervisor/family.ts";
@@ -26,8 +26,9 @@ export class Traffic {
   isBorrowing = false;
   private wake: () => void = () => {};
 
-  constructor() {
+  constructor(isAccepting: GateSite["isAccepting"]) {
     this.gate = new DatabaseGate({
+      isAccepting,
       timings: { pausesMs: {}, lagsMs: {} },
       tell: (event) => this.handle(event),
       processes: {

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { ClientPiece, Conversation } from "../databases/database.ts";
 import { serve } from "../inside/guard.ts";
+import { Links } from "../supervisor/links.ts";
 import { DatabaseGate } from "./gate.ts";
 
 const statement = {
@@ -12,7 +13,7 @@ const statement = {
   touchesData: true,
 } as const;
 
-/** A protocol in which the server echoes each message, and only "update" is a statement. */
+/** A protocol in which the server echoes each message but "block", and only "update" is a statement. */
 function converse(): Conversation {
   const pieces: ClientPiece[] = [];
   return {
@@ -25,9 +26,13 @@ function converse(): Conversation {
 /** A gate whose request "r1" has just responded. Its clock stands still, so that no wait ends by a timeout. */
 async function afterResponse(onLook = () => {}) {
   vi.spyOn(performance, "now").mockReturnValue(0);
-  const database = createServer((socket) => socket.on("data", (bytes) => void sleep(30).then(() => socket.write(bytes))));
+  const database = createServer((socket) =>
+    socket.on("data", (bytes) => void sleep(30).then(() => `${bytes}` === "block" || socket.write(bytes))),
+  );
   const owners: unknown[] = [];
+  const links = new Links(() => {});
   const gate = new DatabaseGate({
+    isAccepting: () => links.isRewriting(),
     timings: { pausesMs: {}, lagsMs: { "POST /a 200": 0 } },
     tell: (news) => void (news.kind === "statement" && owners.push(news.statement.operation)),
     processes: { isRunnable: () => onLook() !== undefined, cpuMs: () => 0 },
@@ -46,22 +51,27 @@ async function afterResponse(onLook = () => {}) {
   gate.responded("c1", 200, () => {});
   // Lets the watch for stalls end.
   await sleep(10);
-  return { gate, open, pooled, owners, settle };
+  return { links, open, pooled, owners, settle };
+}
+
+/** The two ends of a connection. */
+async function socketPair(): Promise<[Socket, Socket]> {
+  const server = createServer();
+  const app = connect(await serve(server, 0), "127.0.0.1");
+  const [[accepted]] = await Promise.all([once(server, "connection"), once(app, "connect")]);
+  onTestFinished(() => void [app.destroy(), accepted.destroy(), server.close()]);
+  return [app, accepted];
 }
 
 afterEach(() => void vi.restoreAllMocks());
 
 describe("work after a response belongs to its request", () => {
   it("while its new connection is accepted and logs in", async () => {
-    const { gate, open, owners, settle } = await afterResponse();
-    gate.connecting();
-    void sleep(30).then(async () => {
-      const connection = open();
-      for (const message of ["user", "password", "update"]) {
-        connection.write(message);
-        await once(connection, "data");
-      }
-    });
+    const { links, open, owners, settle } = await afterResponse();
+    const [app, accepted] = await socketPair();
+    links.carry(accepted, "app", "db", open, (bytes) => (`${bytes}` === "password" ? sleep(30, bytes) : bytes));
+    const messages = ["password", "update"];
+    app.on("data", () => app.write(messages.shift() ?? "")).write("user");
     await settle();
     expect(owners).toEqual(["r1"]);
   });
@@ -69,11 +79,8 @@ describe("work after a response belongs to its request", () => {
   it("when the gate's timer is due before its statement has been read", async () => {
     const looks: (() => void)[] = [];
     const { pooled, owners, settle } = await afterResponse(() => void looks.shift()?.());
-    const proxy = createServer();
-    const app = connect(await serve(proxy, 0), "127.0.0.1");
-    const [[accepted]] = await Promise.all([once(proxy, "connection"), once(app, "connect")]);
-    (accepted as Socket).pipe(pooled);
-    onTestFinished(() => void [app.destroy(), proxy.close()]);
+    const [app, accepted] = await socketPair();
+    accepted.pipe(pooled);
     looks.push(() => {
       app.write("update");
       queueMicrotask(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5));
@@ -81,4 +88,17 @@ describe("work after a response belongs to its request", () => {
     await settle();
     expect(owners).toEqual(["r1"]);
   });
+});
+
+it("stops waiting for a connection that only waits for events", async () => {
+  const look = vi.fn();
+  const { open, settle } = await afterResponse(look);
+  const worker = open();
+  worker.write("user");
+  await once(worker, "data");
+  vi.mocked(performance.now).mockReturnValue(500);
+  worker.write("block");
+  look.mockClear();
+  await settle();
+  expect(look).toHaveBeenCalledTimes(2);
 });

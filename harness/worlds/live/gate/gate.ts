@@ -20,6 +20,8 @@ export interface GateSite {
   /** Whether statements before the first request are reported too. Those of migrations would fill a trace. */
   readonly reportsAll?: boolean;
   tell(news: GateNews | StatementNews): void;
+  /** Whether the log-in of a connection is delayed before it reaches the gate, for example while its database is created. */
+  isAccepting(): boolean;
   readonly processes: {
     /** Whether a thread of the app or of a client is running or ready to run. */
     isRunnable(): boolean;
@@ -46,8 +48,10 @@ interface Lane {
   readonly conversation: Conversation;
   /** Whether it has sent more than its log-in and settings. */
   isInUse?: true;
-  /** Since when it has waited for the server, before it is in use. */
-  logInSinceMs?: number | undefined;
+  /** Until when it may be logging in for a request. */
+  readonly logInUntilMs: number;
+  /** Whether the server has sent nothing since the connection was opened, or since the client's last bytes. */
+  awaitsServer: boolean;
   /** Whether its open transaction has changed data. */
   hasWritten?: boolean;
   /** Whose statement or transaction is on the connection. */
@@ -67,8 +71,10 @@ const watchMs = { start: 300, write: 150, accepted: 1_500 };
 const maxLagMs = 3_000;
 /** How long the next request waits for the previous one to come to rest. */
 const maxSwitchMs = 500;
-/** How long one step of a log-in counts as work of the app. The connection may instead be one that waits for events. */
-const maxLogInStepMs = 500;
+/** How long a log-in counts as work of the app. A connection that only waits for events looks like a log-in that never ends. */
+const maxLogInMs = 500;
+
+const isLoggingIn = (lane: Lane): boolean => lane.awaitsServer && lane.isInUse !== true && performance.now() < lane.logInUntilMs;
 
 /**
  * Waits, and reads what the app has sent meanwhile. On a busy machine a timer can fire again before Node.js has polled its sockets. A new
@@ -108,8 +114,6 @@ export class DatabaseGate {
   private sleptMs = 0;
   /** When the app opened a connection that it has not used yet. */
   private connectingSinceMs = Number.NEGATIVE_INFINITY;
-  /** When the app opened a connection that has no lane yet. */
-  private acceptingSinceMs: number | undefined;
 
   constructor(site: GateSite) {
     this.site = site;
@@ -124,19 +128,25 @@ export class DatabaseGate {
   ): (from: NodeId) => Duplex {
     this.inspectors.set(database, inspector);
     return (from) => {
-      const lane: Lane = { number: ++this.numbers, from, database, conversation: inspector.converse() };
+      const logInUntilMs = this.running() === undefined ? 0 : performance.now() + maxLogInMs;
+      const lane: Lane = {
+        number: ++this.numbers,
+        from,
+        database,
+        conversation: inspector.converse(),
+        logInUntilMs,
+        awaitsServer: true,
+      };
       lane.conversation.onMissingTable = onMissingTable;
       this.lanes.add(lane);
       this.connecting();
-      [lane.logInSinceMs, this.acceptingSinceMs] = [this.acceptingSinceMs, undefined];
-      const isForRequest = lane.logInSinceMs !== undefined;
       const server = dial(port, { allowHalfOpen: true }).on("data", () => {
-        if (lane.logInSinceMs !== undefined) this.progress++;
-        lane.logInSinceMs = undefined;
+        if (isLoggingIn(lane)) this.progress++;
+        lane.awaitsServer = false;
       });
       const connection = new GatedConnection(server, lane.conversation, {
         arrived: () => {
-          if (isForRequest && lane.isInUse !== true) lane.logInSinceMs = performance.now();
+          lane.awaitsServer = true;
           if (lane.current !== undefined) lane.nextOwner ??= this.running();
         },
         statement: (statement, pass) => this.onStatement(lane, statement, pass),
@@ -154,10 +164,9 @@ export class DatabaseGate {
 
   /**
    * The app is opening a connection. A request that waits for a slow log-in looks idle, but has not stalled: if the held request were
-   * released now, the two would not overlap. Nor has the work after its response ended.
+   * released now, the two would not overlap.
    */
   connecting(): void {
-    if (this.running() !== undefined) this.acceptingSinceMs = performance.now();
     if (this.isHolding) this.connectingSinceMs = performance.now();
   }
 
@@ -278,7 +287,6 @@ export class DatabaseGate {
     const { shape, touchesData } = statement;
     if (touchesData && lane.isInUse !== true) {
       lane.isInUse = true;
-      lane.logInSinceMs = undefined;
       this.connectingSinceMs = Number.NEGATIVE_INFINITY;
     }
     if (touchesData && this.isIdle === true) this.background.seenWhileIdle(shape, lane.number, performance.now());
@@ -358,10 +366,8 @@ export class DatabaseGate {
   }
 
   private isBusy(): boolean {
-    const isLoggingIn = [this.acceptingSinceMs, ...[...this.lanes].map((lane) => lane.logInSinceMs)].some(
-      (sinceMs) => sinceMs !== undefined && performance.now() - sinceMs < maxLogInStepMs,
-    );
-    return isLoggingIn || this.runningLanes().length > 0 || this.site.processes.isRunnable();
+    if (this.site.isAccepting() || [...this.lanes].some(isLoggingIn)) return true;
+    return this.runningLanes().length > 0 || this.site.processes.isRunnable();
   }
 
   /** Waits until nothing has happened between two looks. */

@@ -111,7 +111,14 @@ export class AppRun {
       () => [...this.members.values()].filter(({ service }) => service === undefined).map(({ child }) => child),
       () => cast.clients.map((id) => supervisor.child(id)),
     );
-    this.gate = cast.timings && new DatabaseGate({ timings: cast.timings, tell: (news) => supervisor.tell(news), processes });
+    this.gate =
+      cast.timings &&
+      new DatabaseGate({
+        timings: cast.timings,
+        tell: (news) => supervisor.tell(news),
+        isAccepting: () => supervisor.links.isRewriting(),
+        processes,
+      });
   }
 
   /** Settles when clients can begin. @throws a sentence for the user */

@@ -50,6 +50,11 @@ export class Links {
     this.effect = effect;
   }
 
+  /** Whether a client's bytes wait for a `Rewrite`. */
+  isRewriting(): boolean {
+    return [...this.connections].some(({ flows: [up] }) => up.waiting.some(({ piece }) => piece === undefined));
+  }
+
   set(from: string, to: string, state: LinkState): void {
     this.states.set(`${from} ${to}`, state);
     for (const connection of this.connections) {
