@@ -57,7 +57,7 @@ describe("README.md", () => {
     const readme = readPage("README.md");
     const section = (title: string): string => readme.split(/^## /m).find((text) => text.startsWith(title))!;
     const software = section("Bugs found").match(/(?<=^\| )(?!software)\S+(?: [\d.]+)?/gm)!;
-    const figures = ["3,100 runs a minute", "48 of 75", "6 of 12", "one of five"];
+    const figures = ["1,760 runs a minute", "48 of 75", "9 of 24", "four of five, and none got a"];
     expect(figures.filter((figure) => !section("Figures").includes(figure))).toEqual([]);
     expect([...software, ...figures].filter((text) => !readPage("docs/internals/measurements.md").includes(text))).toEqual([]);
   });
