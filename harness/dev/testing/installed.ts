@@ -112,16 +112,10 @@ describe("the package", () => {
       "serve.py": `import os, runpy\nassert os.environ["REDIS_URL"].startswith("redis://127.0.0.1:")\nrunpy.run_module("http.server", run_name="__main__")`,
     });
     const command = "python3 serve.py {port} --bind 127.0.0.1 --directory public";
-    const { status, out } = type(
-      shop,
-      join(prefix, "bin/seedquake"),
-      "init",
-      "--command",
-      command,
-      "--no-search",
-      "--time",
-      "10m",
-    );
+    const init = (text: string): ReturnType<typeof type> =>
+      type(shop, join(prefix, "bin/seedquake"), "init", "--command", text, "--no-search", "--time", "10m");
+    expect(init("python3 mistyped.py {port}")).toMatchObject({ status: 3, out: expect.stringMatching(/No\s+such\s+file/) });
+    const { status, out } = init(command);
     expect([status, out]).toEqual([0, expect.stringMatching(/the server starts.*starting the server/s)]);
     // Under isolation no call reaches an outside service, so there is no warning about those.
     expect(readFileSync(join(shop, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");

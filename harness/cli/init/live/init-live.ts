@@ -156,7 +156,8 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   const works: string[] = [];
   const documentFile = findSchemaFile(base);
   let openapi = documentFile && `../${documentFile}`;
-  if (needed.length === 0) {
+  const mayStart = needed.length === 0;
+  if (mayStart) {
     if (!asksForIsolation(own ?? texts.app)) progress(outsideCalls);
     progress("starting the server and its databases");
     const started = await findServedDocument(job, own ?? texts.app);
@@ -200,7 +201,7 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
     packages: {},
     isRunnable: needed.length === 0,
     needsTime,
-    hasFailed: needsTime,
+    hasFailed: mayStart && works.length === 0,
     isLive: true,
   };
 }
