@@ -72,6 +72,8 @@ it("recommends the kinds of test that are off, and names those that real process
     `not tested: requests that a client retries. Give the workload also: [${testKindNames.join(", ")}]`,
   ]);
   expect(notesOnKinds({ also: testKindNames }, { ...deployment, can: onRealProcesses })).toEqual([
-    expect.stringMatching(/^not tested: jobs, timers .* retries; replicas .* code ran. These need the simulation$/),
+    expect.stringMatching(
+      /^not tested: jobs, timers .* retries; replicas .* use no database; .* code ran. These need the simulation$/,
+    ),
   ]);
 });

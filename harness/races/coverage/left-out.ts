@@ -22,9 +22,10 @@ export function notesOnKinds(settings: Pick<Settings, "also">, { can, role, node
   const impossible = testKindNames.filter((kind) => !isPossible(can, kind));
   const recommended = testKindNames.filter((kind) => off.includes(kind) || isEnabled(settings, kind));
   const list = (kinds: readonly TestKind[]): string => kinds.map((kind) => testKinds[kind]).join("; ");
+  const reads = isEnabled(settings, "reads") ? "overlapping reads that use no database; " : "";
   return [
     ...(off.length === 0 ? [] : [`${list(off)}. Give the workload also: [${recommended.join(", ")}]`]),
-    ...(!can.seeInside ? [`${list(impossible)}; which of the app's code ran. These need the simulation`] : []),
+    ...(!can.seeInside ? [`${list(impossible)}; ${reads}which of the app's code ran. These need the simulation`] : []),
     ...(nodes === 1
       ? [
           `two nodes of ${role}${isEnabled(settings, "start-up") && possible.includes("start-up") ? " and their joint start-up" : ""}, as this case has one`,
