@@ -193,6 +193,14 @@ describe("bodies", () => {
     expect(lesson.bodyOf("POST /items")).toMatchObject({ properties: { currency: { example: "EUR" } } });
   });
 
+  it("says that the app may be at fault for a 500, but not for a 400", async () => {
+    const handlers = { "POST /a": "return [500, {}];", "POST /b": "return [400, {}];", "POST /items": insert("'a'") };
+    expect((await learnFrom(serverFiles(handlers, tables))).needed).toEqual([
+      expect.stringMatching(/^POST \/a\n.*If the request is valid, correct the app/s),
+      expect.stringMatching(/^POST \/b\n.*correct the request$/s),
+    ]);
+  });
+
   it("does not count a rejected form for the message in its session, and lists writes with one cause once", async () => {
     const broken = 'console.error("Error: no key"); return [500, {}];';
     const handlers = {

@@ -105,13 +105,14 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
       `add the rows of ${table} that this needs, since no request has added any: let the server insert them when it starts, or give the database a \`setup\` in ${places.appFile}`
     );
   };
+  const appAdvice = `correct the app, or what ${places.appFile} gives it`;
   const byCause = new Map<unknown, Operation[]>();
   for (const one of others) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
   const items = [...byCause.values()].map((alike) => {
     const operation = alike[0]!;
     if (alike.length > 1) {
       const head = `${alike.map(({ f }) => f).join(", ")}: fail with the same error`;
-      const advice = rowAdvice(operation) ?? `correct the app, or what ${places.appFile} gives it`;
+      const advice = rowAdvice(operation) ?? appAdvice;
       return {
         weight: alike.length + (alike.some(isSignUp) ? denied.length : 0),
         lines: [head, ...exchangeLines(operation.last!), advice],
@@ -128,12 +129,13 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
         : `give ${field.name} an \`example\` that the app accepts`;
     const create =
       operation.last!.status === 404 ? others.find((one) => needs(operation, one) && !needs(one, operation)) : undefined;
+    const orTheApp = operation.last!.status >= 500 ? `. If the request is valid, ${appAdvice}` : "";
     const lines = [
       `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
       ...exchangeLines(operation.last!),
       (create && `first get ${create.f} to work`) ??
         rowAdvice(operation) ??
-        `${operation.readsUpload === true ? uploadAdvice : operation.outcome === "accepted" ? readOnlyAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}`,
+        `${operation.readsUpload === true ? uploadAdvice : operation.outcome === "accepted" ? readOnlyAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}${orTheApp}`,
     ];
     return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
   });
