@@ -81,6 +81,21 @@ it("finds a kill between two statements that do not pause, and nothing inside a 
   expect(await findings(transfer("BEGIN;", "COMMIT"))).toEqual([]);
 });
 
+it("suggests ignoring a gap in a Redis counter, unless the app also reads the counter", async () => {
+  const cards = (before: string): SmallApp => ({
+    operations: { "POST /cards": null },
+    roles: "cache: redis()",
+    scenario: kills,
+    server: `import Redis from "ioredis"; const cache = new Redis({ host: "cache" });
+      route("POST /cards", async () => { ${before} const id = await cache.incr("ids"); await cache.set("card:" + id, 1); return [201, { id }]; });`,
+  });
+  const remedyFor = async (app: SmallApp) => (await run(app)).failures[0]!.violation.data!["remedy"];
+  const settings = 'ignore: ["redis ids"]';
+  expect(await remedyFor(cards(""))).toContain(settings);
+  expect(await findings({ ...cards(""), settings })).toEqual([]);
+  expect(await remedyFor(cards('await cache.get("ids");'))).not.toContain(settings);
+});
+
 it("follows a chain of six requests to two different operations that exclude each other", async () => {
   const stages = ["draft", "filed", "checked", "priced", "signed"];
   const actions = [...stages.slice(1).map((to, i) => [to, stages[i]]), ["closed", "signed"], ["voided", "signed"]].reverse();

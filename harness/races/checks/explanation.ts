@@ -8,7 +8,7 @@ import { type Difference, placeOf } from "../compare/generated-values.ts";
 import { awaitsRetry } from "./match.ts";
 import { hasFault, type Observed, type ObservedRequest, overlaps } from "./observed.ts";
 import { type Pattern, patternOf } from "./patterns.ts";
-import { remedyAfterFault, remedyOf } from "./remedies.ts";
+import { remedyAfterFault, remedyForGap, remedyOf } from "./remedies.ts";
 import type { Attempt } from "./serial-checker.ts";
 
 export interface Explanation {
@@ -202,6 +202,7 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
   const allSteps = [...observed.execution.activities.values()].flatMap((activity) => activity.steps);
   const afterFault =
     causes.length === 1 && first.category === "lost" ? remedyAfterFault(first.call.f, steps, allSteps) : undefined;
+  const forGap = causes.length === 1 ? remedyForGap(differences, allSteps) : undefined;
   return {
     sentence: pattern === undefined ? sentence : `${pattern}: ${sentence}`,
     code: (witness !== undefined && causes.includes(witness)
@@ -212,7 +213,7 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
     witness,
     pattern,
     rows: differences.flatMap((one) => rowLines(observed, one)).slice(0, maxRows),
-    remedy: [remedy, afterFault].filter((text) => text !== undefined).join("; ") || undefined,
+    remedy: [remedy, forGap, afterFault].filter((text) => text !== undefined).join("; ") || undefined,
   };
 }
 

@@ -1,6 +1,7 @@
 /** Chooses the remedy that fits a finding and the store in which it happened. */
 
 import type { Step } from "../../check/checkers/instruments.ts";
+import type { Difference } from "../compare/generated-values.ts";
 import type { Pattern } from "./patterns.ts";
 
 type Remedies = Readonly<Partial<Record<Pattern, string>>>;
@@ -63,6 +64,18 @@ export function remedyAfterFault(operation: string, steps: readonly Step[], all:
   // Only a request that has had an effect has something to compensate for.
   if (!steps.some(({ commits, kind }) => commits || kind === "call")) return undefined;
   return `if the app compensates for interrupted requests, as a saga does, write exempt: [${JSON.stringify(operation)}]`;
+}
+
+/**
+ * For a fault after which only one Redis counter differs. A gap is harmless if the counter generates ids, but not if it counts seats, and
+ * the commands are the same. `all`: the steps of the whole execution.
+ */
+export function remedyForGap(differences: readonly Difference[], all: readonly Step[]): string | undefined {
+  const [counter, ...others] = new Set(differences.map(({ source }) => source));
+  if (counter === undefined || others.length > 0) return undefined;
+  const uses = all.filter(({ reads, writes }) => reads.includes(counter) || writes.includes(counter));
+  if (uses.length === 0 || uses.some(({ verb }) => verb !== "INCR")) return undefined;
+  return `if ${counter} only generates ids, a gap is harmless: write ignore: [${JSON.stringify(counter)}]`;
 }
 
 const isRefusedAsReadOnly = ({ error = "" }: Step): boolean => /\bread-only transaction|\bREADONLY\b/.test(error);
