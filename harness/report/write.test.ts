@@ -87,12 +87,21 @@ describe("writing reports", () => {
   it("drops from a folder what an older report had in it, and keeps what the user has put there", () => {
     writeReports(out, suite, setting);
     const before = everything(join(out, folder));
-    const own = { "notes.txt": "my notes", "logs/notes.md": "more notes" };
+    const own = { "notes.txt": "my notes", "logs/notes.md": "more notes", "logs/mine.log": "my log" };
     mkdirSync(join(out, folder, "logs"));
-    for (const [name, text] of Object.entries({ ...own, "race.json": "old", "logs/n1.log": "old" }))
+    const trace = '{"n":1,"atUs":0,"node":"n1","kind":"log","message":"old"}\n';
+    for (const [name, text] of Object.entries({ ...own, "race.json": "old", "logs/n1.log": "old\n", "trace.jsonl": trace }))
       writeFileSync(join(out, folder, name), text);
     writeReports(out, suite, setting);
     expect(everything(join(out, folder))).toEqual({ ...before, ...own });
+  });
+
+  it("replaces the logs of real processes, and keeps one that the user has edited under another name", () => {
+    const write = () => join(writeRun(out, reportedRun({ ...scenario, live: true }, run), setting), "logs");
+    const before = everything(write());
+    expect(everything(write())).toEqual(before);
+    writeFileSync(join(write(), "n1.log"), "with my remarks");
+    expect(everything(write())).toEqual({ ...before, "n1.log.1": "with my remarks" });
   });
 
   it("writes one run that was asked for by its seed, also a valid one", () => {

@@ -18,7 +18,8 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import type { Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
-import { processLogs } from "./failure/log.ts";
+import type { TraceRecord } from "../sim/model/trace.ts";
+import { printedBy, processLogs } from "./failure/log.ts";
 import { withOthers } from "./html/index.ts";
 import type { OtherReport } from "./html/model.ts";
 import { reporters, runFiles } from "./index.ts";
@@ -165,11 +166,25 @@ function keepForeignFiles(from: string, to: string): void {
   const logs = isFolder(join(from, "logs")) ? readdirSync(join(from, "logs")) : undefined;
   const foreign = [
     ...readdirSync(from).filter((name) => (name === "logs" ? logs === undefined : !runFiles.some((file) => file.name === name))),
-    ...(logs ?? []).filter((name) => !name.endsWith(".log")).map((name) => join("logs", name)),
+    ...(logs ?? []).map((name) => join("logs", name)).filter((path) => !isProcessLog(from, path)),
   ];
   for (const path of foreign) {
-    makeFolders(dirname(join(to, path)));
-    renameSync(join(from, path), join(to, path));
+    let target = join(to, path);
+    for (let i = 1; lstatSync(target, { throwIfNoEntry: false }) !== undefined; i++) target = join(to, `${path}.${i}`);
+    makeFolders(dirname(target));
+    renameSync(join(from, path), target);
+  }
+}
+
+/** Whether the file has exactly what the trace in this report's folder says that the process of its name has printed. */
+function isProcessLog(folder: string, path: string): boolean {
+  try {
+    const trace = readFileSync(join(folder, "trace.jsonl"), "utf8")
+      .split("\n")
+      .flatMap((line): TraceRecord[] => (line.includes('"kind":"log"') ? [JSON.parse(line)] : []));
+    return path.endsWith(".log") && textOf(join(folder, path)) === printedBy(decodeURIComponent(basename(path, ".log")), trace);
+  } catch {
+    return false;
   }
 }
 

@@ -107,10 +107,13 @@ export function prettyLog(run: TracedRun, level: LogLevel, paint: Paint): string
 
 export const logFile: RunFile = { name: "run.log", render: ({ run }, { logLevel }) => logLines(run, logLevel) };
 
+export const printedBy = (node: string, trace: readonly TraceRecord[]): string =>
+  trace.map((record) => (record.kind === "log" && record.node === node ? `${record.message}\n` : "")).join("");
+
 /** What each real process printed, by the name of its file. */
 export function processLogs({ scenario: { servers, clients }, run }: ReportedRun): [name: string, text: string][] {
   return [...servers.map(({ id }) => id), ...clients].map((node) => [
     `${encodeURIComponent(node)}.log`,
-    run.trace.map((record) => (record.kind === "log" && record.node === node ? `${record.message}\n` : "")).join(""),
+    printedBy(node, run.trace),
   ]);
 }
