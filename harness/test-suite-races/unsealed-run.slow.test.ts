@@ -65,7 +65,7 @@ async function race(fixture: string, set: PackageSet, command: string) {
 
 describe("tests that set a file of the user aside, and fail while a program is blocked", () => {
   const [setUp, tearDown] = ["cp .env .env.bak && cp .env.test .env", "mv .env.bak .env"];
-  async function raceWith(command: string, scripts: object) {
+  async function raceWith(command: string, scripts: object, more: Partial<SuiteOptions> = {}) {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-aside-")));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     const files = {
@@ -74,9 +74,10 @@ describe("tests that set a file of the user aside, and fail while a program is b
       "package.json": JSON.stringify({ scripts: { ...scripts, test: "node test.js" } }),
       "test.js": 'require("node:test").test("a", () => void require("node:child_process").execSync("date"))',
       "test.sh": `set -e; ${setUp}; node test.js; ${tearDown}`,
+      "exec.sh": `${setUp}; exec npm test`,
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    const { result } = await raceIn(folder, command);
+    const { result } = await raceIn(folder, command, more);
     const real = readdirSync(folder).filter((name) => readFileSync(join(folder, name), "utf8") === "real");
     return { real, problem: result.problem?.sentence };
   }
@@ -93,6 +94,21 @@ describe("tests that set a file of the user aside, and fail while a program is b
     expect((await raceWith("npm test", { pretest, posttest: `node -e "fs.renameSync('.env.bak', '.env')"` })).real).toEqual([
       ".env",
     ]);
+  });
+
+  it("keep the backup of a shell that ends with exec, if the clean-up is a blocked program", async () => {
+    expect(await raceWith("sh exec.sh", { posttest: tearDown })).toEqual({
+      real: [".env.bak"],
+      problem: expect.stringMatching(/was blocked, and was not run again/),
+    });
+  });
+
+  it.skipIf(lacks("postgres"))("keep the backup of --setup, if the clean-up is a blocked program", async () => {
+    const setup = `${setUp} && psql "$DATABASE_URL" -c "select 1"`;
+    expect(await raceWith("npm test", { posttest: tearDown }, { setup })).toEqual({
+      real: [".env.bak"],
+      problem: expect.stringMatching(/was blocked, and was not run again/),
+    });
   });
 
   it("keep the backup of a wrapper script that has ended halfway", async () => {

@@ -152,6 +152,15 @@ it("restores nothing unless a file has changed since the first attempt", () => {
   expect(after("queued by an attempt")).toEqual([true, {}]);
 });
 
+it("restores an SQLite file that the tests have replaced, but not one that they have written in place", () => {
+  const [mine, fixture] = ["SQLite format 3\0mine", "SQLite format 3\0fixture"];
+  const folder = projectWith({ replaced: mine, written: mine, fixture });
+  const script = "fs.copyFileSync('fixture', 'new'); fs.renameSync('new', 'replaced'); fs.copyFileSync('fixture', 'written')";
+  const { left, kept } = runSealed(folder, node(script)).close();
+  expect([left, kept.includes(mine)]).toEqual([[join(folder, "written")], true]);
+  expect(filesIn(folder)).toEqual({ replaced: mine, written: fixture, fixture });
+});
+
 it("takes tests for stuck if they are silent after a blocked call, and sooner if they retry it", () => {
   const connect = (count: number) =>
     runSealed(newFolder(), node(`for (let i = 0; i < ${count}; i++) net.connect(i + '.sock').on('error', () => {})`)).seal;
@@ -194,6 +203,10 @@ const commands = {
   "PGPORT=4002 dropdb app": false,
   "pg_restore -h localhost.test dump": false,
   "mysql app": false,
+  "mysql -h 127.0.0.1 -P 4001 app": true,
+  "mysql -P 4001 app": false,
+  "mysql -h localhost -P 4001 app": false,
+  "mysql -h 127.0.0.1 -P 4001 -S other.sock app": false,
   "find . -name": true,
   "find . -delete -name": false,
   "cp a b": false,
