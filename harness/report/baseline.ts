@@ -28,6 +28,8 @@ const known = z.strictObject({
   check: z.string().min(1).optional(),
   /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
   signature: z.string().min(1).optional(),
+  /** For a finding of `race`: its conflicting statements. Without it, the entry accepts any cause on its route. */
+  cause: z.array(z.string().min(1)).optional(),
   /** In how many of how many runs it occurred. Absent if the runs were not independent. */
   failed: z.int().min(1).optional(),
   runs: z.int().min(1).optional(),
@@ -112,8 +114,15 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
 }
 
 /** Two failures of one check may still be two bugs: their shrunk stories tell them apart. One that was not shrunk has no such story. */
-function signatureField({ signature, shrinkRuns, fromTest }: Failure): { readonly signature?: string } {
+function signatureField({ signature, shrinkRuns, fromTest }: Failure): Pick<BaselineEntry, "signature" | "cause"> {
+  if (fromTest?.cause !== undefined) return { signature, cause: fromTest.cause };
   return shrinkRuns === 0 && fromTest === undefined ? {} : { signature };
+}
+
+/** Whether `known` lists each conflict at least as often as `found` does. */
+function coversCause(known: readonly string[] | undefined, found: readonly string[] = []): boolean {
+  const countIn = (cause: readonly string[], conflict: string): number => cause.filter((one) => one === conflict).length;
+  return known === undefined || found.every((conflict) => countIn(known, conflict) >= countIn(found, conflict));
 }
 
 function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
@@ -121,7 +130,9 @@ function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
     entry.scenario === found.scenario &&
     entry.verdict === found.verdict &&
     entry.check === found.check &&
-    (entry.signature === undefined || found.signature === undefined || entry.signature === found.signature)
+    (entry.signature === undefined ||
+      found.signature === undefined ||
+      (entry.signature === found.signature && coversCause(entry.cause, found.cause)))
   );
 }
 
@@ -219,14 +230,14 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
-function keyOf({ scenario, verdict, check = "", signature = "" }: BaselineEntry): string {
-  return JSON.stringify([scenario, verdict, check, signature]);
+function keyOf({ scenario, verdict, check = "", signature = "", cause = [] }: BaselineEntry): string {
+  return JSON.stringify([scenario, verdict, check, signature, ...cause]);
 }
 
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
 export function baselineText(entries: readonly BaselineEntry[]): string {
-  const lines = entries.map(({ scenario, verdict, check, signature, failed, runs, note }) => {
-    const fields = Object.entries({ scenario, verdict, check, signature, failed, runs, note }).filter(
+  const lines = entries.map(({ scenario, verdict, check, signature, cause, failed, runs, note }) => {
+    const fields = Object.entries({ scenario, verdict, check, signature, cause, failed, runs, note }).filter(
       ([, value]) => value !== undefined,
     );
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
@@ -234,9 +245,13 @@ export function baselineText(entries: readonly BaselineEntry[]): string {
   return `{\n  "format": ${format},\n  "failures": [${lines.length === 0 ? "" : `\n${lines.join(",\n")}\n  `}]\n}\n`;
 }
 
+/** "POST /pay: SELECT orders, then UPDATE orders". */
+export const describeSignature = ({ signature, cause }: Pick<BaselineEntry, "signature" | "cause">): string =>
+  `${signature}${cause === undefined ? "" : `: ${cause.join("; ")}`}`;
+
 /** "raft-harsh: linearizable is violated", "raft-harsh: inconclusive". */
-export function describeBaselineEntry({ scenario, verdict, check, signature }: BaselineEntry): string {
-  const which = signature === undefined ? "" : ` (${signature})`;
+export function describeBaselineEntry({ scenario, verdict, check, signature, cause }: BaselineEntry): string {
+  const which = signature === undefined ? "" : ` (${describeSignature({ signature, cause })})`;
   if (check === undefined) return `${scenario}: ${verdict}`;
   return verdict === "violation" ? `${scenario}: ${check} is violated${which}` : `${scenario}: ${check} is ${verdict}`;
 }

@@ -111,6 +111,11 @@ export const maxBodyBytes = 1_000_000;
 export type AgentMessage =
   /** The first message. `forks`: attempts run in copies of the process, which open connections of their own. */
   | { readonly kind: "hello"; readonly pid: number; readonly forks: boolean; readonly env?: NodeJS.ProcessEnv }
+  /**
+   * The only message of a connection of its own, which the supervisor closes once this database has started. It is named by its kind, a
+   * port or the path of a socket.
+   */
+  | { readonly kind: "await-database"; readonly database: string | number }
   | { readonly kind: "test-began"; readonly test: Test }
   | { readonly kind: "test-ended"; readonly test: Test; readonly hasFailed: boolean }
   /** The write routes of a router, named as in `route` below, with "*" for a method that is unknown. It may come several times. */

@@ -81,8 +81,8 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
     listener.output(`\nseedquake: running the tests again, ${needsOutside ? "with their outgoing calls" : "without attempts"}\n`);
     const only = isReplay ? wholeFilesOf(options) : undefined;
     plain = await run(needsOutside, only, options, isIsolated ? undefined : unsealedAfter(first));
-    if (needsOutside) outcome = withUnsealedRun(outcome, plain);
-    else if (hasRestoredFiles)
+    outcome = needsOutside ? withUnsealedRun(outcome, plain) : withRoutesOf(plain, outcome);
+    if (!needsOutside && hasRestoredFiles)
       notes.push(
         "the tests ran twice: first with attempts, after which their changes to files were undone, and then with their own effects",
       );
@@ -106,6 +106,21 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
   if (isKnown && attempts > 0) notes.push(...unmatchedNotes(first, plain));
   const isInterrupted = interrupt?.aborted === true;
   return { findings, coverage, uncalled, notes: [...outcome.notes, ...notes], attempts, tests, problem, isInterrupted };
+}
+
+/** Adds the routes that only the run without attempts has reached. A disturbed test may have ended before its later requests. */
+function withRoutesOf(plain: TestRunOutcome, outcome: TestRunOutcome): TestRunOutcome {
+  const { coverage, uncalled } = outcome;
+  const reason =
+    "attempts disturbed the tests before they reached it; run its test by itself, or switch off what counts requests, such as a rate limiter";
+  const missed = plain.coverage.operations
+    .filter(({ name }) => hasFailures(outcome) && !coverage.operations.some((one) => one.name === name))
+    .map((one) => (one.status === "skipped" ? one : { ...one, reason }));
+  return {
+    ...outcome,
+    coverage: { ...coverage, operations: [...coverage.operations, ...missed] },
+    uncalled: uncalled?.filter((route) => plain.uncalled?.includes(route) ?? true),
+  };
 }
 
 function unmatchedNotes({ unmatched: first }: TestRunOutcome, { unmatched: second }: TestRunOutcome): string[] {

@@ -9,6 +9,7 @@ import { type ReportedRun, reportedFailures } from "../../report/reported-run.ts
 import { shellQuote } from "../../report/words/names.ts";
 import { MetricsTotals } from "../../run/metrics/metrics.ts";
 import { conflictingStatementsOf } from "../../test-suite-races/causes.ts";
+import { baselineCauseOf, signatureOf } from "../../test-suite-races/known-findings.ts";
 import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Invocation } from "./flags.ts";
@@ -59,7 +60,7 @@ function scenarioOf(invocation: Invocation, finding: SuiteFinding | undefined): 
   };
 }
 
-function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number): Failure {
+function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number, all: readonly SuiteFinding[]): Failure {
   const { race } = finding;
   const [scenario, run] = [scenarioOf(invocation, finding), tracedRunOf(finding, seed)];
   const { servers, clients } = scenario;
@@ -76,7 +77,7 @@ function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number):
     after: size,
     shrinkRuns: 0,
     minimal: true,
-    signature: finding.violation.code ?? race.route,
+    signature: signatureOf(finding),
     otherSeeds: [],
     fromTest: {
       test: `${testName(race.test)} (${other ?? variation})`,
@@ -84,6 +85,7 @@ function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number):
       folder: `${campaignName}-${fileNameOf(finding)}`,
       raceFile: raceFileText({ ...invocation, race }),
       conflict: conflictingStatementsOf(finding),
+      cause: baselineCauseOf(finding, all),
       onlyTable: finding.onlyTable,
     },
   };
@@ -103,7 +105,7 @@ function verdictOf(result: SuiteResult, [first]: readonly Failure[]): Pick<Campa
 /** It has a failure for each of `failingFindings`, in their order. Its runs are the attempts. */
 export function campaignOf(invocation: Invocation, result: SuiteResult, wallMs: number): Campaign {
   const failing = failingFindings(invocation, result);
-  const failures = failing.map((finding, i) => failureOf(invocation, finding, i + 1));
+  const failures = failing.map((finding, i) => failureOf(invocation, finding, i + 1, failing));
   const { warnings, lists, notes } = summaryOf(invocation, result);
   const { problem, attempts, coverage } = result;
   return {

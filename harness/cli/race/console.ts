@@ -1,6 +1,7 @@
 /** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
 
 import type { Failure } from "../../campaign/campaign.ts";
+import { describeSignature } from "../../report/baseline.ts";
 import { headlineFor } from "../../report/cause/index.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import { missingLines } from "../../report/missing.ts";
@@ -72,11 +73,13 @@ export function consoleText(report: RaceReport, setting: Setting): string {
   const sections = [
     [...summary.warnings, ...notes.warnings.map(warning)].flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
     [
-      ...known.flatMap(({ signature, violation }) =>
-        wrap(`listed in ${baseline!.file}: ${signature}: ${violation.check} is violated`),
+      ...known.flatMap(({ signature, violation, fromTest }) =>
+        wrap(
+          `listed in ${baseline!.file}: ${describeSignature({ signature, cause: fromTest?.cause })}: ${violation.check} is violated`,
+        ),
       ),
-      ...(baseline?.fixed ?? []).flatMap(({ signature, check }) =>
-        wrap(`no longer found: ${signature}: ${check}; --update-baseline removes it from ${baseline!.file}`),
+      ...(baseline?.fixed ?? []).flatMap((entry) =>
+        wrap(`no longer found: ${describeSignature(entry)}: ${entry.check}; --update-baseline removes it from ${baseline!.file}`),
       ),
     ],
     [

@@ -94,8 +94,9 @@ export function readSavedRaces(): { readonly file: string; readonly race: SavedR
     .map((file) => ({ file, race: readRaceFile(file).race }));
 }
 
-const keyOf = ({ test, route, partner, variation }: SavedRace): string =>
-  JSON.stringify([test.file, test.name, route, partner?.route, variation]);
+/** Two causes on one route may differ in nothing but their schedules. */
+const keyOf = ({ test, route, partner, variation, schedule }: SavedRace): string =>
+  JSON.stringify([test.file, test.name, route, partner?.route, variation, schedule]);
 
 /** Saves it unless the same race is saved already, and never replaces a file. Returns a line for the user. */
 export function saveRace(name: string, contents: RaceFile): string {

@@ -19,6 +19,7 @@ import { findScenarioFiles } from "../../campaign/project/load.ts";
 import { main } from "../../cli.ts";
 import { checkIsolation } from "../../live-runs/isolation/availability.ts";
 import { logHeader } from "../../report/own-files.ts";
+import { isNew } from "../../test-suite-races/known-findings.ts";
 import { raceTests, SandboxError } from "../../test-suite-races/race-tests.ts";
 import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 
@@ -192,6 +193,16 @@ describe("race", () => {
     expect(below!.split("All statements")[1]!.match(/FROM\s+settings/g)).toHaveLength(40);
   });
 
+  it("leaves out a list of columns, but never the table or the condition", async () => {
+    for (const [text, shown] of [
+      ["SELECT id, total FROM payments WHERE id = 1", "SELECT ... FROM payments WHERE id = 1"],
+      ["SELECT * FROM payments WHERE id IN (1, 2)", "SELECT * FROM payments WHERE id IN (1, 2)"],
+    ] as const) {
+      const statements = findingOf(pay).statements.map((one) => ({ ...one, statement: { ...one.statement, text } }));
+      expect((await race({ findings: [findingOf(pay, { statements })] })).out).toContain(shown);
+    }
+  });
+
   it("names both routes of a race, since either may have the bug", async () => {
     const finding = findingOf(pay, { race: { ...findingOf(pay).race, partner: { test, route: refund } } });
     expect((await race({ findings: [finding] })).out).toContain(`${pay} with ${refund}: as-if-serial is violated`);
@@ -335,12 +346,12 @@ describe("race", () => {
   });
 });
 
-it("knows a finding of the baseline by its check and route", async () => {
+it("knows a finding of the baseline by its check, route and cause", async () => {
   const [known, baseline] = [{ findings: [findingOf(pay)] }, ["--baseline", "known.json"]];
   expect((await race(known, ...baseline, "--update-baseline")).status).toBe(0);
   const written = read("known.json");
   expect((await race(known, ...baseline, "--bail")).status).toBe(0);
-  expect(options().bail).toEqual({ known: [pay] });
+  expect([pay, refund].map((route) => isNew(findingOf(route), options().bail!.known))).toEqual([false, true]);
   expect((await race({ findings: [findingOf(pay), findingOf(refund)] }, ...baseline)).status).toBe(1);
   expect((await race({ ...known, problem: inconclusive }, ...baseline)).status).toBe(3);
   await race({ problem: inconclusive }, ...baseline, "--update-baseline");
@@ -349,6 +360,55 @@ it("knows a finding of the baseline by its check and route", async () => {
   expect((await race({}, ...baseline)).out).toContain(`no longer found: ${pay}`);
   await race({}, ...baseline, "--update-baseline");
   expect(JSON.parse(read("known.json")).failures).toEqual([]);
+});
+
+describe("a second cause on a route", () => {
+  const baseline = ["--baseline", "known.json"];
+  const first = findingOf(pay);
+  const movedTo = (file: string, table = "payments"): SuiteFinding => ({
+    ...first,
+    statements: JSON.parse(JSON.stringify(first.statements).replaceAll("payments", table).replaceAll("orders.py", file)),
+    race: { ...first.race, schedule: [[0, [{ after: 3 }]]] },
+  });
+  const [alike, other] = [movedTo("other.py"), movedTo("orders.py", "receipts")];
+  const statusOf = async (...findings: SuiteFinding[]) => (await race({ findings }, ...baseline)).status;
+
+  it("is new to a baseline, even if its statements read alike, but code that has moved is not", async () => {
+    await race({ findings: [first] }, ...baseline, "--update-baseline");
+    expect([await statusOf(alike), await statusOf(first, other), await statusOf(first, alike)]).toEqual([0, 1, 1]);
+    await race({}, ...baseline, "--bail");
+    expect([alike, other].map((one) => isNew(one, options().bail!.known))).toEqual([false, true]);
+    await race({ findings: [first, alike, other] }, ...baseline, "--update-baseline");
+    expect([await statusOf(first, alike, other), await statusOf(first)]).toEqual([0, 0]);
+    expect((await race({ findings: [first] }, ...baseline)).out).toContain(
+      `no longer found: ${pay}: SELECT receipts, then INSERT receipts`,
+    );
+  });
+
+  it("is accepted by a baseline of 0.4.0, whose note an update keeps", async () => {
+    const entry = { scenario: "race", verdict: "violation", check: "checker/as-if-serial", signature: pay, note: "later" };
+    writeFileSync("known.json", JSON.stringify({ format: 1, failures: [entry] }));
+    expect((await race({ findings: [first, other] }, ...baseline, "--bail")).status).toBe(0);
+    expect(isNew(other, options().bail!.known)).toBe(false);
+    await race({ findings: [first] }, ...baseline, "--update-baseline");
+    expect(JSON.parse(read("known.json")).failures).toEqual([{ ...entry, cause: ["SELECT payments, then INSERT payments"] }]);
+    writeFileSync("known.json", read("known.json").replace(`"signature": "${pay}",`, ""));
+    expect((await race({ findings: [other] }, ...baseline, "--bail")).status).toBe(0);
+    expect(options().bail).toBeUndefined();
+  });
+
+  it("is saved, and reported to GitLab, beside the first", async () => {
+    await race({ findings: [first, other] }, "--save", "--reporter", "gitlab:a.json");
+    expect([readdirSync("scenarios/regressions").length, JSON.parse(read("a.json")).length]).toEqual([2, 2]);
+  });
+
+  it("is announced, but the same cause on another route is not", async () => {
+    vi.mocked(raceTests).mockImplementationOnce(async (_, listener) => {
+      for (const finding of [first, findingOf(refund), other]) listener.finding(finding);
+      return clean;
+    });
+    expect((await race({})).err.match(/^found: \S+ \S+/gm)).toEqual(Array(2).fill(`found: ${pay}`));
+  });
 });
 
 describe("a race file", () => {

@@ -8,7 +8,8 @@ import type { BaselineEntry } from "../../report/baseline.ts";
 import { inFolder, noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
-import type { SuiteResult } from "../../test-suite-races/result.ts";
+import { bailKeysOf } from "../../test-suite-races/known-findings.ts";
+import type { SuiteOptions, SuiteResult } from "../../test-suite-races/result.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
 import { duration, outOption } from "../options.ts";
@@ -128,6 +129,12 @@ function baselineOf(gate: BaselineGate, campaign: Campaign, result: SuiteResult)
   return { baseline: { file: baseline.file, fixed, known: isComplete ? baseline.known : new Set() } };
 }
 
+/** An entry without a route accepts every finding of its check, so a run that stopped at one would pass with tests left out. */
+function bailOf(entries: readonly BaselineEntry[]): SuiteOptions["bail"] {
+  if (entries.some(({ signature }) => signature === undefined)) return undefined;
+  return { known: entries.flatMap(({ signature, cause }) => bailKeysOf(signature!, cause)) };
+}
+
 async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   checkPlatform();
   const { terminal, beside, files } = destinations(flags.reporter, process.env);
@@ -139,7 +146,7 @@ async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   const note = terminal.live === undefined ? complain : out;
   const log = inFolder(raceSetting(folderToWrite(folder, ["logs"])).out, "tests.log");
   note(`running ${commandLineOf(invocation)}, with its output in ${log}`);
-  const bail = flags.bail === true ? { known: gate.signaturesOf(campaignName) } : undefined;
+  const bail = flags.bail === true ? bailOf(gate.entriesOf(campaignName)) : undefined;
   const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail };
   const { result: found, wallMs } = await runTests(invocation, search, log);
   const missed = saved.filter((one) => !isRaced(found.coverage, one.race.route));

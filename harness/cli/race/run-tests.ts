@@ -3,9 +3,9 @@
 import { appendFileSync, readFileSync } from "node:fs";
 import { logHeader } from "../../report/own-files.ts";
 import { writePage } from "../../report/write.ts";
-import { causeOf } from "../../test-suite-races/causes.ts";
+import { groupByCause } from "../../test-suite-races/causes.ts";
 import { raceTests, SandboxError } from "../../test-suite-races/race-tests.ts";
-import type { SuiteListener, SuiteOptions, SuiteResult } from "../../test-suite-races/result.ts";
+import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "../../test-suite-races/result.ts";
 import { countOf } from "../../text/count.ts";
 import { cut, visible } from "../../text/data.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
@@ -47,7 +47,7 @@ export async function runTests(
   const [status, abort, beganMs] = [new Status(), new AbortController(), performance.now()];
   let latest = "waiting for the first test";
   let hasLog = true;
-  const announced = new Set<unknown>();
+  const announced: SuiteFinding[] = [];
   const listener: SuiteListener = {
     output(text) {
       try {
@@ -62,9 +62,9 @@ export async function runTests(
       status.show("", raced, Math.max(1, routes), undefined, () => latest);
     },
     finding(finding) {
-      const cause = causeOf(finding) ?? finding;
-      if (search.isReplay || !fails(invocation, finding) || announced.has(cause)) return;
-      announced.add(cause);
+      if (search.isReplay || !fails(invocation, finding)) return;
+      if (groupByCause([...announced, finding], (one) => one).length === announced.length) return;
+      announced.push(finding);
       status.clear();
       complain(`found: ${cut(visible(finding.violation.sentence), maxSentenceLength)}`);
     },

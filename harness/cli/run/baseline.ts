@@ -63,8 +63,8 @@ export class BaselineGate {
     return this.bail && !this.entries.some((entry) => entry.scenario === fullName(scenario));
   }
 
-  signaturesOf(scenario: string): string[] {
-    return this.entries.flatMap((entry) => (entry.scenario === scenario ? (entry.signature ?? []) : []));
+  entriesOf(scenario: string): BaselineEntry[] {
+    return this.entries.filter((entry) => entry.scenario === scenario);
   }
 
   /** Writes the baseline and returns the changes as lines. `isUntested`: the entries that stay although their scenario ran. */

@@ -14,7 +14,7 @@ const maxWithTwoLines = 3;
 
 const oneLine = (text: string): string => visible(text.replace(/\s+/g, " ").trim());
 /** An ORM lists every column, which would push the table and the condition out of the line. */
-const withoutColumns = (text: string): string => text.replace(/^(SELECT )[^,]*,.*?( FROM |$)/i, "$1...$2");
+const withoutColumns = (text: string): string => text.replace(/^(SELECT )(?:(?! FROM )[^,(])*,.*?( FROM |$)/i, "$1...$2");
 
 /** The conflicting statements, then the rows, the remedy, and the option that would hide the finding. */
 export function conflictLines({ conflict = [] }: FromTest, { violation }: TracedRun, width: number): string[] {

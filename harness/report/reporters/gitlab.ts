@@ -24,8 +24,8 @@ const severities: Readonly<Record<BaselineEntry["verdict"], Severity>> = {
  * Hashes the fields that identify a failure in a baseline. GitLab merges findings with equal fingerprints, also across
  * branches.
  */
-function fingerprint({ scenario, verdict, check = "", signature = "" }: BaselineEntry): string {
-  return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature]))));
+function fingerprint({ scenario, verdict, check = "", signature = "", cause = [] }: BaselineEntry): string {
+  return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature, ...cause]))));
 }
 
 /** Several failures of one check and no signature are one finding. */
@@ -35,7 +35,8 @@ function findings(campaign: Campaign, setting: Setting): object[] {
   const byPrint = new Map(failuresOf(campaign).map((found) => [fingerprint(found), found]));
   return [...byPrint].map(([print, found]) => {
     const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
-    const own = ofCheck.find(({ signature }) => signature === found.signature) ?? ofCheck[0];
+    const own =
+      ofCheck.find(({ signature, fromTest }) => signature === found.signature && fromTest?.cause === found.cause) ?? ofCheck[0];
     return {
       description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}`,
       check_name: `seedquake/${found.check ?? found.verdict}`,

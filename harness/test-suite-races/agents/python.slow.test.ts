@@ -101,6 +101,11 @@ describe.skipIf(lacks("python3") || lacks("postgres"))("the Python agent", () =>
     expect(racyRoutes(await race("as-they-are", "-m pytest -x -p no:django -p no:xdist", [], false))).toEqual(["POST /sell"]);
   });
 
+  it.each(["psycopg", "socket"])("stops the test's alarm while a database starts for %s", async (client) => {
+    const { problem } = await race("as-they-are", `first_connection.py ${client}`, [], false);
+    expect(problem?.sentence).toContain("the alarm has stood still");
+  });
+
   it("runs the sitecustomize that it hides, and lets tests run when the supervisor has gone", () => {
     const own = join(folder, "own");
     mkdirSync(own);

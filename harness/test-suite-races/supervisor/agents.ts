@@ -68,7 +68,11 @@ export class Agent {
   }
 }
 
-export function listenForAgents(path: string, listener: AgentListener): Promise<void> {
+export function listenForAgents(
+  path: string,
+  listener: AgentListener,
+  startDatabase: (database: string | number) => Promise<void> = async () => {},
+): Promise<void> {
   const server = createServer((socket) => {
     let agent: Agent | undefined;
     socket.on("error", () => {});
@@ -81,6 +85,7 @@ export function listenForAgents(path: string, listener: AgentListener): Promise<
         // The last line of a process that was killed may be incomplete.
         return;
       }
+      if (message.kind === "await-database") void startDatabase(message.database).then(() => socket.end());
       if (message.kind === "hello") agent = new Agent(socket, message);
       if (agent?.takesReply(message) === false) listener(agent, message);
     });

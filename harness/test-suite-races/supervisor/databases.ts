@@ -8,7 +8,7 @@ import { liveDatabases } from "../../live-runs/databases/index.ts";
 import { postgresClient } from "../../live-runs/databases/postgres/client.ts";
 import type { ServerStore } from "../../live-runs/databases/server-store.ts";
 import type { DatabaseGate } from "../../live-runs/gate/gate.ts";
-import { offerDatabase } from "../../live-runs/isolation/databases.ts";
+import { type OfferedDatabase, offerDatabase } from "../../live-runs/isolation/databases.ts";
 import type { Endpoint } from "../../live-runs/isolation/endpoints.ts";
 import type { Supervisor } from "../../live-runs/supervisor/supervisor.ts";
 import type { DatabaseKind } from "../result.ts";
@@ -40,6 +40,7 @@ export class Databases {
   private readonly gate: DatabaseGate;
   private readonly all = new Map<string, Database>();
   private readonly realPorts = new Map<DatabaseKind, number>();
+  private readonly offered = new Map<string | number, OfferedDatabase>();
   private readonly scratch: ScratchServer;
   /** While a request is watched: the states that a database joins when it gets its first connection. */
   private watched: States[] | undefined;
@@ -63,7 +64,24 @@ export class Databases {
     this.realPorts.set(kind, real);
     const destination = (): Duplex => new ClientConnection((client, first) => this.accept(kind, client, first), kind === "mysql");
     const kept = join(this.supervisor.folder, "templates");
-    return (await offerDatabase(this.supervisor, { service: kind, real, kept, endpoints, destination: () => destination })).port;
+    const offered = await offerDatabase(this.supervisor, {
+      service: kind,
+      real,
+      kept,
+      endpoints,
+      destination: () => destination,
+    });
+    for (const name of [kind, offered.port, ...endpoints.map((one) => ("path" in one ? one.path : one.port))])
+      this.offered.set(name, offered);
+    return offered.port;
+  }
+
+  /** Starts a server, which is named by its kind, a port or the path of a socket. If that fails, the first connection reports it. */
+  async start(name: string | number): Promise<void> {
+    await this.offered
+      .get(name)
+      ?.start()
+      .catch(() => {});
   }
 
   /** Whether a client has begun to log in, and has not reached the gate yet. */

@@ -38,6 +38,8 @@ export class SuiteLog {
   /** The file of the latest test, for requests that a hook sends. */
   private latest = noTest;
   private readonly declared = new Set<string>();
+  /** The routes of all requests, including those that only read. */
+  private readonly taken = new Set<string>();
   /** The route of each URL that has been seen, by its method and its path without digits. */
   private readonly routesByPath = new Map<string, string | undefined>();
 
@@ -79,6 +81,7 @@ export class SuiteLog {
 
   /** Records the route of a URL for `routeOf`. */
   tookRoute(route: string, url: string): void {
+    this.taken.add(route);
     const key = pathKeyOf(route.split(" ")[0]!, url);
     const isOnly = !route.includes("#") && (!this.routesByPath.has(key) || this.routesByPath.get(key) === route);
     this.routesByPath.set(key, isOnly ? route : undefined);
@@ -128,7 +131,7 @@ export class SuiteLog {
 
   /** Whether the pattern names a route that the tests have called, or one that the router has. */
   hasRoute(pattern: string): boolean {
-    return [...this.routes.keys(), ...this.declared].some((route) => isListed([pattern], route));
+    return [...this.taken, ...this.declared].some((route) => isListed([pattern], route));
   }
 
   /** Undefined if the router is unknown. */

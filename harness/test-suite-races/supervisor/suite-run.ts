@@ -9,6 +9,7 @@ import type { Supervisor } from "../../live-runs/supervisor/supervisor.ts";
 import { notTested } from "../../text/notes.ts";
 import { fillPlaceholders, type Ports, readProjectVariables, usualVariables } from "../addresses.ts";
 import { errorIn, plainLine, quotedOutput } from "../error-line.ts";
+import { isNew } from "../known-findings.ts";
 import type { Order, SupervisorEvent, TestRunOutcome } from "../order.ts";
 import { type AgentSettings, settingsVariable } from "../protocol.ts";
 import { databaseKinds } from "../result.ts";
@@ -16,7 +17,7 @@ import { untestedKinds } from "../search/hazards.ts";
 import { SuiteSearch } from "../search/search.ts";
 import { neverConnected, SetupGuard } from "../setup/guarded-setup.ts";
 import { serverLister } from "../setup/held-servers.ts";
-import { listenForAgents } from "./agents.ts";
+import { type AgentListener, listenForAgents } from "./agents.ts";
 import { AppServer } from "./app-server.ts";
 import { Databases } from "./databases.ts";
 import { FindingList } from "./finding-list.ts";
@@ -72,7 +73,7 @@ export class SuiteRun {
     );
     this.findings = new FindingList(this.search, order.settings, (finding) => {
       emit({ kind: "finding", finding });
-      if (order.bail?.known.includes(finding.violation.code ?? "") === false) this.stop("bail");
+      if (order.bail !== undefined && isNew(finding, order.bail.known)) this.stop("bail");
     });
     supervisor.onNews = () => {
       for (const news of supervisor.news.splice(0)) {
@@ -172,10 +173,11 @@ export class SuiteRun {
       fail: (error) => supervisor.fail(error instanceof TypeError ? new Error(`internal error: ${error.stack}`) : error),
     });
     const socket = join(supervisor.folder, "agents");
-    await listenForAgents(socket, (agent, message) => {
+    const listener: AgentListener = (agent, message) => {
       log.record(agent, message);
       if (message === undefined || message.kind === "request" || message.kind === "response") interceptor.handle(agent, message);
-    });
+    };
+    await listenForAgents(socket, listener, (database) => this.databases.start(database));
     const watchdog = new Watchdog();
     const progress = setInterval(() => {
       const [{ cost }, nowMs] = [this.runner, performance.now()];

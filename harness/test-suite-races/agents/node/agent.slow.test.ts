@@ -128,10 +128,38 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     ]);
   });
 
-  it("names the tests of Jasmine", async () => {
+  it.each([
+    "jest --no-cache --forceExit --bail 1",
+    "vitest run --bail 1",
+  ])("goes on after a disturbed test under %s", async (runner) => {
+    const run = await race(`node_modules/.bin/${runner} test/as-they-are/bail-`);
+    expect([run.tests.count, run.tests.disturbed.map(({ name }) => name), run.problem], run.output).toEqual([
+      3,
+      ["counts"],
+      undefined,
+    ]);
+  });
+
+  it("lists a route that a disturbed test did not reach", async () => {
+    const { coverage, uncalled, output } = await race("node test/as-they-are/limited.js");
+    expect([coverage.operations[1], uncalled], output).toEqual([
+      { name: "POST /later", status: "not-reached", reason: expect.stringContaining("attempts disturbed the tests") },
+      [],
+    ]);
+  });
+
+  it.skipIf(lacksIsolation())("switches off turbo's cache and its filter of variables, but only with isolation", async () => {
+    const command = "node -p [process.env.TURBO_ENV_MODE,process.env.TURBO_FORCE].join()";
+    expect([(await race(command, { isIsolated: true })).output, (await race(command)).output]).toEqual(["loose,true\n", ",\n"]);
+  });
+
+  it("names the tests of Jasmine, and replays only the file of a race", async () => {
     const run = await race("node_modules/.bin/jasmine test/as-they-are/door.jasmine.js");
     expectPassingTests(run, 1);
     expect(run.findings[0]?.race.test).toEqual({ file: "test/as-they-are/door.jasmine.js", name: "the door > counts a knock" });
+    const both = "node_modules/.bin/jasmine test/as-they-are/door.jasmine.js test/as-they-are/other.jasmine.js";
+    const { findings, output } = await race(both, { saved: [run.findings[0]!.race], isReplay: true });
+    expect([findings.length, output.includes("the other file has run")], output).toEqual([1, false]);
   });
 
   it("does not count the start of a database against a timeout", async () => {

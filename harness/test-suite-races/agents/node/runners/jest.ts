@@ -1,7 +1,9 @@
 /** Follows jest through its runner and its test environment, which both live outside the sandbox. */
 
+import { mayBeDisturbed } from "../context.ts";
 import { useSandbox } from "../fake-timers.ts";
 import { onRequire, wrap } from "../hooks.ts";
+import { openLink } from "../link.ts";
 import { followJasmine } from "./jasmine.ts";
 import { fileLoading, isFileSelected, isSelected, reportFile, testBegan, testEnded, testOf } from "./tests.ts";
 
@@ -21,6 +23,10 @@ interface Event {
 interface Environment {
   readonly global: object;
   handleTestEvent?: (event: Event, state: { readonly unhandledErrors: readonly unknown[] }) => unknown;
+}
+
+interface Runner {
+  _globalConfig: { readonly bail?: number; readonly maxWorkers: number };
 }
 
 type Class = { readonly prototype?: object } | undefined;
@@ -61,6 +67,14 @@ function newPrototypeWith(method: string, exports: unknown): object | undefined 
   return prototype;
 }
 
+/** The scheduler's configuration is frozen. In watch mode it bails by interrupting the watcher, so that is claimed and then ignored. */
+function liftBail(watcher: object): void {
+  // The tests may run in a worker, and this process learns of attempts only if it is paused too.
+  openLink();
+  wrap(watcher, "isWatchMode", (_, __, call) => mayBeDisturbed() || call());
+  wrap(watcher, "setState", (_, __, call) => (mayBeDisturbed() ? undefined : call()));
+}
+
 export function followJest(): void {
   onRequire(/jest-jasmine2/, () => {
     usesJasmine = true;
@@ -77,7 +91,8 @@ export function followJest(): void {
   onRequire(/(?:^|\/)jest-runner(?:\/|$)/, (exports) => {
     const prototype = newPrototypeWith("runTests", exports);
     if (prototype === undefined) return;
-    wrap<{ _globalConfig: object }, [{ readonly path: string }[]]>(prototype, "runTests", (runner, [files, ...rest], call) => {
+    wrap<Runner, [{ readonly path: string }[], object]>(prototype, "runTests", (runner, [files, ...rest], call) => {
+      if (runner._globalConfig.bail) liftBail(rest[0]);
       runner._globalConfig = { ...runner._globalConfig, maxWorkers: 1 };
       return call([files.filter(({ path }) => isFileSelected(path)), ...rest]);
     });

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import vm from "node:vm";
 import { isMainThread } from "node:worker_threads";
+import { mayBeDisturbed } from "../context.ts";
 import { useSandbox } from "../fake-timers.ts";
 import { onAssignment, wrap } from "../hooks.ts";
 import { settings } from "../link.ts";
@@ -33,7 +34,13 @@ function skipUnselected(task: Task, path: string): boolean {
 const hasOwnError = ({ tasks, result }: Task): boolean =>
   tasks !== undefined && ((result?.errors?.length ?? 0) > 0 || tasks.some(hasOwnError));
 
-function follow(state: { readonly current?: Task }): void {
+function liftBail(config: { readonly bail?: number } | undefined): void {
+  const bail = config?.bail;
+  if (bail) Object.defineProperty(config, "bail", { get: () => (mayBeDisturbed() ? 0 : bail), set() {} });
+}
+
+function follow(state: { readonly current?: Task; readonly config?: object }): void {
+  liftBail(state.config);
   const running = new Set<Task>();
   let file: Task | undefined;
   const changed = (task: Task | undefined): void => {

@@ -3,13 +3,13 @@
 from contextlib import contextmanager
 from contextvars import ContextVar
 from itertools import count
-from signal import ITIMER_REAL, setitimer
 from threading import RLock
 
 from . import network, programs, sent
 from .channel import receive_any, supervisor
 from .forks import no_result, start_template
 from .messages import encode_request, encode_response, read_methods
+from .timeouts import alarm_paused
 
 _ids = count(1)
 # Held from a message until its reply, so the requests of a test's other threads wait during attempts.
@@ -59,7 +59,7 @@ def intercepted(request, route, send):
     channel, outcome, template = supervisor(), Outcome(), None
     common = {"id": next(_ids), **({"route": route} if route else {})}
     programs.forget_ended()
-    with _exchange, _alarm_paused():
+    with _exchange, alarm_paused():
         channel.send({"kind": "request", "method": request.method, "url": request.url, **common})
         reply = channel.receive()
     network.watch(outcome)
@@ -80,7 +80,7 @@ def intercepted(request, route, send):
                 message["response"] = encode_response(*outcome.response)
             if outcome.obstacle is not None:
                 message["obstacle"] = outcome.obstacle
-            with _exchange, _alarm_paused():
+            with _exchange, alarm_paused():
                 channel.send({**message, **common})
                 _relay(channel, template and template.channel)
         except BaseException:
@@ -90,17 +90,6 @@ def intercepted(request, route, send):
         finally:
             if template is not None:
                 template.stop()
-
-
-@contextmanager
-def _alarm_paused():
-    """pytest-timeout and its like set an alarm."""
-    remaining, interval = setitimer(ITIMER_REAL, 0)
-    try:
-        yield
-    finally:
-        if remaining > 0:
-            setitimer(ITIMER_REAL, remaining, interval)
 
 
 def _relay(channel, template):

@@ -14,6 +14,7 @@ from _socket import SOCK_STREAM
 
 from . import descriptors, files, programs, seal, sent
 from .channel import settings, supervisor
+from .timeouts import await_database
 
 _own_paths = {realpath(path) for path in [*settings["socketPaths"], settings["socket"]]}
 # One set for each request of a test that is in progress.
@@ -155,6 +156,8 @@ def _on_connect(connection, address):
         address = os.fsdecode(address if isinstance(address, str) else bytes(address))
         if basename(address) in ("docker.sock", "podman.sock"):
             _report_use("containers")
+    if address != settings["socket"] and _is_ours(address):
+        await_database(address[1] if isinstance(address, tuple) else address)
     if _is_checking() and not _is_ours(address):
         _reach(_name_of(address), not _is_server_of_tests(address))
 
@@ -226,11 +229,12 @@ def _check_connection(descriptor_of):
         _reach("a database at an unknown address" if peer is None else _name_of(peer), peer is None or not _is_server_of_tests(peer))
 
 
-def _check_after_init(cls, descriptor_of):
+def _check_after_init(cls, kind, descriptor_of):
     initialize = cls.__init__
 
     @wraps(initialize)
     def __init__(self, *args, **kwargs):
+        await_database(kind)
         initialize(self, *args, **kwargs)
         _check_connection(lambda: descriptor_of(self))
 
@@ -238,17 +242,32 @@ def _check_after_init(cls, descriptor_of):
 
 
 def hook_psycopg(psycopg):
-    _check_after_init(psycopg.BaseConnection, lambda connection: connection.pgconn.socket)
+    _check_after_init(psycopg.BaseConnection, "postgres", lambda connection: connection.pgconn.socket)
+    connect, connect_async = psycopg.Connection.connect.__func__, psycopg.AsyncConnection.connect.__func__
+
+    @wraps(connect)
+    def started(*args, **kwargs):
+        await_database("postgres")
+        return connect(*args, **kwargs)
+
+    @wraps(connect_async)
+    async def started_async(*args, **kwargs):
+        await_database("postgres")
+        return await connect_async(*args, **kwargs)
+
+    psycopg.Connection.connect, psycopg.AsyncConnection.connect = classmethod(started), classmethod(started_async)
+    psycopg.connect = psycopg.Connection.connect
 
 
 def hook_mysqlclient(connections):
-    _check_after_init(connections.Connection, lambda connection: connection.fileno())
+    _check_after_init(connections.Connection, "mysql", lambda connection: connection.fileno())
 
 
 def hook_psycopg2(psycopg2):
     connect = psycopg2._connect
 
     def _connect(*args, **kwargs):
+        await_database("postgres")
         connection = connect(*args, **kwargs)
         _check_connection(connection.fileno)
         return connection
