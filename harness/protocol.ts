@@ -88,7 +88,7 @@
  * Spares are the servers that can be added. A role with `membership` gets them by itself; `spare: 2` in a scenario sets their number. They
  * run from the start with an empty disk, but are not in ctx.peers and ctx.nodes(), only in ctx.spares. Their names continue those of the
  * members (n6, n7), and their own ctx.peers are the members. Clients send requests to members only, but follow a redirect to a spare.
- * Faults hit spares like other servers.
+ * Faults hit spares like other servers, but under membership changes only once they are being added.
  *
  * ## Orders
  * An operator can tell a running node to do something, such as "add-server". The protocol lists its `orders`, and a scenario gives one
@@ -375,8 +375,8 @@ export interface Monitor {
   onReturn?(returned: Returned): void;
   /** A server has called ctx.reply for the `Request` with this id. Called when the reply is sent, whether or not it arrives. */
   onReply?(reply: { readonly request: string; readonly result: unknown }, sending: Sending): void;
-  /** The servers that are certainly members have changed. One leaves them when its removal is requested, and joins them when its addition is accepted. */
-  onMembers?(members: readonly NodeId[]): void;
+  /** A membership change has begun or ended. `members` are certainly members; `undecided` are those whose addition or removal is open. */
+  onMembers?(members: readonly NodeId[], undecided: readonly NodeId[]): void;
   /** The disk of a server that is down was emptied. */
   onWipe?(node: NodeId): void;
   /**

@@ -4,6 +4,9 @@ import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts"
 import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
 import type { Prepared } from "../run/prepared.ts";
+import { countOf } from "../text/count.ts";
+import { notTested, warning } from "../text/notes.ts";
+import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 
@@ -15,7 +18,7 @@ export function notesOf({ scenario, protocol, world }: Prepared, results: Result
     ...(scenario.notes ?? []),
     ...((protocol as System).notes ?? []),
     ...trafficNotes(results),
-    ...(scenario.explicit === undefined ? membershipNotes(results) : []),
+    ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
     ...(results.notes ?? []),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
   ];
@@ -33,12 +36,21 @@ function kindsLeftOut({ workload, servers, policy }: Prepared["scenario"], world
 }
 
 /** A campaign with a violation has no such note, as its runs may have ended before their changes did. */
-function membershipNotes({ valid, invalid, metrics: { membership } }: Results): string[] {
+function membershipNotes({ settleUs }: Prepared["scenario"], { valid, invalid, metrics: { membership } }: Results): string[] {
   if (membership === undefined || valid === 0 || invalid > 0) return [];
-  const { accepted, overlapped, refused, open } = membership;
+  const { accepted, overlapped, refused, open, stuck, stuckSeed } = membership;
   const others = `${refused} refused, ${open} without a known outcome`;
-  if (accepted === 0) return [`membership was not tested: no change was accepted (${others})`];
-  return [`membership changes: ${accepted} accepted, of which ${overlapped} overlapped a fault; ${others}`];
+  const counts =
+    accepted === 0
+      ? notTested(`membership, because no change was accepted (${others})`)
+      : `membership changes: ${accepted} accepted, of which ${overlapped} overlapped a fault; ${others}`;
+  if (stuck === 0) return [counts];
+  return [
+    warning(
+      `${countOf(stuck, "membership change")} still had no outcome ${formatUs(settleUs)} after all faults had ended, as \`replay\` shows with \`--seed ${stuckSeed}\`. Either the cluster can no longer complete a change, or it does not accept a repeated request for one that is already in effect`,
+    ),
+    counts,
+  ];
 }
 
 /** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */

@@ -67,6 +67,7 @@ export interface TotalsData {
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
   readonly withoutExtras?: Readonly<ResponseCounts>;
+  readonly withoutAddedFaults?: Readonly<ResponseCounts>;
   readonly alerts?: Scores;
 }
 
@@ -82,7 +83,9 @@ export class CampaignTotals {
   events = 0;
   virtualUs = 0;
   readonly operations: Operations = { asked: 0, ok: 0, fail: 0, info: 0 };
-  /** Of the runs without `hasExtras`. */
+  /** Of the runs without `hasAddedFaults`. */
+  readonly withoutAddedFaults: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
+  /** Of the runs without `hasExtras`. Those with `hasAddedFaults` count as runs, but their operations do not. */
   readonly withoutExtras: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
   readonly effects = new Map<string, Effects>();
   readonly goals = new Map<string, number>();
@@ -122,7 +125,9 @@ export class CampaignTotals {
     this.virtualUs += run.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += run.operations[key];
     const { asked, ok, fail } = run.operations;
-    if (run.hasExtras !== true) this.addResponses({ runs: 1, asked, answered: ok + fail });
+    const responses = run.hasAddedFaults === true ? { runs: 1, asked: 0, answered: 0 } : { runs: 1, asked, answered: ok + fail };
+    if (run.hasAddedFaults !== true) addResponses(this.withoutAddedFaults, responses);
+    if (run.hasExtras !== true) addResponses(this.withoutExtras, responses);
     for (const id in run.effects) {
       const effects = run.effects[id]!;
       const sum = this.effects.get(id) ?? this.effects.get(itemOf(id));
@@ -158,7 +163,8 @@ export class CampaignTotals {
     this.events += part.events;
     this.virtualUs += part.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += part.operations[key];
-    if (part.withoutExtras !== undefined) this.addResponses(part.withoutExtras);
+    if (part.withoutExtras !== undefined) addResponses(this.withoutExtras, part.withoutExtras);
+    if (part.withoutAddedFaults !== undefined) addResponses(this.withoutAddedFaults, part.withoutAddedFaults);
     for (const [id, { planned, effective, effects }] of part.effects) {
       const sum = this.effects.get(id);
       if (sum === undefined) this.effects.set(id, { planned, effective, effects });
@@ -195,6 +201,7 @@ export class CampaignTotals {
       virtualUs,
       operations: { ...operations },
       withoutExtras: { ...this.withoutExtras },
+      withoutAddedFaults: { ...this.withoutAddedFaults },
       effects: [...this.effects],
       goals: [...this.goals],
       figures: figures.data(),
@@ -268,10 +275,6 @@ export class CampaignTotals {
     };
   }
 
-  private addResponses(more: Readonly<ResponseCounts>): void {
-    for (const key of ["runs", "asked", "answered"] as const) this.withoutExtras[key] += more[key];
-  }
-
   private addDigest([high, low]: readonly [number, number]): void {
     this.high = (this.high + high) >>> 0;
     this.low = (this.low + low) >>> 0;
@@ -321,4 +324,8 @@ function digestAt(seed: number, digest: string): readonly [number, number] {
   const low = Number.parseInt(digest.slice(8, 16), 16);
   const place = mix(mix(0x6b79d38b, seed >>> 0), Math.floor(seed / 2 ** 32));
   return [finish(mix(mix(place, high), low)) >>> 0, finish(mix(mix(high, low), place)) >>> 0];
+}
+
+function addResponses(sum: ResponseCounts, more: Readonly<ResponseCounts>): void {
+  for (const key of ["runs", "asked", "answered"] as const) sum[key] += more[key];
 }

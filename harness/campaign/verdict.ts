@@ -184,8 +184,9 @@ const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.f
 const fewestWithoutExtras = 10;
 
 /** A scenario's author chose the required share for the scenario's own options and faults, so the strategy's extras cannot make it fail. */
-function responsesWithoutExtras({ require }: Scenario, { withoutExtras: { runs, asked, answered } }: CampaignTotals): boolean {
-  return runs >= fewestWithoutExtras && ppmOf(answered, asked) >= require.answeredPpm;
+function responsesWithoutExtras({ require }: Scenario, { withoutExtras, withoutAddedFaults }: CampaignTotals): boolean {
+  const isEnough = ({ asked, answered }: typeof withoutExtras): boolean => ppmOf(answered, asked) >= require.answeredPpm;
+  return isEnough(withoutAddedFaults) || (withoutExtras.runs >= fewestWithoutExtras && isEnough(withoutExtras));
 }
 
 /** Why runs without a violation prove too little: too few responses, a goal that was not reached, a fault without effect. */

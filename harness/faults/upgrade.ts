@@ -106,7 +106,8 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
     waitUs: () => patienceUs,
     begin(world, id, nodes, { rollback: back, again: isRepeated, ...pace }) {
       world.versions?.rollOut(id, { ...pace, to, nodes });
-      const downgraded = nodes.toReversed().slice(0, back === true ? nodes.length : (back ?? 0));
+      const servers = nodes.filter((node) => world.versions?.isService(node) !== true);
+      const downgraded = servers.toReversed().slice(0, back === true ? servers.length : (back ?? 0));
       if (back) world.versions?.rollOut(id, { ...pace, to: "old", nodes: downgraded });
       if (isRepeated) world.versions?.rollOut(id, { ...pace, to, nodes });
       return () => {};

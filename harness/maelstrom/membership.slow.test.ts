@@ -50,7 +50,7 @@ const replace = "{ replace-server: n0, at: 300ms }";
 describe("a program that supports membership", () => {
   it.each([
     ["right", "tolerated", 0, /membership changes: [1-9]\d* accepted/],
-    ["refuses", replace, 0, /membership was not tested: no change was accepted \(1 refused, 0 without/],
+    ["refuses", replace, 0, /not tested: membership, because no change was accepted \(1 refused, 0 without/],
     ["times-out", "{ remove-server: n0, at: 300ms }", 0, /\(0 refused, 1 without/],
     ["wrong-type", replace, 1, /expected the type add_server_ok/],
   ])("in the mode %s", { tags: "gate" }, async (mode, faults, status, message) => {

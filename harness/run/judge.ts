@@ -18,6 +18,7 @@ import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { givesOrders } from "./strategies/orders.ts";
+import { hasFaultsAfterRareEvents } from "./strategies/rare-events.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
@@ -63,6 +64,7 @@ export function judgeRun(
     ...(exceeded === undefined ? {} : { exceeded }),
     ...(finding.verdict === "invalid" && recording.destroyed?.length ? { destroyed: recording.destroyed } : {}),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
+    ...(hasFaultsAfterRareEvents(prepared.scenario, plan) && { hasAddedFaults: true as const }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true as const }),
     ...(recording.mixtures && { mixtures: recording.mixtures }),
     events: recording.events,

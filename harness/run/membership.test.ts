@@ -6,8 +6,10 @@ import { protocols } from "../../protocols/index.ts";
 import { runInProcess } from "../campaign/in-process.ts";
 import { faults } from "../faults/index.ts";
 import type { MembershipChange, Protocol, Request } from "../protocol.ts";
+import { compileSpares } from "../scenario/cluster.ts";
 import { asExplicit } from "../scenario/explicit.ts";
 import { type Catalogue, loadScenario, writeExplicit } from "../scenario/index.ts";
+import type { ScenarioFile } from "../scenario/schema.ts";
 import { workloads } from "../workloads/index.ts";
 import { prepare } from "./prepare.ts";
 import { runOnce, runTraced } from "./simulate.ts";
@@ -22,6 +24,12 @@ const using = (Server: typeof Counter): Partial<Protocol> => ({ create: (ctx) =>
 const textOf = (items: string, more = ""): string =>
   `protocol: owned-counter\nworkload: { counter: { operations: 20, within: 3s } }\nfaults: [${items}]\n${more}`;
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1);
+
+class NeverResponds extends Counter {
+  override commit(...[request, changes]: Parameters<Counter["commit"]>): void {
+    if (changes.members === undefined) super.commit(request, changes);
+  }
+}
 
 function campaign(text: string, runs: number, changes?: Partial<Protocol>) {
   const catalogue = catalogueOf(changes);
@@ -71,7 +79,39 @@ describe("faults: [tolerated]", () => {
     }
     const { verdict, notes } = campaign(textOf("tolerated"), 5, using(Refuses));
     expect(verdict).toBe("as expected");
-    expect(notes?.[0]).toMatch(/^membership was not tested: no change was accepted \([1-9]\d* refused/);
+    expect(notes?.[0]).toMatch(/^not tested: membership, because no change was accepted \([1-9]\d* refused/);
+  });
+
+  it("warns of a change without an outcome, unless its server is lost", () => {
+    const changes = { ...using(NeverResponds), survivesWithout: () => ({ server: 1 }) };
+    const notesOf = (items: string) => campaign(textOf(`{ add-server: n4, at: 1s }${items}`), 2, changes).notes;
+    expect(notesOf("")?.[0]).toMatch(/^warning: 2 membership changes still had no outcome .* `--seed 1`/);
+    expect(notesOf(", { gone: n4, at: 2s }")).toEqual([expect.stringContaining("2 without a known outcome")]);
+  });
+
+  it("keeps the members fixed with an empty `supports`, and says so for an upgrade", () => {
+    const load = (more: string) =>
+      loadScenario(textOf("tolerated", more), "a.yaml", catalogueOf({ options: { v: { default: 2, doc: "" } } }));
+    const old = "old: { options: { v: 1 } }";
+    expect(load("supports: []").servers).toHaveLength(3);
+    expect(load(old).notes).toEqual([expect.stringMatching(/^not tested: membership/)]);
+    expect(load(`${old}\nsupports: [membership]`).membership).toBe("server");
+  });
+
+  it("gives the spares names that no member has", () => {
+    const members = ["n1", "n3", "n5"].map((id) => ({ id, role: "server" }));
+    const spares = compileSpares({ spare: 2 } as ScenarioFile, protocol, members, undefined, () => {});
+    expect(spares.map(({ id }) => id)).toEqual(["n4", "n6"]);
+  });
+
+  it("saves whether a run had an operator", () => {
+    const catalogue = catalogueOf();
+    const saved = (items: string) => {
+      const { scenario, plan } = prepare(loadScenario(textOf(items), "a.yaml", catalogue), catalogue);
+      const text = writeExplicit(asExplicit(scenario, 1, { ...plan(1), faults: [] }, catalogue), catalogue);
+      return loadScenario(text, "b.yaml", catalogue).membership;
+    };
+    expect([saved("tolerated"), saved("{ pause: n1 }")]).toEqual(["server", undefined]);
   });
 
   it("finds an owner that removes itself without a successor, in a counterexample that replays", () => {
@@ -123,6 +163,19 @@ describe("the operator", () => {
     expect(choices).toEqual(new Set(["n4,n5", "n4,n6", "n5,n6"]));
   });
 
+  it("spends no fault on a spare before its addition", () => {
+    const victims = (item: string): Set<unknown> => {
+      const { plan } = prepare(
+        loadScenario(textOf(`{ add-server: n5, at: 1s }, { name: x, ${item} }`), "a.yaml", catalogueOf()),
+        catalogueOf(),
+      );
+      return new Set(seeds(20).flatMap((seed) => plan(seed).faults.find(({ id }) => id === "x")!.params["nodes"]));
+    };
+    expect(victims("pause: any, at: 500ms, for: 10ms")).toEqual(new Set(["n1", "n2", "n3"]));
+    expect(victims("pause: any, at: 500ms, for: 1s")).toEqual(new Set(["n1", "n2", "n3", "n5"]));
+    expect(victims("pause: n6, at: 2s")).toEqual(new Set(["n6"]));
+  });
+
   it("stays within the size of the role", () => {
     const roles = [{ name: "server", default: 3, min: 2, max: 4, membership: true }];
     const items = ["add-server: n4", "add-server: n5", "remove-server: n1", "remove-server: n2", "remove-server: n3"];
@@ -149,17 +202,24 @@ describe("the operator", () => {
 
   it("learns the outcome of an open change after the heal", () => {
     const { trace, membership } = traced(textOf("{ pause: n1, at: 2s }, { remove-server: n2, at: 2500ms }"));
-    expect(membership).toEqual({ accepted: 1, overlapped: 1, refused: 0, open: 0 });
+    expect(membership).toEqual({ accepted: 1, overlapped: 1, refused: 0, open: 0, stuck: 0 });
     const timeOf = (wanted: string): number => trace.find(({ kind }) => kind === wanted)!.atUs;
     expect(timeOf("fact")).toBeGreaterThanOrEqual(timeOf("heal"));
   });
 
-  it("does not ask a server whose change stays open", () => {
-    class NeverResponds extends Counter {
+  it("keeps asking after the heal if an earlier request may have taken effect", () => {
+    class Hesitates extends Counter {
+      requests = 0;
       override commit(...[request, changes]: Parameters<Counter["commit"]>): void {
-        if (changes.members === undefined) super.commit(request, changes);
+        if (changes.members === undefined || ++this.requests > 12) super.commit(request, changes);
+        else if (this.requests > 1) this.ctx.fail(request, "not yet");
       }
     }
+    const text = textOf("{ add-server: n4, at: 2900ms }", "settle: 1s");
+    expect(traced(text, using(Hesitates)).membership).toMatchObject({ accepted: 1, open: 0 });
+  });
+
+  it("does not ask a server whose change stays open", () => {
     const text = textOf("{ remove-server: n2, at: 1s }, { add-server: n4, at: 1s }", "clients: { count: 8, target: any }");
     const run = traced(text, using(NeverResponds));
     expect(run).toMatchObject({ verdict: "valid", membership: { accepted: 0, open: 2 } });
@@ -221,4 +281,29 @@ it("expects a new member to catch up, and not a removed one", () => {
   );
   expect(traced(text, using(deaf("n2"))).verdict).toBe("valid");
   expect(traced(text, using(deaf("n4"))).violation?.sentence).toContain("n4");
+});
+
+it("counts a majority among the members after a change", () => {
+  const items = seeds(3)
+    .map((i) => `{ remove-server: n${i}, at: ${i}s }`)
+    .join();
+  const verdictOf = (always: string) =>
+    traced(`protocol: raft
+workload: { register: { operations: 20, within: 4s } }
+faults: [${items}]
+invariants: [{ before: applied, always: ${always}, per: index, by: majority }]`).verdict;
+  expect([verdictOf("appended"), verdictOf("committed")]).toEqual(["valid", "invalid"]);
+});
+
+it("does not wait for what only a removed server can do", () => {
+  const owing = (server: string): typeof Counter =>
+    class extends Counter {
+      override onStart(): void {
+        super.onStart();
+        this.ctx.fact("promised");
+        if (this.ctx.id !== server) this.ctx.fact("kept");
+      }
+    };
+  const text = textOf("{ remove-server: n2, at: 1s }", "invariants: [{ after: promised, eventually: kept, per: node }]");
+  expect(["n2", "n3"].map((server) => traced(text, using(owing(server))).verdict)).toEqual(["valid", "invalid"]);
 });

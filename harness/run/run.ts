@@ -30,6 +30,8 @@ export interface Run {
   readonly destroyed?: readonly string[];
   /** The strategy generated options, gave orders or removed servers, although the scenario does not ask for that, or it made an outage very long. */
   readonly hasExtras?: true;
+  /** The strategy has added faults after rare events, so there are more than the scenario asks for. */
+  readonly hasAddedFaults?: true;
   /** With `old`: a server got the new version before its database was migrated. */
   readonly precedesMigration?: true;
   readonly events: number;

@@ -4,6 +4,8 @@ import { expect, test } from "vitest";
 import { upgradeNotes } from "../campaign/findings/upgrades.ts";
 import { CampaignTotals } from "../campaign/totals.ts";
 import { faults } from "../faults/index.ts";
+import { FakeWorld } from "../faults/testing/fake-world.ts";
+import { upgrade } from "../faults/upgrade.ts";
 import type { Protocol } from "../protocol.ts";
 import { asExplicit, loadScenario } from "../scenario/index.ts";
 import { writeExplicit } from "../scenario/text/write.ts";
@@ -71,6 +73,12 @@ test("a rollback can stop halfway, and the upgrade can follow again", () => {
   const lines = "faults: [{ upgrade: [n1, n2, n3], at: 1ms, rollback: 2, again: true }]";
   expect(restartsOf(lines)).toEqual(["n1 1>2", "n2 1>2", "n3 1>2", "n3 2>1", "n2 2>1", "n2 1>2", "n3 1>2"]);
   expect(() => prepared("faults: [{ upgrade: all, again: true }]")).toThrow(/add "rollback: true"/);
+});
+
+test("a rollback of one server does not count the database", () => {
+  const world = new FakeWorld({ servers: [], clients: [], selectors: [] });
+  upgrade.begin(world, "x", { nodes: ["n1", "n2", "db"], downUs: 1, paceUs: 1, rollback: 1 });
+  expect(world.calls.at(-1)).toBe("roll out old to n2");
 });
 
 test.each([

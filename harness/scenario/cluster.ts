@@ -183,13 +183,11 @@ export function compileSpares(
     const before = members.filter((member) => member.role === role.name).length;
     const prefix = roles.length === 1 ? "n" : role.name;
     let number = before + numberingOf(file, protocol).first;
-    // A program's scenario may list any names.
-    while (members.some(({ id }) => id === `${prefix}${number}`)) number++;
-    return Array.from({ length: Math.min(size, upper) }, (_, i) => ({
-      id: `${prefix}${number + i}`,
-      role: role.name,
-      spare: true as const,
-    }));
+    return Array.from({ length: Math.min(size, upper) }, () => {
+      // A scenario may list any names for its members.
+      while (members.some(({ id }) => id === `${prefix}${number}`)) number++;
+      return { id: `${prefix}${number++}`, role: role.name, spare: true as const };
+    });
   }
 }
 

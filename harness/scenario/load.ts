@@ -44,7 +44,7 @@ import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { compileEnvironment } from "./values/environment.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
-import { changingRole } from "./values/membership.ts";
+import { changingRole, untestedMembership } from "./values/membership.ts";
 import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
@@ -312,7 +312,11 @@ function compile(
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
   const name = scenarioName(path);
-  const notes = [...(numberingOf(file, protocol).notes ?? []), ...readProgramKeys(file, world, report)];
+  const notes = [
+    ...(numberingOf(file, protocol).notes ?? []),
+    ...readProgramKeys(file, world, report),
+    ...untestedMembership(file, protocol, changing),
+  ];
   const own = variant.name === undefined ? { name } : { name, case: variant.name };
   return {
     file: path,

@@ -132,7 +132,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     supports: doc(
       z.array(z.enum(["persistence", "membership"])),
-      "What the nodes of a program do beyond Maelstrom's protocol. persistence: they keep their state on disk, so `faults: [tolerated]` also kills them and cuts their power. membership: they handle add_server and remove_server, so it also adds and removes servers.",
+      "What the nodes of a program do beyond Maelstrom's protocol. persistence: they keep their state on disk, so `faults: [tolerated]` also kills them and cuts their power. membership: they handle add_server and remove_server, so it also adds and removes servers. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(

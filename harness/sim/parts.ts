@@ -103,7 +103,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
       monitors,
       faultEffects,
       membership,
-      limits: new MembershipLimits(changing, membership.membersOf(changing.role).length, (limit) => diskFaults.isBeyond(limit)),
+      limits: new MembershipLimits(changing, membership.membersOf(changing.role).length, diskFaults),
       role: changing.role,
       timeoutUs: Math.round(options.policy.timeoutMs * 1_000),
       isDisruptive: changing.isDisruptive,

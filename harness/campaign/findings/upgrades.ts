@@ -27,7 +27,7 @@ export function upgradeNotes(scenario: Scenario, { goals, runs, counts, figures,
     ...(untested > 0 && untested < runs
       ? [notTested(`the upgrade in ${untested} of ${runs} runs, because no operation succeeded while the versions were mixed`)]
       : []),
-    ...(counts.valid === runs ? missedMixtures(scenario, mixtures) : []),
+    ...(counts.valid === runs && scenario.explicit === undefined ? missedMixtures(scenario, mixtures) : []),
     ...(blocked > 0 ? [warning(`a migration blocked a statement for up to ${formatUs(blocked)}`)] : []),
   ];
 }

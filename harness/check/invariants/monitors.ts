@@ -34,7 +34,7 @@ export function monitorOf(shape: PromiseShape, cluster: ClusterView, verdicts: V
   if ("survives-restart" in shape) return survivesRestart(shape, verdicts);
   if ("after" in shape && shape.by === "all")
     return catchUp(shape, cluster, (due, node = due.node) => verdicts.broken("missing", due, { ...due, node }), verdicts.kept);
-  if ("after" in shape) return eventually(shape, verdicts);
+  if ("after" in shape) return eventually(shape, cluster, verdicts);
   if ("before" in shape) return before(shape, cluster, verdicts);
   return {
     ...new Reader(shape.never, undefined, [], (now) => verdicts.broken("stated", now, now)).hooks(),
@@ -192,11 +192,12 @@ function survivesRestart(shape: SurvivesRestart, { broken, kept }: Verdicts): Mo
   };
 }
 
-function eventually(shape: Eventually, { broken, kept }: Verdicts): Monitor {
+function eventually(shape: Eventually, { nodes, spares }: ClusterView, { broken, kept }: Verdicts): Monitor {
   const open = new Map<string, Sighting>();
   /** Filled only with `once`. What cannot be stated again also counts for a later `after`. */
   const done = new Map<string, Sighting>();
   let away: ReadonlySet<NodeId> = new Set();
+  let nonMembers: readonly NodeId[] = [];
   let isHealed = false;
   const begins = new Reader(shape.after, undefined, perOf(shape), (now) => {
     // What begins after the heal may begin in the last moment of the run.
@@ -208,12 +209,16 @@ function eventually(shape: Eventually, { broken, kept }: Verdicts): Monitor {
     if (shape.once === true) done.set(now.key, now);
     if (open.delete(now.key)) kept();
   });
-  // A node that stays away for good cannot do what only it can do.
+  // A node that stays away for good, or is not a member any more, cannot do what only it can do.
+  const isExcused = (node: NodeId): boolean => away.has(node) || nonMembers.includes(node);
   const isOwn = perOf(shape).includes("node");
   const overdue = (): Sighting | undefined =>
-    [...open.values()].find(({ node, data }) => !isOwn || !away.has(String(data["node"] ?? node)));
+    [...open.values()].find(({ node, data }) => !isOwn || !isExcused(String(data["node"] ?? node)));
   return {
     facts: { ...begins.hooks().facts, ...ends.hooks().facts },
+    onMembers(members) {
+      nonMembers = [...nodes, ...spares].filter((node) => !members.includes(node));
+    },
     onHeal(_atMs, left) {
       away = left;
       isHealed = true;
@@ -237,17 +242,24 @@ function before(shape: Before, { nodes, role }: ClusterView, { broken, kept }: V
     if (!own.has(now.node)) own.set(now.node, now);
     if (shape.by === undefined || isMajority(own, now.node)) reached.add(now.key);
   });
-  const isMajority = (some: ReadonlyMap<NodeId, Sighting>, last: NodeId): boolean => {
-    const peers = nodes.includes(last) ? nodes.filter((node) => role(node) === role(last)) : [];
-    return 2 * peers.filter((node) => some.has(node)).length > peers.length;
-  };
+  /** Only the protocol knows from which point a change applies, so a majority of any earlier members counts too. */
+  const rosters = [{ members: nodes, undecided: [] as readonly NodeId[] }];
+  const isMajority = (some: ReadonlyMap<NodeId, Sighting>, last: NodeId): boolean =>
+    rosters.some(({ members, undecided }) => {
+      const peers = [...members, ...undecided.filter((node) => some.has(node))].filter((node) => role(node) === role(last));
+      return peers.includes(last) && 2 * peers.filter((node) => some.has(node)).length > peers.length;
+    });
   const seconds = new Reader(shape.before, undefined, perOf(shape), (now) => {
+    // A removal can turn the servers that have already recorded the fact into a majority.
+    const own = reached.has(now.key) ? undefined : stated.get(now.key);
+    if (own !== undefined && [...own.keys()].some((node) => isMajority(own, node))) reached.add(now.key);
     if (reached.has(now.key)) kept();
     else broken("too-early", [...(stated.get(now.key)?.values() ?? [])].at(-1) ?? now, now);
   });
   const early = firsts.hooks().facts!;
   return {
     facts: { ...early, ...seconds.hooks().facts },
+    onMembers: (members, undecided) => void rosters.push({ members, undecided }),
     // A crash may fall between a write and its fact, and the node then rightly builds on that write.
     onFactAhead: (name, data, source) => void (name === shape.always && early[name]!(data as never, source)),
     unexercised: () => seconds.missing(),

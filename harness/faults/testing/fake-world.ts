@@ -52,6 +52,7 @@ export class FakeWorld implements FaultTarget {
     stage: 0,
     of: () => "old",
     select: () => undefined,
+    isService: (node) => node === "db",
     rollOut: (_id, { to, nodes }) => void this.calls.push(`roll out ${to} to ${nodes.join(", ")}`),
   };
   readonly operator: MembershipTarget = {

@@ -154,8 +154,17 @@ const campaign = z.looseObject({
       .describe("For a program: messages among nodes and services, operations, and Maelstrom's stable latencies")
       .optional(),
     membership: z
-      .looseObject({ accepted: count, overlapped: count, refused: count, open: count })
-      .describe("Membership changes by their outcome. `overlapped` counts the accepted ones that overlapped a fault")
+      .looseObject({
+        accepted: count,
+        overlapped: count,
+        refused: count,
+        open: count,
+        stuck: count,
+        stuckSeed: z.int().optional(),
+      })
+      .describe(
+        "Membership changes by their outcome. `overlapped` counts the accepted ones that overlapped a fault, and `stuck` the open ones that no lost server explains. `stuckSeed` is the first run with one",
+      )
       .optional(),
   }),
   distinct: z.looseObject({ count, exact: z.boolean() }).describe("Runs that differ from all others").optional(),

@@ -37,7 +37,12 @@ export interface CampaignMetrics {
   /** Only for programs that speak Maelstrom's protocol: see `Traffic`. */
   readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: Quantiles };
   /** Only for a scenario whose members change. */
-  readonly membership?: ChangeCounts;
+  readonly membership?: ChangeTotals;
+}
+
+interface ChangeTotals extends ChangeCounts {
+  /** The lowest seed of a run with a stuck change. */
+  readonly stuckSeed?: number;
 }
 
 export function metricsOf(
@@ -128,11 +133,12 @@ export interface MetricsData {
   readonly failover: HistogramData;
   readonly unavailable: HistogramData;
   readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: HistogramData };
-  readonly membership?: ChangeCounts;
+  readonly membership?: ChangeTotals;
 }
 
 /** What a run contributes to the metrics of its campaign. */
 interface RunFigures {
+  readonly seed?: number;
   readonly post: MessageFates;
   readonly figures: Figures;
   readonly traffic?: Traffic;
@@ -149,10 +155,11 @@ export class MetricsTotals {
   private readonly unavailable = new Histogram();
   private traffic: Omit<Traffic, "stableLatenciesUs"> | undefined;
   private readonly stableLatency = new Histogram();
-  private membership: ChangeCounts | undefined;
+  private membership: ChangeTotals | undefined;
 
-  add({ post, figures, traffic, membership }: RunFigures): void {
-    if (membership !== undefined) this.addChanges(membership);
+  add({ seed, post, figures, traffic, membership }: RunFigures): void {
+    if (membership !== undefined)
+      this.addChanges({ ...membership, ...(membership.stuck > 0 && seed !== undefined && { stuckSeed: seed }) });
     if (traffic !== undefined) this.addTraffic(traffic);
     for (const us of traffic?.stableLatenciesUs ?? []) this.stableLatency.add(us);
     for (const key of ["sent", "delivered", "lost", "cut"] as const) this.post[key] += post[key];
@@ -164,9 +171,17 @@ export class MetricsTotals {
     this.traffic = { serverMessages: sum.serverMessages + serverMessages, operations: sum.operations + operations };
   }
 
-  private addChanges(counts: ChangeCounts): void {
+  private addChanges(counts: ChangeTotals): void {
     const sum = (key: keyof ChangeCounts): number => (this.membership?.[key] ?? 0) + counts[key];
-    this.membership = { accepted: sum("accepted"), overlapped: sum("overlapped"), refused: sum("refused"), open: sum("open") };
+    const seeds = [this.membership?.stuckSeed, counts.stuckSeed].filter((seed) => seed !== undefined);
+    this.membership = {
+      accepted: sum("accepted"),
+      overlapped: sum("overlapped"),
+      refused: sum("refused"),
+      open: sum("open"),
+      stuck: sum("stuck"),
+      ...(seeds.length > 0 && { stuckSeed: Math.min(...seeds) }),
+    };
   }
 
   merge({ post, traffic, membership, ...all }: MetricsData): void {

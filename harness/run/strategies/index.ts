@@ -7,6 +7,7 @@ import { coverage } from "./coverage.ts";
 import { crashPoints, pointsOfARun } from "./crash-points.ts";
 import { exhaustive, exhaustiveRoot } from "./exhaustive.ts";
 import { fates } from "./fates.ts";
+import { avoidIdleSpares } from "./idle-spares.ts";
 import { mixture } from "./mixture.ts";
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
@@ -31,8 +32,10 @@ const transforms = {
   "crash-points": crashPoints,
 } satisfies Readonly<Record<Exclude<StrategyName, "coverage" | "exhaustive">, Strategy>>;
 
-/** `planOfSeed` is the plan that the scenario itself generates for a seed. */
-export function planner(name: StrategyName, site: Site, planOfSeed: (seed: number) => Plan): Planner {
+/** `generate` gives the plan that the scenario itself generates for a seed. */
+export function planner(name: StrategyName, site: Site, generate: (seed: number) => Plan): Planner {
+  const planOfSeed = (seed: number): Plan =>
+    avoidIdleSpares(site, generate(seed), new Chance("spares", strategyRoot(name, seed)));
   if (name === "exhaustive") {
     const { plan, covered } = exhaustive(site, () => planOfSeed(exhaustiveRoot));
     return { plan: (seed) => plan(planOfSeed(seed), new Chance(name, seed), seed), covered };

@@ -56,6 +56,12 @@ export function addFaultsAfterRareEvents(site: Site, plan: Plan, chance: Chance)
   return withFaults(plan, [...plan.faults, ...added]);
 }
 
+/** Whether `addFaultsAfterRareEvents` has added to the plan. Only there does an occurrence of a repeating fault have a delay. */
+export function hasFaultsAfterRareEvents({ faults }: Scenario, plan: Plan): boolean {
+  const repeats = (id: string): boolean => faults.some((item) => item.id === itemOf(id) && "every" in item.when);
+  return plan.faults.some(({ id, moment }) => moment?.delayUs !== undefined && repeats(id));
+}
+
 function chooseEvent(site: Site, plan: Plan, chance: Chance): RareEvent {
   const nodes = site.scenario.servers.map(({ id }) => id);
   const orders = plan.faults.filter(({ fault }) => givesOrders(fault) || site.traits(fault).changesMembers === true).length;

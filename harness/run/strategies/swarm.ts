@@ -7,6 +7,7 @@ import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { type Group, groupFaults, withFaults } from "./groups.ts";
+import { avoidIdleSpares } from "./idle-spares.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 export const swarm: Strategy = (site) => (plan, chance) => fewerClients(site, crowds(site, plan, chance, briefly), chance);
@@ -33,7 +34,7 @@ export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asGene
     if (roll < leftOut) return [];
     return roll < leftOut + asGenerated ? group.faults : repeatDensely(site, group, plan.healAtUs, chance, short);
   });
-  return withFaults(plan, [...rest, ...faults]);
+  return avoidIdleSpares(site, withFaults(plan, [...rest, ...faults]), chance);
 }
 
 /** Repeats an item as often as its minimum gap allows. */

@@ -183,7 +183,7 @@ For a protocol, the item \`tolerated\` stands for [every fault that it states it
 | \`a\`, \`zone\` | the nodes of this zone, or of one random zone (see \`zones\`) |
 | \`leader\` | a selector of the protocol: the node that leads at that moment |
 
-Spares count as servers in all of these. But in a scenario with [membership changes](protocols.md#membership-changes), \`minority\` and \`majority\` are chosen among the current members.
+Spares count as servers in all of these. But in a scenario with [membership changes](protocols.md#membership-changes), \`minority\` and \`majority\` are chosen among the current members, and no random target consists only of spares that nobody has tried to add.
 
 Every item can have these keys:`;
 
@@ -216,6 +216,7 @@ What goes beyond the faults is asked for by a key, and the general scenarios (\`
 
 \`mixture\` also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
 The first three can leave requests without a response, as a long outage can. So \`require: { answered }\` is also met if the runs without them have enough responses, provided that there are at least ten.
+Nor can the runs with faults after rare events make it fail.
 
 In a third of its runs, \`mixture\` adds the scenario's repeating faults in the moments after one kind of rare event: an order or a membership change, a restart or an upgrade,
 or a message, fact or write that a node has not had for a while, such as the first message of a new leader. A hold may then apply to one type of message.

@@ -47,6 +47,8 @@ export interface PlanSource {
   params(next: () => number, item: string): Params;
   /** These parameters of an occurrence, with each amount at the nearer end of the item's range. */
   extreme(item: string, params: Params): Params;
+  /** These parameters of an occurrence without these nodes. Undefined if the fault would then do nothing. */
+  without(item: string, params: Params, nodes: ReadonlySet<NodeId>): Params | undefined;
   /** Generates another duration for it. Undefined for a fault without a duration. */
   lasting(next: () => number, item: string): number | undefined;
 }
@@ -63,6 +65,7 @@ export function planSource(scenario: Scenario, catalogue: Catalogue, reruns?: Re
       const { fault, item } = items.get(id)!.item;
       return faultOf(fault, catalogue).extreme?.(item, params) ?? params;
     },
+    without: (id, params, nodes) => faultOf(items.get(id)!.item.fault, catalogue).without(params, nodes),
     lasting: (next, item) => items.get(item)!.lasting?.(randomFrom(next)),
   };
 }

@@ -45,7 +45,7 @@ export function writeExplicit(
   add("description", scenario.description);
   add(runs, scenario.protocol);
   add("program-hash", programHash);
-  add("supports", runs === "program" && scenario.membership !== undefined ? ["membership"] : undefined);
+  add("supports", scenario.membership === undefined ? undefined : ["membership"]);
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)

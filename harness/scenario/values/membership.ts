@@ -1,6 +1,7 @@
 /** Decides whether the members of a scenario's cluster change, and provides the spares that this needs. */
 
 import type { Role } from "../../protocol.ts";
+import { notTested } from "../../text/notes.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
 import type { ReadItem } from "../items.ts";
@@ -21,15 +22,31 @@ export function changingRole(file: ScenarioFile, items: readonly ReadItem[], pro
   }
   const change = items.find(({ fault }) => fault.traits?.changesMembers === true);
   const hasOrders = changesByOrders(items, protocol);
-  if (change !== undefined && hasOrders) {
-    const message = `${change.fault.word} must know the members, but this scenario also gives orders that change them; remove one of the two`;
-    report(change.path, "does-not-go-together", message);
+  const isDeclared = file.supports?.includes("membership") === true;
+  if (isDeclared && roles.length === 0 && worldOf(protocol).runs === "protocol")
+    report(
+      ["supports"],
+      "cluster",
+      `no role of ${protocol.name} has \`membership: true\`; add that to a role, or remove this key`,
+    );
+  if ((change !== undefined || isDeclared) && hasOrders) {
+    const message = `${change?.fault.word ?? "the operator"} must know the members, but this scenario also gives orders that change them; remove one of the two`;
+    report(change?.path ?? ["supports"], "does-not-go-together", message);
   }
-  // A counterexample may have lost all its changes to shrinking, and still have targets such as `majority`.
-  const isRequested = file.format !== undefined || change !== undefined;
-  // The old version of an upgrade may not know membership changes.
-  const isImplied = file.faults?.includes(toleratedWord) === true && file.old === undefined && !hasOrders;
-  return isRequested || isImplied ? roles[0] : undefined;
+  const isImplied = leavesItToTheRole(file) && file.old === undefined && !hasOrders;
+  return change !== undefined || isDeclared || isImplied ? roles[0] : undefined;
+}
+
+function leavesItToTheRole({ faults, supports }: ScenarioFile): boolean {
+  return faults?.includes(toleratedWord) === true && supports === undefined;
+}
+
+/** The note that `tolerated` leaves out the membership changes of a protocol because of an upgrade, if it does. */
+export function untestedMembership(file: ScenarioFile, { roles }: System, changing: Role | undefined): readonly string[] {
+  const isLeftOut = changing === undefined && leavesItToTheRole(file) && roles.some(({ membership }) => membership === true);
+  return isLeftOut && file.old !== undefined
+    ? [notTested("membership, because the old version may not support it; add `supports: [membership]` if it does")]
+    : [];
 }
 
 /** Whether the scenario gives orders that change the members without the operator's knowledge. */

@@ -16,17 +16,23 @@ export interface MembershipOptions {
   isDisruptive(id: FaultId): boolean;
 }
 
+/** The durable state that faults have destroyed so far. */
+interface Damage {
+  isBeyond(tolerance: Tolerance): boolean;
+  hasLostState(server: NodeId): boolean;
+}
+
 export class MembershipLimits {
   private readonly options: MembershipOptions;
   private readonly initialSize: number;
-  private readonly isDestroyedBeyond: (tolerance: Tolerance) => boolean;
+  private readonly damage: Damage;
   /** Servers that stay away for good. */
   private readonly gone = new Set<NodeId>();
 
-  constructor(options: MembershipOptions, initialSize: number, isDestroyedBeyond: (tolerance: Tolerance) => boolean) {
+  constructor(options: MembershipOptions, initialSize: number, damage: Damage) {
     this.options = options;
     this.initialSize = initialSize;
-    this.isDestroyedBeyond = isDestroyedBeyond;
+    this.damage = damage;
   }
 
   /**
@@ -44,8 +50,13 @@ export class MembershipLimits {
       roster.members.length >= Math.max(1, min) &&
       roster.possibleMembers.length <= max &&
       roster.survives(this.gone, survivesWithout) &&
-      !this.isDestroyedBeyond(this.toleranceOf(roster))
+      !this.damage.isBeyond(this.toleranceOf(roster))
     );
+  }
+
+  /** Whether the open changes may be unable to end. One that waits for a lost server also blocks the others. */
+  excusesOpenChanges(roster: Roster): boolean {
+    return !this.allows(roster) || roster.undecided.some((server) => this.gone.has(server) || this.damage.hasLostState(server));
   }
 
   /** Records that the server stays away for good. Returns false instead if the members could not do without it, unless `beyond` is set. */

@@ -95,6 +95,7 @@ export class Operator implements MembershipTarget {
       overlapped: accepted.filter(({ overlapsFault }) => overlapsFault).length,
       refused: withOutcome("refused").length,
       open: withOutcome("open").length,
+      stuck: this.isRetired && !this.deps.limits.excusesOpenChanges(this.roster) ? withOutcome("open").length : 0,
     };
   }
 
@@ -153,6 +154,8 @@ export class Operator implements MembershipTarget {
       change.hops = 0;
       this.retryAfter(backoffUs, change);
     } else if (change.unanswered.size === 0) this.end(change, "refused");
+    // An earlier request may have taken effect, which only an acceptance can confirm.
+    else if (this.isHealed) this.startOver(backoffsUs.at(-1)!, change);
   }
 
   /** No change begins after the heal. Those that are open are requested again at once, to learn their outcome. */
@@ -274,11 +277,10 @@ export class Operator implements MembershipTarget {
 
   private setStanding(server: NodeId, standing: Standing): void {
     const { membership, monitors, role } = this.deps;
-    const before = this.members.length;
     this.roster = this.roster.with(server, standing);
     this.publish();
-    if (this.members.length === before) return;
-    monitors.members([...membership.members.filter((member) => membership.role(member) !== role), ...this.members]);
+    const ofOtherRoles = membership.members.filter((member) => membership.role(member) !== role);
+    monitors.members([...ofOtherRoles, ...this.members], this.roster.undecided);
   }
 
   /** Tells clients whom to ask. After the heal they must get responses, so they ask only servers that are certainly members. */

@@ -30,6 +30,11 @@ export class Roster {
     return this.all("member", "joining", "leaving");
   }
 
+  /** The servers whose change is open. */
+  get undecided(): readonly NodeId[] {
+    return this.all("joining", "leaving");
+  }
+
   with(server: NodeId, standing: Standing): Roster {
     return new Roster(new Map(this.standings).set(server, standing));
   }
@@ -37,7 +42,7 @@ export class Roster {
   /** Whether the cluster can do without the `lost` servers, however the open changes end. `limit` takes a number of members. */
   survives(lost: ReadonlySet<NodeId>, limit: (members: number) => number): boolean {
     const lostMembers = this.members.filter((server) => lost.has(server)).length;
-    const lostUndecided = this.all("joining", "leaving").filter((server) => lost.has(server)).length;
+    const lostUndecided = this.undecided.filter((server) => lost.has(server)).length;
     // A healthy server only helps, so the worst outcomes include none of those whose change is open.
     for (let included = 0; included <= lostUndecided; included++)
       if (lostMembers + included > limit(this.members.length + included)) return false;

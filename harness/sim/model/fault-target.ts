@@ -110,6 +110,8 @@ export interface Versions {
   of(node: NodeId): Version;
   /** The selectors `old` and `new`: a server that runs this version. */
   select(version: string): NodeId | undefined;
+  /** Whether the node is a database or another service, which a rollback leaves as it is. */
+  isService(node: NodeId): boolean;
   /** Begins the rollout, once those before it have finished. */
   rollOut(id: FaultId, rollout: Rollout): void;
 }

@@ -36,4 +36,6 @@ export interface ChangeCounts {
   readonly refused: number;
   /** Changes whose outcome was still unknown at the end of their run. */
   readonly open: number;
+  /** Open changes that had the whole settle time after the heal, and were not held up by a lost server. */
+  readonly stuck: number;
 }

@@ -257,6 +257,10 @@ export class DiskFaults {
     return false;
   }
 
+  hasLostState(server: NodeId): boolean {
+    return destructions.some((how) => this.destroyed[how].has(server));
+  }
+
   /** Whether more state is lost already than `mayDestroy` would have allowed under this tolerance. */
   isBeyond(tolerance: Tolerance): boolean {
     const all = new Set(destructions.flatMap((how) => [...this.destroyed[how]]));

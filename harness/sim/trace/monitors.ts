@@ -325,8 +325,8 @@ export class Monitors {
     this.notify(`onReturn of ${returned.request}`, (monitor) => monitor.onReturn?.(returned), this.responseListeners);
   }
 
-  members(members: readonly NodeId[]): void {
-    this.notify("onMembers", (monitor) => monitor.onMembers?.(members));
+  members(members: readonly NodeId[], undecided: readonly NodeId[]): void {
+    this.notify("onMembers", (monitor) => monitor.onMembers?.(members, undecided));
   }
 
   /** Adds a monitor of the simulator's own. It hears each event after the selectors. */

@@ -73,6 +73,10 @@ export class Rollouts implements Versions {
     );
   }
 
+  isService(node: NodeId): boolean {
+    return this.old.services.includes(node);
+  }
+
   rollOut(id: FaultId, rollout: Rollout): void {
     if (this.state === "abandoned") return;
     this.queue.push({ ...rollout, id });
@@ -94,15 +98,14 @@ export class Rollouts implements Versions {
       return;
     }
     const { to, batch = 1 } = rollout;
-    const isService = (node: NodeId): boolean => old.services.includes(node);
     const left = rollout.nodes.filter(
-      (node) => this.plannedFor(node) !== to && !cluster.isGone(node) && (to === "new" || !isService(node)),
+      (node) => this.plannedFor(node) !== to && !cluster.isGone(node) && (to === "new" || !this.isService(node)),
     );
     const [first] = left;
     if (first === undefined) {
       this.queue.shift();
       this.next();
-    } else if (isService(first) && !old.migrated.includes(first)) {
+    } else if (this.isService(first) && !old.migrated.includes(first)) {
       cluster.effect(rollout.id);
       this.upgraded.add(first);
       this.announce({ ...rollout, nodes: [first] });
@@ -110,8 +113,8 @@ export class Rollouts implements Versions {
     } else if (this.stage >= this.maxStage) cluster.later(pollUs, () => this.next());
     else {
       this.stage++;
-      if (isService(first)) this.migrate({ ...rollout, nodes: [first] });
-      else this.restart({ ...rollout, nodes: left.slice(0, batch).filter((node) => !isService(node)) });
+      if (this.isService(first)) this.migrate({ ...rollout, nodes: [first] });
+      else this.restart({ ...rollout, nodes: left.slice(0, batch).filter((node) => !this.isService(node)) });
     }
   }
 
