@@ -72,6 +72,17 @@ describe("the role of a table", () => {
     expect(race(model).severity).toBe(severity);
   });
 
+  it("is data if a sent amount equals a key by chance, but not if the request looks that key up", () => {
+    const severityWith = (text: string) => {
+      const model = transition({ value: 5 }, { value: 5 });
+      model.tables["orders"]!.push({ id: 5, state: "open", total: 9 });
+      model.steps[0] = step("SELECT", ["orders"], [], text);
+      return race(model, [], { entries: "log" }).severity;
+    };
+    expect(severityWith("SELECT * FROM orders WHERE id = 7")).toBe("wrong-data");
+    expect(severityWith("SELECT * FROM orders WHERE id IN (5, 7)")).toBe("extra-rows");
+  });
+
   it("is data if another write uses what looks like a history", () => {
     expect(race(transition({}, edit), [], { entries: "data" }).severity).toBe("wrong-data");
   });

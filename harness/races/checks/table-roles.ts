@@ -96,6 +96,10 @@ function isKeyIn({ tables }: Snapshot, names: readonly string[], number: number)
   });
 }
 
+/** A statement whose text was truncated may have any value. */
+const mayMention = ({ text }: RequestStep, number: number): boolean =>
+  text.includes("...") || (text.match(/\d+(?:\.\d+)?/g) ?? []).some((digits) => Number(digits) === number);
+
 /**
  * Whether the write appends a number that it sends, copies from a row, or adds to a stored one. Such a row counts towards a total, as a
  * payment does. An id does not, and neither does the old or new value of what the write changes. Rule: appended-amount.
@@ -104,18 +108,24 @@ export function appendsAmount(write: Write, table: string): boolean {
   const { call, steps, before, after } = write;
   const touched = [...new Set(steps.flatMap(({ reads, writes }) => [...reads, ...writes]))].filter((name) => name !== table);
   const small = Object.keys(after.tables).filter((name) => name !== table && after.tables[name]!.rows.length <= maxRowsOfFixture);
-  const numbers = appendedNumbersOf(write, table).filter((number) => !isKeyIn(after, [...touched, ...small], number));
-  if (numbers.length === 0) return false;
   const changes = changedCellsOf(write, table).map((cell) => cell.map(amountOf) as [number, number]);
+  const isDifference = (number: number): boolean => changes.some(([old, now]) => Math.abs(Math.abs(now - old) - number) < 1e-9);
+  const sent = fieldValuesOf(call).map((value) => Math.abs(amountOf(value)));
+  const others = steps.filter(({ writes }) => !writes.includes(table));
+  // A small amount equals some key by chance. An id that the request sends is also looked up or stored by another statement.
+  const isSentAmount = (number: number): boolean =>
+    sent.includes(number) &&
+    !changes.flat().includes(number) &&
+    (isDifference(number) || !others.some((step) => mayMention(step, number)));
+  const appended = appendedNumbersOf(write, table);
+  if (appended.some(isSentAmount)) return true;
+  const numbers = appended.filter((number) => !isKeyIn(after, [...touched, ...small], number));
+  if (numbers.length === 0) return false;
   const stored = touched.flatMap((name) =>
     rowsOf(before.tables[name]).flatMap((row) => columnsOf(row, before.tables[name]!.key)),
   );
-  const sources = [...fieldValuesOf(call), ...stored].map((value) => Math.abs(amountOf(value)));
-  return numbers.some(
-    (number) =>
-      changes.some(([old, now]) => Math.abs(Math.abs(now - old) - number) < 1e-9) ||
-      (sources.includes(number) && !changes.flat().includes(number)),
-  );
+  const sources = [...sent, ...stored.map((value) => Math.abs(amountOf(value)))];
+  return numbers.some((number) => isDifference(number) || (sources.includes(number) && !changes.flat().includes(number)));
 }
 
 /**

@@ -65,8 +65,10 @@ it.each([
   [false, "/mine", ["DELETE FROM carts WHERE owner = 1"], ["carts"]],
   [false, "/rebuild", ["DELETE FROM carts", "SELECT FROM products", "INSERT INTO carts"]],
   [false, "/all?owner=1", ["DELETE FROM carts"]],
-])("tells whether a request only empties the database: %s for %s with %j", (expected, url, texts, used: string[] = []) => {
-  const call: Call = { f: "DELETE /", url };
+  [false, "/drain", ["SELECT FROM jobs", "DELETE FROM jobs"]],
+  [false, "/me", ["DELETE FROM carts WHERE owner = 1", "DELETE FROM items WHERE owner = 1"], ["carts"], { cookie: "s=1" }],
+])("tells whether a request only empties the database: %s for %s with %j", (expected, url, texts, used: string[] = [], headers = {}) => {
+  const call: Call = { f: "DELETE /", url, headers };
   const after = { tables: { products: { kind: "sql", rows: ["{}"] } } } as unknown as Snapshot;
   expect(isReset({ call, activity: activityOf(...texts) }, after, used)).toBe(expected);
 });
