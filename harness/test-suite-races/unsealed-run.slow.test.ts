@@ -1,4 +1,5 @@
 /** Without isolation, suites that reach outside have exactly the effects of their plain tests, and their races are still found. */
+// @module-tag gate
 
 import { createSocket } from "node:dgram";
 import { once } from "node:events";

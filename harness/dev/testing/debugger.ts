@@ -21,15 +21,16 @@ export async function firstStop(port: number): Promise<Stopped> {
       bytes = Buffer.concat([bytes, piece]);
       for (let frame = read(bytes); frame !== undefined; frame = read(bytes)) {
         bytes = bytes.subarray(frame.length);
-        const { method, params } = JSON.parse(frame.text) as {
+        const { id, method, params } = JSON.parse(frame.text) as {
+          readonly id?: number;
           readonly method?: string;
           readonly params?: { readonly callFrames?: readonly { readonly functionName: string }[] };
         };
+        if (id === 4) socket.destroy();
         if (method !== "Debugger.paused") continue;
         clearInterval(ordering);
         send(socket, 4, "Debugger.resume");
         resolve({ stack: (params?.callFrames ?? []).map(({ functionName }) => functionName) });
-        setTimeout(() => socket.destroy(), 200);
       }
     });
     send(socket, 1, "Runtime.enable");

@@ -47,7 +47,9 @@ describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("
   });
   afterAll(() => own.stop());
 
-  it("leads the app's own address to our server, discards its files, and does not blame it for a refused call", async () => {
+  it("leads the app's own address to our server, discards its files, and does not blame it for a refused call", {
+    tags: "gate",
+  }, async () => {
     write("notes.txt", "precious");
     const charges = (source: string): string =>
       source

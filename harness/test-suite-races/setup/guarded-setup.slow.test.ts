@@ -1,4 +1,5 @@
 /** Set-up commands without isolation, beside a server that stands in for the developer's own database and records what it receives. */
+// @module-tag gate
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,6 +1,7 @@
 /** The tests that CI may skip. Any other skipped test fails the run. */
 
 const outsideData = "needs outside data, which is not in the repository (../shared)";
+const unbuilt = "the driver's native part is not on the npm registry, so only seedquake's replacement is run";
 
 /** The reason for each test, by its name, its full name, or the name of its outermost `describe`. */
 const reasons = new Map([
@@ -8,7 +9,11 @@ const reasons = new Map([
   ["Elle's histories", outsideData],
   ["recorded histories", outsideData],
   ["is one whole sentence when permission is denied (not for root, who may do everything)", "root may write anywhere"],
-  ["in Node.js > never restores an SQLite database that it has not created", "node:sqlite needs Node.js 22"],
+  ["in Node.js > never restores an SQLite database that it has not created", "node:sqlite needs Node.js 22; the full run has it"],
+  ...["better-sqlite3", "sqlite3"].flatMap((driver) => [
+    [`give the same values and errors as in ${driver}`, unbuilt] as const,
+    [`copies, functions and the order of calls are as in ${driver}`, unbuilt] as const,
+  ]),
 ]);
 
 /** Why CI may skip the test with this full name, such as "a describe > a test"; undefined if it may not. */
