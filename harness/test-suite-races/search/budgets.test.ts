@@ -67,7 +67,10 @@ it.each([
   [false, "/all?owner=1", ["DELETE FROM carts"]],
   [false, "/drain", ["SELECT FROM jobs", "DELETE FROM jobs"]],
   [false, "/me", ["DELETE FROM carts WHERE owner = 1", "DELETE FROM items WHERE owner = 1"], ["carts"], { cookie: "s=1" }],
-])("tells whether a request only empties the database: %s for %s with %j", (expected, url, texts, used: string[] = [], headers = {}) => {
+])("tells whether a request only empties the database: %s for %s with %j", (expected, url, texts, used: string[] = [], headers: Record<
+  string,
+  string
+> = {}) => {
   const call: Call = { f: "DELETE /", url, headers };
   const after = { tables: { products: { kind: "sql", rows: ["{}"] } } } as unknown as Snapshot;
   expect(isReset({ call, activity: activityOf(...texts) }, after, used)).toBe(expected);
