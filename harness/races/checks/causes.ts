@@ -1,6 +1,8 @@
 /** Finds the cause of a race: the two places in a request between which the other request must not come. */
 
 import type { Activity, Preemption, RequestStep } from "../../check/checkers/instruments.ts";
+import { isSuccess } from "../call.ts";
+import { type Execution, responseTo } from "../runner/sequence.ts";
 
 /** A step or a statement. */
 export interface Access {
@@ -21,6 +23,8 @@ export interface Conflict<Item> {
 export interface Cause {
   readonly conflicts: readonly string[];
   readonly tables: readonly string[];
+  /** The check that both requests have passed, although one fails it in every serial ordering. */
+  readonly bypassedCheck?: string | undefined;
 }
 
 const touches = ({ reads = [], writes = [] }: Access, table: string): boolean => reads.includes(table) || writes.includes(table);
@@ -58,6 +62,8 @@ export function conflictsOf<Item extends Access>(
 
 /** Whether `cause` has nothing that `known` lacks. A later hold in the same race may add conflicts that do no further harm. */
 export function isSameCause(known: Cause, cause: Cause): boolean {
+  // Each later hold lets the second request repeat another of the writes behind the check, and one fix prevents them all.
+  if (cause.bypassedCheck !== undefined && cause.bypassedCheck === known.bypassedCheck) return true;
   const isKnown = (conflict: string): boolean => known.conflicts.includes(conflict);
   const hasNoNewHarm = cause.tables.every((table) => known.tables.includes(table));
   if (cause.conflicts.length === 0) return hasNoNewHarm;
@@ -65,6 +71,20 @@ export function isSameCause(known: Cause, cause: Cause): boolean {
 }
 
 const shapeOf = ({ verb, reads, writes, assigns = [] }: RequestStep): string => `${verb} ${reads} ${writes} ${assigns}`;
+
+/** A check is known by the status of its refusal and the statements that lead to it. Undefined if some ordering refuses no accepted request. */
+export function bypassedCheckOf(observed: Execution, orderings: readonly Execution[]): string | undefined {
+  const accepted = [...observed.attempts.keys()].filter((id) => isSuccess(responseTo(observed, id)));
+  const checks = orderings.map((serial) => {
+    const refused = accepted.find((id) => responseTo(serial, id) !== undefined && !isSuccess(responseTo(serial, id)));
+    if (refused === undefined) return undefined;
+    const steps = serial.activities.get(refused)?.steps ?? [];
+    return [serial.attempts.get(refused)!.input.f, responseTo(serial, refused)!.status, ...new Set(steps.map(shapeOf))].join(
+      "\n",
+    );
+  });
+  return checks.includes(undefined) ? undefined : [...new Set(checks)].sort().join("\n\n");
+}
 
 /** Source lines are known only once a finding is confirmed. Until then, a place is known by the statements that lead to it. */
 export function causeInSteps(

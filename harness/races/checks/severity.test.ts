@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Call } from "../call.ts";
 import { archive, change, claim, invitation, type Model, race, step, transition } from "../testing/model-race.ts";
 import { describeAccepted } from "./accepted.ts";
+import { isSameCause } from "./causes.ts";
 import { tableRolesOf } from "./table-roles.ts";
 
 describe("the severity of a race", () => {
@@ -45,6 +46,14 @@ describe("the severity of a race", () => {
     expect([status, findings.all]).toEqual(["held", []]);
     expect(describeAccepted(findings.accepted)).toEqual([expect.stringMatching(/extra row in audit .* ignore: \["audit"\]/)]);
   });
+});
+
+it("takes two races for one cause if they bypass the same check, whatever they go on to write", () => {
+  const causeOf = (model: Model) => race(model).findings.all[0]!.cause!;
+  const [payment, audit] = [causeOf(archive("payments")), causeOf(archive("audit"))];
+  expect(isSameCause(payment, audit)).toBe(true);
+  expect(isSameCause(audit, causeOf(transition({ amount: 40 }, undefined, 404)))).toBe(false);
+  expect(causeOf(transition({ amount: 40 })).bypassedCheck).toBeUndefined();
 });
 
 describe("the role of a table", () => {

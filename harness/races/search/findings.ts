@@ -3,7 +3,7 @@
 import type { Violation } from "../../check/checkers/checker.ts";
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { type Call, describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
-import { type Cause, causeInSteps, isSameCause } from "../checks/causes.ts";
+import { bypassedCheckOf, type Cause, causeInSteps, isSameCause } from "../checks/causes.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
 import { SerialChecker } from "../checks/serial-checker.ts";
@@ -248,6 +248,7 @@ export class Findings {
     if (verdict.kind === "violated" && explanation !== undefined) {
       const impact = yield* impactOf(observed, verdict.attempts, checker);
       const { differences } = verdict.attempts[0]!;
+      const serials = verdict.attempts.map(({ serial }) => serial);
       const tables = [...new Set(differences.flatMap(({ store, source }) => (store === undefined ? [] : [source])))];
       // Without its extra rows, a race in which a status differs too would only be a warning.
       const isInTables = impact.tables.length > 0 || differences.every(({ store }) => store === "sql" || store === "command");
@@ -258,7 +259,10 @@ export class Findings {
         violation: violationOf(observed, explanation),
         witness: explanation.witness?.id,
         impact,
-        cause: causeInSteps(activitiesIn(plan, execution), (members[0] && preemptionsOf(members[0])) ?? [], tables),
+        cause: {
+          ...causeInSteps(activitiesIn(plan, execution), (members[0] && preemptionsOf(members[0])) ?? [], tables),
+          bypassedCheck: bypassedCheckOf(execution, serials),
+        },
         onlyTable: isInTables && tables.length === 1 ? tables[0] : undefined,
       };
     }

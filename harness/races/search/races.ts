@@ -33,6 +33,8 @@ export interface OperationPair {
   isGuessed(plan: RacePlan): boolean;
   /** Whether the interleaving is tried only after the likely ones of all plans. */
   isPostponed?(interleaving: Interleaving, activities: readonly Activity[]): boolean;
+  /** Whether the interleaving is tried for this plan. If none is, the likeliest is tried anyway. */
+  isWanted?(plan: RacePlan, interleaving: Interleaving, activities: readonly Activity[]): boolean;
   /** Whether it is enough to hold the first request, although the two differ. */
   isSymmetric?(plan: RacePlan, activities: readonly Activity[]): boolean;
 }
@@ -161,7 +163,9 @@ export function* searchRaces(
         .filter((member) => preemptionsOf(member) !== undefined)
         .map((member) => JSON.stringify({ ...callOf(member), server: 0 }));
       const isSymmetric = one === other || pair.operations.isSymmetric?.(plan, activities) === true;
-      const { likely, further } = interleavingsOf(activities, { isSymmetric, hasHiddenState: !runner.rewinds });
+      const { likely: all, further } = interleavingsOf(activities, { isSymmetric, hasHiddenState: !runner.rewinds });
+      const wanted = all.filter((one) => pair.operations.isWanted?.(plan, one, activities) ?? true);
+      const likely = wanted.length > 0 ? wanted : all.slice(0, 1);
       if (activities.length > 2)
         return { plan, checker, activities, interleavings: [...likely.slice(0, 2), ...further].slice(0, interleavingsPerVisit) };
       if (further.length > 0) pair.further.push({ plan, checker, activities, interleavings: further });

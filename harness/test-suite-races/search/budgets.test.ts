@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { Call } from "../../races/call.ts";
 import { CodePaths } from "./code-paths.ts";
+import { isMainHold } from "./main-holds.ts";
 import { Reads } from "./reads.ts";
 import { isReset } from "./resets.ts";
 
@@ -74,4 +75,10 @@ it.each([
   const call: Call = { f: "DELETE /", url, headers };
   const after = { tables: { products: { kind: "sql", rows: ["{}"] } } } as unknown as Snapshot;
   expect(isReset({ call, activity: activityOf(...texts) }, after, used)).toBe(expected);
+});
+
+it("repeats the holds before a write, and before the last read of a table that is then written", () => {
+  const texts = ["SELECT FROM users", "SELECT FROM carts", "SELECT FROM users", "SELECT FROM carts", "SELECT FROM carts"];
+  const activity = activityOf(...texts, "UPDATE carts", "SELECT FROM carts");
+  expect([1, 2, 3, 4, 5, 6].filter((after) => isMainHold([[0, [{ after }]]], [activity]))).toEqual([4, 5]);
 });

@@ -23,6 +23,7 @@ import type { CapturedRequest } from "./captured.ts";
 import { type CodePath, CodePaths, outcomeIn, outcomeOf, shapeOf } from "./code-paths.ts";
 import { checkAlone, oppositeOrderOf } from "./hazards.ts";
 import { KnownRaces } from "./known-races.ts";
+import { isMainHold } from "./main-holds.ts";
 import { keyOfPair, Partners } from "./partners.ts";
 import { keyOfPlan, planOf, serially, type Variation } from "./plans.ts";
 import { burstVariation, sendBursts, untestedPool } from "./pools.ts";
@@ -306,6 +307,7 @@ export class SuiteSearch {
       }
       pairs.push({
         ...this.pairOf(route, partner?.route ?? route, plans),
+        isWanted: (plan, hold, activities) => planned.get(plan)!.name === "copy" || isMainHold(hold, activities),
         isSymmetric: (plan, [one, other]) => planned.get(plan)!.isSymmetric === true && shapeOf(one!) === shapeOf(other!),
       });
     }
