@@ -30,6 +30,17 @@ export interface Database {
 /** Undefined for a database that could not be read. */
 export type States = Map<Database, Contents | undefined>;
 
+/**
+ * Moves the databases with these ids to the front. Of two tables with one name, the first keeps that name in a snapshot, as it does in
+ * the statements. The other may belong to an earlier test that has left its database open.
+ */
+export function putFirst(states: States, ids: readonly string[]): void {
+  for (const [database, state] of [...states].filter(([{ id }]) => !ids.includes(id))) {
+    states.delete(database);
+    states.set(database, state);
+  }
+}
+
 export class Databases {
   /** The kinds to which something has connected. */
   readonly used = new Set<DatabaseKind>();

@@ -14,7 +14,7 @@ import type { SuiteSearch, TestRequest } from "../search/search.ts";
 import { remedyFor } from "../unsealed-run.ts";
 import type { Agent, MessageOf } from "./agents.ts";
 import type { AppServer } from "./app-server.ts";
-import type { Databases, States } from "./databases.ts";
+import { type Databases, putFirst, type States } from "./databases.ts";
 import { snapshotOf, stopped, type TestRunner } from "./runner.ts";
 import type { SuiteLog } from "./suite-log.ts";
 import { monotonicMs, type Traffic } from "./traffic.ts";
@@ -295,7 +295,9 @@ export class Interceptor {
     tookMs: number,
     jobs: readonly Job[],
   ): Promise<string | undefined> {
-    const { databases, runner, search, log } = this.parts;
+    const { databases, runner, search, log, traffic } = this.parts;
+    const used = traffic.statements.map(({ node }) => node);
+    for (const job of jobs) putFirst(job.before, used);
     const paused = [...log.agents].filter(({ forks }) => !forks);
     this.racing = route;
     // The agent of a process that waits in a blocking call cannot reply.
