@@ -4,6 +4,7 @@ import type { Call } from "../../races/call.ts";
 import { CodePaths } from "./code-paths.ts";
 import { isMainHold } from "./main-holds.ts";
 import { Reads } from "./reads.ts";
+import { Refusals } from "./refusals.ts";
 import { isReset } from "./resets.ts";
 
 /** Each statement names its table last, or before its WHERE. */
@@ -81,4 +82,16 @@ it("repeats the holds before a write, and before the last read of a table that i
   const texts = ["SELECT FROM users", "SELECT FROM carts", "SELECT FROM users", "SELECT FROM carts", "SELECT FROM carts"];
   const activity = activityOf(...texts, "UPDATE carts", "SELECT FROM carts");
   expect([1, 2, 3, 4, 5, 6].filter((after) => isMainHold([[0, [{ after }]]], [activity]))).toEqual([4, 5]);
+});
+
+it("gives each check of a table its own tries, although both refuse with the same status", () => {
+  const requestOf = (id: number, ...texts: string[]) => ({
+    call: { f: "POST /jobs/{id}", url: `/jobs/${id}` },
+    test: { file: "", name: "claims" },
+    activity: activityOf(`SELECT * FROM jobs WHERE id = ${id}`, ...texts),
+  });
+  const [refusals, claim] = [new Refusals(), requestOf(1, "UPDATE jobs")];
+  for (const id of [2, 3]) refusals.tried(claim, requestOf(id), 302, false);
+  const later = [requestOf(4), requestOf(5, "SELECT count(*) FROM jobs")];
+  expect(later.map((refused) => refusals.isOpen(claim, refused, 302))).toEqual([false, true]);
 });

@@ -3,7 +3,7 @@
  * they are raced from the state before the earlier one. This file chooses the earlier requests that may be the cause.
  */
 
-import type { Activity } from "../../check/checkers/instruments.ts";
+import type { Activity, RequestStep } from "../../check/checkers/instruments.ts";
 import { nameOf } from "../../races/call.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
 import { notTested } from "../../text/notes.ts";
@@ -18,19 +18,25 @@ const maxCausesPerRefusal = 2;
 /** For one kind of refusal after one code path: how often it is checked whether that path is the cause. */
 const maxTries = 2;
 
-/** The same request may be refused for several reasons that look alike, so a repetition is a kind of its own. */
+const withoutValues = ({ text }: RequestStep): string => text.replace(/['\d{].*/s, "");
+
+/**
+ * The same request may be refused for several reasons that look alike. Two checks of one table differ in their queries, and a repetition is
+ * a kind of its own.
+ */
 const keyOf = (earlier: Request, refused: Request, status: number): string =>
   JSON.stringify([
     pathKeyOf(earlier),
     refused.call.f,
     status,
     shapeOf(refused.activity),
+    [...new Set(refused.activity.steps.filter(({ kind }) => kind === "sql").map(withoutValues))],
     isSameOperation(earlier.call, refused.call),
   ]);
 
 /** The writes of a request, without their values. A middleware may write the same for every route. */
 export const writesOf = ({ steps }: Activity): string =>
-  steps.flatMap(({ writes, text }) => (writes.length > 0 ? text.replace(/['\d{].*/s, "") : [])).join();
+  steps.flatMap((step) => (step.writes.length > 0 ? withoutValues(step) : [])).join();
 
 export class Refusals {
   /** By `keyOf`. Infinity once the two have been raced. */

@@ -40,6 +40,10 @@ function credentialsOf({ headers = {} }: Call, key: Input | undefined): Record<s
   return Object.fromEntries(Object.entries(headers).filter(isCredential));
 }
 
+/** A form refuses with a redirect or with status 200, and then writes nothing. */
+const isAccepted = (execution: Execution, id: string): boolean =>
+  isSuccess(responseTo(execution, id)) && hasEffect(execution.activities.get(id)!);
+
 export class Variations {
   /** The input by which the app recognizes a repetition. Every variation has a fresh value there. */
   private key: Input | undefined;
@@ -115,7 +119,7 @@ export class Variations {
     const tried = calls.slice(0, maxSiblings);
     for (const other of tried.slice(0, -1)) {
       const execution = yield* serially([other, this.request.call]);
-      if (isSuccess(responseTo(execution, "o1")) && hasEffect(execution.activities.get("o1")!)) return other;
+      if (isAccepted(execution, "o1")) return other;
     }
     return tried.at(-1);
   }
@@ -156,7 +160,7 @@ export class Variations {
         call: withFreshKey(make(nth), this.key, nth),
       }));
       const execution = yield* execute({ actions, last: [] }, { isTrial: true });
-      const times = actions.findIndex(({ id }) => !isSuccess(responseTo(execution, id)));
+      const times = actions.findIndex(({ id }) => !isAccepted(execution, id));
       if (times < 0 || execution.stop !== undefined || responseTo(execution, actions[times]!.id)?.status === 429)
         return undefined;
       if (times < 2) continue;
