@@ -30,7 +30,7 @@ const bugs = {
   form: `n2 answered echo with .*at echo: `,
   nobody: 'n2 sent echo_ok to "n9", which is none of n0, n1, n2, c1',
   wrong: 'got "boo" back',
-  hang: `(sent echo to n2|asking n2: echo).*(${lastWords}|but the machine)`,
+  hang: `(n2 has not responded to echo from c\\d|sent echo to n2|asking n2: echo).*(${lastWords}|but the machine)`,
   mute: `n\\d hangs: it did not respond to init within 10 s.*(${lastWords}|but the machine)`,
 };
 const cases = Object.keys(bugs).map((bug) => `  ${bug}: { env: { BUG: ${bug} }${bug === "hang" ? ", settle: 4s" : ""} }`);

@@ -144,8 +144,9 @@ describe("the command", () => {
   it.each([
     ["a real timer", 'Object.getPrototypeOf(process).getBuiltinModule("timers").setTimeout(() => {}, 1);'],
     ["work in Node's thread pool", 'require("node:crypto").checkPrime(7n, () => {});'],
-  ])("names the line that reaches %s", (what, line) => {
-    const { stdout, status } = run(["", line]);
-    expect([status, stdout]).toEqual([1, expect.stringContaining(`src/server.cjs:2 reaches ${what}`)]);
+  ])("names the line that reaches %s, and gives no verdict", (what, line) => {
+    const { stdout, stderr, status } = run(["", line]);
+    expect([status, stdout]).toEqual([3, expect.stringContaining(`src/server.cjs:2 reaches ${what}`)]);
+    expect(stderr).toMatch(/seedquake explain .*cannot-host/);
   });
 });
