@@ -13,10 +13,10 @@ import { causeLines } from "../lines.ts";
 
 type Message = { readonly type: string; readonly n?: number; readonly request?: Request; readonly value?: number };
 
-function storyOf(create: (ctx: Context<Message>) => Node<Message>, workload: string, more: string): string {
+function storyOf(create: (ctx: Context<Message>) => Node<Message>, workload: string, more: string, membership = false): string {
   const toy = {
     ...{ name: "toy", description: "", paper: "", transport: "datagram", workloads: [workload], invariants: [], mutants: [] },
-    roles: [{ name: "server", default: 2, min: 2 }],
+    roles: [{ name: "server", default: 2, min: membership ? 1 : 2, membership }],
     client: { target: "leader", tryMs: 200, timeoutMs: 500, retry: false },
     tolerates: () => ({ wiped: 0 }),
     create,
@@ -67,6 +67,50 @@ describe("a client that waits for a server that waits for another", () => {
     expect(story).toMatch(/n2 at the end:\n did not respond to Copy .* it still responded with Copied/);
     expect(story).not.toContain("ignored");
   });
+});
+
+it("does not expect a server to respond to its own messages", () => {
+  const story = storyOf(
+    (ctx) => ({
+      onStart: () => ctx.setTimer("gossip", 100),
+      onTimer() {
+        ctx.send(ctx.id, { type: "Gossip" });
+        ctx.setTimer("gossip", 100);
+      },
+      onRequest: () => {},
+      onMessage: () => {},
+    }),
+    "requests",
+    "",
+  );
+  expect(story).toMatch(/n\d has not responded to request from c1/);
+  expect(story).not.toMatch(/(respond(ed)? to|ignored) Gossip/);
+});
+
+it("does not start from a removed server, which may ignore its peers", () => {
+  const story = storyOf(
+    (ctx) => {
+      let isRemoved = false;
+      return {
+        onStart: () => void (ctx.id === "n1" && ctx.setTimer("ping", 100)),
+        onTimer() {
+          ctx.send("n2", { type: "Ping" });
+          ctx.setTimer("ping", 100);
+        },
+        onMembershipChange(request) {
+          if (ctx.id !== "n2") return ctx.redirect(request, "n2");
+          isRemoved = true;
+          ctx.reply(request, null);
+        },
+        onRequest: () => {},
+        onMessage: (from, { type }) => void (type === "Ping" && !isRemoved && ctx.send(from, { type: "Pong" })),
+      };
+    },
+    "requests",
+    "faults: [{ remove-server: n2, at: 500ms }]",
+    true,
+  );
+  expect(story).toMatch(/^c1 got no response .*\. n1 has not responded to request from c1/);
 });
 
 it("starts from the server that an overdue invariant names, and not from the last event of the run", () => {

@@ -5,7 +5,7 @@ import { type Activity, groupBy, type Send } from "./activity.ts";
 import { finalState, shortValue } from "./fields.ts";
 import { describeMessages, logText, shapeOf, times } from "./messages.ts";
 import { isOngoing } from "./steps.ts";
-import { describeUnanswered, type Unanswered } from "./unanswered.ts";
+import { describeUnanswered, type UnansweredMessages } from "./unanswered.ts";
 
 const max = { unanswered: 3, ongoing: 4, logLines: 2, links: 2, stateLength: 420 } as const;
 
@@ -13,10 +13,10 @@ const max = { unanswered: 3, ongoing: 4, logLines: 2, links: 2, stateLength: 420
 export function describeNode(
   activity: Activity,
   node: string,
-  unanswered: readonly Unanswered[],
+  unanswered: readonly UnansweredMessages[],
   { isSuspect, since }: { readonly isSuspect: boolean; readonly since: number },
 ): string[] {
-  const isRecent = ({ deliveries, precedent }: Unanswered): boolean => {
+  const isRecent = ({ deliveries, precedent }: UnansweredMessages): boolean => {
     const last = deliveries.at(-1)!;
     return last.atUs >= activity.calmUs || (last.n >= since && (isSuspect || precedent !== undefined));
   };

@@ -12,7 +12,7 @@ import { type Activity, groupBy } from "./activity.ts";
 import { describeFieldChange, type FieldChange } from "./fields.ts";
 import { describeMessages, logText, shapeOf } from "./messages.ts";
 import { lastsUntil } from "./repeats.ts";
-import type { Unanswered } from "./unanswered.ts";
+import type { UnansweredMessages } from "./unanswered.ts";
 
 const max = { eventsOfSuspect: 3, eventsOfOthers: 2, changes: 4, effects: 3, disturbed: 5 } as const;
 const minRoutineRepeats = 3;
@@ -33,7 +33,7 @@ export function lastEventsOf(
   activity: Activity,
   node: string,
   suspect: string | undefined,
-  unanswered: readonly Unanswered[],
+  unanswered: readonly UnansweredMessages[],
 ): number[] {
   const { changes, records, run, clients } = activity;
   // Requests that pile up change the state too, but they are a result of the stall.
@@ -75,7 +75,11 @@ export function lastEventsOf(
  * For a node that does not show its state: the last messages from peers that it received before it stopped responding, newest first, and the
  * last one that it did respond to. Those that arrived among the faults are preferred.
  */
-function eventsBefore({ records, changes, clients, calmUs }: Activity, node: string, open: Unanswered | undefined): number[] {
+function eventsBefore(
+  { records, changes, clients, calmUs }: Activity,
+  node: string,
+  open: UnansweredMessages | undefined,
+): number[] {
   if (changes.length > 0) return [];
   const from = open?.precedent?.node === node ? open.precedent.n : 0;
   const to = open?.deliveries[0]?.n ?? Number.POSITIVE_INFINITY;

@@ -1,11 +1,14 @@
 /** Decides which node a stall is about: the one that is behind or silent. */
 
 import type { RecordedOperation } from "../../../run/run.ts";
+import type { acceptanceFacts } from "../../../sim/model/membership.ts";
 import { messageName } from "../../words/messages.ts";
 import { ms, valuesOf, wordsOf } from "../../words/text.ts";
 import type { Activity } from "./activity.ts";
 import { times } from "./messages.ts";
-import type { Unanswered } from "./unanswered.ts";
+import type { UnansweredMessages } from "./unanswered.ts";
+
+const removedFact: typeof acceptanceFacts.remove = "server-removed";
 
 export interface Suspect {
   readonly node: string;
@@ -16,7 +19,7 @@ export interface Suspect {
 /** `operations`: those that the violation names. Undefined if no node stands out. */
 export function findSuspect(
   activity: Activity,
-  unanswered: ReadonlyMap<string, readonly Unanswered[]>,
+  unanswered: ReadonlyMap<string, readonly UnansweredMessages[]>,
   operations: readonly RecordedOperation[],
 ): Suspect | undefined {
   const { violation } = activity.run;
@@ -48,10 +51,14 @@ function staleReplica({ run: { trace }, servers }: Activity, operations: readonl
  * Clients wait for a node that may itself wait for another. So a node that sends nothing any more is the first suspect, then one that has
  * stopped responding to its peers, and only then one that holds the requests of clients.
  */
-function findSilent(activity: Activity, unanswered: ReadonlyMap<string, readonly Unanswered[]>): Suspect | undefined {
+function findSilent(activity: Activity, unanswered: ReadonlyMap<string, readonly UnansweredMessages[]>): Suspect | undefined {
   const { servers, down, records, calmUs, clients } = activity;
+  const removed = records.flatMap((record) =>
+    record.kind === "fact" && record.name === removedFact ? [Object(record.data).server] : [],
+  );
   const candidates = servers.flatMap((node) => {
-    if (down.has(node)) return [];
+    // A removed server is right to ignore its former peers.
+    if (down.has(node) || removed.includes(node)) return [];
     const lastSend = records.findLast((record) => record.kind === "send" && record.node === node);
     const lastToPeer = records.findLast((record) => record.kind === "send" && record.node === node && !clients.has(record.to));
     return (unanswered.get(node) ?? []).flatMap(({ deliveries, precedent }) => {

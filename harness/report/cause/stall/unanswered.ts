@@ -6,7 +6,7 @@ import { isSignificant } from "../state-changes.ts";
 import { type Activity, type Delivery, groupBy } from "./activity.ts";
 import { describeMessages, logText, times } from "./messages.ts";
 
-export interface Unanswered {
+export interface UnansweredMessages {
   /** The last messages of one name from one sender, or from all clients. None of them got a response. */
   readonly deliveries: readonly Delivery[];
   /** The latest message of that name that did get a response, at this node if possible. It shows that one was to be expected. */
@@ -16,11 +16,13 @@ export interface Unanswered {
 }
 
 /** By node. Messages with a precedent come first, then the most frequent. */
-export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly Unanswered[]> {
+export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly UnansweredMessages[]> {
   const { records, clients, calmUs, changes, responseTo, isResponse, effectsOf, changesOf } = activity;
   const lastUs = records.at(-1)?.atUs ?? 0;
+  // A broadcast often includes its sender, which does not respond to itself.
   const deliveries = records.filter(
-    (record): record is Delivery => record.kind === "deliver" && !clients.has(record.node) && (record.tcp ?? "data") === "data",
+    (record): record is Delivery =>
+      record.kind === "deliver" && !clients.has(record.node) && record.from !== record.node && (record.tcp ?? "data") === "data",
   );
   const answered = groupBy(
     deliveries.filter((delivery) => responseTo(delivery) !== undefined),
@@ -29,7 +31,7 @@ export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly
   const lastChange = new Map(changes.filter((one) => one.atUs < calmUs && isSignificant(one)).map(({ node, n }) => [node, n]));
   const hasEffect = ({ n }: Delivery): boolean => changesOf(n).length > 0 || effectsOf(n).some(({ kind }) => kind !== "log");
   const series = groupBy(deliveries, (one) => `${one.node} ${clients.has(one.from) ? "" : one.from} ${messageName(one)}`);
-  const found = [...series.values()].flatMap((all): Unanswered[] => {
+  const found = [...series.values()].flatMap((all): UnansweredMessages[] => {
     const trailing = all.slice(all.findLastIndex((delivery) => responseTo(delivery) !== undefined) + 1);
     // Before its last change of role, the node may have had other reasons not to respond.
     const sinceChange = trailing.filter(({ n, node }) => n >= (lastChange.get(node) ?? 0));
@@ -48,13 +50,13 @@ export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly
     // Of one-way messages only those are of interest that had no effect.
     return ignored.length === 0 || isAcknowledgement ? [] : [{ deliveries: ignored, precedent, isIgnored: true }];
   });
-  const weight = ({ precedent }: Unanswered): number => Number(precedent !== undefined);
+  const weight = ({ precedent }: UnansweredMessages): number => Number(precedent !== undefined);
   found.sort((a, b) => weight(b) - weight(a) || b.deliveries.length - a.deliveries.length);
   return groupBy(found, ({ deliveries: [first] }) => first!.node);
 }
 
 /** "ignored Copy {n: 2} from n1 6 times since 2366.000 ms; at 410.000 ms it still responded with Copied" */
-export function describeUnanswered(activity: Activity, { deliveries, precedent, isIgnored }: Unanswered): string {
+export function describeUnanswered(activity: Activity, { deliveries, precedent, isIgnored }: UnansweredMessages): string {
   const { effectsOf, changesOf, responseTo, changes } = activity;
   const [first, last] = [deliveries[0]!, deliveries.at(-1)!];
   const senders = [...new Set(deliveries.map(({ from }) => from))].sort().join(", ");
