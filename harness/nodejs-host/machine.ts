@@ -13,6 +13,7 @@ import type { Statement } from "../sim/model/trace.ts";
 import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host, type ProbeHooks } from "./app-process.ts";
 import { blameRefusal } from "./builtins/refused.ts";
+import { recordFatalError } from "./diagnostics/limits.ts";
 import { blameMissingPackage, notePrinted } from "./diagnostics/missing-package.ts";
 import { notice } from "./diagnostics/notices.ts";
 import { printing } from "./diagnostics/printing.ts";
@@ -202,6 +203,7 @@ export class Machine implements Node<Segment>, Host {
     blameAddOn(proc, error);
     blameRefusal(proc, error);
     blameMissingPackage(proc, code, error);
+    recordFatalError(proc, error);
     this.stop();
     // The source line is kept out of the fact, because a run must not depend on the project's location.
     const line = lineOfError(error);

@@ -91,6 +91,21 @@ const probes: Record<string, Probe> = {
 
 it.each(Object.keys(probes))("gives the same result as Node for %s", (name) => expectAsInNode(probes[name]!));
 
+it.each([
+  [{ reuseAddr: true }, loopback, "several UDP sockets on port 7000"],
+  [{}, "127.0.0.2", "several UDP sockets on port 7000"],
+  [{}, "0.0.0.0", "EADDRINUSE"],
+])("refuses a second socket on a port only where Linux allows it: %j at %s", async (options, address, expected) => {
+  const main: Main = ({ require, console }) => {
+    const { createSocket } = require<typeof dgram>("node:dgram");
+    createSocket({ type: "udp4", ...options }).bind(7000, loopback);
+    createSocket({ type: "udp4", ...options })
+      .on("error", ({ message }) => console.log(message))
+      .bind(7000, address);
+  };
+  expect((await host({ a: main }, 10)).lines("a")).toContainEqual(expect.stringContaining(expected));
+});
+
 describe("datagrams between two machines", () => {
   const sender: Main = ({ require, setTimeout }) => {
     const socket = require<typeof dgram>("node:dgram").createSocket("udp4");
@@ -124,6 +139,24 @@ describe("datagrams between two machines", () => {
     ["a kill", "1456", (cluster) => cluster.crash("f", "b", "process"), (cluster) => cluster.restart("f", "b", "process")],
   ])("under %s arrive as %s", async (_fault, expected, begin, end) => {
     expect(await received(between15And35Ms(begin, end))).toBe(expected);
+  });
+
+  it.each([
+    ["0.0.0.0", "got from a, got from b"],
+    [loopback, "got from b"],
+    ["b", "got from a"],
+  ])("reach a socket at %s only through that address", async (address, expected) => {
+    const sendTo =
+      (name: string, text: string, afterMs: number): Main =>
+      ({ require, setTimeout }) =>
+        setTimeout(() => require<typeof dgram>("node:dgram").createSocket("udp4").send(text, 7000, name), afterMs);
+    const b: Main = (around) => {
+      const socket = around.require<typeof dgram>("node:dgram").createSocket("udp4");
+      socket.on("message", (data) => around.console.log(`got ${data}`)).bind(7000, address);
+      sendTo(loopback, "from b", 50)(around);
+    };
+    const lines = (await host({ a: sendTo("b", "from a", 10), b }, 200)).lines("b");
+    expect(lines.filter((line) => line.startsWith("got")).join(", ")).toBe(expected);
   });
 
   it("overtake each other in a shuffle of their type, and bypass another", async () => {

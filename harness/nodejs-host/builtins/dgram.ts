@@ -21,6 +21,8 @@ interface Options {
   readonly type?: string;
   readonly signal?: AbortSignal;
   readonly lookup?: Lookup;
+  readonly reuseAddr?: boolean;
+  readonly reusePort?: boolean;
 }
 
 interface Endpoint {
@@ -30,10 +32,20 @@ interface Endpoint {
 
 const failure = (code: string, message: string): Error => withCode(code, new Error(message));
 const isAddress = (name: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(name);
+const isLoopbackAddress = (address: string): boolean => address.startsWith("127.");
 const isBroadcastOrMulticast = (address: string): boolean => Number.parseInt(address, 10) >= 224 || address.endsWith(".255");
 
 function refuseGroups(): never {
-  refuse("UDP broadcast and multicast are not simulated; give the program the addresses of its peers");
+  refuse("UDP broadcast and multicast are not simulated; give the program the addresses of its peers", { isNeeded: true });
+}
+
+/** The error of a refused call, for a socket to emit. */
+function refusal(sentence: string): Error {
+  try {
+    refuse(sentence);
+  } catch (error) {
+    return error as Error;
+  }
 }
 
 function checkPort(port: unknown): number {
@@ -60,6 +72,8 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
   const { host } = proc;
   /** The machines that have sent a datagram, by address. No name resolves to a client, but it can get a response. */
   const senders = new Map<string, string>();
+  /** How each port was bound. The ports of other workers of a cluster are not listed. */
+  const bindings = new Map<number, { readonly address: string; readonly isShared: boolean }>();
 
   const defaultLookup: Lookup = (name, _family, done) => {
     if (isAddress(name)) {
@@ -83,15 +97,18 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
     #isReferenced = true;
     readonly #bufferBytes = { receive: defaultBufferBytes, send: defaultBufferBytes };
     readonly #lookup: Lookup;
+    readonly #isShared: boolean;
     readonly #keepsAlive = (): boolean => this.#isReferenced;
 
     constructor(given: string | Options, listener?: () => void) {
       super();
-      const { type, signal, lookup = defaultLookup }: Options = typeof given === "string" ? { type: given } : Object(given);
+      const options: Options = typeof given === "string" ? { type: given } : Object(given);
+      const { type, signal, lookup = defaultLookup } = options;
       if (type === "udp6") refuse("udp6 is not simulated, as machines have only IPv4 addresses; use udp4");
       if (type !== "udp4")
         throw withCode("ERR_SOCKET_BAD_TYPE", new TypeError("Bad socket type specified. Valid types are: udp4, udp6"));
       this.#lookup = lookup;
+      this.#isShared = Boolean(options.reuseAddr || options.reusePort);
       if (typeof listener === "function") this.on("message", listener);
       if (signal?.aborted === true) this.close();
       else signal?.addEventListener("abort", () => this.#state === "closed" || this.close(), { once: true });
@@ -166,7 +183,7 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
       }
       this.#checkOpen();
       this.#state = "closed";
-      if (this.#local !== undefined) proc.udpPorts.delete(this.#local.port);
+      if (this.#local !== undefined) for (const ports of [proc.udpPorts, bindings]) ports.delete(this.#local.port);
       proc.handles.delete(this.#keepsAlive);
       process.nextTick(() => this.emit("close"));
       return this;
@@ -254,15 +271,26 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
 
     /** Returns the error if the port is in use. */
     #listen(address: string, asked: number): Error | undefined {
-      if (proc.udpPorts.has(asked)) return socketError("EADDRINUSE", "bind", address, asked);
+      if (proc.udpPorts.has(asked))
+        return this.#conflictsAt(address, asked)
+          ? socketError("EADDRINUSE", "bind", address, asked)
+          : refusal(`several UDP sockets on port ${asked} of one machine are not simulated; bind only one, to ${anyAddress}`);
       let port = asked;
       while (port === 0 || proc.udpPorts.has(port)) port = host.tcp.freePort();
       this.#local = { address, port };
       this.#state = "bound";
       proc.udpPorts.set(port, proc.inContext(this.#receive.bind(this)));
+      bindings.set(port, { address, isShared: this.#isShared });
       proc.handles.add(this.#keepsAlive);
-      if (asked !== 0) host.log(`listens on UDP port ${port}`);
+      if (asked !== 0) host.log(`listens on UDP port ${port}${isLoopbackAddress(address) ? ", only for its own machine" : ""}`);
       return undefined;
+    }
+
+    /** Whether Linux too would deny this socket the port. The workers of a cluster share theirs. */
+    #conflictsAt(address: string, port: number): boolean {
+      const other = bindings.get(port);
+      if (other === undefined || (other.isShared && this.#isShared)) return false;
+      return address === other.address || [address, other.address].includes(anyAddress);
     }
 
     /** Binds the socket if necessary, and then looks up the destination. */
@@ -280,7 +308,7 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
 
     /** As on a real network, a datagram to an address that no machine has is lost without an error. */
     #transmit(bytes: Buffer, { address, port }: Endpoint): void {
-      const isLoopback = address.startsWith("127.") || address === anyAddress;
+      const isLoopback = isLoopbackAddress(address) || address === anyAddress;
       const to = isLoopback ? host.id : (senders.get(address) ?? host.resolve(address));
       if (to === undefined && isBroadcastOrMulticast(address)) refuseGroups();
       if (to === undefined) return;
@@ -296,6 +324,8 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
     }
 
     #receive(from: string, { bytes, local: port, isLoopback }: Datagram): void {
+      const own = this.#local!.address;
+      if (own !== anyAddress && isLoopbackAddress(own) !== (isLoopback === true)) return;
       const address = isLoopback === true ? loopback : host.address(from);
       if (typeof this.#remote === "object" && (this.#remote.address !== address || this.#remote.port !== port)) return;
       senders.set(address, from);

@@ -4,6 +4,7 @@ import { constants, type Stats } from "node:fs";
 import { DiskError } from "../../protocol.ts";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
+import { recordExistingFile } from "../diagnostics/limits.ts";
 import { observe } from "../diagnostics/observations.ts";
 import type { Entry } from "../image.ts";
 import { FileError } from "../kernel/files.ts";
@@ -57,6 +58,9 @@ function shortName(path: string): string {
   return path.slice(path.lastIndexOf("/", path.length - 2) + 1);
 }
 
+/** The calls that succeed only if their path exists, before or afterwards. */
+const namingCalls = new Set(["open", "mkdir", "rename", "unlink", "rmdir", "symlink"]);
+
 export function makeFileCalls(proc: AppProcess) {
   const { host } = proc;
   const { files } = host;
@@ -70,7 +74,10 @@ export function makeFileCalls(proc: AppProcess) {
     if (proc.dead) throw fileError("EIO", syscall, path, dest);
     if (path === "") throw fileError("ENOENT", syscall, path, dest);
     try {
-      return work();
+      const result = work();
+      if (path !== undefined && namingCalls.has(syscall)) recordExistingFile(proc, path);
+      if (dest !== undefined) recordExistingFile(proc, dest);
+      return result;
     } catch (error) {
       if (error instanceof FileError && error.code === "ENOENT" && path !== undefined)
         proc.missed("file", `/${files.split(path).join("/")}`);

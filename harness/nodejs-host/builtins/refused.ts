@@ -26,11 +26,11 @@ export class RefusedError extends Error {
   readonly code = "ERR_SEEDQUAKE_REFUSED";
 }
 
-/** Also warns of it, as the program may catch the error and respond with a mere status 500. */
-export function refuse(sentence: string): never {
+/** Also warns of it, as the program may catch the error and respond with a mere status 500. For `isNeeded`, see `recordRefusal`. */
+export function refuse(sentence: string, { isNeeded = false } = {}): never {
   notice(sentence);
   const proc = currentProcess();
-  if (proc !== undefined) recordRefusal(proc, sentence);
+  if (proc !== undefined) recordRefusal(proc, sentence, isNeeded);
   throw new RefusedError(sentence);
 }
 
