@@ -6,7 +6,9 @@ import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { lastLinesOf } from "../report/failure/last-lines.ts";
 import type { Scenario } from "../worlds/scenario.ts";
+import type { Executor } from "./executors/executor.ts";
 import type * as pool from "./executors/pool.ts";
+import type * as taskRunner from "./executors/task-runner.ts";
 import type * as thisThread from "./executors/this-thread.ts";
 import type { CampaignOptions } from "./loop.ts";
 import type * as loading from "./project/load.ts";
@@ -17,6 +19,7 @@ const url = (path: string): string => pathToFileURL(join(import.meta.dirname, ".
 const registry = url("protocols/index.js");
 const { Pool } = (await import(url("harness/campaign/executors/pool.js"))) as typeof pool;
 const { ThisThread } = (await import(url("harness/campaign/executors/this-thread.js"))) as typeof thisThread;
+const { TaskRunner } = (await import(url("harness/campaign/executors/task-runner.js"))) as typeof taskRunner;
 const { runCampaign } = (await import(url("harness/campaign/run-campaign.js"))) as typeof campaigns;
 const { catalogueFor, readScenario } = (await import(url("harness/campaign/project/load.js"))) as typeof loading;
 
@@ -32,6 +35,8 @@ const files = {
   "exits.yaml": scenarioOf("exits.js"),
   "rejects.js": protocolThat('void Promise.reject(new Error("late"))'),
   "rejects.yaml": scenarioOf("rejects.js"),
+  "wrong.js": protocolThat("value = -1"),
+  "wrong.yaml": scenarioOf("wrong.js", "strategy: random\nruns: 1"),
   "fine.js": protocolThat(""),
   "fine.yaml": scenarioOf("fine.js"),
 };
@@ -92,6 +97,21 @@ describe("a run that takes long", () => {
     const executor = new ThisThread(catalogue, { interrupted, watcher: { ends: () => ended++ } });
     const { reason } = await runCampaign(executor, scenario("slow"), catalogue, { baseSeed: 1, runs: 100_000, interrupted });
     expect([ended, reason]).toEqual([2, expect.stringContaining("interrupted after 2 of 100000 runs")]);
+  });
+
+  it.each([
+    ["none", 30_000, false],
+    ["none", 29_999, true],
+    ["first", 30_000, true],
+  ] as const)("with --shrink %s and after %i ms, is repeated: %s", async (shrink, tookMs, isRepeated) => {
+    let runs = 0;
+    const runner = new TaskRunner(catalogue);
+    const observer = { nowMs: () => runs * tookMs, watcher: { begins: () => void runs++ } };
+    const executor: Executor = { workers: 0, submit: async (task) => runner.do(task, observer), close: async () => {} };
+    const { failures } = await runCampaign(executor, scenario("wrong"), catalogue, { baseSeed: 1, shrink });
+    const [{ untraced, scenario: counterexample }] = failures as [(typeof failures)[number]];
+    expect([runs > 1, untraced !== true]).toEqual([isRepeated, isRepeated]);
+    expect((await campaign(counterexample)).failures[0]!.violation.check).toBe("linearizable");
   });
 
   it("is the last one when the time is up", async () => {

@@ -31,18 +31,23 @@ it.each([
   expect(lines).toEqual([`after 30 s: ${text}\n`]);
 });
 
-it("logs the virtual time and the events of a long run every 10 s", () => {
+it.each([
+  ["seed", "raft: seed 7 is still running: 1.4 s of virtual time, 52000 events"],
+  ["plan", "raft: 40 tries"],
+] as const)("logs a long run every 30 s, but no dry run in the place of its search: %s", (purpose, text) => {
   vi.useFakeTimers();
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  const run = { scenario: scenarioOf("raft", "key-value"), purpose: "seed", seed: 7, event: 52_000, atUs: 1_400_000 } as const;
-  const stop = new Status().logWhileSilent(
+  const run = { scenario: scenarioOf("raft", "key-value"), purpose, seed: 7, event: 52_000, atUs: 1_400_000 };
+  const status = new Status();
+  status.search(run.scenario, "40 tries");
+  const stop = status.logWhileSilent(
     () => run.scenario,
     () => [run],
   );
-  vi.advanceTimersByTime(11_000);
+  vi.advanceTimersByTime(31_000);
   stop();
   const lines = write.mock.calls.flat();
   write.mockRestore();
   vi.useRealTimers();
-  expect(lines).toEqual(["after 10 s: raft: seed 7 is still running: 1.4 s of virtual time, 52000 events\n"]);
+  expect(lines).toEqual([`after 30 s: ${text}\n`]);
 });

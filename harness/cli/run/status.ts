@@ -8,8 +8,6 @@ import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { complain } from "../terminal.ts";
 
 const logEveryMs = 30_000;
-/** A single long run is reported more often. */
-const longRunEveryMs = 10_000;
 
 export class Status {
   private readonly bar =
@@ -58,21 +56,20 @@ export class Status {
 
   /**
    * Logs a line every 30 s while no bar is shown, until the returned function is called. It needs a timer, because the first run of a
-   * scenario may wait minutes for the search for races. `current`: the first scenario that has not finished. A long run is logged every 10 s,
+   * scenario may wait minutes for the search for races. `current`: the first scenario that has not finished. A long run is logged
    * also while the bar is shown, as the bar stands still then.
    */
   logWhileSilent(current: () => Scenario | undefined, longRuns: () => readonly LongRun[] = () => []): () => void {
     const sinceMs = performance.now();
-    let ticks = 0;
     const timer = setInterval(() => {
-      const isDue = ++ticks % (logEveryMs / longRunEveryMs) === 0;
       const after = `after ${roughly(performance.now() - sinceMs)}`;
-      const [run] = longRuns();
+      // The progress of a search says more than one of its dry runs.
+      const run = longRuns().find(({ purpose, scenario }) => purpose !== "plan" || !this.searches.has(fullName(scenario)));
       if (run !== undefined) {
         this.clear();
         complain(`${after}: ${longRunText(run)}`);
-      } else if (isDue && !this.shown) complain(`${after}: ${this.latest ?? idleText(current(), this.searches)}`);
-    }, longRunEveryMs).unref();
+      } else if (!this.shown) complain(`${after}: ${this.latest ?? idleText(current(), this.searches)}`);
+    }, logEveryMs).unref();
     return () => clearInterval(timer);
   }
 

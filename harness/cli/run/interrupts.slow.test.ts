@@ -1,0 +1,29 @@
+/** A signal ends the command in the middle of a run. */
+
+import { once } from "node:events";
+import { expect, it, onTestFinished } from "vitest";
+import { protocolThat } from "../../campaign/testing/toys.ts";
+import { project } from "../../live-runs/testing/project.ts";
+
+const { write, start, read } = project();
+
+// The run would take more than an hour, although each of its handlers returns soon.
+const slowly =
+  'if (request.serial === 1) writeSync(2, "running"); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200)';
+write("slow.js", 'import { writeSync } from "node:fs";', protocolThat(slowly));
+write(
+  "slow.yaml",
+  "protocol: ./slow.js",
+  "clients: 1",
+  "strategy: random",
+  "workload: { register: { operations: 20000, within: 10m } }",
+);
+
+it("gives up a long run on SIGTERM, and writes the reports", async () => {
+  const { child, ended } = start("run", "slow.yaml", "--workers", "1");
+  onTestFinished(() => void child.kill("SIGKILL"));
+  expect(String(await once(child.stderr, "data"))).toBe("running");
+  child.kill("SIGTERM");
+  expect((await ended).status).toBe(130);
+  expect(JSON.parse(read("reports/summary.json"))).toMatchObject({ interrupted: true });
+});
