@@ -71,6 +71,8 @@ export interface Confidence {
   readonly distinct: { readonly count: number; readonly exact: boolean };
   /** Fault items of the scenarios, and how many of them really had an effect. */
   readonly faults: { readonly items: number; readonly effective: number; readonly deviations?: true };
+  /** The names of the others. */
+  readonly ineffective?: readonly string[];
   readonly goals: { readonly all: number; readonly reached: number };
   /** The mutants that this suite's own cases plant, and how many it caught. */
   readonly planted: { readonly mutants: number; readonly caught: number };
@@ -92,7 +94,8 @@ export function confidence(
     // The exhaustive search does not inject a scenario's faults as planned.
     const items = correct
       .filter(({ scenario }) => scenario.strategy !== "exhaustive")
-      .flatMap(({ effects }) => Object.values(effects));
+      .flatMap(({ effects }) => Object.entries(effects));
+    const ineffective = items.flatMap(([name, { effective }]) => (effective > 0 ? [] : [name]));
     const reached = new Set(correct.flatMap(({ goals }) => Object.keys(goals).filter((goal) => goals[goal]! > 0)));
     const planted = own.filter(({ scenario }) => scenario.mutant !== undefined && scenario.expect.kind === "violation");
     const mutants = (some: readonly Campaign[]): number => new Set(some.map(({ scenario }) => scenario.mutant)).size;
@@ -113,9 +116,10 @@ export function confidence(
       },
       faults: {
         items: items.length,
-        effective: items.filter(({ effective }) => effective > 0).length,
+        effective: items.length - ineffective.length,
         ...(correct.some(({ scenario }) => scenario.strategy === "exhaustive") ? { deviations: true } : {}),
       },
+      ...(ineffective.length > 0 && { ineffective: [...new Set(ineffective)] }),
       goals: { all: new Set(correct.flatMap(({ goals }) => Object.keys(goals))).size, reached: reached.size },
       planted: { mutants: mutants(planted), caught: mutants(planted.filter(({ verdict }) => verdict === "as expected")) },
       ...(known === undefined ? {} : { measured: known }),
@@ -199,6 +203,7 @@ function line({
   virtualUs,
   distinct,
   faults,
+  ineffective = [],
   goals,
   planted,
   measured,
@@ -208,7 +213,7 @@ function line({
   const parts = [
     `${count(runs, "run")} (${lasting(virtualUs)} of ${isLive ? "real" : "virtual"} time), ${different}`,
     faults.items > 0
-      ? effects(faults.effective, faults.items)
+      ? effects(faults.effective, faults.items, ineffective)
       : faults.deviations === true
         ? "faults only as deviations"
         : "no faults",
@@ -220,8 +225,13 @@ function line({
   return parts.join("; ");
 }
 
-function effects(effective: number, items: number): string {
-  return `${effective} of ${count(items, "fault")} had an effect`;
+const maxNamedFaults = 3;
+
+/** "23 of 24 faults had an effect (not tolerated-wipes)" */
+function effects(effective: number, items: number, ineffective: readonly string[] = []): string {
+  const more = ineffective.length > maxNamedFaults ? ` and ${ineffective.length - maxNamedFaults} more` : "";
+  const names = ineffective.length === 0 ? "" : ` (not ${ineffective.slice(0, maxNamedFaults).join(", ")}${more})`;
+  return `${effective} of ${count(items, "fault")} had an effect${names}`;
 }
 
 /** "caught both planted mutants" */

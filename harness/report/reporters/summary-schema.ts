@@ -274,6 +274,7 @@ const confidence = z.looseObject({
   virtualUs: us,
   distinct: z.looseObject({ count, exact: z.boolean() }).describe("Runs that differ from all others of their scenario"),
   faults: z.looseObject({ items: count, effective: count }),
+  ineffective: z.array(z.string()).optional().describe("The names of the faults that had no effect"),
   goals: z.looseObject({ all: count, reached: count }),
   planted: z.looseObject({ mutants: count, caught: count }).describe("Wrong variants that this suite plants"),
   measured: z

@@ -6,6 +6,7 @@ import { countOf } from "../../../text/count.ts";
 import { groupNotes } from "../../../text/notes.ts";
 import type { SuiteRow } from "../../html/model.ts";
 import { Copyable } from "../ui/copy.tsx";
+import { countVerdicts } from "./verdicts.ts";
 
 const signs: Readonly<Record<string, string>> = {
   "as expected": "✓",
@@ -24,13 +25,11 @@ interface Props {
 }
 
 export function SuiteRows({ protocol, rows }: Props): JSX.Element {
-  const bad = rows.filter(({ row }) => !row.good).length;
   return (
     <section aria-label={protocol || "all scenarios"}>
       {protocol !== "" && (
         <h2>
-          {protocol}{" "}
-          <span class="faint">{bad === 0 ? `${rows.length} as expected` : `${bad} of ${rows.length} not as expected`}</span>
+          {protocol} <span class="faint">{countVerdicts(rows.map(({ row }) => row))}</span>
         </h2>
       )}
       <div class="scroll">
