@@ -10,8 +10,11 @@ function sentenceOf(parts: Partial<TestRunOutcome>, databases: string[] = []): s
   const empty = { coverage: { operations: [], pairs: [] }, failed: [], lastLines: [], testCount: 0, attempts: 0, exitCode: 0 };
   const outcome = { ...empty, evidence, ...parts } as TestRunOutcome;
   const tests = { count: outcome.testCount, disturbed: [], failing: [], failsByItself: false };
-  return problemOf({ isIsolated: true } as SuiteOptions, outcome, tests, { first: outcome, plain: outcome, isCutShort: false })
-    ?.sentence;
+  return problemOf({ isIsolated: true, folder: "/project" } as SuiteOptions, outcome, tests, {
+    first: outcome,
+    plain: outcome,
+    isCutShort: false,
+  })?.sentence;
 }
 
 it("finds the line with the error, without its colours", () => {
@@ -39,6 +42,13 @@ it("names a cause of a failed command only if its error shows one", () => {
     );
   expect(failed("Error: getaddrinfo ENOTFOUND pg")).toContain("--host");
   expect(failed('error: relation "orders" does not exist', ["postgres"])).toContain("--setup");
+});
+
+it("says that isolation hides a file only if the file exists", () => {
+  const missing = (path: string) =>
+    sentenceOf({ error: `the set-up command exited with code 1 (psql: error: ${path}: No such file or directory)` });
+  expect(missing("/dev/null")).toContain("isolation hides /dev/null,");
+  expect(missing("/nowhere/schema.sql")).not.toContain("isolation");
 });
 
 it("is no pass if a database could not be read for later tests", () => {

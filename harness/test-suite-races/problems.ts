@@ -1,5 +1,6 @@
 /** Explains why a run of a test suite cannot be a pass, and what to do about it. */
 
+import { existsSync } from "node:fs";
 import { defaultExercisedPpm, exercisedShare } from "../check/coverage.ts";
 import { countOf } from "../text/count.ts";
 import { quotedOutput } from "./error-line.ts";
@@ -23,6 +24,15 @@ function connectionRemedy({ isIsolated }: SuiteOptions, { evidence }: TestRunOut
   return `${refused}if their database has another host or port, name it, as in --host postgres=db.test:5433`;
 }
 
+/** Empty unless the error says that a file is missing which exists outside the sandbox. */
+function hiddenFileRemedy({ isIsolated, folder }: SuiteOptions, error: string): string {
+  const paths = isIsolated && /no such file|ENOENT|not found/i.test(error) ? error.match(/(?<![\w./])\/[\w./@+-]+\w/g) : null;
+  // The program that prints the error may name itself first.
+  const path = paths?.at(-1);
+  if (path === undefined || `${path}/`.startsWith(`${folder}/`) || /^\/(?:usr|bin)\//.test(path) || !existsSync(path)) return "";
+  return `; isolation hides ${path}, so move it into the project's folder`;
+}
+
 /** Why no request of the tests changed one of our databases. */
 function whyNothingWasWritten(options: SuiteOptions, outcome: TestRunOutcome): string {
   const { evidence, testCount, exitCode, lastLines, errorLine } = outcome;
@@ -41,7 +51,7 @@ function whyNothingWasWritten(options: SuiteOptions, outcome: TestRunOutcome): s
       return `${failure}; nothing connected to seedquake's databases: ${connectionRemedy(options, outcome)}`;
     return databases.length > 0 && missingSchema.test(output)
       ? `${failure}; seedquake's databases start empty, so give --setup the command that runs the migrations`
-      : failure;
+      : failure + hiddenFileRemedy(options, output);
   }
   if (writeRequests === 0 && testCount === 0)
     return `no test of a supported runner ran: seedquake follows jest, vitest, mocha, Jasmine, node:test, pytest and unittest. For other languages, ${otherWays}`;
@@ -76,7 +86,7 @@ export function problemOf(
     const remedy =
       evidence.databases.length === 0 && error.startsWith("the set-up") && connectionError.test(error)
         ? `; ${connectionRemedy(options, outcome)}`
-        : "";
+        : hiddenFileRemedy(options, error);
     return { kind: "set-up", code: "test-command", sentence: error + remedy };
   }
   if (outcome.exitCode === 127 && outcome.testCount === 0)
