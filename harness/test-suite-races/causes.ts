@@ -30,8 +30,16 @@ export function conflictingStatementsOf(finding: SuiteFinding): NonNullable<From
   const conflicts = conflictsIn(finding).slice(-maxConflictsShown);
   return [...new Set(conflicts.flatMap(({ first, other, second }) => [first, other, second]))]
     .sort((a, b) => a.atUs - b.atUs)
-    .map(({ operation, text, site }) => ({ client: finding.history.find(({ id }) => id === operation)!.client, text, site }));
+    .map((one) => ({
+      client: finding.history.find(({ id }) => id === one.operation)!.client,
+      text: textOf(one),
+      site: one.site,
+    }));
 }
+
+/** An ORM lists so many columns that a query may be truncated before it names a table. */
+const textOf = ({ verb, text, reads = [] }: PlacedStatement): string =>
+  verb === "SELECT" && text.endsWith("...") && !/ FROM /i.test(text) ? `SELECT ... FROM ${reads.join(", ")}` : text;
 
 /** The usual remedies protect a read until the write that depends on it. They are left out if the conflict is of another kind. */
 export function withFittingRemedy(finding: SuiteFinding): SuiteFinding {

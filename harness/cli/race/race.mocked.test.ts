@@ -197,6 +197,7 @@ describe("race", () => {
     for (const [text, shown] of [
       ["SELECT id, total FROM payments WHERE id = 1", "SELECT ... FROM payments WHERE id = 1"],
       ["SELECT * FROM payments WHERE id IN (1, 2)", "SELECT * FROM payments WHERE id IN (1, 2)"],
+      ["SELECT id, total, cre...", "SELECT ... FROM payments"],
     ] as const) {
       const statements = findingOf(pay).statements.map((one) => ({ ...one, statement: { ...one.statement, text } }));
       expect((await race({ findings: [findingOf(pay, { statements })] })).out).toContain(shown);

@@ -10,7 +10,7 @@ import { notTested } from "../../text/notes.ts";
 import type { Variation } from "./plans.ts";
 
 export const untestedKinds = notTested(
-  "queue jobs and timers; webhook deliveries; replicas that start together; values that no test sends; which of the app's code ran. These need a scenario, which `npx seedquake init` writes",
+  "queue jobs and timers; webhook deliveries; replicas that start together; values that no test sends; a second user, unless a test has one; which of the app's code ran. These need a scenario, which `npx seedquake init` writes",
 );
 
 /** The request beside one with its lists reversed, if it takes locks in a loop. */
