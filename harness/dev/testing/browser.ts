@@ -91,7 +91,7 @@ function write(): void {
   const told = reportedRun(long, runTraced(prepare(long, catalogue), 1));
   pages.set("long", join(writeRun(out, told, { ...setting(catalogue, "reports"), page }), "report.html"));
 
-  for (const [name, text] of Object.entries({ recorded, failedWrite, farApart }))
+  for (const [name, text] of Object.entries({ recorded, failedWrite, farApart, crowded }))
     pages.set(name, writePage(join(out, `${name}.html`), historyHtml(judgeHistory(text), page)));
 }
 
@@ -136,6 +136,16 @@ const farApart = [
   call(28, "write", 1000002, "ok", 10),
   ...Array.from({ length: 2000 }, (_, i) => call(i % 28, "write", 3, "fail", 20 + 10 * i)),
   call(29, "read", 1000001, "ok", 30_000),
+].join("");
+
+/** Three contradicting operations whose labels compete for the room below the name of a fault. */
+const crowded = [
+  `${JSON.stringify({ process: "nemesis", type: "info", f: "start-partition", value: "n1", time: 0 })}\n`,
+  call(0, "write", 1000001, "ok", 1),
+  call(0, "write", 1000002, "ok", 7),
+  call(0, "read", 1000001, "ok", 13),
+  ...Array.from({ length: 100 }, (_, i) => call(1, "write", 3, "fail", 20 + 10 * i)),
+  `${JSON.stringify({ process: "nemesis", type: "info", f: "stop-partition", value: "n1", time: 2e9 })}\n`,
 ].join("");
 
 const longRun = `
@@ -186,6 +196,31 @@ interface How {
 /** A new tab starts several processes, which takes longer than most tests. The reports store nothing in the browser, so tabs are reused. */
 const idleTabs: Page[] = [];
 
+/** Keeps the box of every text that is painted on a canvas, as the browser measures it. Each drawing begins by setting its clip. */
+const recordTexts = `{
+  const pen = CanvasRenderingContext2D.prototype;
+  const { clip, fillText } = pen;
+  pen.clip = function (...args) { this.canvas.texts = []; clip.apply(this, args); };
+  pen.fillText = function (...args) {
+    const [text, x, y, maxWidth = Infinity] = args;
+    const ink = this.measureText(text);
+    const squeeze = Math.min(1, maxWidth / ink.width);
+    const [left, right] = [ink.actualBoundingBoxLeft * squeeze, ink.actualBoundingBoxRight * squeeze];
+    const [up, down] = [ink.actualBoundingBoxAscent, ink.actualBoundingBoxDescent];
+    const matrix = this.getTransform();
+    const middle = matrix.transformPoint({ x: x + (right - left) / 2, y: y + (down - up) / 2 });
+    const angle = Math.atan2(matrix.b, matrix.a);
+    this.canvas.texts?.push({ text, x: middle.x, y: middle.y, w: (left + right) / 2, h: (up + down) / 2, angle });
+    fillText.apply(this, args);
+  };
+}`;
+
+async function newRecordingTab(): Promise<Page> {
+  const page = await browser.newPage();
+  await page.addInitScript(recordTexts);
+  return page;
+}
+
 async function release(page: Page): Promise<void> {
   for (const event of ["console", "pageerror", "request"]) page.removeAllListeners(event);
   await page.mouse.move(0, 0);
@@ -195,7 +230,7 @@ async function release(page: Page): Promise<void> {
 }
 
 async function open(name: string, how: How = {}): Promise<Opened> {
-  const page = (how.newTab === true ? undefined : idleTabs.pop()) ?? (await browser.newPage());
+  const page = how.newTab === true ? await browser.newPage() : (idleTabs.pop() ?? (await newRecordingTab()));
   await page.setViewportSize(how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 800 });
   await page.emulateMedia({ colorScheme: how.dark === true ? "dark" : "light" });
   page.setDefaultTimeout(180_000);
@@ -276,19 +311,21 @@ const brokenWords = `[...document.querySelectorAll("td, th")].flatMap((cell) => 
     }
   return broken;
 })`;
-/** Pairs of words on a canvas of which one covers the other, by their upright or turned rectangles. */
+/** Pairs of texts on a canvas of which one covers the other. Times, faults and the names of lanes count too. */
 const coveredLabels = async (page: Page, where: string): Promise<string[]> => {
-  const boxes = await labelsOf(page, where);
+  await settled(page);
+  const boxes = (await page.evaluate(`[...document.querySelectorAll("${where} canvas")].flatMap(({ texts }) => texts)`)) as Box[];
+  expect(boxes).not.toContain(undefined);
   return boxes.flatMap((a, i) => boxes.slice(i + 1).flatMap((b) => (cornersMeet(a, b) ? [`${a.text} / ${b.text}`] : [])));
 };
-/** Whether a point of one lies in the other: enough for rectangles of words, which are never a cross of two bars without one. */
+/** Whether a point of one lies in the other. The points are close enough to find two texts that cross. */
 function cornersMeet(a: Box, b: Box): boolean {
   const holds = (box: Box, x: number, y: number): boolean => {
     const [dx, dy, cos, sin] = [x - box.x, y - box.y, Math.cos(box.angle), Math.sin(box.angle)];
     return Math.abs(dx * cos + dy * sin) < box.w - 1 && Math.abs(dy * cos - dx * sin) < box.h - 1;
   };
   const points = ({ x, y, w, h, angle }: Box): [number, number][] =>
-    [-1, -0.5, 0, 0.5, 1].flatMap((along) =>
+    Array.from({ length: 41 }, (_, i) => i / 20 - 1).flatMap((along) =>
       [-1, 0, 1].map((across): [number, number] => {
         const [dx, dy] = [w * along, h * across];
         return [x + dx * Math.cos(angle) - dy * Math.sin(angle), y + dx * Math.sin(angle) + dy * Math.cos(angle)];
@@ -378,6 +415,20 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.screenshot({ path: join(shots, `${name}.png`) });
     expect(complaints).toEqual([]);
     expect(statSync(pages.get(name)!).size).toBeLessThan(250_000);
+    await release(page);
+  });
+
+  it.each(["stale", "crowded"])("lets no text cover another on a phone, at any zoom: %s", async (name) => {
+    const { page } = await open(name, { phone: true });
+    for (const where of ["#diagram", "#history"]) {
+      if ((await page.locator(`${where} canvas`).count()) === 0) continue;
+      await page.locator(`${where} canvas`).focus();
+      for (const key of "++-------") {
+        await page.keyboard.press(key);
+        expect(await coveredLabels(page, where)).toEqual([]);
+      }
+      await page.locator(where).screenshot({ path: join(shots, `phone-${name}-${where.slice(1)}.png`) });
+    }
     await release(page);
   });
 
