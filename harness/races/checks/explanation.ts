@@ -10,6 +10,7 @@ import { hasFault, type Observed, type ObservedRequest, overlaps } from "./obser
 import { type Pattern, patternOf } from "./patterns.ts";
 import { remedyAfterFault, remedyForGap, remedyOf } from "./remedies.ts";
 import type { Attempt } from "./serial-checker.ts";
+import { tableUsesOf } from "./table-roles.ts";
 
 export interface Explanation {
   readonly sentence: string;
@@ -147,9 +148,16 @@ function causesOf(
   return write === undefined ? [] : [write];
 }
 
+/** The contents of appended rows often only describe the harm, as a log does, so the other differences are shown first. */
+function withRecordsLast({ execution }: Observed, differences: readonly Difference[]): Difference[] {
+  const { used } = tableUsesOf([...execution.activities.values()].flatMap(({ steps }) => steps));
+  const isQuote = ({ store, kind, source }: Difference): boolean => store === "sql" && kind === "value" && !used.has(source);
+  return differences.toSorted((a, b) => Number(isQuote(a)) - Number(isQuote(b)));
+}
+
 /** Undefined if nothing overlapped and no fault had an effect: then the execution is itself a serial one, and the app differs from itself. */
 export function explanationOf(observed: Observed, attempts: readonly Attempt[]): Explanation | undefined {
-  const { differences } = attempts[0]!;
+  const differences = withRecordsLast(observed, attempts[0]!.differences);
   const difference = differences[0]!;
   const requestOf = (one: Difference): ObservedRequest | undefined =>
     one.store === undefined ? [...observed.requests, ...observed.last].find(({ id }) => id === one.id) : undefined;

@@ -56,6 +56,20 @@ it("takes two races for one cause if they bypass the same check, whatever they g
   expect(causeOf(transition({ amount: 40 })).bypassedCheck).toBeUndefined();
 });
 
+it("states the wrong data, and not the log that quotes it", () => {
+  const { findings } = race({
+    tables: { audit: [], totals: [{ id: 1, sum: 10 }] },
+    calls: [0, 1].map(() => ({ f: "POST /add", url: "/add" })),
+    steps: [step("SELECT", ["totals"]), step("UPDATE", [], ["totals"]), step("INSERT", [], ["audit"])],
+    check: () => undefined,
+    write({ audit, totals }, _, read) {
+      totals![0]!["sum"] = Number(read["totals"]![0]!["sum"]) + 10;
+      audit!.push({ now: totals![0]!["sum"] });
+    },
+  });
+  expect(findings.all[0]!.sentence).toContain("the table totals has sum 20");
+});
+
 describe("the role of a table", () => {
   const appending = (table: string, count: number) =>
     ["a", "b", "c"].slice(0, count).map((name) => [`POST /${name}`, { steps: [step("INSERT", [], [table])] }] as const);

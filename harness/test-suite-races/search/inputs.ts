@@ -48,7 +48,7 @@ export function withInputs(call: Call, changes: readonly (readonly [from: Input,
   });
 }
 
-/** Whether two requests ask for the same thing, whoever sends them. */
+/** Whether two requests ask for the same thing, regardless of their senders. */
 export function isSameOperation(one: Call, other: Call): boolean {
   const textOf = ({ f, url, body, form, text }: Call): string => JSON.stringify([f, url, body, form, text]);
   return textOf(one) === textOf(other);

@@ -122,6 +122,6 @@ export function saveDatabase(path: string): void {
     throw refusal(real, "EACCES");
   }
   for (const ending of ["", "-wal", "-shm", "-journal"]) save(real + ending);
-  // Only the first entry of a path is restored. This one shows later calls that an empty or removed database has been created anew.
+  // Only the first entry of a path is restored. This one shows later calls that an empty or removed database has been created again.
   saveAsAbsent(real);
 }

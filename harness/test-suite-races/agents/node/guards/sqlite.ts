@@ -12,7 +12,7 @@ import { isSealed } from "./seal.ts";
 /** From before any test has mocked them. */
 const { fstatSync, readdirSync, readlinkSync, readSync } = fs;
 const magic = Buffer.from("SQLite format 3\0");
-/** What a driver has opened for the current test file. It may be in memory, or be opened anew for each request. */
+/** What a driver has opened for the current test file. It may be in memory, or be opened again for each request. */
 const opened = new Set<string>();
 let hasUnknownDriver = false;
 let isBuiltinWatched = false;

@@ -56,7 +56,7 @@ def _save_database(path):
         seal.block(f"the SQLite database {path}")
     for ending in ("", "-wal", "-shm", "-journal"):
         _save(path + ending)
-    # Only the first entry of a path is restored. This one shows later calls that an empty or removed database has been created anew.
+    # Only the first entry of a path is restored. This one shows later calls that an empty or removed database has been created again.
     seal.add_to_journal({"kind": "absent", "path": path, "isOfAttempt": False})
 
 
