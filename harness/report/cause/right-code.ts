@@ -104,23 +104,44 @@ function listOf(record: TraceRecord | undefined): TraceRecord[] {
   return record === undefined ? [] : [record];
 }
 
-/** Describes a timer that the two runs set for different times. */
+/** Describes a timer that fires in one run, and later or never in the other. */
 function compareTimers(traces: Traces, pair: Pair): Omit<Departure, "mends"> | undefined {
-  const early = (["wrong", "right"] as const).find((side) => pair[side]?.kind === "timer");
+  const otherSide = { right: "wrong", wrong: "right" } as const;
+  // The later record of the pair is only the next event of its run, and may occur in both.
+  const atUs = Math.min(...[pair.right, pair.wrong].flatMap((record) => record?.atUs ?? []));
+  const nextFiring = (side: keyof Traces, { node, name }: Timer): Timer | undefined =>
+    traces[side].find(
+      (record): record is Timer => record.kind === "timer" && record.node === node && record.name === name && record.atUs >= atUs,
+    );
+  const early = (["wrong", "right"] as const).find((side) => {
+    const record = pair[side];
+    return record?.kind === "timer" && record.atUs === atUs && nextFiring(otherSide[side], record)?.atUs !== atUs;
+  });
   if (early === undefined) return undefined;
   const timer = pair[early] as Timer;
-  const late = early === "wrong" ? "right" : "wrong";
-  const counterpart = traces[late].find(
-    (record): record is Timer =>
-      record.kind === "timer" && record.node === timer.node && record.name === timer.name && record.atUs > timer.atUs,
-  );
-  const due = (record: Timer | undefined): string[] =>
-    record === undefined ? [] : [`sets its ${visible(record.name)} timer for ${ms(record.atUs)} ms`];
-  const timers = early === "wrong" ? { right: counterpart, wrong: timer } : { right: timer, wrong: counterpart };
+  const late = otherSide[early];
+  const counterpart = nextFiring(late, timer);
   const setter = traces[early][timer.cause - 1];
+  const otherSetter = counterpart && traces[late][counterpart.cause - 1];
+  const name = visible(timer.name);
+  if (counterpart === undefined || setter === undefined || otherSetter === undefined || !isSame(setter, otherSetter)) {
+    // A trace does not show where a timer is cancelled or replaced, so only the firing is known to differ.
+    const acts = [`acts on its ${name} timer`];
+    return {
+      n: pair.wrong?.n ?? 0,
+      atUs,
+      node: timer.node,
+      occasion: "",
+      right: early === "right" ? acts : [`has no ${name} timer due`],
+      wrong: early === "wrong" ? acts : [],
+      sites: siteOf(early, timer),
+    };
+  }
+  const due = (record: Timer): string[] => [`sets its ${name} timer for ${ms(record.atUs)} ms`];
+  const timers = early === "wrong" ? { right: counterpart, wrong: timer } : { right: timer, wrong: counterpart };
   return {
-    n: timers.wrong?.n ?? 0,
-    atUs: setter?.atUs ?? timer.atUs,
+    n: timers.wrong.n,
+    atUs: setter.atUs,
     node: timer.node,
     occasion: occasionOf(setter),
     right: due(timers.right),
