@@ -7,7 +7,7 @@ import { coverage } from "./coverage.ts";
 import { crashPoints, pointsOfARun } from "./crash-points.ts";
 import { exhaustive, exhaustiveRoot } from "./exhaustive.ts";
 import { fates } from "./fates.ts";
-import { avoidIdleSpares } from "./idle-spares.ts";
+import { avoidIdleSpares } from "./membership/idle-spares.ts";
 import { mixture } from "./mixture.ts";
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";

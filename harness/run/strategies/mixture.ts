@@ -5,6 +5,7 @@ import { Chance } from "./chance.ts";
 import { addClockJumps, driftAtBounds } from "./clocks.ts";
 import { findRepeatingItems } from "./deviations.ts";
 import { fates } from "./fates.ts";
+import { loseChange } from "./membership/lost-change.ts";
 import { varyOptions } from "./options.ts";
 import { addOrders } from "./orders.ts";
 import { extendOutage, keepServersAway, loneOutage, outageAlone } from "./outages.ts";
@@ -32,6 +33,9 @@ export const mixture: Strategy = (site) => {
     const lone = new Chance("lone outage", seed);
     const calm = site.hasProcesses === true && lone.odds(15) ? loneOutage(site, plan, lone) : undefined;
     if (calm !== undefined) return calm;
+    const losing = new Chance("lost change", seed);
+    const lost = site.scenario.membership !== undefined && losing.odds(15) ? loseChange(site, plan, losing) : undefined;
+    if (lost !== undefined) return losing.odds(25) ? lost : varyOptions(site, lost, losing);
     const aim = new Chance("rare events", seed);
     // On TCP, further faults could add up to a timeout that the scenario's own faults cannot cause.
     const isAimed = site.usesTcp !== true && findRepeatingItems(site, hindersNode).length > 0 && aim.odds(33);

@@ -99,7 +99,7 @@ function generateDelayUs(scenario: Scenario, chance: Chance): number {
   return chance.between(0, chance.pick([0, 2, 3, 4, 4, 20]) * typicalLatencyUs(scenario));
 }
 
-function typicalLatencyUs({ weather: { latency } }: Scenario): number {
+export function typicalLatencyUs({ weather: { latency } }: Scenario): number {
   switch (latency.kind) {
     case "constant":
       return latency.us;

@@ -7,7 +7,7 @@ import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { type Group, groupFaults, withFaults } from "./groups.ts";
-import { avoidIdleSpares } from "./idle-spares.ts";
+import { avoidIdleSpares } from "./membership/idle-spares.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 export const swarm: Strategy = (site) => (plan, chance) => fewerClients(site, crowds(site, plan, chance, briefly), chance);

@@ -3,12 +3,12 @@
  * remain targets, because a server that restarts in the middle of its change, or after its removal, can disturb the members.
  */
 
-import type { PlannedFault } from "../../faults/fault.ts";
-import type { NodeId } from "../../protocol.ts";
-import type { Plan } from "../../worlds/scenario.ts";
-import type { Chance } from "./chance.ts";
-import { itemOf } from "./groups.ts";
-import type { Site } from "./strategy.ts";
+import type { PlannedFault } from "../../../faults/fault.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { Plan } from "../../../worlds/scenario.ts";
+import type { Chance } from "../chance.ts";
+import { itemOf } from "../groups.ts";
+import type { Site } from "../strategy.ts";
 
 /** An item that names a spare generates the same target each time, and keeps it. */
 const maxTries = 12;
