@@ -2,6 +2,7 @@
 
 import type { Activity, Preemption, RequestStep } from "../../check/checkers/instruments.ts";
 import { isSuccess } from "../call.ts";
+import type { Difference } from "../compare/generated-values.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 
 /** A step or a statement. */
@@ -25,6 +26,8 @@ export interface Cause {
   readonly tables: readonly string[];
   /** The check that both requests have passed, although one fails it in every serial ordering. */
   readonly bypassedCheck?: string | undefined;
+  /** The statements of the held request, and those among them that write what differs. */
+  readonly wrongWrites?: string | undefined;
 }
 
 const touches = ({ reads = [], writes = [] }: Access, table: string): boolean => reads.includes(table) || writes.includes(table);
@@ -64,6 +67,8 @@ export function conflictsOf<Item extends Access>(
 export function isSameCause(known: Cause, cause: Cause): boolean {
   // Each later hold lets the second request repeat another of the writes behind the check, and one fix prevents them all.
   if (cause.bypassedCheck !== undefined && cause.bypassedCheck === known.bypassedCheck) return true;
+  // Every hold between an outdated read and the commit gives the same wrong write.
+  if (cause.wrongWrites !== undefined && cause.wrongWrites === known.wrongWrites) return true;
   const isKnown = (conflict: string): boolean => known.conflicts.includes(conflict);
   const hasNoNewHarm = cause.tables.every((table) => known.tables.includes(table));
   if (cause.conflicts.length === 0) return hasNoNewHarm;
@@ -84,6 +89,17 @@ export function bypassedCheckOf(observed: Execution, orderings: readonly Executi
     );
   });
   return checks.includes(undefined) ? undefined : [...new Set(checks)].sort().join("\n\n");
+}
+
+/** Undefined unless only stored data differs, and the held request writes all of it. */
+export function wrongWritesOf(steps: readonly RequestStep[], differences: readonly Difference[]): string | undefined {
+  const writers = differences.map(({ store, source, kind, field }) => {
+    const sets = ({ assigns }: RequestStep): boolean =>
+      kind !== "value" || assigns === undefined || assigns.includes(field.split(".")[0]!);
+    return store === undefined ? [] : steps.filter((step) => changes(step).includes(source) && sets(step));
+  });
+  if (writers.some(({ length }) => length === 0)) return undefined;
+  return JSON.stringify([steps, writers.flat()].map((some) => [...new Set(some.map(shapeOf))].sort()));
 }
 
 /** Source lines are known only once a finding is confirmed. Until then, a place is known by the statements that lead to it. */

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Call } from "../call.ts";
+import type { Difference } from "../compare/generated-values.ts";
 import { archive, change, claim, invitation, type Model, race, step, transition } from "../testing/model-race.ts";
 import { describeAccepted } from "./accepted.ts";
-import { isSameCause } from "./causes.ts";
+import { isSameCause, wrongWritesOf } from "./causes.ts";
 import { tableRolesOf } from "./table-roles.ts";
 
 describe("the severity of a race", () => {
@@ -54,6 +55,17 @@ it("takes two races for one cause if they bypass the same check, whatever they g
   expect(isSameCause(payment, audit)).toBe(true);
   expect(isSameCause(audit, causeOf(transition({ amount: 40 }, undefined, 404)))).toBe(false);
   expect(causeOf(transition({ amount: 40 })).bypassedCheck).toBeUndefined();
+});
+
+it("takes two races for one cause if the same statement writes what differs", () => {
+  const update = (...assigns: string[]) => ({ ...step("UPDATE", [], ["shops"]), assigns });
+  const steps = [step("SELECT", ["shops"]), update("name", "slug"), step("SELECT", ["shops"]), update("visits")];
+  const causeOf = (field: string) => ({
+    conflicts: [field],
+    tables: ["shops"],
+    wrongWrites: wrongWritesOf(steps, [{ store: "sql", source: "shops", kind: "value", field } as Difference]),
+  });
+  expect(["slug", "visits"].map((field) => isSameCause(causeOf("name"), causeOf(field)))).toEqual([true, false]);
 });
 
 it("states the wrong data, and not the log that quotes it", () => {

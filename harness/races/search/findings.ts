@@ -3,7 +3,7 @@
 import type { Violation } from "../../check/checkers/checker.ts";
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { type Call, describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
-import { bypassedCheckOf, type Cause, causeInSteps, isSameCause } from "../checks/causes.ts";
+import { bypassedCheckOf, type Cause, causeInSteps, isSameCause, wrongWritesOf } from "../checks/causes.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
 import { SerialChecker } from "../checks/serial-checker.ts";
@@ -262,6 +262,7 @@ export class Findings {
         cause: {
           ...causeInSteps(activitiesIn(plan, execution), (members[0] && preemptionsOf(members[0])) ?? [], tables),
           bypassedCheck: bypassedCheckOf(execution, serials),
+          wrongWrites: wrongWritesOf(activitiesIn(plan, execution)[0]?.steps ?? [], differences),
         },
         onlyTable: isInTables && tables.length === 1 ? tables[0] : undefined,
       };
