@@ -77,29 +77,42 @@ export function isSameCause(known: Cause, cause: Cause): boolean {
 
 const shapeOf = ({ verb, reads, writes, assigns = [] }: RequestStep): string => `${verb} ${reads} ${writes} ${assigns}`;
 
+/** The beginning of a statement, up to its first value. */
+export const withoutValues = ({ text }: RequestStep): string => text.replace(/['\d{].*/s, "");
+
+/** Equal for requests that took the same branch. Two checks of one table differ only in their queries. */
+const branchOf = (steps: readonly RequestStep[] = []): string =>
+  [...new Set(steps.map((step) => `${shapeOf(step)} ${step.kind === "sql" ? withoutValues(step) : ""}`))].join("\n");
+
 /** A check is known by the status of its refusal and the statements that lead to it. Undefined if some ordering refuses no accepted request. */
 export function bypassedCheckOf(observed: Execution, orderings: readonly Execution[]): string | undefined {
   const accepted = [...observed.attempts.keys()].filter((id) => isSuccess(responseTo(observed, id)));
   const checks = orderings.map((serial) => {
     const refused = accepted.find((id) => responseTo(serial, id) !== undefined && !isSuccess(responseTo(serial, id)));
     if (refused === undefined) return undefined;
-    const steps = serial.activities.get(refused)?.steps ?? [];
-    return [serial.attempts.get(refused)!.input.f, responseTo(serial, refused)!.status, ...new Set(steps.map(shapeOf))].join(
-      "\n",
-    );
+    const branch = branchOf(serial.activities.get(refused)?.steps);
+    return `${serial.attempts.get(refused)!.input.f} ${responseTo(serial, refused)!.status} ${branch}`;
   });
   return checks.includes(undefined) ? undefined : [...new Set(checks)].sort().join("\n\n");
 }
 
-/** Undefined unless only stored data differs, and the held request writes all of it. */
-export function wrongWritesOf(steps: readonly RequestStep[], differences: readonly Difference[]): string | undefined {
+/**
+ * Undefined unless only stored data differs, and the held request writes all of it. `serial`: the requests of the closest ordering. One
+ * that commits nothing there has failed a check, and each check is a cause of its own.
+ */
+export function wrongWritesOf(
+  steps: readonly RequestStep[],
+  differences: readonly Difference[],
+  serial: readonly Pick<Activity, "steps">[],
+): string | undefined {
   const writers = differences.map(({ store, source, kind, field }) => {
     const sets = ({ assigns }: RequestStep): boolean =>
       kind !== "value" || assigns === undefined || assigns.includes(field.split(".")[0]!);
     return store === undefined ? [] : steps.filter((step) => changes(step).includes(source) && sets(step));
   });
   if (writers.some(({ length }) => length === 0)) return undefined;
-  return JSON.stringify([steps, writers.flat()].map((some) => [...new Set(some.map(shapeOf))].sort()));
+  const checks = serial.filter((one) => !one.steps.some(({ commits }) => commits)).map((one) => branchOf(one.steps));
+  return JSON.stringify([steps.map(shapeOf), writers.flat().map(shapeOf), checks].map((some) => [...new Set(some)].sort()));
 }
 
 /** Source lines are known only once a finding is confirmed. Until then, a place is known by the statements that lead to it. */

@@ -54,18 +54,23 @@ it("takes two races for one cause if they bypass the same check, whatever they g
   const [payment, audit] = [causeOf(archive("payments")), causeOf(archive("audit"))];
   expect(isSameCause(payment, audit)).toBe(true);
   expect(isSameCause(audit, causeOf(transition({ amount: 40 }, undefined, 404)))).toBe(false);
+  const counting = archive("audit");
+  counting.steps[0] = step("SELECT", ["posts"], [], "SELECT count(*)");
+  expect(isSameCause(payment, causeOf(counting))).toBe(false);
   expect(causeOf(transition({ amount: 40 })).bypassedCheck).toBeUndefined();
 });
 
 it("takes two races for one cause if the same statement writes what differs", () => {
   const update = (...assigns: string[]) => ({ ...step("UPDATE", [], ["shops"]), assigns });
   const steps = [step("SELECT", ["shops"]), update("name", "slug"), step("SELECT", ["shops"]), update("visits")];
-  const causeOf = (field: string) => ({
+  const causeOf = (field: string, ...serial: { steps: typeof steps }[]) => ({
     conflicts: [field],
     tables: ["shops"],
-    wrongWrites: wrongWritesOf(steps, [{ store: "sql", source: "shops", kind: "value", field } as Difference]),
+    wrongWrites: wrongWritesOf(steps, [{ store: "sql", source: "shops", kind: "value", field } as Difference], serial),
   });
   expect(["slug", "visits"].map((field) => isSameCause(causeOf("name"), causeOf(field)))).toEqual([true, false]);
+  const refusedAfter = (text: string) => ({ steps: [step("SELECT", ["shops"], [], text)] });
+  expect(isSameCause(causeOf("name", refusedAfter("SELECT *")), causeOf("slug", refusedAfter("SELECT count(*)")))).toBe(false);
 });
 
 it("states the wrong data, and not the log that quotes it", () => {

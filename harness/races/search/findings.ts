@@ -262,7 +262,7 @@ export class Findings {
         cause: {
           ...causeInSteps(activitiesIn(plan, execution), (members[0] && preemptionsOf(members[0])) ?? [], tables),
           bypassedCheck: bypassedCheckOf(execution, serials),
-          wrongWrites: wrongWritesOf(activitiesIn(plan, execution)[0]?.steps ?? [], differences),
+          wrongWrites: wrongWritesOf(activitiesIn(plan, execution)[0]?.steps ?? [], differences, activitiesIn(plan, serials[0]!)),
         },
         onlyTable: isInTables && tables.length === 1 ? tables[0] : undefined,
       };

@@ -67,6 +67,7 @@ it.each([
   [false, "/mine", ["DELETE FROM carts WHERE owner = 1"], ["carts"]],
   [false, "/rebuild", ["DELETE FROM carts", "SELECT FROM products", "INSERT INTO carts"]],
   [false, "/all?owner=1", ["DELETE FROM carts"]],
+  [true, "/all", ["SELECT FROM carts", "DELETE FROM carts", "DELETE FROM items"], ["carts"]],
   [false, "/drain", ["SELECT FROM jobs", "DELETE FROM jobs"]],
   [false, "/me", ["DELETE FROM carts WHERE owner = 1", "DELETE FROM items WHERE owner = 1"], ["carts"], { cookie: "s=1" }],
 ])("tells whether a request only empties the database: %s for %s with %j", (expected, url, texts, used: string[] = [], headers: Record<
@@ -81,7 +82,13 @@ it.each([
 it("repeats the holds before a write, and before the last read of a table that is then written", () => {
   const texts = ["SELECT FROM users", "SELECT FROM carts", "SELECT FROM users", "SELECT FROM carts", "SELECT FROM carts"];
   const activity = activityOf(...texts, "UPDATE carts", "SELECT FROM carts");
-  expect([1, 2, 3, 4, 5, 6].filter((after) => isMainHold([[0, [{ after }]]], [activity]))).toEqual([4, 5]);
+  expect([1, 2, 3, 4, 5, 6].filter((after) => isMainHold([[0, [{ after }]]], [activity, activity]))).toEqual([4, 5]);
+});
+
+it("repeats a hold between reads of two tables that the other request writes", () => {
+  const invoice = activityOf("SELECT FROM prices", "SELECT FROM taxes", "INSERT INTO invoices");
+  const others = [activityOf("UPDATE prices", "UPDATE taxes"), activityOf("UPDATE taxes")];
+  expect(others.map((other) => isMainHold([[0, [{ after: 1 }]]], [invoice, other]))).toEqual([true, false]);
 });
 
 it("gives each check of a table its own tries, although both refuse with the same status", () => {

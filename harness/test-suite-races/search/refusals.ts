@@ -3,8 +3,9 @@
  * they are raced from the state before the earlier one. This file chooses the earlier requests that may be the cause.
  */
 
-import type { Activity, RequestStep } from "../../check/checkers/instruments.ts";
+import type { Activity } from "../../check/checkers/instruments.ts";
 import { nameOf } from "../../races/call.ts";
+import { withoutValues } from "../../races/checks/causes.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
 import { notTested } from "../../text/notes.ts";
 import { isSameTest } from "../unsealed-run.ts";
@@ -17,8 +18,6 @@ type Request = Omit<CapturedRequest, "before">;
 const maxCausesPerRefusal = 2;
 /** For one kind of refusal after one code path: how often it is checked whether that path is the cause. */
 const maxTries = 2;
-
-const withoutValues = ({ text }: RequestStep): string => text.replace(/['\d{].*/s, "");
 
 /**
  * The same request may be refused for several reasons that look alike. Two checks of one table differ in their queries, and a repetition is

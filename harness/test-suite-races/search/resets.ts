@@ -25,7 +25,7 @@ export function isReset(
   const emptied = activity.steps.filter(emptiesTable).flatMap((step) => step.writes);
   // One that reads the rows first does something with them, as when it hands out a queue.
   const readsFirst = activity.steps.slice(0, activity.steps.findIndex(emptiesTable)).some((step) => step.writes.length === 0);
-  if (emptied.length > 0 && [...reads, ...writes].every((table) => emptied.includes(table))) return !readsFirst;
+  if (emptied.length > 0 && !readsFirst && [...reads, ...writes].every((table) => emptied.includes(table))) return true;
   if (call.headers?.["authorization"] !== undefined || call.headers?.["cookie"] !== undefined) return false;
   const isEmpty = (table: string): boolean => (after.tables[table]?.rows.length ?? 0) === 0;
   return new Set(writes).size > 1 && used.length > 0 && [...reads, ...writes, ...used].every(isEmpty);
