@@ -61,7 +61,7 @@ function describe({ verb, reads = [], writes = [], site }: PlacedStatement): str
 /** Each conflict reads like "SELECT accounts at src/bank.js:10, then UPDATE accounts at src/bank.js:12". */
 export function causeOf(finding: SuiteFinding): Cause {
   const conflicts = conflictsIn(finding).map(({ first, second }) => `${describe(first)}, then ${describe(second)}`);
-  return { conflicts: [...new Set(conflicts)].sort(), tables: finding.differing ?? [] };
+  return { conflicts: [...new Set(conflicts)].sort(), tables: finding.differing ?? [], bypassedCheck: finding.bypassedCheck };
 }
 
 /** The groups and their members keep the order of `items`. A finding whose source lines are unknown is a group by itself. */
@@ -71,7 +71,8 @@ export function groupByCause<Item>(items: readonly Item[], findingOf: (item: Ite
     const finding = findingOf(item);
     const sites = conflictsIn(finding).flatMap(({ first, second }) => [first.site, second.site]);
     const isPlaced = sites.length > 0 && !sites.includes(undefined);
-    const key = isPlaced ? `${finding.severity} ${finding.violation.check} ${causeOf(finding).conflicts}` : item;
+    const { severity, violation, bypassedCheck } = finding;
+    const key = isPlaced ? String([severity, violation.check, bypassedCheck === undefined, causeOf(finding).conflicts]) : item;
     groups.set(key, [...(groups.get(key) ?? []), item]);
   }
   return [...groups.values()];

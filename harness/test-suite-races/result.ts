@@ -71,6 +71,8 @@ export interface SuiteFinding {
   readonly differing?: readonly string[] | undefined;
   /** The table that is all its evidence, so that `ignore` would hide it. */
   readonly onlyTable?: string | undefined;
+  /** Identifies the check that both requests have passed, although one fails it in every serial ordering. */
+  readonly bypassedCheck?: string | undefined;
   /** Its `code` is the route that is to blame, and its `data` has the pattern, the rows and the remedy. */
   readonly violation: Violation;
   readonly race: SavedRace;

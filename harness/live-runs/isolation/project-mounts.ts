@@ -1,6 +1,16 @@
 /** Makes a repository writable in a sandbox without changing it: through an overlay where that works, and otherwise as a copy. */
 
-import { constants, copyFileSync, lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, utimesSync } from "node:fs";
+import {
+  constants,
+  copyFileSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import { trySandbox } from "./availability.ts";
 import { find } from "./visible.ts";
@@ -19,6 +29,8 @@ const overlays = new Map<string, boolean>();
 
 /** bubblewrap has overlays since 0.11. They cannot change a file whose owner or group the sandbox does not have. */
 export function overlayOf(repository: string): Mount | undefined {
+  // Root can write to a read-only checkout, but has no privileges in the sandbox.
+  if ((statSync(repository).mode & 0o200) === 0) return undefined;
   const options = ["--overlay-src", repository, "--tmp-overlay", repository];
   const foreign = ["(", "!", "-user", String(process.getuid!()), "-o", "!", "-group", String(process.getgid!()), ")"];
   if (!overlays.has(repository))

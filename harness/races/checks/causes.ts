@@ -66,7 +66,8 @@ export function conflictsOf<Item extends Access>(
 /** Whether `cause` has nothing that `known` lacks. A later hold in the same race may add conflicts that do no further harm. */
 export function isSameCause(known: Cause, cause: Cause): boolean {
   // Each later hold lets the second request repeat another of the writes behind the check, and one fix prevents them all.
-  if (cause.bypassedCheck !== undefined && cause.bypassedCheck === known.bypassedCheck) return true;
+  // A check that the app makes on purpose, such as that of If-Match, is a cause of its own even beside a lost update on the same lines.
+  if (cause.bypassedCheck !== undefined) return cause.bypassedCheck === known.bypassedCheck;
   // Every hold between an outdated read and the commit gives the same wrong write.
   if (cause.wrongWrites !== undefined && cause.wrongWrites === known.wrongWrites) return true;
   const isKnown = (conflict: string): boolean => known.conflicts.includes(conflict);

@@ -54,6 +54,7 @@ it("takes two races for one cause if they bypass the same check, whatever they g
   const [payment, audit] = [causeOf(archive("payments")), causeOf(archive("audit"))];
   expect(isSameCause(payment, audit)).toBe(true);
   expect(isSameCause(audit, causeOf(transition({ amount: 40 }, undefined, 404)))).toBe(false);
+  expect(isSameCause({ ...payment, bypassedCheck: undefined }, payment)).toBe(false);
   const counting = archive("audit");
   counting.steps[0] = step("SELECT", ["posts"], [], "SELECT count(*)");
   expect(isSameCause(payment, causeOf(counting))).toBe(false);

@@ -2,11 +2,11 @@
 
 import type { Violation } from "../../check/checkers/checker.ts";
 import type { Activity } from "../../check/checkers/instruments.ts";
-import { type Call, describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
+import { type Call, describeCall, describeResponse, isServerError, isSuccess, referencesIn } from "../call.ts";
 import { bypassedCheckOf, type Cause, causeInSteps, isSameCause, wrongWritesOf } from "../checks/causes.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
-import { SerialChecker } from "../checks/serial-checker.ts";
+import { type Attempt, SerialChecker } from "../checks/serial-checker.ts";
 import { covers, type Impact, impactOf, isDeadlock, severityOf, wrongData } from "../checks/severity.ts";
 import type { TableRoles } from "../checks/table-roles.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "../checks/verdicts.ts";
@@ -244,6 +244,8 @@ export class Findings {
     const verdict = yield* checker.check(observed, function* () {
       return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "long-wait" })), settings);
     });
+    if (verdict.kind === "violated" && !this.runner.can.controlTime && hasExpired(members, execution, verdict.attempts))
+      return "its requests are now refused even one at a time, so something that they send has expired during the attempts";
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
     if (verdict.kind === "violated" && explanation !== undefined) {
       const impact = yield* impactOf(observed, verdict.attempts, checker);
@@ -300,6 +302,12 @@ export class Findings {
 }
 
 const membersOf = (plan: RacePlan): RacePlan => plan.filter((one) => preemptionsOf(one) !== undefined);
+
+/** A plan is raced only if its requests succeed one at a time. If none does any more, the real clock has ended that, not the overlap. */
+function hasExpired(members: RacePlan, execution: Execution, attempts: readonly Attempt[]): boolean {
+  const succeedsIn = (one: Execution): boolean => members.some(({ id }) => isSuccess(responseTo(one, id)));
+  return succeedsIn(execution) && attempts.length > 0 && !attempts.some(({ serial }) => succeedsIn(serial));
+}
 
 const activitiesIn = (plan: RacePlan, { activities }: Execution): Pick<Activity, "steps">[] =>
   membersOf(plan).map(({ id }) => activities.get(id) ?? { steps: [] });

@@ -47,10 +47,11 @@ function snapshotOf(state: Tables) {
  * Races two requests against a model of an app. `check` reads the tables and returns a status to refuse with; `write` changes them. In
  * the overlap both pass the check before either writes.
  */
-export function race(
+export function attempt(
   { tables, calls, steps, check, write, stepsIn, cookieIn }: Model,
-  allow: string[] = [],
-  tableRoles: TableRoles = { audit: "log" },
+  allow: string[],
+  tableRoles: TableRoles,
+  can = inSimulation,
 ) {
   const execute = ({ actions }: RequestSequence) => {
     const state = structuredClone(tables);
@@ -74,7 +75,7 @@ export function race(
     const ending = { state: snapshot, stateAfterReads: snapshot, tookMs: 1, restarts: [], firstFaultUs: Infinity };
     return { attempts, activities, stateBeforeLastAction: snapshotOf(tables), ...ending } as Execution;
   };
-  const runner = { settings: { allow }, can: inSimulation, rewinds: true } as AppRunner;
+  const runner = { settings: { allow }, can, rewinds: true } as AppRunner;
   const findings = new Findings(runner, new GeneratedValues(), { tableRoles });
   const plan = calls.map((call, i) => ({
     id: `o${i + 1}`,
@@ -85,8 +86,14 @@ export function race(
   const experiment = findings.attempt(plan, findings.newChecker());
   let next = experiment.next();
   while (!next.done) next = experiment.next(execute((next.value as { sequence: RequestSequence }).sequence));
+  return { result: next.value, findings };
+}
+
+/** An attempt that has a finding. */
+export function race(model: Model, allow: string[] = [], tableRoles: TableRoles = { audit: "log" }) {
+  const { result, findings } = attempt(model, allow, tableRoles);
   const [finding] = [...findings.all, ...findings.accepted];
-  return { severity: severityOf(finding!.impact, tableRoles), status: next.value.status, findings };
+  return { severity: severityOf(finding!.impact, tableRoles), status: result.status, findings };
 }
 
 /** Two requests archive one post. `log`: a table to which each appends a row. */

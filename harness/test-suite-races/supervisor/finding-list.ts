@@ -83,6 +83,7 @@ export class FindingList {
       severity: severityOf(impact, roles),
       tables: impact.tables,
       differing: cause?.tables,
+      bypassedCheck: cause?.bypassedCheck,
       onlyTable,
       violation,
       race: { ...race, logTables, ...(dataTables.length > 0 && { dataTables }) },
