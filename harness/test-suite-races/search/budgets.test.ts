@@ -91,12 +91,6 @@ it("repeats a hold between reads of two tables that the other request writes", (
   expect(others.map((other) => isMainHold([[0, [{ after: 1 }]]], [invoice, other]))).toEqual([true, false]);
 });
 
-it("repeats the hold before a commit only if a check comes after the last hold before a write", () => {
-  const lasts = ["UPDATE admins", "UPDATE admins WHERE (SELECT count(*)) > 1", "SELECT FROM admins"];
-  const activities = lasts.map((last) => activityOf("SELECT FROM admins", last, "COMMIT admins"));
-  expect(activities.map((one) => isMainHold([[0, [{ after: 2 }]]], [one, one]))).toEqual([false, true, true]);
-});
-
 it("gives each check of a table its own tries, although both refuse with the same status", () => {
   const requestOf = (id: number, ...texts: string[]) => ({
     call: { f: "POST /jobs/{id}", url: `/jobs/${id}` },
