@@ -262,7 +262,10 @@ export class SuiteSearch {
     this.needOverlap.set(call.f, [...databasesOfRaces({ activity }, { activity })]);
     const maker = new Variations(request, before, after);
     path.key = yield* maker.findKey(twice);
-    return [copy, ...(yield* maker.all(this.recentCalls(), () => true))];
+    const saved = this.savedFor(call.f, request.test);
+    const isWanted = (kind: string): boolean =>
+      !this.options.isReplay || saved.some(({ variation }) => kind.startsWith(variation));
+    return [copy, ...(yield* maker.all(this.recentCalls(), isWanted))];
   }
 
   private recentCalls(): Call[] {
@@ -295,15 +298,24 @@ export class SuiteSearch {
     this.current = { request, sources };
     const planned = new Map<RacePlan, Variation>();
     const pairs: OperationPair[] = [];
+    const reproduced: PairCoverage[] = [];
     for (const { variations, partner } of groups) {
       const plans = variations.map(planOf);
+      let isReproduced = false;
       for (const [i, plan] of plans.entries()) {
         const { name } = variations[i]!;
         planned.set(plan, variations[i]!);
         if (!sources.has(keyOfPlan(plan))) sources.set(keyOfPlan(plan), { partner, variation: name });
         for (const { variation, partner: other, schedule } of saved)
-          if (variation === name && other?.route === partner?.route)
-            yield* this.findings.attempt(scheduled(plan, schedule), this.findings.newChecker());
+          if (variation === name && other?.route === partner?.route) {
+            const { status } = yield* this.findings.attempt(scheduled(plan, schedule), this.findings.newChecker());
+            isReproduced ||= status === "failed";
+          }
+      }
+      // A replay tries other schedules only if the saved one passes, since an edit may have moved the statements.
+      if (this.options.isReplay && isReproduced) {
+        reproduced.push({ first: route, second: partner?.route ?? route, status: "failed", interleavings: 1 });
+        continue;
       }
       pairs.push({
         ...this.pairOf(route, partner?.route ?? route, plans),
@@ -311,7 +323,8 @@ export class SuiteSearch {
         isSymmetric: (plan, [one, other]) => planned.get(plan)!.isSymmetric === true && shapeOf(one!) === shapeOf(other!),
       });
     }
-    const races = yield* searchRaces(this.runner, pairs, this.findings, limits);
+    const searched = yield* searchRaces(this.runner, pairs, this.findings, limits);
+    const races = { ...searched, pairs: [...reproduced, ...searched.pairs] };
     for (const [plan, { name, kind = name }] of planned) path?.tried(kind, races.plans.flat().includes(plan));
     for (const pair of races.pairs) this.add(pair);
     if (races.cutShortBy === "budget") this.cutShort.add(route);
