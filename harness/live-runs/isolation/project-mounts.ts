@@ -28,9 +28,9 @@ const maxCopiedBytes = 2 * 2 ** 30;
 const overlays = new Map<string, boolean>();
 
 /** bubblewrap has overlays since 0.11. They cannot change a file whose owner or group the sandbox does not have. */
-export function overlayOf(repository: string): Mount | undefined {
-  // Root can write to a read-only checkout, but has no privileges in the sandbox.
-  if ((statSync(repository).mode & 0o200) === 0) return undefined;
+export function overlayOf(repository: string, project: string): Mount | undefined {
+  // Root can write to a read-only project, but has no privileges in the sandbox.
+  if ((statSync(project).mode & 0o200) === 0) return undefined;
   const options = ["--overlay-src", repository, "--tmp-overlay", repository];
   const foreign = ["(", "!", "-user", String(process.getuid!()), "-o", "!", "-group", String(process.getgid!()), ")"];
   if (!overlays.has(repository))

@@ -120,7 +120,7 @@ function mountsOf(sandbox: Sandbox, repository: string, env: NodeJS.ProcessEnv, 
   const empty = [...new Set([...scratchFolders, ...real(temporary)])].filter(
     (path) => path !== "/" && !isWithin(path, repository),
   );
-  const overlay = overlayOf(repository);
+  const overlay = overlayOf(repository, sandbox.project);
   const project = overlay ? [overlay] : copyOf(repository, join(scratch, "project"), scratch, sandbox.copiesPackages === true);
   const copies = overlay ? [] : [repository];
   // The innermost mount decides whether a socket is the machine's own, and so can be reached.
