@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { defaultExercisedPpm, exercisedShare } from "../check/coverage.ts";
+import { isWithin } from "../live-runs/isolation/visible.ts";
 import { countOf } from "../text/count.ts";
 import { quotedOutput } from "./error-line.ts";
 import type { TestRunOutcome } from "./order.ts";
@@ -29,7 +30,7 @@ function hiddenFileRemedy({ isIsolated, folder }: SuiteOptions, error: string): 
   const paths = isIsolated && /no such file|ENOENT|not found/i.test(error) ? error.match(/(?<![\w./])\/[\w./@+-]+\w/g) : null;
   // The program that prints the error may name itself first.
   const path = paths?.at(-1);
-  if (path === undefined || `${path}/`.startsWith(`${folder}/`) || /^\/(?:usr|bin)\//.test(path) || !existsSync(path)) return "";
+  if (path === undefined || isWithin(path, folder) || /^\/(?:usr|bin)\//.test(path) || !existsSync(path)) return "";
   return `; isolation hides ${path}, so move it into the project's folder`;
 }
 

@@ -6,11 +6,11 @@ import { ms } from "../../words/text.ts";
 import type { CauseStep } from "../step.ts";
 import { type Activity, activityOf, groupBy } from "./activity.ts";
 import { describeMessages } from "./messages.ts";
+import { findMissingResponses } from "./missing-responses.ts";
 import { describeRepeat, findRepeats, type Repeat } from "./repeats.ts";
 import { describeNode } from "./standstill.ts";
 import { disturbedSteps, eventSteps, lastEventsOf } from "./steps.ts";
 import { findSuspect } from "./suspect.ts";
-import { findUnanswered } from "./unanswered.ts";
 
 /** A part of a story that describes a lasting condition, and so has no single time. */
 export interface Section {
@@ -34,8 +34,8 @@ export function stallOf(run: TracedRun, words: OperationWords, operations: reado
   const isOverdue = run.trace.some((record) => record.kind === "violation" && record.overdue === true);
   if (!isOverdue && run.violation?.check !== "liveness" && run.violation?.check !== "converges") return undefined;
   const activity = activityOf(run, (run.world ?? "protocol") === "protocol");
-  const unanswered = findUnanswered(activity);
-  const suspect = findSuspect(activity, unanswered, operations);
+  const withoutResponse = findMissingResponses(activity);
+  const suspect = findSuspect(activity, withoutResponse, operations);
   // The requests of clients matter only if they are refused again and again. In a run that diverged, they are only the final reads.
   const repeats = findRepeats(activity, suspect?.node).filter(({ sends: [first], responses }) =>
     activity.clients.has(first!.node)
@@ -48,10 +48,10 @@ export function stallOf(run: TracedRun, words: OperationWords, operations: reado
     .slice(0, max.nodes);
   // The story of an app has its own steps, and its own account of each process's connections and output.
   const isApp = run.world === "app";
-  const events = nodes.map((node) => (isApp ? [] : lastEventsOf(activity, node, suspect?.node, unanswered.get(node) ?? [])));
+  const events = nodes.map((node) => (isApp ? [] : lastEventsOf(activity, node, suspect?.node, withoutResponse.get(node) ?? [])));
   const sections = nodes.map((node, i): Section => {
     const isSuspect = node === suspect?.node;
-    const lines = describeNode(activity, node, unanswered.get(node) ?? [], { isSuspect, since: Math.min(...events[i]!) });
+    const lines = describeNode(activity, node, withoutResponse.get(node) ?? [], { isSuspect, since: Math.min(...events[i]!) });
     return { title: `${node} at the end`, lines };
   });
   const loop = repeats.find(({ isLoop }) => isLoop);

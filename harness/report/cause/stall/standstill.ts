@@ -4,27 +4,27 @@ import { formatData, ms, visible } from "../../words/text.ts";
 import { type Activity, groupBy, type Send } from "./activity.ts";
 import { finalState, shortValue } from "./fields.ts";
 import { describeMessages, logText, shapeOf, times } from "./messages.ts";
+import { describeMissingResponses, type MessagesWithoutResponse } from "./missing-responses.ts";
 import { isOngoing } from "./steps.ts";
-import { describeUnanswered, type UnansweredMessages } from "./unanswered.ts";
 
-const max = { unanswered: 3, ongoing: 4, logLines: 2, links: 2, stateLength: 420 } as const;
+const max = { withoutResponse: 3, ongoing: 4, logLines: 2, links: 2, stateLength: 420 } as const;
 
 /** `since`: the record of the earliest event of this node that the story shows. */
 export function describeNode(
   activity: Activity,
   node: string,
-  unanswered: readonly UnansweredMessages[],
+  withoutResponse: readonly MessagesWithoutResponse[],
   { isSuspect, since }: { readonly isSuspect: boolean; readonly since: number },
 ): string[] {
-  const isRecent = ({ deliveries, precedent }: UnansweredMessages): boolean => {
+  const isRecent = ({ deliveries, precedent }: MessagesWithoutResponse): boolean => {
     const last = deliveries.at(-1)!;
     return last.atUs >= activity.calmUs || (last.n >= since && (isSuspect || precedent !== undefined));
   };
   return [
-    ...unanswered
+    ...withoutResponse
       .filter(isRecent)
-      .slice(0, max.unanswered)
-      .map((one) => describeUnanswered(activity, one)),
+      .slice(0, max.withoutResponse)
+      .map((one) => describeMissingResponses(activity, one)),
     ...(isSuspect ? quietLinks(activity, node) : []),
     ...stoppedTimers(activity, node),
     ...repeatedLines(activity, node),

@@ -11,8 +11,8 @@ import type { CauseStep } from "../step.ts";
 import { type Activity, groupBy } from "./activity.ts";
 import { describeFieldChange, type FieldChange } from "./fields.ts";
 import { describeMessages, logText, shapeOf } from "./messages.ts";
+import type { MessagesWithoutResponse } from "./missing-responses.ts";
 import { lastsUntil } from "./repeats.ts";
-import type { UnansweredMessages } from "./unanswered.ts";
 
 const max = { eventsOfSuspect: 3, eventsOfOthers: 2, changes: 4, effects: 3, disturbed: 5 } as const;
 const minRoutineRepeats = 3;
@@ -33,12 +33,12 @@ export function lastEventsOf(
   activity: Activity,
   node: string,
   suspect: string | undefined,
-  unanswered: readonly UnansweredMessages[],
+  withoutResponse: readonly MessagesWithoutResponse[],
 ): number[] {
   const { changes, records, run, clients } = activity;
   // Requests that pile up change the state too, but they are a result of the stall.
   const piled = new Set(
-    unanswered.flatMap(({ deliveries }) => (clients.has(deliveries[0]!.from) ? deliveries.slice(1) : [])).map(({ n }) => n),
+    withoutResponse.flatMap(({ deliveries }) => (clients.has(deliveries[0]!.from) ? deliveries.slice(1) : [])).map(({ n }) => n),
   );
   const byField = groupBy(
     changes.filter((change) => change.node === node && !piled.has(change.n)),
@@ -60,7 +60,7 @@ export function lastEventsOf(
     of(isSignificant),
     newest(lines),
     of(() => true),
-    node === suspect ? eventsBefore(activity, node, unanswered[0]) : [],
+    node === suspect ? eventsBefore(activity, node, withoutResponse[0]) : [],
   ];
   const rounds = [0, 1, 2].flatMap((nth) => rankings.flatMap((events) => events.slice(nth, nth + 1)));
   const isShown = (n: number): boolean => {
@@ -78,7 +78,7 @@ export function lastEventsOf(
 function eventsBefore(
   { records, changes, clients, calmUs }: Activity,
   node: string,
-  open: UnansweredMessages | undefined,
+  open: MessagesWithoutResponse | undefined,
 ): number[] {
   if (changes.length > 0) return [];
   const from = open?.precedent?.node === node ? open.precedent.n : 0;

@@ -6,7 +6,7 @@ import { messageName } from "../../words/messages.ts";
 import { ms, valuesOf, wordsOf } from "../../words/text.ts";
 import type { Activity } from "./activity.ts";
 import { times } from "./messages.ts";
-import type { UnansweredMessages } from "./unanswered.ts";
+import type { MessagesWithoutResponse } from "./missing-responses.ts";
 
 const removedFact: typeof acceptanceFacts.remove = "server-removed";
 
@@ -19,11 +19,11 @@ export interface Suspect {
 /** `operations`: those that the violation names. Undefined if no node stands out. */
 export function findSuspect(
   activity: Activity,
-  unanswered: ReadonlyMap<string, readonly UnansweredMessages[]>,
+  withoutResponse: ReadonlyMap<string, readonly MessagesWithoutResponse[]>,
   operations: readonly RecordedOperation[],
 ): Suspect | undefined {
   const { violation } = activity.run;
-  if (violation!.check === "liveness") return findSilent(activity, unanswered);
+  if (violation!.check === "liveness") return findSilent(activity, withoutResponse);
   const node = violation!.family === "invariant" ? namedServer(activity) : staleReplica(activity, operations);
   const lacksUpdates = violation!.family === "invariant" || ["lost", "too-low"].includes(violation!.code ?? "");
   return node === undefined ? undefined : { node, finding: lacksUpdates ? "is behind" : "has diverged" };
@@ -51,7 +51,10 @@ function staleReplica({ run: { trace }, servers }: Activity, operations: readonl
  * Clients wait for a node that may itself wait for another. So a node that sends nothing any more is the first suspect, then one that has
  * stopped responding to its peers, and only then one that holds the requests of clients.
  */
-function findSilent(activity: Activity, unanswered: ReadonlyMap<string, readonly UnansweredMessages[]>): Suspect | undefined {
+function findSilent(
+  activity: Activity,
+  withoutResponse: ReadonlyMap<string, readonly MessagesWithoutResponse[]>,
+): Suspect | undefined {
   const { servers, down, records, calmUs, clients } = activity;
   const removed = records.flatMap((record) =>
     record.kind === "fact" && record.name === removedFact ? [Object(record.data).server] : [],
@@ -61,7 +64,7 @@ function findSilent(activity: Activity, unanswered: ReadonlyMap<string, readonly
     if (down.has(node) || removed.includes(node)) return [];
     const lastSend = records.findLast((record) => record.kind === "send" && record.node === node);
     const lastToPeer = records.findLast((record) => record.kind === "send" && record.node === node && !clients.has(record.to));
-    return (unanswered.get(node) ?? []).flatMap(({ deliveries, precedent }) => {
+    return (withoutResponse.get(node) ?? []).flatMap(({ deliveries, precedent }) => {
       const [first, last] = [deliveries[0]!, deliveries.at(-1)!];
       const isFromClient = clients.has(last.from);
       const isSilent = (lastSend?.n ?? 0) < first.n;

@@ -6,7 +6,7 @@ import { isSignificant } from "../state-changes.ts";
 import { type Activity, type Delivery, groupBy } from "./activity.ts";
 import { describeMessages, logText, times } from "./messages.ts";
 
-export interface UnansweredMessages {
+export interface MessagesWithoutResponse {
   /** The last messages of one name from one sender, or from all clients. None of them got a response. */
   readonly deliveries: readonly Delivery[];
   /** The latest message of that name that did get a response, at this node if possible. It shows that one was to be expected. */
@@ -16,7 +16,7 @@ export interface UnansweredMessages {
 }
 
 /** By node. Messages with a precedent come first, then the most frequent. */
-export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly UnansweredMessages[]> {
+export function findMissingResponses(activity: Activity): ReadonlyMap<string, readonly MessagesWithoutResponse[]> {
   const { records, clients, calmUs, changes, responseTo, isResponse, effectsOf, changesOf } = activity;
   const lastUs = records.at(-1)?.atUs ?? 0;
   // A broadcast often includes its sender, which does not respond to itself.
@@ -31,7 +31,7 @@ export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly
   const lastChange = new Map(changes.filter((one) => one.atUs < calmUs && isSignificant(one)).map(({ node, n }) => [node, n]));
   const hasEffect = ({ n }: Delivery): boolean => changesOf(n).length > 0 || effectsOf(n).some(({ kind }) => kind !== "log");
   const series = groupBy(deliveries, (one) => `${one.node} ${clients.has(one.from) ? "" : one.from} ${messageName(one)}`);
-  const found = [...series.values()].flatMap((all): UnansweredMessages[] => {
+  const found = [...series.values()].flatMap((all): MessagesWithoutResponse[] => {
     const trailing = all.slice(all.findLastIndex((delivery) => responseTo(delivery) !== undefined) + 1);
     // Before its last change of role, the node may have had other reasons not to respond.
     const sinceChange = trailing.filter(({ n, node }) => n >= (lastChange.get(node) ?? 0));
@@ -50,13 +50,16 @@ export function findUnanswered(activity: Activity): ReadonlyMap<string, readonly
     // Of one-way messages only those are of interest that had no effect.
     return ignored.length === 0 || isAcknowledgement ? [] : [{ deliveries: ignored, precedent, isIgnored: true }];
   });
-  const weight = ({ precedent }: UnansweredMessages): number => Number(precedent !== undefined);
+  const weight = ({ precedent }: MessagesWithoutResponse): number => Number(precedent !== undefined);
   found.sort((a, b) => weight(b) - weight(a) || b.deliveries.length - a.deliveries.length);
   return groupBy(found, ({ deliveries: [first] }) => first!.node);
 }
 
 /** "ignored Copy {n: 2} from n1 6 times since 2366.000 ms; at 410.000 ms it still responded with Copied" */
-export function describeUnanswered(activity: Activity, { deliveries, precedent, isIgnored }: UnansweredMessages): string {
+export function describeMissingResponses(
+  activity: Activity,
+  { deliveries, precedent, isIgnored }: MessagesWithoutResponse,
+): string {
   const { effectsOf, changesOf, responseTo, changes } = activity;
   const [first, last] = [deliveries[0]!, deliveries.at(-1)!];
   const senders = [...new Set(deliveries.map(({ from }) => from))].sort().join(", ");
