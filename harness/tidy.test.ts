@@ -50,11 +50,13 @@ const layers = [
   "scenario",
   "run",
   "app-common",
+  "machine",
+  "go",
   "nodejs-host",
+  "wasi",
   "simulated-databases",
   "simulated-apps",
   "live-runs",
-  "wasi",
   "maelstrom",
   "test-suite-races",
   "init-learner",
@@ -66,7 +68,7 @@ const layers = [
   "vitest.ts",
   "dev",
 ];
-const maxFolders = 24;
+const maxFolders = 26;
 /** In one layer, without its tests. */
 const maxLines = 20_000;
 
@@ -76,11 +78,13 @@ const layerOf = (path: string): string => path.split("/")[1]!;
 /** The layers that bundle and run users' programs, and so work with files, processes and real time. */
 const hosting = [
   "app-common",
+  "machine",
+  "go",
   "nodejs-host",
+  "wasi",
   "simulated-databases",
   "simulated-apps",
   "live-runs",
-  "wasi",
   "maelstrom",
   "test-suite-races",
   "init-learner",

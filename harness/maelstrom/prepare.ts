@@ -3,9 +3,11 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { relative } from "node:path";
+import { type BuiltPackage, buildPackage, thisComputer } from "../go/build.ts";
+import { GoBuildError, GoMissingError } from "../go/toolchain.ts";
 import { BundleError, rootOf } from "../nodejs-host/modules/bundle.ts";
 import { bundleRole, type PreparedApp } from "../simulated-apps/prepare.ts";
-import { type BuiltPackage, buildPackage, GoBuildError, GoMissingError } from "../wasi/go/build.ts";
+import { wasip1 } from "../wasi/go/target.ts";
 import { findModuleProblem } from "../wasi/module.ts";
 import { filesBeside } from "./files-beside.ts";
 import type { HostedProgram } from "./host.ts";
@@ -59,10 +61,9 @@ async function preparePackage(name: string, directory: string, { isLive, compile
   if (!compiles) return unbuilt(name, "it was not built");
   const notice = setTimeout(() => process.stderr.write(`building ${name} with go; later builds use its cache\n`), slowBuildMs);
   try {
-    const built = await buildPackage(directory, isLive ? "native" : "wasip1");
-    return isLive
-      ? prepared({ name, form: { kind: "executable", path: built.file, hasOwnHome: true } })
-      : prepareModule(name, built);
+    if (!isLive) return prepareModule(name, await buildPackage(directory, wasip1));
+    const { file } = await buildPackage(directory, thisComputer);
+    return prepared({ name, form: { kind: "executable", path: file, hasOwnHome: true } });
   } catch (error) {
     // The other scenarios of a suite can run without Go.
     if (error instanceof GoMissingError) return unbuilt(name, error.message);
@@ -73,7 +74,7 @@ async function preparePackage(name: string, directory: string, { isLive, compile
 }
 
 /** The module is copied beside the bundle, so that building the program again does not change a campaign that is running. */
-function prepareModule(name: string, { file, notes, ...rest }: BuiltPackage): PreparedApp {
+function prepareModule(name: string, { file, notes, ...rest }: BuiltPackage & { readonly isRestartable: boolean }): PreparedApp {
   const bytes = readFileSync(file);
   const problem = findModuleProblem(bytes);
   if (problem !== undefined) throw new BundleError(`${name}: ${problem}`);

@@ -6,8 +6,8 @@
 import type { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { format } from "node:util";
+import type { Segment } from "../machine/network/tcp.ts";
 import type { AppProcess } from "../nodejs-host/app-process.ts";
-import type { Segment } from "../nodejs-host/kernel/tcp.ts";
 import { Machine, type MachineOptions } from "../nodejs-host/machine.ts";
 import { parameters } from "../nodejs-host/program.ts";
 import type { Context, MembershipChange, NodeId, Request } from "../protocol.ts";

@@ -3,12 +3,12 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { decodeFiles, makeImage } from "../machine/disk/image.ts";
+import { overlayOf } from "../machine/disk/overlay.ts";
 import { withHostLimit } from "../nodejs-host/diagnostics/limits.ts";
 import { warnOfMissed } from "../nodejs-host/diagnostics/missed.ts";
 import { dropNotices, printNotices } from "../nodejs-host/diagnostics/notices.ts";
 import { leadGlobals } from "../nodejs-host/globals.ts";
-import { decodeFiles, makeImage } from "../nodejs-host/image.ts";
-import { overlayOf } from "../nodejs-host/kernel/overlay.ts";
 import { type MachineOptions, usualFolders } from "../nodejs-host/machine.ts";
 import { loadProgram } from "../nodejs-host/program.ts";
 import type { Context, Node, Options, Protocol } from "../protocol.ts";

@@ -3,16 +3,16 @@
 import { AsyncResource } from "node:async_hooks";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Store } from "../app-common/store.ts";
+import type { Files } from "../machine/disk/files.ts";
+import type { EventLoop, Task } from "../machine/loop.ts";
+import type { Datagram } from "../machine/network/segment.ts";
+import type { Connection, TcpStack } from "../machine/network/tcp.ts";
 import type { ApiResponse } from "../races/http.ts";
 import type { Statement } from "../sim/model/trace.ts";
 import { StandardInput } from "./builtins/standard-input.ts";
 import { observe } from "./diagnostics/observations.ts";
 import type { DirectedStart, StartWatcher } from "./directed-starts.ts";
 import { drain } from "./drain.ts";
-import type { Files } from "./kernel/files.ts";
-import type { Datagram } from "./kernel/segment.ts";
-import type { Connection, TcpStack } from "./kernel/tcp.ts";
-import type { EventLoop, Task } from "./loop.ts";
 import { lineToKeep } from "./places.ts";
 
 /** Stands between a socket that a program has opened and its connection. It calls `run` at once or later, and keeps the order. */

@@ -1,13 +1,13 @@
 /** Reads an app's definition without a cluster, by running its module on a stub machine with no network. */
 
 import type { App } from "../app-common/define.ts";
+import { Files } from "../machine/disk/files.ts";
+import { makeImage } from "../machine/disk/image.ts";
+import { EventLoop } from "../machine/loop.ts";
+import { TcpStack } from "../machine/network/tcp.ts";
 import type { Disk, Log } from "../protocol.ts";
 import { AppProcess, exit, type Host } from "./app-process.ts";
 import { leadGlobals } from "./globals.ts";
-import { makeImage } from "./image.ts";
-import { Files } from "./kernel/files.ts";
-import { TcpStack } from "./kernel/tcp.ts";
-import { EventLoop } from "./loop.ts";
 import type { Program } from "./program.ts";
 import { makeScope } from "./scope.ts";
 

@@ -3,9 +3,9 @@
 import { type AsyncHook, createHook, executionAsyncResource } from "node:async_hooks";
 import { Module, SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
+import type { Segment } from "../machine/network/segment.ts";
 import { captureStack, findSitesWith, formatLine } from "../sim/contract/sites.ts";
 import { withOccasion } from "./diagnostics/occasions.ts";
-import type { Segment } from "./kernel/segment.ts";
 
 const deepest = 60;
 

@@ -3,10 +3,10 @@
 import { longTimeoutMs, operateApi, type Surroundings } from "../app-common/api-client/operate.ts";
 import { causes, explain } from "../app-common/client-errors.ts";
 import type { App, Operation } from "../app-common/define.ts";
+import type { Segment } from "../machine/network/tcp.ts";
 import type { ProbeHooks } from "../nodejs-host/app-process.ts";
 import { requestDiagnostics } from "../nodejs-host/diagnostics/failed-requests.ts";
 import { notice } from "../nodejs-host/diagnostics/notices.ts";
-import type { Segment } from "../nodejs-host/kernel/tcp.ts";
 import { Machine, type MachineOptions } from "../nodejs-host/machine.ts";
 import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
 import { startedNodeOf } from "../races/http.ts";

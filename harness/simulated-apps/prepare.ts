@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import type { App, AppRole, ServiceRole } from "../app-common/define.ts";
 import { type HostName, readHosts } from "../app-common/hosts.ts";
+import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
 import { findReplacements } from "../nodejs-host/add-ons/replace.ts";
 import { readDefinition } from "../nodejs-host/describe.ts";
 import { inMacrotask } from "../nodejs-host/drain.ts";
-import { encodeFiles, type StartFiles } from "../nodejs-host/image.ts";
 import {
   type Bundle,
   BundleError,

@@ -2,6 +2,7 @@
 
 import { epochMs } from "../alerts/monitoring/settings.ts";
 import { type Mask, masked } from "../app-common/env-files.ts";
+import { datagramType } from "../machine/network/segment.ts";
 import { watchActs } from "../nodejs-host/acts.ts";
 import { recordCoverage } from "../nodejs-host/coverage/recorder.ts";
 import { withHostLimit } from "../nodejs-host/diagnostics/limits.ts";
@@ -9,7 +10,6 @@ import { watchRequests, withHungRequests } from "../nodejs-host/diagnostics/no-r
 import { withRequestLines } from "../nodejs-host/diagnostics/request-lines.ts";
 import { withTranscript } from "../nodejs-host/diagnostics/transcript.ts";
 import { directedStartsOf } from "../nodejs-host/directed-starts.ts";
-import { datagramType } from "../nodejs-host/kernel/segment.ts";
 import { afterRun } from "../nodejs-host/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs-host/request-context.ts";
 import type { NodeId } from "../protocol.ts";

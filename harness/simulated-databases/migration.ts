@@ -3,13 +3,13 @@
  * the disk is the image from which every run starts.
  */
 
+import { Files } from "../machine/disk/files.ts";
+import type { Entry, Image } from "../machine/disk/image.ts";
+import { EventLoop } from "../machine/loop.ts";
+import { TcpStack } from "../machine/network/tcp.ts";
 import { blameAddOn } from "../nodejs-host/add-ons/refusal.ts";
 import { AppProcess, type Host } from "../nodejs-host/app-process.ts";
 import { memoryDisk, nowhere } from "../nodejs-host/describe.ts";
-import type { Entry, Image } from "../nodejs-host/image.ts";
-import { Files } from "../nodejs-host/kernel/files.ts";
-import { TcpStack } from "../nodejs-host/kernel/tcp.ts";
-import { EventLoop } from "../nodejs-host/loop.ts";
 import { epochMs, home, type MachineOptions } from "../nodejs-host/machine.ts";
 import { lineOfError } from "../nodejs-host/places.ts";
 import { makeScope } from "../nodejs-host/scope.ts";

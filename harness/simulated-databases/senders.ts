@@ -2,7 +2,7 @@
  * Adds to each statement in a trace the source line that sent it. That line is found in an earlier record of the sending node.
  */
 
-import type { Segment } from "../nodejs-host/kernel/tcp.ts";
+import type { Segment } from "../machine/network/tcp.ts";
 import { isInPackage } from "../nodejs-host/places.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { withHandlerLines } from "./handler-lines.ts";

@@ -1,7 +1,7 @@
 /** A machine that runs a service. Its replica is kept on the same node, so that the role's host name always leads to the primary. */
 
+import type { Segment } from "../machine/network/tcp.ts";
 import { currentProcess } from "../nodejs-host/app-process.ts";
-import type { Segment } from "../nodejs-host/kernel/tcp.ts";
 import { Machine, type MachineOptions } from "../nodejs-host/machine.ts";
 import type { Context } from "../protocol.ts";
 import type { MachineContext, MachineOrder } from "../sim/contract/machine.ts";

@@ -1,8 +1,8 @@
 /** The `Service` interface: a server that seedquake provides as a role of an app, such as a database. */
 
 import type { AppRole } from "../app-common/define.ts";
+import type { Image } from "../machine/disk/image.ts";
 import type { AppProcess } from "../nodejs-host/app-process.ts";
-import type { Image } from "../nodejs-host/image.ts";
 import type { Bundle } from "../nodejs-host/modules/bundle.ts";
 
 /** `Options` are what the app's file gives. `Built` is plain JSON, as it goes to every worker. */

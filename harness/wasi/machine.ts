@@ -1,16 +1,18 @@
 /** A simulated machine that runs one WebAssembly process. A subclass connects the process's standard input and output. */
 
 import { epochMs } from "../alerts/monitoring/settings.ts";
-import { makeImage } from "../nodejs-host/image.ts";
-import { FileError, Files } from "../nodejs-host/kernel/files.ts";
-import { remainsOf } from "../nodejs-host/kernel/power-cut.ts";
+import type { SourceRoots } from "../go/panic.ts";
+import type { Crash } from "../machine/crash.ts";
+import { type FileCall, FileSystem, nullDevice } from "../machine/disk/file-system.ts";
+import { FileError, Files } from "../machine/disk/files.ts";
+import { makeImage } from "../machine/disk/image.ts";
+import { remainsOf } from "../machine/disk/power-cut.ts";
 import { type Context, DiskError, type NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
 import { shortened } from "../text/data.ts";
-import { type Crash, crashIn, limitIn, type SourceRoots } from "./crash.ts";
-import { type FileCall, FileSystem, nullDevice } from "./file-system.ts";
+import { crashIn, limitIn } from "./crash.ts";
 import { reasons, repeatedWatchdogMs, watchdogMs } from "./limits.ts";
 import type { Clocks, Ending, FileResult, ToGuest } from "./messages.ts";
 import { exchangeWith } from "./thread.ts";

@@ -3,7 +3,7 @@
  * simulator sends one message, and waits for the guest's report. Messages must survive JSON.
  */
 
-import type { FileCall } from "./file-system.ts";
+import type { FileCall } from "../machine/disk/file-system.ts";
 
 /** The clocks of the simulated machine. */
 export interface Clocks {

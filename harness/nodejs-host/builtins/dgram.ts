@@ -1,8 +1,8 @@
 /** node:dgram over the simulated network. Each datagram is one message, so it may be lost, duplicated or overtaken. */
 
 import { EventEmitter } from "node:events";
+import { type Datagram, datagramType } from "../../machine/network/segment.ts";
 import type { AppProcess } from "../app-process.ts";
-import { type Datagram, datagramType } from "../kernel/segment.ts";
 import { withCode, wrongType } from "./arguments.ts";
 import { socketError, unknownHost } from "./net.ts";
 import { refuse } from "./refused.ts";

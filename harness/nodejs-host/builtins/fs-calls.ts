@@ -1,13 +1,13 @@
 /** The system calls behind node:fs: its synchronous functions, on the machine's simulated disk. */
 
 import { constants, type Stats } from "node:fs";
+import { FileError } from "../../machine/disk/files.ts";
+import type { Entry } from "../../machine/disk/image.ts";
 import { DiskError } from "../../protocol.ts";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
 import { recordExistingFile } from "../diagnostics/limits.ts";
 import { observe } from "../diagnostics/observations.ts";
-import type { Entry } from "../image.ts";
-import { FileError } from "../kernel/files.ts";
 import {
   type Bytes,
   bytesOf,

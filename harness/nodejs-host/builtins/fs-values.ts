@@ -3,8 +3,8 @@
 import fs from "node:fs";
 import { fileURLToPath } from "node:url";
 import { getSystemErrorMap } from "node:util";
-import type { Entry } from "../image.ts";
-import type { Files } from "../kernel/files.ts";
+import type { Files } from "../../machine/disk/files.ts";
+import type { Entry } from "../../machine/disk/image.ts";
 import { wrongType, wrongValue } from "./arguments.ts";
 
 const { constants } = fs;

@@ -1,9 +1,9 @@
 /** Implements node:timers, node:timers/promises and the global timer functions on the machine's simulated monotonic clock. */
 
 import { promisify } from "node:util";
+import type { Task } from "../../machine/loop.ts";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
-import type { Task } from "../loop.ts";
 import { forLineOfNow } from "../places.ts";
 import { checkDuration, checkFunction } from "./arguments.ts";
 

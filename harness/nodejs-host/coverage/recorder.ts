@@ -3,9 +3,9 @@
 import { changesData } from "../../app-common/activities.ts";
 import type { CodeEvent, CodeFact, CodePlace } from "../../check/checkers/code-events.ts";
 import type { RequestStep, Snapshot } from "../../check/checkers/instruments.ts";
+import type { Connection } from "../../machine/network/tcp.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import { currentProcess, outsideProcess, type Tap } from "../app-process.ts";
-import type { Connection } from "../kernel/tcp.ts";
 import { isInPackage } from "../modules/resolve.ts";
 import type { Source } from "../modules/sources.ts";
 import { originalColumns } from "../places.ts";

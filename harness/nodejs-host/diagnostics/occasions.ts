@@ -3,8 +3,8 @@
  * so the trace alone does not show which of two requests continues.
  */
 
+import type { Segment } from "../../machine/network/segment.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import type { Segment } from "../kernel/segment.ts";
 
 /** The simulator passes a line of source on as it is, so the segment can travel behind it. */
 const mark = "\0";

@@ -3,8 +3,8 @@
  * longer on the stack.
  */
 
+import { running } from "../../machine/loop.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { running } from "../loop.ts";
 import { lineToKeep } from "../places.ts";
 
 /** By the record of the handler in which the request was made. */

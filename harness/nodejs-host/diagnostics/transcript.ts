@@ -5,8 +5,8 @@
 
 import { isUtf8 } from "node:buffer";
 import { constants, inflateRawSync } from "node:zlib";
+import type { Segment } from "../../machine/network/tcp.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import type { Segment } from "../kernel/tcp.ts";
 import { withOccasions } from "./occasions.ts";
 
 /** One direction of a connection. */

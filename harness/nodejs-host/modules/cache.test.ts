@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, u
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
+import { cached, cacheFolder } from "../../app-common/cache.ts";
 import { writeFiles } from "../testing/project.ts";
 import { bundleProgram } from "./bundle.ts";
-import { cached, cacheFolder } from "./cache.ts";
 import { Code } from "./code.ts";
 import { Sources } from "./sources.ts";
 import { translate } from "./translate.ts";

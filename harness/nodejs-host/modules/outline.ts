@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "./cache.ts";
+import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "../../app-common/cache.ts";
 import type { LoadKind } from "./resolve.ts";
 import type { Translation } from "./translate.ts";
 

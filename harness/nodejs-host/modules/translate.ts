@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
-import { cached, ourCacheFolder } from "./cache.ts";
+import { cached, ourCacheFolder } from "../../app-common/cache.ts";
 import { isInPackage, isTypeScript } from "./resolve.ts";
 
 export interface Translation {

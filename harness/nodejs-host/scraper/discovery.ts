@@ -1,8 +1,8 @@
 /** How the monitor and the programs of one run find each other. */
 
 import type { MonitorRun } from "../../alerts/monitoring/monitor.ts";
+import type { TcpStack } from "../../machine/network/tcp.ts";
 import type { Context, NodeId } from "../../protocol.ts";
-import type { TcpStack } from "../kernel/tcp.ts";
 import { AppMonitor, collectorPort } from "./monitor.ts";
 
 export class Discovery {

@@ -3,11 +3,11 @@
 import { gunzipSync } from "node:zlib";
 import { Monitor, type MonitorRun, type Scraped } from "../../alerts/monitoring/monitor.ts";
 import type { ScrapeJob } from "../../alerts/monitoring/settings.ts";
+import { EventLoop } from "../../machine/loop.ts";
+import { type Connection, type Segment, type SocketEnd, TcpStack } from "../../machine/network/tcp.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
 import type { MachineContext, MachineOrder } from "../../sim/contract/machine.ts";
-import { type Connection, type Segment, type SocketEnd, TcpStack } from "../kernel/tcp.ts";
-import { EventLoop } from "../loop.ts";
 import { type HttpMessage, HttpReader } from "./http-reader.ts";
 
 /** The port of OTLP over HTTP. */

@@ -1,13 +1,13 @@
 /** Hosted programs on a simulated cluster, for tests: a program is a function that is given its globals. */
 
+import { makeImage } from "../../machine/disk/image.ts";
+import type { Segment } from "../../machine/network/tcp.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import { Cluster } from "../../sim/cluster.ts";
 import { roots } from "../../sim/core/chance.ts";
 import { embeddedSqlite } from "../../simulated-databases/sqlite/index.ts";
 import { inMacrotask } from "../drain.ts";
 import { leadGlobals } from "../globals.ts";
-import { makeImage } from "../image.ts";
-import type { Segment } from "../kernel/tcp.ts";
 import { Machine, usualFolders } from "../machine.ts";
 import { type Program, parameters } from "../program.ts";
 

@@ -6,8 +6,8 @@
 import { executionAsyncResource } from "node:async_hooks";
 import type { BackgroundControl, IdleTimer, JobRun, JobSource } from "../../check/checkers/background.ts";
 import type { RequestStep } from "../../check/checkers/instruments.ts";
+import type { Task } from "../../machine/loop.ts";
 import { type AppProcess, currentProcess } from "../../nodejs-host/app-process.ts";
-import type { Task } from "../../nodejs-host/loop.ts";
 import { framesNow } from "../../nodejs-host/places.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import type { Hold } from "../../worlds/schedule.ts";

@@ -1,7 +1,7 @@
 /** Holds what requests send, receive and wait for, until the schedule lets them go on. */
 
+import { running } from "../../machine/loop.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import { running } from "../../nodejs-host/loop.ts";
 import { forLineOfNow, lineToKeep } from "../../nodejs-host/places.ts";
 import type { Hold, HoldState, Schedule } from "../../worlds/schedule.ts";
 import type { Background } from "./background.ts";

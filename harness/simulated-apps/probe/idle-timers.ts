@@ -1,8 +1,8 @@
 /** Keeps the timers with which an idle app waits for its next round of work, so that a script can fire them early or postpone them. */
 
 import type { IdleTimer } from "../../check/checkers/background.ts";
+import type { Task } from "../../machine/loop.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import type { Task } from "../../nodejs-host/loop.ts";
 import { framesNow } from "../../nodejs-host/places.ts";
 
 /** The place that sets a timer. The timers of one loop or interval share it. */

@@ -1,8 +1,8 @@
 /** The state of one unit of work in a hosted process, by which it is known to be waiting for its start, at work, or finished. */
 
 import type { JobRun, JobSource } from "../../check/checkers/background.ts";
+import type { Task } from "../../machine/loop.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import type { Task } from "../../nodejs-host/loop.ts";
 import type { PendingTimer, TimerSite } from "./idle-timers.ts";
 
 /** Covers the gap between two parts of a response. */

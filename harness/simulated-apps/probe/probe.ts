@@ -13,12 +13,12 @@ import {
   type Variation,
 } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
+import type { Task } from "../../machine/loop.ts";
+import type { Connection } from "../../machine/network/tcp.ts";
 import { type AppProcess, currentProcess, type ProbeHooks, type Tap } from "../../nodejs-host/app-process.ts";
 import { coverageRecorder } from "../../nodejs-host/coverage/recorder.ts";
 import { noteOtherCause } from "../../nodejs-host/diagnostics/invented.ts";
 import { awaitStart, type DirectedStart, type StartWatcher } from "../../nodejs-host/directed-starts.ts";
-import type { Connection } from "../../nodejs-host/kernel/tcp.ts";
-import type { Task } from "../../nodejs-host/loop.ts";
 import { asRequest, currentRequest } from "../../nodejs-host/request-context.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ApiResponse } from "../../races/http.ts";

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ourBuild, ourCacheFolder } from "../../nodejs-host/modules/cache.ts";
+import { ourBuild, ourCacheFolder } from "../../app-common/cache.ts";
 import type { LateLoad } from "../../nodejs-host/modules/late-loads.ts";
 import type { BundledProgram } from "../../nodejs-host/program.ts";
 import type { ResultCache } from "../../worlds/world.ts";

@@ -1,8 +1,8 @@
 /** The machines of one run of a hosted app in two versions. */
 
 import type { MigrationWait } from "../../check/checkers/recording.ts";
-import { overlayOf } from "../../nodejs-host/kernel/overlay.ts";
-import type { Segment } from "../../nodejs-host/kernel/tcp.ts";
+import { overlayOf } from "../../machine/disk/overlay.ts";
+import type { Segment } from "../../machine/network/tcp.ts";
 import type { Machine, MachineOptions } from "../../nodejs-host/machine.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";

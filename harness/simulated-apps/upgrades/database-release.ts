@@ -1,7 +1,7 @@
 /** Loads the migrations of a database from the files of its build. */
 
 import { readFileSync } from "node:fs";
-import { decodeFiles, type Image, makeImage } from "../../nodejs-host/image.ts";
+import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
 import { usualFolders } from "../../nodejs-host/machine.ts";
 import type { Program } from "../../nodejs-host/program.ts";
 import type { BuiltMigrations } from "../../simulated-databases/service.ts";

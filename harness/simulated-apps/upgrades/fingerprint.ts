@@ -1,7 +1,7 @@
 /** Identifies what a setup program does, so that an upgrade runs it only if it has changed. */
 
 import { createHash } from "node:crypto";
-import { decodeFiles } from "../../nodejs-host/image.ts";
+import { decodeFiles } from "../../machine/disk/image.ts";
 import type { PackedProgram } from "../../nodejs-host/modules/bundle.ts";
 import type { BundledRole } from "../../simulated-databases/service.ts";
 

@@ -1,8 +1,8 @@
 /** The machine that migrates a database during a run, as an ordinary client: first the new SQL files, then the new setup program. */
 
+import { makeImage } from "../../machine/disk/image.ts";
+import type { Segment } from "../../machine/network/tcp.ts";
 import { type AppProcess, currentProcess } from "../../nodejs-host/app-process.ts";
-import { makeImage } from "../../nodejs-host/image.ts";
-import type { Segment } from "../../nodejs-host/kernel/tcp.ts";
 import { Machine, type MachineOptions, usualFolders } from "../../nodejs-host/machine.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { MachineOrder } from "../../sim/contract/machine.ts";

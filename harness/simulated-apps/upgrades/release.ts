@@ -1,6 +1,6 @@
 /** One version of a hosted app, as a run with two versions uses it. */
 
-import type { Image } from "../../nodejs-host/image.ts";
+import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../nodejs-host/machine.ts";
 import type { Context, Options } from "../../protocol.ts";
 import type { Server } from "../../simulated-databases/service.ts";

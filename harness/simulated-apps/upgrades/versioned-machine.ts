@@ -1,7 +1,7 @@
 /** A machine whose process starts with the code and the files of the version that the machine has at that moment. */
 
+import type { Segment } from "../../machine/network/tcp.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import type { Segment } from "../../nodejs-host/kernel/tcp.ts";
 import { Machine, type MachineOptions } from "../../nodejs-host/machine.ts";
 import type { Context } from "../../protocol.ts";
 import type { MachineOrder } from "../../sim/contract/machine.ts";

@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, uti
 import { dirname, join } from "node:path";
 import { DefaultDeserializer, DefaultSerializer } from "node:v8";
 import { threadId } from "node:worker_threads";
-import { cacheFolder } from "../../nodejs-host/modules/cache.ts";
+import { cacheFolder } from "../../app-common/cache.ts";
 import { pglite } from "./engine/pglite.ts";
 
 /** Raised when the same inputs give another value than before. */

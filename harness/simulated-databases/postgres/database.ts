@@ -4,7 +4,7 @@
  */
 
 import { query, startup } from "../../app-common/postgres-wire.ts";
-import type { Files } from "../../nodejs-host/kernel/files.ts";
+import type { Files } from "../../machine/disk/files.ts";
 import { DataFiles } from "./engine/data-files.ts";
 import { type Engine, MissingExtension } from "./engine/engine.ts";
 import { hasExtension } from "./engine/pglite.ts";

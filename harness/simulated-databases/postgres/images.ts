@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { type Image, imageOf } from "../../nodejs-host/image.ts";
+import { type Image, imageOf } from "../../machine/disk/image.ts";
 import { usualFolders } from "../../nodejs-host/machine.ts";
 import { cached } from "./cache.ts";
 import { dataFolder } from "./engine/data-files.ts";

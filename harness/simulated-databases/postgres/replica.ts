@@ -3,9 +3,9 @@
  * folder is set back to the image, the log is cut to that length, and PostgreSQL's own recovery does the rest.
  */
 
+import type { Files } from "../../machine/disk/files.ts";
+import type { Entry, Image } from "../../machine/disk/image.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import type { Entry, Image } from "../../nodejs-host/image.ts";
-import type { Files } from "../../nodejs-host/kernel/files.ts";
 import { dataFolder, startOfSegment, walFolder } from "./engine/data-files.ts";
 
 /** Both are synced, so that they survive a power cut. */

@@ -1,11 +1,11 @@
 /** Runs PostgreSQL as a process of a simulated machine, using that machine's TCP, disk and clocks. */
 
 import { letterOf, query, split, startup, valuesAt } from "../../app-common/postgres-wire.ts";
+import type { Files } from "../../machine/disk/files.ts";
+import type { Task } from "../../machine/loop.ts";
+import type { Connection } from "../../machine/network/tcp.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import type { Files } from "../../nodejs-host/kernel/files.ts";
-import type { Connection } from "../../nodejs-host/kernel/tcp.ts";
 import { afterRun } from "../../nodejs-host/leftovers.ts";
-import type { Task } from "../../nodejs-host/loop.ts";
 import type { RunningServer, Server } from "../service.ts";
 import { reportSql } from "../sql-activity.ts";
 import { Database } from "./database.ts";

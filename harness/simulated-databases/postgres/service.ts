@@ -6,7 +6,7 @@ import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AppRole, PostgresOptions } from "../../app-common/define.ts";
 import { message, query } from "../../app-common/postgres-wire.ts";
-import type { Image } from "../../nodejs-host/image.ts";
+import type { Image } from "../../machine/disk/image.ts";
 import { BundleError } from "../../nodejs-host/modules/bundle.ts";
 import { describeMissingEngine } from "../engine-package.ts";
 import type { Service, Site } from "../service.ts";

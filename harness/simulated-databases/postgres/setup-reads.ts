@@ -1,7 +1,7 @@
 /** Records which modules and files a `setup` program reads, so that its result can stay cached until one of them changes. */
 
 import { createHash } from "node:crypto";
-import { decodeFiles, type Image, makeImage } from "../../nodejs-host/image.ts";
+import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
 import { usualFolders } from "../../nodejs-host/machine.ts";
 import type { PackedProgram } from "../../nodejs-host/modules/bundle.ts";
 import { Code } from "../../nodejs-host/modules/code.ts";

@@ -1,12 +1,12 @@
 /** Runs the `setup` program of a PostgreSQL role once, on a small cluster without faults. */
 
 import type { AppRole } from "../../app-common/define.ts";
+import type { Image } from "../../machine/disk/image.ts";
+import type { Segment } from "../../machine/network/tcp.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
 import { observe } from "../../nodejs-host/diagnostics/observations.ts";
 import { inMacrotask } from "../../nodejs-host/drain.ts";
 import { leadGlobals } from "../../nodejs-host/globals.ts";
-import type { Image } from "../../nodejs-host/image.ts";
-import type { Segment } from "../../nodejs-host/kernel/tcp.ts";
 import { Machine } from "../../nodejs-host/machine.ts";
 import type { Context } from "../../protocol.ts";
 import { Cluster } from "../../sim/cluster.ts";

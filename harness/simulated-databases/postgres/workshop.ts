@@ -1,9 +1,9 @@
 /** A PostgreSQL server outside any run, with its own clock and seed, which applies migrations to build the initial state of runs. */
 
 import { letterOf, type Problem, problemOf, query, split, startup, valuesAt } from "../../app-common/postgres-wire.ts";
+import { Files } from "../../machine/disk/files.ts";
+import { type Entry, type Image, imageOf } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../nodejs-host/describe.ts";
-import { type Entry, type Image, imageOf } from "../../nodejs-host/image.ts";
-import { Files } from "../../nodejs-host/kernel/files.ts";
 import { usualFolders } from "../../nodejs-host/machine.ts";
 import { Database } from "./database.ts";
 import { DataFiles, dataFolder } from "./engine/data-files.ts";

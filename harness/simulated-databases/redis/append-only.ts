@@ -1,7 +1,7 @@
 /** The append-only file: a line of JSON for each entry of the log, so that a transaction or a script is recovered whole or not at all. */
 
-import type { Entry } from "../../nodejs-host/image.ts";
-import type { Files } from "../../nodejs-host/kernel/files.ts";
+import type { Files } from "../../machine/disk/files.ts";
+import type { Entry } from "../../machine/disk/image.ts";
 import type { LogEntry } from "./server.ts";
 
 const [folder, path, nextPath] = ["/data", "/data/appendonly.aof", "/data/temp-rewrite.aof"];

@@ -1,10 +1,10 @@
 /** Runs Redis as a process of a simulated machine, using that machine's TCP, disk and clocks. */
 
 import type { RedisOptions } from "../../app-common/define.ts";
+import { FileError } from "../../machine/disk/files.ts";
+import type { Task } from "../../machine/loop.ts";
+import type { Connection } from "../../machine/network/tcp.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import { FileError } from "../../nodejs-host/kernel/files.ts";
-import type { Connection } from "../../nodejs-host/kernel/tcp.ts";
-import type { Task } from "../../nodejs-host/loop.ts";
 import { DiskError } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { RunningServer } from "../service.ts";

@@ -1,7 +1,7 @@
 /** `redis()` as a service: checks its options, and starts the server in each new process. */
 
 import type { RedisOptions } from "../../app-common/define.ts";
-import type { Files } from "../../nodejs-host/kernel/files.ts";
+import type { Files } from "../../machine/disk/files.ts";
 import { BundleError } from "../../nodejs-host/modules/bundle.ts";
 import type { Service } from "../service.ts";
 import { syncAfterMs } from "./append-only.ts";

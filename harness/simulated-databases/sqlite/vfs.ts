@@ -3,10 +3,10 @@
  * memory, so there is no -shm file.
  */
 
+import { FileError } from "../../machine/disk/files.ts";
+import type { Entry } from "../../machine/disk/image.ts";
 import type { AppProcess } from "../../nodejs-host/app-process.ts";
 import { observe } from "../../nodejs-host/diagnostics/observations.ts";
-import type { Entry } from "../../nodejs-host/image.ts";
-import { FileError } from "../../nodejs-host/kernel/files.ts";
 import { DiskError } from "../../protocol.ts";
 import { type Holder, level, lockFile, lockSlots, newHolder } from "./locks.ts";
 import type { Callback, Pointer, Wasm } from "./wasm.ts";

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { relative } from "node:path";
 import type { AppRole } from "../../app-common/define.ts";
-import { decodeFiles, encodeFiles } from "../../nodejs-host/image.ts";
+import { decodeFiles, encodeFiles } from "../../machine/disk/image.ts";
 import { type Bundle, toSimulatedPath } from "../../nodejs-host/modules/bundle.ts";
 import { listRoleFiles } from "../../nodejs-host/modules/role-files.ts";
 import type { Reads } from "../postgres/setup-reads.ts";

@@ -5,8 +5,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import { buildPackage, GoMissingError } from "./build.ts";
-import { overlayFor } from "./overlay.ts";
+import { buildPackage } from "../../go/build.ts";
+import { overlayFor } from "../../go/overlay.ts";
+import { GoMissingError } from "../../go/toolchain.ts";
+import { changes } from "./overlay.ts";
+import { wasip1 } from "./target.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-go-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -25,7 +28,7 @@ function folderWith(files: Record<string, string>): string {
   return folder;
 }
 
-const moduleOf = async (folder: string) => readFileSync((await buildPackage(folder, "wasip1")).file);
+const moduleOf = async (folder: string) => readFileSync((await buildPackage(folder, wasip1)).file);
 
 test("a module depends on the sources, and not on their folder", async () => {
   const [one, other] = [1, 2].map(() => folderWith({ "go.mod": goMod, "main.go": main })) as [string, string];
@@ -44,8 +47,8 @@ test("a package builds in a workspace, and without a module", async () => {
     "node/go.mod": goMod,
     "node/main.go": main.replace("\n\n", '\n\nimport _ "example.com/lib"\n\n'),
   };
-  expect((await buildPackage(join(folderWith(files), "node"), "wasip1")).notes).toEqual([]);
-  expect((await buildPackage(folderWith({ "main.go": main, "main_test.go": "broken" }), "wasip1")).notes).toEqual([]);
+  expect((await buildPackage(join(folderWith(files), "node"), wasip1)).notes).toEqual([]);
+  expect((await buildPackage(folderWith({ "main.go": main, "main_test.go": "broken" }), wasip1)).notes).toEqual([]);
 });
 
 test("go.mod is not updated, even where the user's flags ask for that", async () => {
@@ -57,7 +60,7 @@ test("go.mod is not updated, even where the user's flags ask for that", async ()
     "lib/lib.go": "package lib\n",
     "main.go": main.replace("\n\n", '\n\nimport _ "example.com/lib"\n\n'),
   });
-  await expect(buildPackage(folder, "wasip1")).rejects.toThrow(/example\.com\/lib/);
+  await expect(buildPackage(folder, wasip1)).rejects.toThrow(/example\.com\/lib/);
   expect(readFileSync(join(folder, "go.mod"), "utf8")).toBe(needsUpdate);
 });
 
@@ -70,7 +73,7 @@ test.each([
   [{ "lib.go": "package lib\n" }, /expected a main package, found the package lib/],
   [{}, /found a folder without \.go files/],
 ])("an error is shown as the compiler gives it, with the remedy if one is known: %#", async (files, message) => {
-  await expect(buildPackage(folderWith({ "go.mod": goMod, ...files }), "wasip1")).rejects.toThrow(message);
+  await expect(buildPackage(folderWith({ "go.mod": goMod, ...files }), wasip1)).rejects.toThrow(message);
 });
 
 test("an old logrus is built with its fallback for systems without terminals", async () => {
@@ -79,21 +82,21 @@ test("an old logrus is built with its fallback for systems without terminals", a
     "main.go": 'package main\n\nimport "github.com/sirupsen/logrus"\n\nfunc main() { logrus.Info(1) }\n',
   });
   execFileSync("go", ["mod", "tidy"], { cwd: folder, stdio: "ignore" });
-  expect((await buildPackage(folder, "wasip1")).notes).toEqual([
+  expect((await buildPackage(folder, wasip1)).notes).toEqual([
     expect.stringContaining("go get github.com/sirupsen/logrus@latest"),
   ]);
 });
 
 test("a missing go command has an error of its own", async () => {
   vi.stubEnv("PATH", root);
-  await expect(buildPackage(folderWith({ "main.go": main }), "wasip1")).rejects.toThrow(GoMissingError);
+  await expect(buildPackage(folderWith({ "main.go": main }), wasip1)).rejects.toThrow(GoMissingError);
 });
 
 test("a change to the standard library is left out if its text is not found", () => {
-  expect(overlayFor(goRoot()).losses).toEqual([]);
+  expect(overlayFor(goRoot(), changes).losses).toEqual([]);
   const changed = folderWith({ "src/runtime/proc.go": "package runtime\n" });
   for (const name of ["os", "net", "syscall"]) symlinkSync(join(goRoot(), "src", name), join(changed, "src", name));
-  const { files, losses } = overlayFor(changed);
+  const { files, losses } = overlayFor(changed, changes);
   expect(losses).toEqual(["goroutines run in the same order for every seed", expect.stringContaining("polls in a select")]);
   expect(files.size).toBe(4);
 });
@@ -103,6 +106,6 @@ test("a program is built without the overlay if that does not compile, and a not
   const wrapper = folderWith({});
   writeFileSync(join(wrapper, "go"), `#!/bin/sh\ncase "$*" in *-overlay*) exit 1 ;; esac\nexec "${go}" "$@"\n`, { mode: 0o755 });
   vi.stubEnv("PATH", `${wrapper}:${process.env["PATH"]}`);
-  const { notes } = await buildPackage(folderWith({ "go.mod": goMod, "main.go": main }), "wasip1");
+  const { notes } = await buildPackage(folderWith({ "go.mod": goMod, "main.go": main }), wasip1);
   expect(notes).toEqual([expect.stringMatching(/do not all apply to go1.*goroutines run in the same order.*signal\.Notify/)]);
 });

@@ -1,28 +1,8 @@
-/**
- * Small changes to Go's standard library, which `go build -overlay` applies without touching the installation. Each is made by editing
- * the text of the user's own version of Go, and is left out if that text is not found.
- */
+/** The changes to Go's standard library for a program that runs as a WebAssembly module. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-
-/** Returns the new text of a file, or undefined if the text is not as expected. */
-type Edit = (text: string) => string | undefined;
-
-interface Change {
-  /** What is different without it. */
-  readonly loss: string;
-  /** By the path below GOROOT/src. */
-  readonly edits: Readonly<Record<string, Edit>>;
-}
-
-/** Replaces each pattern once, and appends `added`. */
-function replacing(replacements: readonly (readonly [RegExp, string])[], added = ""): Edit {
-  return (text) =>
-    replacements.every(([pattern]) => pattern.test(text))
-      ? replacements.reduce((edited, [pattern, replacement]) => edited.replace(pattern, replacement), text) + added
-      : undefined;
-}
+import { type Change, replacing } from "../../go/overlay.ts";
 
 /** The runtime for wasip1 waits for signals in a busy loop, which starves the standard input. This version reads them from a descriptor. */
 const signalFunctions = `
@@ -106,7 +86,7 @@ func seedquakePolled(isReady bool) {
 `;
 
 // No edit adds a line above existing code, so stack traces keep their line numbers.
-const changes: readonly Change[] = [
+export const changes: readonly Change[] = [
   {
     loss: "goroutines run in the same order for every seed",
     edits: {
@@ -173,28 +153,4 @@ const changes: readonly Change[] = [
 export function buildsRestartableModules(goRoot: string): boolean {
   const path = join(goRoot, "src/runtime/os_wasm.go");
   return existsSync(path) && /\tinitBloc\(\)\n\tblocMax = uintptr\(currentMemory\(\)\)/.test(readFileSync(path, "utf8"));
-}
-
-export interface Overlay {
-  /** The new text of each file, by its absolute path. */
-  readonly files: ReadonlyMap<string, string>;
-  /** The consequences of the changes that do not apply to this version of Go. */
-  readonly losses: readonly string[];
-}
-
-export const noOverlay: Overlay = { files: new Map(), losses: changes.map(({ loss }) => loss) };
-
-/** The overlay for the Go installation in this directory. */
-export function overlayFor(goRoot: string): Overlay {
-  const files = new Map<string, string>();
-  const losses: string[] = [];
-  for (const { loss, edits } of changes) {
-    const edited = Object.entries(edits).map(([name, edit]) => {
-      const path = join(goRoot, "src", name);
-      return [path, existsSync(path) ? edit(readFileSync(path, "utf8")) : undefined] as const;
-    });
-    if (edited.some(([, text]) => text === undefined)) losses.push(loss);
-    else for (const [path, text] of edited) files.set(path, text!);
-  }
-  return { files, losses };
 }

@@ -1,4 +1,4 @@
-/** Advice for well-known reasons why a Go package does not build. */
+/** Advice for well-known reasons why a Go package does not build for wasip1. */
 
 const natively = "or run the program natively with --live";
 
@@ -11,11 +11,6 @@ export const oldLogrus = {
 
 const remedies: readonly (readonly [output: RegExp, advice: string])[] = [
   [oldLogrus.output, `This version of logrus does not support wasip1. ${oldLogrus.upgrade}`],
-  [
-    /missing go\.sum entry|updates to go\.mod needed|no required module provides package/,
-    "seedquake does not change your project. Run `go mod tidy` there first",
-  ],
-  [/inconsistent vendoring/, "seedquake does not change your project. Run `go mod vendor` there first"],
   [/unsupported GOOS\/GOARCH pair wasip1/, `Install Go 1.21 or later, ${natively}`],
   [
     /build constraints exclude all Go files/,

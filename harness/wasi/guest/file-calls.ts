@@ -1,6 +1,6 @@
 /** The file calls of WASI preview 1. Each decodes its arguments, calls the file system, and writes the result to the memory of the process. */
 
-import type { CallFileSystem, FileStatus, Location } from "../file-system.ts";
+import type { CallFileSystem, FileStatus, Location } from "../../machine/disk/file-system.ts";
 import { descriptorFlag, errno, lengthOf, type Memory, type SystemCall, scatter } from "./abi.ts";
 
 const rootDescriptor = 3;

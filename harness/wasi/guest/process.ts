@@ -1,6 +1,6 @@
 /** One WebAssembly process in a guest thread. Everything that it can observe comes from the simulator, so its run repeats. */
 
-import type { CallFileSystem } from "../file-system.ts";
+import type { CallFileSystem } from "../../machine/disk/file-system.ts";
 import { maxBusyUs, maxMemoryBytes, maxStarvedUs, reasons } from "../limits.ts";
 import type { Ending, FileResult, Report, Resume, Start } from "../messages.ts";
 import { functionIn } from "../stack.ts";

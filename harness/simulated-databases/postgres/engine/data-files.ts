@@ -1,7 +1,7 @@
 /** The files that PostgreSQL sees: its data folder on the simulated disk, and its own installation, which is only read. */
 
-import type { Entry, Image } from "../../../nodejs-host/image.ts";
-import { FileError, type Files } from "../../../nodejs-host/kernel/files.ts";
+import { FileError, type Files } from "../../../machine/disk/files.ts";
+import type { Entry, Image } from "../../../machine/disk/image.ts";
 import { ChangedFiles } from "./changed-files.ts";
 
 export const dataFolder = "/data";

@@ -5,7 +5,7 @@
 
 import { createHash } from "node:crypto";
 import { message, startup } from "../../../app-common/postgres-wire.ts";
-import { type Image, imageOf } from "../../../nodejs-host/image.ts";
+import { type Image, imageOf } from "../../../machine/disk/image.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type DataFiles, dataFolder } from "./data-files.ts";
 import { lockOn } from "./locks.ts";

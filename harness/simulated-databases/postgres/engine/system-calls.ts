@@ -1,8 +1,8 @@
 /** PostgreSQL's system calls for files, carried out on the simulated disk. Structures and numbers are those of emscripten's C library. */
 
 import { createHash } from "node:crypto";
-import type { Entry } from "../../../nodejs-host/image.ts";
-import { FileError } from "../../../nodejs-host/kernel/files.ts";
+import { FileError } from "../../../machine/disk/files.ts";
+import type { Entry } from "../../../machine/disk/image.ts";
 import { DiskError } from "../../../protocol.ts";
 import type { DataFiles } from "./data-files.ts";
 import type { Memory } from "./memory.ts";

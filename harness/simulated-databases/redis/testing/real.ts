@@ -7,7 +7,7 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import type { Segment } from "../../../nodejs-host/kernel/tcp.ts";
+import type { Segment } from "../../../machine/network/tcp.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { encode, RequestReader } from "../resp.ts";
 import { bench } from "./bench.ts";

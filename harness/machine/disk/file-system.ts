@@ -1,7 +1,7 @@
 /** The open files of one WebAssembly process, on the simulated disk of its machine. The methods are the file calls of WASI. */
 
-import type { Entry } from "../nodejs-host/image.ts";
-import { FileError, type Files } from "../nodejs-host/kernel/files.ts";
+import { FileError, type Files } from "./files.ts";
+import type { Entry } from "./image.ts";
 
 /** The descriptor of the root directory, which is open from the start. */
 export const rootDescriptor = 3;

@@ -6,8 +6,8 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { EventLoop } from "../loop.ts";
+import { type CallPosition, Progress } from "../progress.ts";
 import { Connection, type SocketEnd, type Stack } from "./connection.ts";
-import { type CallPosition, Progress } from "./progress.ts";
 import type { Segment } from "./segment.ts";
 
 export type { Connection, Segment, SocketEnd };

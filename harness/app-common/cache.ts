@@ -22,7 +22,7 @@ export function cacheFolder(nodeModules: string): string {
 }
 
 /** The file that holds all of seedquake's code once it is built. What is cached depends on it. */
-export const ourBuild = new URL("../../../bundle/seedquake.js", import.meta.url);
+export const ourBuild = new URL("../../bundle/seedquake.js", import.meta.url);
 
 /** The folder of the caches that belong to no package of the user's. */
 export function ourCacheFolder(): string {

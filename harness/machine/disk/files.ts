@@ -3,12 +3,12 @@
  * power cut is what was synced: a file's sync covers its contents, a directory's sync the names in it.
  *
  * A directory is one record with all of its names, so names change atomically and in order. A file is a log of writes and truncations, of
- * which a power cut may lose or tear any that were not synced (kernel/power-cut.ts).
+ * which a power cut may lose or tear any that were not synced (power-cut.ts).
  */
 
 import type { Disk } from "../../protocol.ts";
 import type { Drive } from "../../sim/contract/machine.ts";
-import type { Entry, Image } from "../image.ts";
+import type { Entry, Image } from "./image.ts";
 import { type Overlay, overlaid } from "./overlay.ts";
 import type { Change } from "./power-cut.ts";
 

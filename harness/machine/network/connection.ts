@@ -1,10 +1,10 @@
 /** One end of a TCP connection, as the kernel holds it: with a buffer for each direction, so that it works while the process does not. */
 
 import type { NodeId } from "../../protocol.ts";
-import { nameTraffic } from "../diagnostics/traffic.ts";
 import type { EventLoop, Task } from "../loop.ts";
-import type { CallPosition, Progress } from "./progress.ts";
+import type { CallPosition, Progress } from "../progress.ts";
 import type { Segment } from "./segment.ts";
+import { nameTraffic } from "./traffic.ts";
 
 export type Failure = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT" | "EPIPE";
 

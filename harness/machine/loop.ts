@@ -1,6 +1,6 @@
 /** The event loop of a hosted process. Tasks run in order of due time, then in the order of scheduling. */
 
-import type { Segment } from "./kernel/segment.ts";
+import type { Segment } from "./network/segment.ts";
 
 /** The number of the running handler's record in the trace; 0 without a trace. */
 export const running = { record: 0 };

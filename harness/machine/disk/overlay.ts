@@ -1,6 +1,6 @@
 /** The files that a deployment replaces on a machine. What the program has written stays. */
 
-import type { Entry, Image } from "../image.ts";
+import type { Entry, Image } from "./image.ts";
 
 export interface Overlay {
   /** By directory: the names that this version adds, and as undefined the files that only the other version has. */

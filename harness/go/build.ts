@@ -1,0 +1,110 @@
+/** Builds a Go `main` package for a target. Everything is written to seedquake's cache, and nothing to the project. */
+
+import { createHash, randomUUID } from "node:crypto";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import { ourCacheFolder } from "../app-common/cache.ts";
+import type { Overlay } from "./overlay.ts";
+import type { SourceRoots } from "./panic.ts";
+import { CommandError, type Go, GoBuildError, type GoSettings, openToolchain, type ToolchainOptions } from "./toolchain.ts";
+
+/** Runs `go build` once, with further flags. @throws CommandError */
+export type Build = (overlay?: Overlay, flags?: readonly string[]) => Promise<void>;
+
+/** What a package is built for. `Details` is what the target adds to the result. */
+export interface GoTarget<Details = object> extends ToolchainOptions {
+  /** Keeps the results of different targets apart in the cache. */
+  readonly name: string;
+  /** The command with which a user can reproduce a failed build. */
+  readonly command: string;
+  /** The name of the result. */
+  fileName(settings: GoSettings): string;
+  /** Calls `build` with the target's overlay and flags, and may retry with others. @throws GoBuildError */
+  compile(build: Build, settings: GoSettings): Promise<Details & Pick<BuiltPackage, "notes">>;
+  /** Advice for this output of the compiler, as one sentence without its full stop. */
+  remedyFor?(output: string): string | undefined;
+}
+
+export interface BuiltPackage {
+  /** The module or the executable, in the cache. */
+  readonly file: string;
+  /** Stack traces name a source file by the path of its Go module. These prefixes lead to its path from the working directory. */
+  readonly sourceRoots: SourceRoots;
+  /** What the user should know about the build. */
+  readonly notes: readonly string[];
+}
+
+/** An unchanged executable for this computer, as live runs use it. */
+export const thisComputer: GoTarget = {
+  name: "native",
+  command: "go build",
+  variables: {},
+  hasOverlay: false,
+  fileName: ({ GOEXE }) => `node${GOEXE}`,
+  compile: (build) => build().then(() => ({ notes: [] })),
+};
+
+const projectRemedies: readonly (readonly [output: RegExp, advice: string])[] = [
+  [
+    /missing go\.sum entry|updates to go\.mod needed|no required module provides package/,
+    "seedquake does not change your project. Run `go mod tidy` there first",
+  ],
+  [/inconsistent vendoring/, "seedquake does not change your project. Run `go mod vendor` there first"],
+];
+
+/** Go's own cache decides what has to be compiled or linked again. @throws GoBuildError */
+export async function buildPackage<Details>(directory: string, target: GoTarget<Details>): Promise<BuiltPackage & Details> {
+  const sources = readdirSync(directory).filter((name) => name.endsWith(".go") && !name.endsWith("_test.go"));
+  if (sources.length === 0)
+    throw new GoBuildError("expected a Go main package, found a folder without .go files; name the folder that contains main.go");
+  const cache = join(
+    ourCacheFolder(),
+    "go",
+    createHash("sha256").update(`${target.name} ${directory}`).digest("hex").slice(0, 16),
+  );
+  mkdirSync(cache, { recursive: true });
+  const { go, settings } = await openToolchain(directory, target, cache);
+  // Outside a module, `go` takes only a list of files.
+  const hasModule = settings.GOMOD.endsWith("go.mod");
+  const input = hasModule ? ["."] : sources;
+  const file = join(cache, target.fileName(settings));
+  const build: Build = (overlay, flags = []) => buildInto(file, go, [...flags, ...input], overlay);
+  try {
+    const [name, modulePath] = (await go("list", "-f", "{{.Name}} {{with .Module}}{{.Path}}{{end}}", ...input)).trim().split(" ");
+    if (name !== "main")
+      throw new GoBuildError(`expected a main package, found the package ${name}; name the folder that contains func main`);
+    const root = relative(process.cwd(), hasModule ? dirname(settings.GOMOD) : directory).replaceAll(sep, "/");
+    const sourceRoots = [[hasModule ? `${modulePath}/` : "./", root === "" ? "" : `${root}/`]] as const;
+    return { ...(await target.compile(build, settings)), file, sourceRoots };
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    const remedy = projectRemedies.find(([output]) => output.test(error.message))?.[1] ?? target.remedyFor?.(error.message);
+    throw new GoBuildError(`\`${target.command}\` failed in this folder:\n\n${error.message}${remedy ? `\n\n${remedy}.` : ""}`);
+  }
+}
+
+/** Several commands may build at once, so each works in a folder of its own. It begins with the last result, which `go` keeps if it is up to date. */
+async function buildInto(file: string, go: Go, input: readonly string[], overlay: Overlay | undefined): Promise<void> {
+  const folder = `${file}.${randomUUID()}`;
+  const draft = join(folder, "output");
+  mkdirSync(folder);
+  try {
+    if (existsSync(file)) copyFileSync(file, draft);
+    const flags = overlay === undefined ? [] : ["-overlay", writeOverlay(overlay, folder)];
+    await go("build", ...flags, "-o", draft, ...input);
+    renameSync(draft, file);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Returns the path of the file that `-overlay` takes. */
+function writeOverlay({ files }: Overlay, folder: string): string {
+  const replacements = [...files].map(([original, text], i) => {
+    writeFileSync(join(folder, `${i}.go`), text);
+    return [original, join(folder, `${i}.go`)];
+  });
+  const path = join(folder, "overlay.json");
+  writeFileSync(path, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
+  return path;
+}
