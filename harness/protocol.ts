@@ -587,6 +587,8 @@ export interface Protocol {
    * clocks then make wall clocks jump.
    */
   readonly ignoresWallClock?: boolean;
+  /** Its nodes stay correct when a read or a write throws a DiskError. `faults: [tolerated]` then includes `full-disk` and `read-error`. */
+  readonly toleratesDiskErrors?: boolean;
   /**
    * The faults that `faults: [tolerated]` leaves out, by their names, such as "partition" and "hold" for a protocol that assumes a bound on
    * delays. By default a protocol tolerates crashes, pauses, partitions, and whatever its transport can do to messages.

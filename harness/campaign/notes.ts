@@ -21,6 +21,7 @@ export function notesOf({ scenario, protocol, world }: Prepared, results: Result
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
     ...(results.notes ?? []),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
+    ...(results.invalid === 0 && scenario.explicit === undefined ? (scenario.notesOnPass ?? []) : []),
   ];
   return notes.length === 0 ? {} : { notes };
 }

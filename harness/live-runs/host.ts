@@ -95,6 +95,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     repeats: false,
     isLive: true,
     services: app.services,
+    serviceRoles: Object.keys(app.services),
     settleUs: 10_000_000,
     secrets,
     refuses,

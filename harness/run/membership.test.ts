@@ -94,7 +94,7 @@ describe("faults: [tolerated]", () => {
       loadScenario(textOf("tolerated", more), "a.yaml", catalogueOf({ options: { v: { default: 2, doc: "" } } }));
     const old = "old: { options: { v: 1 } }";
     expect(load("supports: []").servers).toHaveLength(3);
-    expect(load(old).notes).toEqual([expect.stringMatching(/^not tested: membership/)]);
+    expect(load(old).notesOnPass?.[0]).toContain("membership changes (`supports: [membership]`)");
     expect(load(`${old}\nsupports: [membership]`).membership).toBe("server");
   });
 

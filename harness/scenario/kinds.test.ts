@@ -90,7 +90,7 @@ const keys: Readonly<Record<string, Kind>> = {
     ofProgram("supports: [persistence]"),
     ofProgram("supports: persistence"),
     ofProgram("supports: [persistance]"),
-    ofApp("supports: [persistence]"),
+    ofApp("supports: [membership]"),
   ],
   mutant: [lines("mutant: R02"), lines("mutant: R2"), lines("mutant: never-votes"), lines("mutant: 2")],
   mutation: [
@@ -283,7 +283,7 @@ test("every key of a file", () => {
     supports
       3:11: supports: expected a list such as [persistence], found the text "persistence".
       3:12: supports[0]: unknown value "persistance"; did you mean "persistence"?
-      3:1: supports: this key describes a program, and the scenario has none; remove it.
+      3:12: supports[0]: only the servers of a protocol or a program can be added and removed; remove it.
     mutant
       3:9: mutant: all has no mutant "R2"; expected one of vote-not-persisted, local-reads.
       3:9: mutant: all has no mutant "never-votes"; expected one of vote-not-persisted, local-reads.

@@ -44,7 +44,7 @@ import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { compileEnvironment } from "./values/environment.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
-import { changingRole, untestedMembership } from "./values/membership.ts";
+import { changingRole } from "./values/membership.ts";
 import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
@@ -301,22 +301,15 @@ function compile(
   // Without servers, or without the old version, there is nothing to target. That has been reported already.
   const targets = clusterOf({ ...placed, servers: always, options }, catalogue);
   const withinUs = workload.withinUs(settings);
-  const aimed =
-    always.length === 0 || (file.old && !old)
-      ? []
-      : [
-          ...items,
-          ...readImpliedUpgrade(file, items, catalogue, targets, withinUs, report),
-          ...readTolerated(file, catalogue, targets, withinUs, report),
-        ];
+  const hasTargets = always.length > 0 && (file.old === undefined || old !== undefined);
+  const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
+  const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
+  const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
   const name = scenarioName(path);
-  const notes = [
-    ...(numberingOf(file, protocol).notes ?? []),
-    ...readProgramKeys(file, world, report),
-    ...untestedMembership(file, protocol, changing),
-  ];
+  const notes = [...(numberingOf(file, protocol).notes ?? []), ...readProgramKeys(file, world, report)];
+  const notesOnPass = tolerated?.notes ?? [];
   const own = variant.name === undefined ? { name } : { name, case: variant.name };
   return {
     file: path,
@@ -325,6 +318,7 @@ function compile(
     description: file.description ?? fullName(own),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
     ...(notes.length > 0 && { notes }),
+    ...(notesOnPass.length > 0 && { notesOnPass }),
     ...placed,
     ...(worldOf(protocol).isLive && { live: true }),
     ...(fewest === undefined ? {} : { fewest }),

@@ -131,8 +131,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "sha256:3f9a1c5e77b04d21",
     ).optional(),
     supports: doc(
-      z.array(z.enum(["persistence", "membership"])),
-      "What the nodes of a program do beyond Maelstrom's protocol. persistence: they keep their state on disk, so `faults: [tolerated]` also kills them and cuts their power. membership: they handle add_server and remove_server, so it also adds and removes servers. For a protocol with a `membership` role, [] keeps the members fixed.",
+      z.array(z.enum(["persistence", "membership", "disk-errors", "clock-jumps"])),
+      "What the nodes of a program or an app can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. membership (not for apps): added and removed servers. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(
@@ -165,7 +165,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     alerts: alerts.optional(),
     faults: doc(
       z.array(faultItem, { error: "expected a list of faults" }),
-      "The faults that happen. The item `tolerated` stands for all that the protocol or program is meant to tolerate.",
+      "The faults that happen. The item `tolerated` stands for all that the protocol, program or app is meant to tolerate.",
     ).optional(),
     "longest-outage": doc(
       duration,

@@ -19,12 +19,24 @@ it.each<[string, Partial<Protocol>, Partial<Protocol>]>([
   ["duplicate", { transport: "datagram" }, { transport: "stream" }],
   ["disconnect", { transport: "stream" }, { transport: "datagram" }],
   ["clock-jump", { ignoresWallClock: true }, { ignoresWallClock: false }],
+  ["full-disk", { toleratesDiskErrors: true }, {}],
   ["bit-rot", { tolerates: () => ({ wiped: 0, damaged: 1 }) }, {}],
   ["old-disk", { tolerates: () => ({ wiped: 1 }) }, { tolerates: () => ({ wiped: 1, forgets: 0 }) }],
   ["equivocate", { bears: ["equivocate"] }, { bears: ["replay"] }],
   ["pause", {}, { doesNotTolerate: ["pause"] }],
 ])("includes %s only if the protocol tolerates it", (word, tolerant, other) => {
   expect([wordsOf(tolerant).includes(word), wordsOf(other).includes(word)]).toEqual([true, false]);
+});
+
+it("lists the kinds of fault that it leaves out, each with its declaration", () => {
+  const noteOf = (changes: Partial<Protocol>, scenario = text) =>
+    loadScenario(scenario, "a.yaml", catalogueWith(changes)).notesOnPass?.join("\n");
+  expect(noteOf({ ignoresWallClock: false, doesNotTolerate: ["pause"] })).toMatchInlineSnapshot(
+    `"not tested: faults that \`tolerated\` adds only if declared: repeated requests (\`client: { retry: true }\`); clock jumps (\`ignoresWallClock: true\`); disk errors (\`toleratesDiskErrors: true\`); wiped disks, lost syncs, damaged data (\`tolerates\`); membership changes (\`membership: true\`); Byzantine faults (\`bears\`); pause (remove from \`doesNotTolerate\`)"`,
+  );
+  expect(noteOf({ toleratesDiskErrors: true })).not.toContain("disk errors");
+  expect(noteOf({}, text.replace("[tolerated]", "[tolerated, { full-disk: n1 }]"))).not.toContain("disk errors");
+  expect(noteOf({}, text.replace("tolerated", "{ pause: n1 }"))).toBeUndefined();
 });
 
 it("gives each run another selection, and some runs duplicates that are seconds late", () => {

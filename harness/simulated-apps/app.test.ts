@@ -89,6 +89,22 @@ it("finds a missing sync, and reports it with the server's own requests and file
   expect(facts).toContain("src/server.ts:14: POST /counter/add -> 200");
 });
 
+it("gets power cuts from `tolerated` only if it supports persistence, and its services get none", async () => {
+  const withRedis = app.replace("{ defineApp }", "{ defineApp, redis }").replace("} } },", "} }, cache: redis() },");
+  const text = `${scenario.replace("counter.app", "cached.app").replace(/faults:\n.*\n/, "faults: [tolerated]\n")}runs: 10
+cases: { memory: {}, disk: { supports: [persistence, disk-errors, clock-jumps] } }`;
+  writeFiles(folder, { "scenarios/cached.app.ts": withRedis, "scenarios/cached.yaml": text });
+  const [memory, disk] = await runFiles(registry, join(folder, "scenarios/cached.yaml"), { shrinkBudget: 0 });
+  expect([memory!.verdict, disk!.verdict]).toEqual(["as expected", "violation"]);
+  expect(memory!.effects["tolerated-disconnect"]!.effective).toBeGreaterThan(0);
+  expect(memory!.notes?.at(-1)).toContain("restarts (`supports: [persistence]`)");
+  const added = disk!.scenario.faults.filter(({ id }) => !Object.hasOwn(memory!.effects, id));
+  expect(new Set(added.map(({ fault }) => fault))).toEqual(
+    new Set(["power-cut", "kill", "terminate", "clock-jump", "full-disk", "read-error", "sync-error"]),
+  );
+  expect(new Set(added.flatMap(({ fault, item }) => Object(item)[fault]))).toEqual(new Set(["api"]));
+});
+
 it("is bundled reproducibly, so a seed gives the same run", async () => {
   const [one, other] = [await load(), await load()];
   const digests = await inMacrotask(() => [one, other].map((prepared) => runOnce(prepared, 3).digest));

@@ -220,6 +220,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
       cache: cacheOf,
       scanProject: (loadedFiles) => scanProject(root, from, loadedFiles),
       refuses,
+      serviceRoles: provided.map(({ name }) => name),
       secrets,
       compareVersions: (old) => compareReleases(old, release),
     },

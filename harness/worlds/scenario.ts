@@ -123,6 +123,8 @@ export interface Scenario {
   readonly description: string;
   /** Remarks on how the file was read. Reports show them. */
   readonly notes?: readonly string[];
+  /** What its faults leave untested. Reports show these notes only if no run fails. */
+  readonly notesOnPass?: readonly string[];
   /** The claim that the cases of its file test. */
   readonly claim?: Claim;
   readonly protocol: string;

@@ -29,6 +29,8 @@ export interface World {
   readonly hasSignals?: true;
   /** Its systems do not declare how many servers they can lose. */
   readonly hasUnknownTolerance?: true;
+  /** The roles whose servers seedquake provides, such as databases. */
+  readonly serviceRoles?: readonly string[];
   /** Its systems bring their own client code, which can perform any workload. */
   readonly servesAnyWorkload?: true;
   /** Its runs load the user's packages, which may differ between machines. */

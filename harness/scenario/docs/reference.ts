@@ -170,7 +170,7 @@ faults:
   - { crash: coordinator, before: { send: commit, nth: 2 } }
 \`\`\`
 
-For a protocol, the item \`tolerated\` stands for [every fault that it states it tolerates](../guides/protocols.md#ask-for-every-tolerated-fault): \`faults: [tolerated]\`.
+The item \`tolerated\` stands for every fault that a [protocol](protocols.md#tolerated-faults), a [program](maelstrom.md#faults) or an [app](hosting.md#tolerated-faults) declares it tolerates: \`faults: [tolerated]\`.
 
 | target | meaning |
 |---|---|

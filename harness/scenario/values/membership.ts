@@ -1,7 +1,6 @@
 /** Decides whether the members of a scenario's cluster change, and provides the spares that this needs. */
 
 import type { Role } from "../../protocol.ts";
-import { notTested } from "../../text/notes.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
 import type { ReadItem } from "../items.ts";
@@ -39,14 +38,6 @@ export function changingRole(file: ScenarioFile, items: readonly ReadItem[], pro
 
 function leavesItToTheRole({ faults, supports }: ScenarioFile): boolean {
   return faults?.includes(toleratedWord) === true && supports === undefined;
-}
-
-/** The note that `tolerated` leaves out the membership changes of a protocol because of an upgrade, if it does. */
-export function untestedMembership(file: ScenarioFile, { roles }: System, changing: Role | undefined): readonly string[] {
-  const isLeftOut = changing === undefined && leavesItToTheRole(file) && roles.some(({ membership }) => membership === true);
-  return isLeftOut && file.old !== undefined
-    ? [notTested("membership, because the old version may not support it; add `supports: [membership]` if it does")]
-    : [];
 }
 
 /** Whether the scenario gives orders that change the members without the operator's knowledge. */

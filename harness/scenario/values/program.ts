@@ -1,16 +1,27 @@
-/** The keys that describe a program: `supports` and `program-hash`. */
+/** The keys that describe a program or an app: `supports` and `program-hash`. */
 
 import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 
-/** Reports these keys in a scenario of a protocol or an app. Returns the note that the program has changed, if it has. */
+/** Why a value of `supports` does not apply. */
+const forProtocols: Readonly<Record<string, string>> = {
+  persistence: "`tolerated` crashes the nodes of a protocol without this; remove it",
+  "disk-errors": "a protocol declares this in its definition; write `toleratesDiskErrors: true` there",
+  "clock-jumps": "a protocol declares this in its definition; write `ignoresWallClock: true` there",
+};
+const forApps: Readonly<Record<string, string>> = {
+  membership: "only the servers of a protocol or a program can be added and removed; remove it",
+};
+
+/** Reports these keys where they do not apply. Returns the note that the program has changed, if it has. */
 export function readProgramKeys(file: ScenarioFile, { runs, programHash }: World, report: Report): readonly string[] {
-  // With `supports`, the scenario of a protocol can turn membership changes on or off.
-  const isForProtocol = runs === "protocol" && file.supports?.every((feature) => feature === "membership") === true;
-  for (const key of isForProtocol ? (["program-hash"] as const) : (["supports", "program-hash"] as const))
-    if (runs !== "program" && file[key] !== undefined)
-      report([key], "does-not-go-together", `this key describes a program, and the scenario has none; remove it`, "key");
+  if (runs !== "program" && file["program-hash"] !== undefined)
+    report(["program-hash"], "does-not-go-together", "this key describes a program, and the scenario has none; remove it", "key");
+  for (const [i, feature] of (file.supports ?? []).entries()) {
+    const problem = runs === "protocol" ? forProtocols[feature] : runs === "app" ? forApps[feature] : undefined;
+    if (problem !== undefined) report(["supports", i], "does-not-go-together", problem);
+  }
   const saved = file["program-hash"];
   if (saved === undefined || programHash === undefined || saved === programHash) return [];
   return [

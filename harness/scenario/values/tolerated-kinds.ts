@@ -1,0 +1,198 @@
+/** The kinds of fault that `tolerated` can stand for, each with the declaration that it needs. */
+
+import type { Cluster } from "../../faults/fault.ts";
+import { completeTolerance } from "../../sim/model/tolerance.ts";
+import { formatUs } from "../../text/units.ts";
+import type { System } from "../../worlds/world.ts";
+import { worldOf } from "../catalogue.ts";
+import type { ScenarioFile } from "../schema.ts";
+
+/** A fault item as a scenario would write it. The first key after `name` is the fault's word. */
+export type Item = Readonly<Record<string, unknown>> & { readonly name: string };
+
+export interface FaultKind {
+  readonly items: readonly Item[];
+  /** Set if the system has not declared this kind, so runs do not have it. `declaration` is what would add it. */
+  readonly undeclared?: { readonly name: string; readonly declaration: string };
+}
+
+type Feature = NonNullable<ScenarioFile["supports"]>[number];
+
+/** Copies arrive up to this much later than their original, if the run is long enough. */
+const latestCopyUs = 5_000_000;
+
+/** Times are shares of `withinUs`, the time in which clients work. The order of the items decides the plan of each seed. */
+export function faultKinds(
+  system: System,
+  { supports = [] }: ScenarioFile,
+  cluster: Cluster,
+  withinUs: number,
+): readonly FaultKind[] {
+  const percent = (min: number, max: number, maxUs = Number.POSITIVE_INFINITY): string =>
+    [min, max]
+      .map((share) => formatUs(Math.min(maxUs, 1_000 * Math.max(1, Math.round((withinUs * share) / 100_000)))))
+      .join("..");
+  const often = { every: percent(5, 20) };
+  const sometimes = { every: percent(15, 40) };
+  const rarely = { every: percent(30, 70) };
+  const outage = { ...sometimes, for: percent(2, 20) };
+  const restart = { "back-after": percent(0, 15) };
+  const quickRestart = { "back-after": percent(0, 3) };
+
+  const { runs, usesTcp = false, hasProcesses = false, serviceRoles = [] } = worldOf(system);
+  const isProtocol = runs === "protocol";
+  const { wiped, forgets, damaged } = completeTolerance(cluster.bears ?? { wiped: 0 });
+
+  const when = (applies: boolean, ...items: Item[]): FaultKind => ({ items: applies ? items : [] });
+  const optIn = (name: string, isDeclared: boolean, declaration: string, ...items: Item[]): FaultKind => ({
+    items,
+    ...(!isDeclared && { undeclared: { name, declaration } }),
+  });
+  /** A protocol declares the kind in its own definition, and a program or an app under `supports`. */
+  const feature = (name: string, key: "ignoresWallClock" | "toleratesDiskErrors", word: Feature, ...items: Item[]): FaultKind =>
+    isProtocol
+      ? optIn(name, system[key] === true, `${key}: true`, ...items)
+      : optIn(name, supports.includes(word), `supports: [${word}]`, ...items);
+  const ofProtocols = (...kinds: FaultKind[]): readonly FaultKind[] => (isProtocol ? kinds : []);
+
+  // `supports` describes the user's code. A service may lose its data in a restart, as Redis does without an append-only file.
+  const own = cluster.servers.filter(({ role }) => !serviceRoles.includes(role));
+  const ownRoles = [...new Set(own.map(({ role }) => role))];
+  const hasServices = own.length < cluster.servers.length;
+  const allOwn = hasServices ? own.map(({ id }) => id) : "all";
+  const onAnyOwn = (name: string, word: string, options: object): Item[] =>
+    hasServices
+      ? ownRoles.map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }))
+      : [{ name, [word]: "any", ...options }];
+  const crashes = (word: string): Item[] => [
+    ...onAnyOwn(word, word, { ...sometimes, ...restart }),
+    ...onAnyOwn(`${word}-mid-write`, word, { between: "persists", ...often, ...quickRestart }),
+    ...onAnyOwn(`${word}-mid-send`, word, { between: "sends", ...sometimes, ...quickRestart }),
+    { name: `${word}-all`, [word]: allOwn, ...rarely, ...quickRestart },
+  ];
+
+  return [
+    isProtocol
+      ? { items: crashes("crash") }
+      : optIn(
+          "restarts",
+          supports.includes("persistence"),
+          "supports: [persistence]",
+          ...crashes("power-cut"),
+          ...onAnyOwn("kill", "kill", { ...sometimes, ...restart }),
+          { name: "kill-all", kill: allOwn, ...rarely, ...quickRestart },
+          ...(runs === "app" ? onAnyOwn("terminate", "terminate", { grace: percent(5, 20), ...sometimes, ...restart }) : []),
+        ),
+    {
+      items: [
+        { name: "pause", pause: "any", ...outage },
+        { name: "isolation", partition: "any", ...outage },
+        { name: "one-way-partition", partition: "any", direction: "in", ...outage },
+        { name: "split", partition: "random-halves", ...outage },
+        { name: "late-messages", hold: "any", direction: "out", clients: "keep", ...sometimes, for: percent(3, 40) },
+        { name: "loss", loss: "all", share: "5%..40%", ...outage },
+      ],
+    },
+    when(
+      usesTcp,
+      { name: "slow-link", "slow-link": "any", extra: percent(0, 10), ...outage },
+      { name: "disconnect", disconnect: "any", ...often },
+      { name: "half-open", disconnect: "any", heard: "one", ...rarely },
+      { name: "udp-duplicates", duplicate: "all", clients: "keep", late: percent(0, 30, latestCopyUs), ...outage },
+    ),
+    when(
+      !usesTcp && system.transport === "datagram",
+      { name: "reordering", "slow-lane": "all", clients: "keep", extra: percent(0, 10), ...outage },
+      { name: "duplicates", duplicate: "all", clients: "keep", ...outage },
+      {
+        name: "late-duplicates",
+        duplicate: "all",
+        clients: "keep",
+        late: percent(2, 60, latestCopyUs),
+        ...often,
+        for: percent(5, 20),
+      },
+    ),
+    when(
+      system.transport === "stream",
+      { name: "disconnect", disconnect: "any", ...often },
+      { name: "half-open", "half-open": "any", ...rarely },
+    ),
+    ...ofProtocols(
+      optIn("repeated requests", system.client.retry, "client: { retry: true }", { name: "resubmit", resubmit: "any", ...often }),
+    ),
+    feature("clock jumps", "ignoresWallClock", "clock-jumps", ...onAnyOwn("clock-jump", "clock-jump", sometimes)),
+    feature(
+      "disk errors",
+      "toleratesDiskErrors",
+      "disk-errors",
+      ...onAnyOwn("full-disk", "full-disk", outage),
+      ...onAnyOwn("read-error", "read-error", outage),
+      ...(hasProcesses ? onAnyOwn("sync-error", "sync-error", outage) : []),
+    ),
+    ...ofProtocols(
+      optIn("wiped disks", wiped > 0, "tolerates", {
+        name: "wiped-disk",
+        crash: "any",
+        disk: "wipe",
+        ...rarely,
+        ...quickRestart,
+      }),
+      optIn(
+        "lost syncs",
+        forgets > 0,
+        "tolerates",
+        { name: "old-disk", "old-disk": "any", ...rarely, ...quickRestart },
+        { name: "lost-sync", "lost-sync": "any", ...outage },
+      ),
+      optIn(
+        "damaged data",
+        damaged > 0,
+        "tolerates",
+        { name: "bit-rot", "bit-rot": "any", ...rarely },
+        { name: "torn-write", "torn-write": "any", ...outage },
+      ),
+    ),
+    ...(runs === "app" ? [] : [membershipKind(system, cluster, percent)]),
+    ...ofProtocols(
+      optIn(
+        "Byzantine faults",
+        (system.bears ?? []).length > 0,
+        "bears",
+        // One server, because the protocol does not state how many may be faulty at once.
+        ...(system.bears?.length ? system.bears : ["equivocate", "replay", "corrupt"]).map(
+          (word): Item => ({ name: word, [word]: cluster.servers[0]!.id, ...outage }),
+        ),
+      ),
+    ),
+  ];
+}
+
+/** Most removals leave all but one of the initial members, because a cluster that soon shrinks to one server would hide the bugs of replication. */
+function membershipKind(
+  system: System,
+  { servers, membership }: Cluster,
+  percent: (min: number, max: number) => string,
+): FaultKind {
+  const { role, spares } = membership || { role: system.roles[0]!.name, spares: [] };
+  const initial = servers.filter((server) => server.role === role).length - spares.length;
+  const min = Math.max(1, initial - 1);
+  const rarely = { every: percent(30, 70) };
+  const items = [
+    { name: "add-server", "add-server": "any", every: percent(20, 50) },
+    { name: "remove-server", "remove-server": "any", min, every: percent(20, 50) },
+    { name: "remove-leader", "remove-server": "leader", min, ...rarely },
+    { name: "replace-server", "replace-server": "any", ...rarely },
+    { name: "add-after-election", "add-server": "any", "wait-for": "election", ...rarely },
+    { name: "remove-after-election", "remove-server": "any", min, "wait-for": "election", ...rarely },
+    { name: "add-during-change", "add-server": "any", "wait-for": "change", every: percent(15, 60) },
+    { name: "remove-during-change", "remove-server": "any", min, "wait-for": "change", every: percent(15, 60) },
+    { name: "shrink", "remove-server": "leader", every: percent(55, 95) },
+  ];
+  if (membership) return { items };
+  const needsRole = worldOf(system).runs === "protocol" && !system.roles.some((one) => one.membership === true);
+  return {
+    items,
+    undeclared: { name: "membership changes", declaration: needsRole ? "membership: true" : "supports: [membership]" },
+  };
+}
