@@ -152,7 +152,10 @@ export interface Node<Msg = unknown, Op = unknown> {
   onConnect?(peer: NodeId): void;
   /** Streams: the connection to this server was closed, as far as this node can tell. */
   onDisconnect?(peer: NodeId): void;
-  /** Returns the node's state for reports and coverage. Default: the object's fields. Of the checks, only promises read it. */
+  /**
+   * Returns the node's state for reports, coverage and invariants. Default: the object's fields. It must change nothing, and of ctx it may
+   * call only `now` and `elapsed`, as in `{ holdsLease: ctx.elapsed() < this.leaseEnd }`.
+   */
   inspect?(): unknown;
 }
 
@@ -336,6 +339,22 @@ export interface Returned {
   readonly atMs: Ms;
 }
 
+/** The time from one event to the next, in which only clocks move. It is valid only during the call of `onInterval`. */
+export interface Interval {
+  /** True virtual time. The interval includes `fromMs` and excludes `toMs`. */
+  readonly fromMs: Ms;
+  readonly toMs: Ms;
+  /** The running nodes whose state may have changed since the last interval, including a protocol's own clients. */
+  readonly nodes: readonly NodeId[];
+  /**
+   * Passes to `read` what the node's `inspect()` returns at a time in this interval, and returns the result.
+   * @throws if the node is not in `nodes`
+   */
+  readState<T>(node: NodeId, atMs: Ms, read: (state: unknown) => T): T;
+  /** After `readState`: whether `inspect()` has read a clock. If not, the state is the same throughout the interval. */
+  readsClock(node: NodeId): boolean;
+}
+
 /** Observes a run, in the order of its events. Every method is optional. */
 export interface Monitor {
   /** By the name of the fact. `data` is what the node passed, or {}. */
@@ -361,6 +380,8 @@ export interface Monitor {
   onSend?(message: unknown, sending: Sending): void;
   /** A server's `inspect()` after each handler, before its effects are applied. Copy what you keep: the node goes on changing it. */
   onState?(state: unknown, source: FactSource): void;
+  /** Virtual time is about to advance. Use it for a state that changes without an event, such as a lease that expires. */
+  onInterval?(interval: Interval): void;
   /** What the monitor has waited for in vain, or nothing if it was exercised. Default: its facts and messages, if none of them came. */
   unexercised?(): readonly string[];
   onStart?(node: NodeId): void;

@@ -164,6 +164,10 @@ function verdictOf(
   }
   const shortfall = shortfallOf(prepared, totals);
   if (shortfall !== undefined) return { verdict: "inconclusive", ...shortfall };
+  if (scenario.mutant !== undefined && expect.isImplied === true) {
+    const reason = `the mutant ${scenario.mutant} was not found in ${countOf(runs, "run")}; try more runs or other faults, or write \`expect: valid\` if this scenario is not meant to find it`;
+    return { verdict: "inconclusive", code: "mutant-not-found", reason };
+  }
   const covered = totals.coverage === undefined ? prepared.covered(baseSeed, runs) : describeCoverage(totals.coverage);
   const reason = `${countOf(runs, "run")} without a violation${covered === undefined ? "" : `; ${covered}`}`;
   return { verdict: "as expected", code: "green", reason };
@@ -248,6 +252,16 @@ function missedMoment(when: When | undefined): string {
   return `; it waits for { ${what}: ${name ?? "any"} }, and \`seedquake points\` lists the available moments`;
 }
 
+const noChecks = (workload: string): string =>
+  `there is no invariant to check, and the workload ${workload} has no model to judge histories by`;
+
+/** A warning if it is certain before the first run that a scenario will end as `nothing-checked`, unless it violates liveness or the contract. */
+export function uncheckedWarning({ scenario, invariants, checkers, workload }: Prepared): string | undefined {
+  const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;
+  if (!isSearch || invariants.length + checkers.length + scenario.limits.length > 0) return undefined;
+  return `${noChecks(workload.name)}, so only an error or a missing response can fail a run. Add \`invariants\`; --suggest proposes some`;
+}
+
 /** That nothing was checked, or that a check which the scenario names observed nothing. */
 function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undefined {
   const { scenario, invariants, checkers, workload } = prepared;
@@ -258,9 +272,7 @@ function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undef
   const nothing = checkers.length === 0 && scenario.limits.length === 0 && silent.length === invariants.length;
   if (named.length === 0 && !nothing) return undefined;
   const runs = countOf(totals.runs, "run");
-  if (first === undefined) {
-    return `nothing was checked in ${runs}: there is no invariant to check, and the workload ${workload.name} has no model to judge histories by`;
-  }
+  if (first === undefined) return `nothing was checked in ${runs}: ${noChecks(workload.name)}`;
   const { check, waitsFor } = first;
   const waits = waitsFor.length === 0 ? "responses to clients" : waitsFor.map((name) => `"${name}"`).join(", ");
   const near = waitsFor.flatMap((name) => closest(name, facts) ?? []);

@@ -15,7 +15,7 @@ export function formatOf(scenario: Scenario, catalogue: Catalogue): Format {
   const needsLatest =
     isOwn ||
     checkers.some(({ name, lastReads }) => lastReads !== undefined && scenario.check.includes(name)) ||
-    scenario.promises?.some((shape) => "after" in shape) === true ||
+    scenario.promises?.some((shape) => "after" in shape || "equal-at-end" in shape) === true ||
     catalogue.invariants?.some(({ name }) => scenario.check.includes(name)) === true ||
     scenario.faults.some(({ isOptional }) => isOptional === true);
   return needsLatest ? 3 : (worldOf(protocolOf(scenario, catalogue)).format ?? 1);

@@ -116,6 +116,7 @@ export interface ExpectedResult {
 export function compileExpectation(
   file: ScenarioFile,
   judging: readonly string[],
+  hasMutant: boolean,
   protocol: Protocol,
   catalogue: Catalogue,
   report: Report,
@@ -139,7 +140,8 @@ export function compileExpectation(
       `"within" allows ${within} runs, but the scenario has only ${runs}; ${ways}`,
     );
   }
-  if (typeof file.expect !== "object") return { expect: { kind: "valid" }, runs };
+  const isImplied = file.expect === undefined && hasMutant && !explicit;
+  if (typeof file.expect !== "object") return { expect: { kind: "valid", ...(isImplied && { isImplied }) }, runs };
 
   const check = file.expect.violation;
   const invariants = [...protocol.invariants, ...(catalogue.invariants ?? [])].map(({ name }) => name);

@@ -294,7 +294,7 @@ function compile(
   const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
-  const oneLiners = compileInvariants(file, protocol, check, report);
+  const oneLiners = compileInvariants(file, protocol, check, workload.script === undefined, report);
   const ownInvariants = oneLiners.map((shape) => invariant(shape));
   const mutant = mutantOf(file, protocol.mutants, report);
 
@@ -337,6 +337,7 @@ function compile(
     ...compileExpectation(
       old && workload.script && !explicit && typeof file.expect !== "object" ? { ...file, runs: file.runs ?? upgradeRuns } : file,
       [...check, ...ownInvariants.map(({ name }) => name)],
+      mutant !== undefined,
       { ...protocol, invariants: [...protocol.invariants, ...ownInvariants] },
       catalogue,
       report,

@@ -262,7 +262,7 @@ export class Cluster extends FaultableCluster {
 
   /** The state of each server, for reports. */
   inspect(): Readonly<Record<NodeId, unknown>> {
-    return this.parts.membership.inspect();
+    return this.parts.membership.inspect(this.nowUs);
   }
 
   digestText(): string {

@@ -21,6 +21,7 @@ import { DiskFaults } from "./node/disk-faults.ts";
 import { EffectRunner } from "./node/effect-runner.ts";
 import { HandlerCalls } from "./node/handler-calls.ts";
 import { Inbox } from "./node/inbox.ts";
+import { Intervals } from "./node/intervals.ts";
 import { Lifecycle } from "./node/lifecycle.ts";
 import { createNodes, Membership } from "./node/membership.ts";
 import { Timers } from "./node/timers.ts";
@@ -150,6 +151,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     operations,
     mutation: mutator,
     states,
+    intervals: monitors.observesIntervals ? new Intervals(loop, monitors, hasOwnClients) : undefined,
     observer,
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });

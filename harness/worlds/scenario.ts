@@ -58,7 +58,11 @@ export interface Limit {
  * "invariants" (any of them), "liveness", "contract" or "any".
  */
 export type Expectation =
-  | { readonly kind: "valid" }
+  | {
+      readonly kind: "valid";
+      /** Set if the scenario names a mutant and has no `expect`, so that nothing says the mutant should go unnoticed. */
+      readonly isImplied?: true;
+    }
   | { readonly kind: "violation"; readonly check: string; readonly within: number };
 
 /** A claim about an algorithm or a guarantee, and its source. */

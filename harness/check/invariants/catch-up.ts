@@ -11,13 +11,28 @@ interface Progress {
   snapshot: number;
 }
 
+/** Reports the initial members that the fact under `catchUp.members` omits. Undefined if the protocol declares no such fact. */
+export function removalsOf(
+  { nodes, role, catchUp: declared }: ClusterView,
+  onRemoved: (node: NodeId) => void,
+): Reader | undefined {
+  const { fact, field } = splitValue(declared?.members ?? "");
+  if (fact === undefined) return undefined;
+  return new Reader(fact, field, [], ({ node: source, data }) => {
+    const listed = data[field];
+    if (!Array.isArray(listed)) throw new Error(`catchUp.members needs a list of nodes, found ${JSON.stringify(listed)}`);
+    for (const node of nodes) if (role(node) === role(source) && !listed.includes(node)) onRemoved(node);
+  });
+}
+
 /** `onBehind` is called at the end with the first fact that a server has not followed. */
 export function catchUp(
   shape: Eventually,
-  { nodes, spares, role, catchUp: declared }: ClusterView,
+  cluster: ClusterView,
   onBehind: (due: Sighting, server: NodeId | undefined) => void,
   onFollowed: () => void,
 ): Monitor {
+  const { nodes, spares, role, catchUp: declared } = cluster;
   const per = perOf(shape);
   const due = new Map<string, Sighting>();
   const progress = new Map(
@@ -47,13 +62,8 @@ export function catchUp(
     const own = progress.get(now.node);
     if (own !== undefined && positionOf(now) > own.snapshot) own.snapshot = positionOf(now);
   });
-  const { fact: membersFact, field } = splitValue(declared?.members ?? "");
-  const removals = new Reader(membersFact ?? "", field, [], ({ node: source, data }) => {
-    const listed = data[field];
-    if (!Array.isArray(listed)) throw new Error(`catchUp.members needs a list of nodes, found ${JSON.stringify(listed)}`);
-    for (const node of nodes) if (role(node) === role(source) && !listed.includes(node)) progress.delete(node);
-  });
-  const readers = [ends, ...(snapshotFact === undefined ? [] : [snapshots]), ...(membersFact === undefined ? [] : [removals])];
+  const removals = removalsOf(cluster, (node) => void progress.delete(node));
+  const readers = [ends, ...(snapshotFact === undefined ? [] : [snapshots]), ...(removals === undefined ? [] : [removals])];
   const followers = readers.map((reader) => reader.hooks().facts!);
 
   // A server that finds its disk damaged may refuse to start.

@@ -2,6 +2,8 @@
 
 import type { ClusterView, Monitor, NodeId } from "../../protocol.ts";
 import { catchUp } from "./catch-up.ts";
+import { equalAtEnd } from "./equal-at-end.ts";
+import { oneAtATime } from "./one-at-a-time.ts";
 import {
   type Agree,
   type AtMostOne,
@@ -29,6 +31,9 @@ export interface Verdicts {
 /** The monitor of one promise for one run. */
 export function monitorOf(shape: PromiseShape, cluster: ClusterView, verdicts: Verdicts): Monitor {
   if ("at-most-one" in shape) return atMostOne(shape, verdicts);
+  if ("equal-at-end" in shape)
+    return equalAtEnd(shape, cluster, (...both) => verdicts.broken("different", ...both), verdicts.kept);
+  if ("one-at-a-time" in shape) return oneAtATime(shape, (...both) => verdicts.broken("two-nodes", ...both), verdicts.kept);
   if ("agree" in shape) return agree(shape, verdicts);
   if ("only-grows" in shape) return onlyGrows(shape, verdicts);
   if ("survives-restart" in shape) return survivesRestart(shape, verdicts);

@@ -1,4 +1,4 @@
-/** Invariants as written in a scenario: seven forms over facts and the state of nodes. Plain JSON. */
+/** Invariants as written in a scenario: nine forms over facts and the state of nodes. Plain JSON. */
 
 /** Names of fields. `node` is the node itself, unless there is a field of that name. */
 export type Per = string | readonly string[];
@@ -63,8 +63,29 @@ export interface Before extends Named {
   readonly by?: "majority";
 }
 
+/** Once the faults have ended, all members come to have the same value: a field of `inspect()`, or the last "fact.field" of each. */
+export interface EqualAtEnd extends Named {
+  readonly "equal-at-end": string;
+}
+
+/** At any moment, this field of `inspect()` has the value `is` (default: true) on at most one node. */
+export interface OneAtATime extends Named {
+  readonly "one-at-a-time": string;
+  readonly is?: string | number | boolean;
+  readonly per?: Per;
+}
+
 /** One item under `invariants:`. */
-export type PromiseShape = AtMostOne | Agree | OnlyGrows | SurvivesRestart | Never | Eventually | Before;
+export type PromiseShape =
+  | AtMostOne
+  | Agree
+  | OnlyGrows
+  | SurvivesRestart
+  | Never
+  | Eventually
+  | Before
+  | EqualAtEnd
+  | OneAtATime;
 
 /** The fields under `per`, as a list. */
 export function perOf(shape: PromiseShape): readonly string[] {
@@ -82,7 +103,10 @@ export function promiseName(shape: PromiseShape): string {
   const words = (value: unknown): string => (value === true ? "" : ` ${[value].flat().join(" and ")}`);
   const keys = ["at-most-one", "agree", "only-grows", "survives-restart", "never", "after", "eventually", "before", "always"];
   const written = new Map<string, unknown>(Object.entries(shape));
-  const used = [...keys, "per", "within", "strictly", "once", "by"].filter((key) => (written.get(key) ?? false) !== false);
+  // As text, since `is: false` is a value, and not a flag that is off.
+  if ("is" in shape && shape.is !== undefined) written.set("is", String(shape.is));
+  const all = [...keys, "equal-at-end", "one-at-a-time", "is", "per", "within", "strictly", "once", "by"];
+  const used = all.filter((key) => (written.get(key) ?? false) !== false);
   return shape.name ?? used.map((key) => `${key}${words(written.get(key))}`).join(" ");
 }
 
@@ -90,6 +114,9 @@ export function promiseName(shape: PromiseShape): string {
 export function promiseSentence(shape: PromiseShape): string {
   const per = perOf(shape).length === 0 ? "" : ` for each ${perOf(shape).join(" and ")}`;
   if ("never" in shape) return `No node records "${shape.never}".`;
+  if ("equal-at-end" in shape) return `After the faults have ended, all members come to have the same ${shape["equal-at-end"]}.`;
+  if ("one-at-a-time" in shape)
+    return `At any moment, ${shape["one-at-a-time"]} is ${shape.is ?? true} on at most one node${per}.`;
   if ("before" in shape) {
     const who = shape.by === undefined ? "some node" : "a majority";
     return `No node records "${shape.before}" until ${who} has recorded "${shape.always}"${per}.`;

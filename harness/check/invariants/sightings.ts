@@ -37,6 +37,19 @@ export function describeSighting({ node, fact, data, atMs }: Sighting): string {
   return `${node} ${fact === undefined ? "had" : `recorded "${fact}"`}${shown} at ${Math.round(atMs)} ms`;
 }
 
+/** How many equal characters are shown before the first difference. */
+const beforeDifference = 40;
+
+/** Shortens two texts to the part around their first difference. */
+export function aroundDifference(one: string, other: string): readonly [string, string] {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at++;
+  const from = Math.max(one.length, other.length) <= longest ? 0 : Math.max(0, at - beforeDifference);
+  const shown = (text: string): string =>
+    `${from > 0 ? "..." : ""}${text.slice(from, from + longest)}${text.length > from + longest ? "..." : ""}`;
+  return [shown(one), shown(other)];
+}
+
 /** Passes on each sighting of a fact, or each change of a field of the state, that has all the fields that a promise names. */
 export class Reader {
   private readonly fact: string | undefined;

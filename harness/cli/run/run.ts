@@ -10,12 +10,14 @@ import type { MergeResult } from "../../campaign/journal/merge.ts";
 import { catalogueFor, readScenarios } from "../../campaign/project/load.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import { runSuite, type SuiteOptions } from "../../campaign/suite.ts";
-import { exitStatus } from "../../campaign/verdict.ts";
+import { exitStatus, uncheckedWarning } from "../../campaign/verdict.ts";
 import { type LogLevel, lookAt, noPaint, reportedFailures, reportedRun } from "../../report/index.ts";
 import { ensureWritable, writePage, writeReports, writeRun } from "../../report/write.ts";
+import { prepare } from "../../run/prepare.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import { fullName, type StrategyName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
+import { warning } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenarios } from "../open-scenario.ts";
@@ -199,6 +201,10 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const scenarios = selected.filter((one) => !skipped.includes(one)).map((scenario) => withStrategy(scenario, flags.strategy));
   for (const line of notes) note(line);
   if (skipped.length > 0) note(`skipping ${countOf(skipped.length, "live scenario")}; --live runs them, on real processes`);
+  for (const scenario of flags.suggest === true ? [] : scenarios) {
+    const unchecked = uncheckedWarning(prepare(scenario, catalogue));
+    if (unchecked !== undefined) note(warning(`${fullName(scenario)}: ${unchecked}`));
+  }
   ensureWritable(flags.out);
   for (const { file } of into) ensureWritable(dirname(file), `--reporter, for ${file}`);
   const ledger = ledgerOf(flags.out, flags.ledger);

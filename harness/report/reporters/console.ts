@@ -80,6 +80,9 @@ export function campaignLine(
     ...(finds
       ? campaign.failures.slice(0, 1).map((failure) => found(campaign, failure))
       : [count(runs, "run").padStart(runsWidth)]),
+    ...(scenario.mutant !== undefined && status === "as expected" && scenario.expect.kind === "valid"
+      ? [`the mutant ${visible(scenario.mutant)} was not found`]
+      : []),
     ...(campaign.cutShortOf === undefined ? [] : [`cut short by --time (${runs} of ${campaign.cutShortOf} planned)`]),
     ...(invalid === 0 || finds ? [] : [`${invalid} invalid`]),
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),

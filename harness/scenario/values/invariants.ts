@@ -21,6 +21,17 @@ const item = z.strictObject({
   eventually: doc(text, "The fact that must follow before the run ends.", "done").optional(),
   before: doc(text, "A fact that may be recorded only after the fact under always.", "shipped").optional(),
   always: doc(text, "The fact that must have been recorded earlier.", "paid").optional(),
+  "equal-at-end": doc(text, `A value that all members come to agree on after the faults: ${value}.`, "text").optional(),
+  "one-at-a-time": doc(
+    text,
+    "A field of the nodes' inspect() that is true on at most one node at any moment.",
+    "holdsLease",
+  ).optional(),
+  is: doc(
+    z.union([z.string(), z.number(), z.boolean()], { error: "expected a word, a number, true or false" }),
+    "With one-at-a-time: the value that at most one node has (default: true).",
+    "leader",
+  ).optional(),
   by: doc(
     z.enum(["majority", "all"]),
     "majority, with before: more than half of the servers of a role have recorded the earlier fact. all, with after: every server records the later fact.",
@@ -63,14 +74,20 @@ const shapes = {
   never: [],
   after: ["eventually", "per", "once", "by"],
   before: ["always", "per", "by"],
+  "equal-at-end": [],
+  "one-at-a-time": ["is", "per"],
 } as const;
 const words = Object.keys(shapes) as (keyof typeof shapes)[];
 
-/** Returns the valid invariants of a scenario, and reports the others. `checks` are the names of its other checks. */
+/**
+ * Returns the valid invariants of a scenario, and reports the others. `checks` are the names of its other checks. `settles`: whether its
+ * runs go on for the settle time after the faults.
+ */
 export function compileInvariants(
   file: { readonly invariants?: readonly Item[] | undefined; readonly promises?: readonly Item[] | undefined },
   protocol: Protocol,
   checks: readonly string[],
+  settles: boolean,
   report: Report,
 ): readonly PromiseShape[] {
   if (file.invariants !== undefined && file.promises !== undefined) {
@@ -81,7 +98,7 @@ export function compileInvariants(
   const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
   return (file[key] ?? []).flatMap((written, i) => {
-    const error = errorOf(written, worldOf(protocol).showsOnlyFacts === true);
+    const error = errorOf(written, worldOf(protocol).showsOnlyFacts === true, settles);
     if (error !== undefined) {
       report([key, i, ...error[0]], "wrong-value", error[1]);
       return [];
@@ -95,7 +112,7 @@ export function compileInvariants(
   });
 }
 
-function errorOf(written: Item, showsOnlyFacts: boolean): readonly [Path, string] | undefined {
+function errorOf(written: Item, showsOnlyFacts: boolean, settles: boolean): readonly [Path, string] | undefined {
   const [word, second] = words.filter((one) => written[one] !== undefined);
   if (word === undefined)
     return [[], `expected one of ${words.join(", ")}, found none; write for example { at-most-one: leader, per: term }`];
@@ -127,7 +144,14 @@ function errorOf(written: Item, showsOnlyFacts: boolean): readonly [Path, string
     return [["once"], `expected true or false, found the text "${once}"`];
   if (word === "at-most-one" && once !== true && perOf(written as PromiseShape).includes("node"))
     return [["per"], 'at most one node for each node always holds; remove "node", or add "once: true"'];
-  if (word !== "agree" && word !== "only-grows" && word !== "survives-restart") return undefined;
+  if (word === "one-at-a-time" && perOf(written as PromiseShape).includes("node"))
+    return [["per"], 'one node at a time for each node always holds; remove "node"'];
+  if (word === "equal-at-end" && !settles)
+    return [
+      [word],
+      "the runs of this workload end with their last response, so servers get no time to agree; use another workload",
+    ];
+  if (word === "at-most-one" || word === "never" || word === "after" || word === "before") return undefined;
   const { fact, field } = splitValue(subject);
   if (fact === "" || field === "") return [[word], `expected ${value}, found "${subject}"`];
   if (word === "survives-restart" && (showsOnlyFacts || fact !== undefined))
@@ -135,6 +159,8 @@ function errorOf(written: Item, showsOnlyFacts: boolean): readonly [Path, string
       [word],
       "survives-restart reads a field of a protocol's inspect(); for a fact, write only-grows, or agree with per: node",
     ];
+  if (word === "one-at-a-time" && (showsOnlyFacts || fact !== undefined))
+    return [[word], "one-at-a-time reads a field of a protocol's inspect(); for a fact, write at-most-one with per"];
   if (fact === undefined && showsOnlyFacts)
     return [[word], `an app exposes only facts; expected a fact and its field such as saved.${field}, found ${field}`];
   if (perOf(written as PromiseShape).includes(field))

@@ -11,6 +11,8 @@ export class EventLoop {
   finished = false;
   /** Handler calls and actions so far. */
   events = 0;
+  /** Called before virtual time moves on to `toUs`. It may end the run. */
+  beforeAdvance: ((toUs: number) => void) | undefined = undefined;
   readonly budgets: Budgets;
   readonly queue = new EventQueue<ScheduledEvent>();
   private order = 0;
@@ -57,12 +59,18 @@ export class EventLoop {
 
   /** Handles all events up to and including a moment, and moves time there. Ends early when the run is over. */
   runUntil(untilUs: number): void {
-    const { queue, handlers } = this;
+    const { queue, handlers, beforeAdvance } = this;
     while (this.stop === undefined && !this.finished && queue.firstTime <= untilUs) {
+      if (beforeAdvance !== undefined && queue.firstTime > this.nowUs) {
+        beforeAdvance(queue.firstTime);
+        if (this.stop !== undefined) return;
+      }
       this.nowUs = queue.firstTime;
       const event = queue.pop();
       handlers[event.kind]!(event);
     }
-    if (this.stop === undefined && !this.finished && this.nowUs < untilUs) this.nowUs = untilUs;
+    if (this.stop !== undefined || this.finished || this.nowUs >= untilUs) return;
+    beforeAdvance?.(untilUs);
+    if (this.stop === undefined) this.nowUs = untilUs;
   }
 }

@@ -21,7 +21,8 @@ export class ContextChecks {
   check(method: string): void {
     const { handler, node } = this;
     if (handler.context !== this) {
-      if (node.inspecting) throw new Error(`ctx.${method} was used in inspect(), which may only read the node's fields`);
+      if (node.inspectingAtUs !== undefined)
+        throw new Error(`ctx.${method} was used in inspect(), which may only read the node's fields and clocks`);
       const why =
         node.context !== this
           ? "by an incarnation that has crashed"

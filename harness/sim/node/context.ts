@@ -59,13 +59,24 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   }
 
   now(): Ms {
+    const atUs = this.inspectionTime();
+    if (atUs !== undefined) return this.node.clock.wallUs(atUs) / 1000;
     this.check("now");
     return this.deps.clockFaults.readWall(this.node) / 1000;
   }
 
   elapsed(): Ms {
+    const atUs = this.inspectionTime();
+    if (atUs !== undefined) return this.node.clock.elapsedUs(atUs) / 1000;
     this.check("elapsed");
     return this.deps.clockFaults.readElapsed(this.node) / 1000;
+  }
+
+  /** Inside `inspect()`: the true time of a clock reading. Faults do not notice that reading, so that it cannot change the run. */
+  private inspectionTime(): number | undefined {
+    const { node } = this;
+    if (node.inspectingAtUs !== undefined) node.inspectReadClock = true;
+    return node.inspectingAtUs;
   }
 
   send(to: NodeId, message: unknown): void {

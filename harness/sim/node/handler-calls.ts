@@ -22,6 +22,7 @@ import type { ActiveHandler } from "./active-handler.ts";
 import type { EffectRunner } from "./effect-runner.ts";
 import type { MutationHooks, OperationHooks } from "./hooks.ts";
 import { inspect } from "./inspect.ts";
+import type { Intervals } from "./intervals.ts";
 import type { Order, SimNode, Timer } from "./node.ts";
 
 interface Dependencies {
@@ -36,6 +37,7 @@ interface Dependencies {
   readonly operations: OperationHooks;
   readonly mutation: MutationHooks | undefined;
   readonly states: StateHistory | undefined;
+  readonly intervals: Intervals | undefined;
   readonly observer: Observer | undefined;
 }
 
@@ -292,16 +294,17 @@ export class HandlerCalls {
   /** The call has returned: its effects are applied. */
   private end(node: SimNode, result: unknown, cause: number): void {
     leaveHandler();
-    const { loop, handler, effectRunner, faultEffects, mutation, monitors, states, observer } = this.deps;
+    const { loop, handler, effectRunner, faultEffects, mutation, monitors, states, intervals, observer } = this.deps;
     handler.context = undefined;
     if (result !== undefined) handler.reportViolation(violationFromResult(node.id, handler.label(), result));
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
-    if (states !== undefined) states.record(node, () => inspect(node, toDisplayValue));
+    if (states !== undefined) states.record(node, () => inspect(node, loop.nowUs, toDisplayValue));
     if (monitors.observesStates && !node.isClient) {
-      monitors.state({ node: node.id, atMs: loop.nowUs / 1000 }, (read) => inspect(node, read));
+      monitors.state({ node: node.id, atMs: loop.nowUs / 1000 }, (read) => inspect(node, loop.nowUs, read));
       if (loop.stop !== undefined) return;
     }
+    if (intervals !== undefined) intervals.handled(node);
     if (monitors.observesAhead) this.announceFacts(node);
     if (observer !== undefined) {
       observer(node, handler.label(), handler.effects, { atUs: loop.nowUs, subject: handler.subject });

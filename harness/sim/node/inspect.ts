@@ -1,23 +1,24 @@
-/** Reads the state that a node reports through `inspect()`, under the same guards as a handler and without ctx. */
+/** Reads the state that a node reports through `inspect()`, under the same guards as a handler and with only the clocks of ctx. */
 
 import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import type { SimNode } from "./node.ts";
 
-/** Returns what `read` makes of the node's `inspect()`, and throws what they throw. `read` may run getters of the node's objects. */
-export function inspect<T>(node: SimNode, read: (state: unknown) => T): T {
-  node.inspecting = true;
+/** Returns what `read` makes of the node's `inspect()` at the true time `atUs`, and throws what they throw. `read` may run getters of the node's objects. */
+export function inspect<T>(node: SimNode, atUs: number, read: (state: unknown) => T): T {
+  node.inspectingAtUs = atUs;
+  node.inspectReadClock = false;
   enterHandler();
   try {
     return read(stateOf(node.code!));
   } finally {
     leaveHandler();
-    node.inspecting = false;
+    node.inspectingAtUs = undefined;
   }
 }
 
 /** By default a node's state is its fields without ctx. */
-export function stateOf(node: Node): unknown {
+function stateOf(node: Node): unknown {
   return (
     node.inspect?.() ??
     Object.fromEntries(Object.entries(node).filter(([name, value]) => name !== "ctx" && typeof value !== "function"))

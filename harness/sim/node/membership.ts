@@ -3,7 +3,7 @@
 import type { ClientPolicy, NodeId } from "../../protocol.ts";
 import type { Hosts } from "../contract/client-context.ts";
 import type { ActiveHandler } from "./active-handler.ts";
-import { stateOf } from "./inspect.ts";
+import { inspect } from "./inspect.ts";
 import { SimNode } from "./node.ts";
 
 export interface ServerSetup {
@@ -129,8 +129,10 @@ export class Membership {
   }
 
   /** The state of each server, for reports; null for one that is down. */
-  inspect(): Readonly<Record<NodeId, unknown>> {
+  inspect(atUs: number): Readonly<Record<NodeId, unknown>> {
     const servers = this.nodes.filter(({ isClient }) => !isClient);
-    return Object.fromEntries(servers.map(({ id, code }) => [id, code === undefined ? null : stateOf(code)]));
+    return Object.fromEntries(
+      servers.map((node) => [node.id, node.code === undefined ? null : inspect(node, atUs, (state) => state)]),
+    );
   }
 }

@@ -75,8 +75,10 @@ export class SimNode implements NodeIdentity {
   code: MachineNode | undefined = undefined;
   /** The ctx of this incarnation. */
   context: { readonly id: NodeId } | undefined = undefined;
-  /** Whether its `inspect()` is running, where using ctx throws but does not end the run. */
-  inspecting = false;
+  /** While its `inspect()` runs: the true time at which it reads the clocks. Any other use of ctx throws, but does not end the run. */
+  inspectingAtUs: number | undefined = undefined;
+  /** Whether its last `inspect()` has read a clock. */
+  inspectReadClock = false;
   incarnation = 0;
   timers = new Map<string, Timer>();
   busy: BusyState | undefined = undefined;

@@ -3,6 +3,7 @@
 import type {
   ClusterView,
   FactSource,
+  Interval,
   Invariant,
   Monitor,
   Ms,
@@ -46,6 +47,7 @@ const monitorKeys = Object.keys({
   onFactAhead: true,
   onSend: true,
   onState: true,
+  onInterval: true,
   unexercised: true,
   onReturn: true,
   onReply: true,
@@ -88,6 +90,7 @@ export class Monitors {
   private readonly everyFactAhead: Listener[] = [];
   private readonly everySend: Listener[] = [];
   private readonly everyState: Listener[] = [];
+  private readonly everyInterval: Listener[] = [];
   private readonly tracked = new Map<string, Monitor & { current(): NodeId | undefined }>();
   private readonly broke: ReportViolation;
   /** Monitors that judge what must have happened by the end. */
@@ -147,7 +150,8 @@ export class Monitors {
 
   /** Drops the monitors and what they have kept, when the run is over. */
   release(): void {
-    for (const listeners of [this.everyFact, this.everyFactAhead, this.everySend, this.everyState]) listeners.length = 0;
+    for (const listeners of [this.everyFact, this.everyFactAhead, this.everySend, this.everyState, this.everyInterval])
+      listeners.length = 0;
     this.factHooks.clear();
     this.sendHooks.clear();
     this.receiveHooks.clear();
@@ -173,10 +177,16 @@ export class Monitors {
     if (listener.monitor.onFact !== undefined) this.everyFact.push(listener);
     if (listener.monitor.onSend !== undefined) this.everySend.push(listener);
     if (listener.monitor.onState !== undefined) this.everyState.push(listener);
+    if (listener.monitor.onInterval !== undefined) this.everyInterval.push(listener);
     if (listener.monitor.onFactAhead !== undefined) this.everyFactAhead.push(listener);
     this.observesAhead = this.everyFactAhead.length > 0;
     this.observesStates = this.everyState.length > 0;
     this.observesMessages = this.sendHooks.size > 0 || this.everySend.length > 0;
+  }
+
+  /** Whether a monitor observes the time between events. */
+  get observesIntervals(): boolean {
+    return this.everyInterval.length > 0;
   }
 
   /** Whether a monitor judges the end of the run, however long that takes. */
@@ -216,6 +226,10 @@ export class Monitors {
     } catch (error) {
       this.threw(this.everyState[0]!, `inspect() of ${source.node}`, error);
     }
+  }
+
+  interval(interval: Interval): void {
+    this.notify("the state between two events", (monitor) => monitor.onInterval?.(interval), this.everyInterval);
   }
 
   message(message: unknown, from: NodeId, to: NodeId, atMs: Ms): void {

@@ -25,7 +25,7 @@ function subjectOf(shape: PromiseShape): string {
 /** The fact or the field of the state that a promise binds. */
 function topicOf(shape: PromiseShape): string {
   const first = String(Object.values(shape)[0]);
-  return "agree" in shape || "only-grows" in shape ? (splitValue(first).fact ?? first) : first;
+  return "agree" in shape || "only-grows" in shape || "equal-at-end" in shape ? (splitValue(first).fact ?? first) : first;
 }
 
 const hasKeysOf = (one: PromiseShape, other: PromiseShape): boolean => perOf(other).every((key) => perOf(one).includes(key));

@@ -56,6 +56,7 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
   const written = prepared.scenario.promises ?? [];
   let alive: readonly Suggestion[] = vocabulary
     .candidates()
+    .filter((shape) => !("equal-at-end" in shape) || prepared.workload.script === undefined)
     .filter((shape) => !written.some((other) => implies(other, shape)))
     .map((shape) => ({ shape, times: 0, runs: 0 }));
   let [i, end] = [0, tried + fresh];
@@ -101,8 +102,9 @@ function* breakByLostWrites(
   const trials = alive.map((candidate): Invariant => {
     const verdicts: Verdicts = {
       kept() {},
-      // What is missing at the end of the run is reported with the time at which it was first awaited.
-      broken: (code, _earlier, { atMs }) => void brokenAtMs.set(candidate, code === "missing" ? Number.MAX_VALUE : atMs),
+      // What is wrong at the end of the run is reported with the time at which it began.
+      broken: (code, _earlier, { atMs }) =>
+        void brokenAtMs.set(candidate, code === "missing" || "equal-at-end" in candidate.shape ? Number.MAX_VALUE : atMs),
     };
     return {
       name: promiseName(candidate.shape),

@@ -2,7 +2,7 @@
 
 import type { PromiseShape } from "../../../check/invariants/promise.ts";
 import { textOf } from "../../../check/invariants/sightings.ts";
-import type { Invariant } from "../../../protocol.ts";
+import type { Interval, Invariant, NodeId } from "../../../protocol.ts";
 
 interface Field {
   readonly first: string;
@@ -18,12 +18,17 @@ type Fields = Map<string, Field>;
 /** The candidates grow with the cube of a fact's fields and the square of the facts. */
 const maxFields = 10;
 const maxFacts = 40;
+/** A field with more values than this is data, and not a state such as a role. */
+const maxStates = 8;
 
 export class Vocabulary {
   private readonly facts = new Map<string, Fields>();
   private readonly state: Fields = new Map();
   /** The facts that more than one node could state. That at most one node states any other is no promise. */
   private readonly shared = new Set<string>();
+
+  /** By field of the state and by its value, if that is a string or true: the nodes that have had it. */
+  private readonly holders = new Map<string, Map<string | true, Set<NodeId>>>();
 
   /** An invariant that only listens. */
   listener(readsState: boolean): Invariant {
@@ -35,9 +40,35 @@ export class Vocabulary {
           note(this.facts.get(name) ?? this.facts.set(name, new Map()).get(name)!, data);
           if (nodes.filter((other) => role(other) === role(node)).length !== 1) this.shared.add(name);
         },
-        ...(readsState && { onState: (state: unknown) => note(this.state, state) }),
+        ...(readsState && {
+          onState: (state: unknown) => note(this.state, state),
+          onInterval: (interval: Interval) => {
+            for (const node of interval.nodes) interval.readState(node, interval.fromMs, (state) => this.noteHolder(node, state));
+          },
+        }),
       }),
     };
+  }
+
+  private noteHolder(node: NodeId, state: unknown): void {
+    for (const [name, value] of Object.entries(state ?? {}) as [string, unknown][]) {
+      if ((value !== true && typeof value !== "string") || name.includes(".") || name === "") continue;
+      const values = this.holders.get(name) ?? this.holders.set(name, new Map()).get(name)!;
+      if (values.size <= maxStates) values.set(value, (values.get(value) ?? new Set<NodeId>()).add(node));
+    }
+  }
+
+  /** A state that only one node has ever had, such as its own name, is exclusive by itself. */
+  private exclusiveStates(): PromiseShape[] {
+    const keySets = [[], ...countersOf(this.state).map((key) => [key])];
+    return [...this.holders]
+      .filter(([, values]) => values.size <= maxStates)
+      .slice(0, maxFields)
+      .flatMap(([field, values]) =>
+        [...values]
+          .filter(([, nodes]) => nodes.size > 1)
+          .flatMap(([is]) => keySets.map((keys) => ({ "one-at-a-time": field, ...(is !== true && { is }), ...per(keys) }))),
+      );
   }
 
   candidates(): readonly PromiseShape[] {
@@ -46,7 +77,7 @@ export class Vocabulary {
       ...aboutFact(fact, fields, this.shared.has(fact)),
       ...facts.flatMap(([next, others]) => (next === fact ? [] : aboutPair(fact, fields, next, others, this.shared.has(next)))),
     ]);
-    return [...ofFacts, ...aboutState(this.state)];
+    return [...ofFacts, ...aboutState(this.state), ...this.exclusiveStates()];
   }
 }
 
@@ -76,6 +107,8 @@ function note(fields: Fields, data: unknown): void {
 const namesOf = (fields: Fields, test: (field: Field) => boolean): string[] =>
   [...fields].flatMap(([name, field]) => (field.varies && test(field) ? [name] : [])).slice(0, maxFields);
 
+const countersOf = (fields: Fields): string[] => namesOf(fields, ({ isNumber, isKey }) => isNumber && isKey);
+
 const per = (keys: readonly string[]) => (keys.length === 0 ? {} : { per: keys.length === 1 ? keys[0]! : keys });
 
 /** No key, each key, and each two. */
@@ -89,6 +122,10 @@ function aboutFact(fact: string, fields: Fields, isShared: boolean): PromiseShap
   const withNode = [...new Set(["node", ...keys])];
   return [
     ...(isShared ? upToTwo(keys).map((some) => ({ "at-most-one": fact, ...per(some) })) : []),
+    // A list or an object may be a node's whole view. The last of many single values says little.
+    ...namesOf(fields, ({ isNested, isKey }) => isShared && isNested && !isKey).map((field) => ({
+      "equal-at-end": `${fact}.${field}`,
+    })),
     ...upToTwo(withNode).map((some) => ({ "at-most-one": fact, ...per(some), once: true })),
     ...namesOf(fields, () => true).flatMap((field) =>
       upToTwo(withNode.filter((key) => key !== field)).map((some) => ({ agree: `${fact}.${field}`, ...per(some) })),
@@ -123,8 +160,8 @@ function aboutPair(fact: string, fields: Fields, other: string, others: Fields, 
 }
 
 function aboutState(fields: Fields): PromiseShape[] {
-  const counters = namesOf(fields, ({ isNumber, isKey }) => isNumber && isKey);
-  return namesOf(fields, ({ isNested }) => !isNested).flatMap((field): PromiseShape[] => {
+  const counters = countersOf(fields);
+  const ofPlainFields = namesOf(fields, ({ isNested }) => !isNested).flatMap((field): PromiseShape[] => {
     const keys = counters.filter((key) => key !== field);
     return [
       ...(counters.includes(field) ? [{ "only-grows": field }, { "only-grows": field, within: "incarnation" } as const] : []),
@@ -136,4 +173,5 @@ function aboutState(fields: Fields): PromiseShape[] {
       ]),
     ];
   });
+  return [...ofPlainFields, ...namesOf(fields, () => true).map((field) => ({ "equal-at-end": field }))];
 }
