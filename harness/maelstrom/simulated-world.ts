@@ -5,23 +5,25 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { decodeFiles, makeImage } from "../machine/disk/image.ts";
 import { overlayOf } from "../machine/disk/overlay.ts";
+import { usualFolders } from "../machine/machine.ts";
 import { withHostLimit } from "../nodejs-host/diagnostics/limits.ts";
 import { warnOfMissed } from "../nodejs-host/diagnostics/missed.ts";
 import { dropNotices, printNotices } from "../nodejs-host/diagnostics/notices.ts";
 import { leadGlobals } from "../nodejs-host/globals.ts";
-import { type MachineOptions, usualFolders } from "../nodejs-host/machine.ts";
+import type { NodeMachineOptions } from "../nodejs-host/node-process.ts";
 import { loadProgram } from "../nodejs-host/program.ts";
 import type { Context, Node, Options, Protocol } from "../protocol.ts";
 import { findSitesWith } from "../sim/contract/sites.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
 import type { Cluster } from "../sim/index.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
-import type { WasiProgram } from "../wasi/machine.ts";
+import type { WasiProgram } from "../wasi/process.ts";
 import { simulate } from "../worlds/simulated.ts";
 import type { System } from "../worlds/world.ts";
+import { javaScriptNode } from "./javascript-node.ts";
 import { faultsOn, type ProgramWorld, refusing, sharedOf } from "./run-parts.ts";
 import { SimulatedNode } from "./simulated-node.ts";
-import { WasiNode } from "./wasi-node.ts";
+import { wasiNode } from "./wasi-node.ts";
 import type { Shared, Wire } from "./wire.ts";
 
 /** The names of files beside the bundle of the user's own files: the program and its disk. `entry` is a path on that disk. */
@@ -104,7 +106,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
 export function javaScriptWorld({ program, files, entry, root }: BundledJavaScript, folder: string): ProgramWorld {
   const image = makeImage(usualFolders, decodeFiles(readFileSync(new URL(files, folder))));
   const missed = warnOfMissed(undefined, resolve(root), resolve(root));
-  const runtime: Runtime<Pick<MachineOptions, "program" | "image" | "entry" | "missed">> = {
+  const runtime: Runtime<Pick<NodeMachineOptions, "program" | "image" | "entry" | "missed">> = {
     language: "JavaScript",
     code: { program: loadProgram(fileURLToPath(new URL(program, folder)), embeddedSqlite), image, entry, missed },
     surround() {
@@ -116,15 +118,15 @@ export function javaScriptWorld({ program, files, entry, root }: BundledJavaScri
       };
     },
     createNode(ctx, version, shared) {
-      const optionsNow = (): MachineOptions => {
+      const optionsNow = (): NodeMachineOptions => {
         const { code, other, env } = version();
         return {
           ...code,
-          overlay: other && overlayOf(code.image, other.image),
+          overlay: () => other && overlayOf(code.image, other.image),
           env: () => ({ NODE_ENV: undefined, ...(env as Record<string, string>) }),
         };
       };
-      return new SimulatedNode(ctx, optionsNow, shared);
+      return new SimulatedNode(ctx, shared, javaScriptNode(optionsNow));
     },
   };
   return simulatedWorld(runtime, faultsOn.machines);
@@ -144,7 +146,11 @@ export function wasiWorld({ file, hash, sourceRoots, isRestartable }: BundledMod
       return () => findSitesWith(undefined);
     },
     createNode: (ctx, version, shared, index) =>
-      new WasiNode(ctx, index, () => ({ ...version().code, env: version().env }), shared),
+      new SimulatedNode(
+        ctx,
+        shared,
+        wasiNode(index, () => ({ ...version().code, env: version().env })),
+      ),
   };
   const world = simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks]);
   return { ...world, hasCostlyRuns: true, shrinkMs: wasiShrinkMs, programHash: hash };

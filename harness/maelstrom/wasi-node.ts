@@ -1,48 +1,27 @@
-/** A node in WebAssembly, on a simulated machine whose process has its standard input and output on the wire. */
+/** Connects a WebAssembly process to the wire of a Maelstrom node. */
 
-import type { Context, MembershipChange, NodeId, Request } from "../protocol.ts";
-import { WasiMachine, type WasiProgram } from "../wasi/machine.ts";
-import { type Shared, Wire } from "./wire.ts";
+import { reportCrash } from "../machine/supervisor.ts";
+import { emptyDisk, WasiProcess, type WasiProgram } from "../wasi/process.ts";
+import type { NodeRuntime } from "./simulated-node.ts";
 
-export class WasiNode extends WasiMachine {
-  readonly wire: Wire;
-  protected readonly program: () => WasiProgram;
-
-  /** `program` is called at each start, as the node's version may have changed. */
-  constructor(ctx: Context, threadIndex: number, program: () => WasiProgram, shared: Shared) {
-    super(ctx, threadIndex);
-    this.program = program;
-    this.wire = new Wire(this.ctx, shared, (line) => this.write(`${line}\n`));
-  }
-
-  onMessage(from: NodeId, message: unknown): void {
-    this.wire.receive(from, message);
-    this.resume();
-  }
-
-  onMembershipChange(request: Request<MembershipChange>): void {
-    this.wire.requestChange(request);
-    this.resume();
-  }
-
-  override onTimer(name: string, data?: unknown): void {
-    if (this.wire.onTimer(name, data)) this.resume();
-    else super.onTimer(name);
-  }
-
-  protected onProcessStart(): void {
-    this.wire.started();
-  }
-
-  protected onProcessEnd(): void {
-    this.wire.stopped();
-  }
-
-  protected onLine(line: string): void {
-    this.wire.heard(line);
-  }
-
-  protected onExit(code: number): void {
-    this.wire.exited(code);
-  }
+/** `threadIndex` must differ from that of every other node in the run. `program` is called at each start, as the version may have changed. */
+export function wasiNode(threadIndex: number, program: () => WasiProgram): NodeRuntime<WasiProcess> {
+  return {
+    write: (process, text) => process.write(text),
+    machineOptions: (wire) => ({
+      image: emptyDisk,
+      restartTimer: "restart",
+      launch: (host) =>
+        new WasiProcess(host, program(), { threadIndex, onStart: () => wire.started(), onLine: (line) => wire.heard(line) }),
+      // A node may end only after SIGTERM or a disk error, and may crash only on purpose after a disk error.
+      supervisor({ code, crash, followsDiskError, wasTerminating }, { ctx }) {
+        const isExcused = followsDiskError === true && crash?.isAccidental !== true;
+        if (isExcused && !wasTerminating) ctx.fact("exits after a disk error");
+        if (isExcused || (wasTerminating && crash === undefined)) return "restart";
+        if (crash === undefined) wire.exited(code);
+        else reportCrash(ctx, crash);
+        return "failed";
+      },
+    }),
+  };
 }

@@ -5,8 +5,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Store } from "../app-common/store.ts";
 import type { Files } from "../machine/disk/files.ts";
 import type { EventLoop, Task } from "../machine/loop.ts";
-import type { Datagram } from "../machine/network/segment.ts";
 import type { Connection, TcpStack } from "../machine/network/tcp.ts";
+import type { UdpStack } from "../machine/network/udp.ts";
 import type { ApiResponse } from "../races/http.ts";
 import type { Statement } from "../sim/model/trace.ts";
 import { StandardInput } from "./builtins/standard-input.ts";
@@ -68,8 +68,7 @@ export interface Host {
   draw(): number;
   readonly files: Files;
   readonly tcp: TcpStack;
-  /** Absent where the process has no network. */
-  sendDatagram?(to: string, datagram: Datagram): void;
+  readonly udp: UdpStack;
   /** A line for the run's log. */
   log(message: string): void;
   /** A line that the program prints. */
@@ -119,8 +118,6 @@ export class AppProcess {
   isLoading = true;
   /** Its open servers and sockets. Each says whether it keeps the process alive just now. */
   readonly handles = new Set<() => boolean>();
-  /** The receivers of its bound UDP sockets, by port. */
-  readonly udpPorts = new Map<number, (from: string, datagram: Datagram) => void>();
   readonly input = new StandardInput();
   /** Takes what the program writes to descriptor 1. */
   writeOutput: (bytes: Buffer) => void = (bytes) => this.print(bytes.toString());

@@ -5,6 +5,7 @@ import { Files } from "../machine/disk/files.ts";
 import { makeImage } from "../machine/disk/image.ts";
 import { EventLoop } from "../machine/loop.ts";
 import { TcpStack } from "../machine/network/tcp.ts";
+import { UdpStack } from "../machine/network/udp.ts";
 import type { Disk, Log } from "../protocol.ts";
 import { AppProcess, exit, type Host } from "./app-process.ts";
 import { leadGlobals } from "./globals.ts";
@@ -55,6 +56,15 @@ export function nowhere(): Host {
     draw: () => Math.imul(++randoms, 0x9e37_79b9) >>> 0,
     files: new Files(memoryDisk(), "/app", () => 0, makeImage(["/app"])),
     tcp: new TcpStack({ send: () => {}, draw: () => 1 }, new EventLoop(() => 0), () => 0),
+    udp: new UdpStack({
+      id: "nowhere",
+      resolve: () => undefined,
+      address: (id) => host.address(id),
+      freePort: () => host.tcp.freePort(),
+      draw: () => 1,
+      send: () => {},
+      log: () => {},
+    }),
     log: () => {},
     print: () => {},
     state: () => {},

@@ -3,12 +3,13 @@
 import { longTimeoutMs, operateApi, type Surroundings } from "../app-common/api-client/operate.ts";
 import { causes, explain } from "../app-common/client-errors.ts";
 import type { App, Operation } from "../app-common/define.ts";
+import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
-import type { ProbeHooks } from "../nodejs-host/app-process.ts";
+import type { AppProcess, ProbeHooks } from "../nodejs-host/app-process.ts";
 import { requestDiagnostics } from "../nodejs-host/diagnostics/failed-requests.ts";
 import { notice } from "../nodejs-host/diagnostics/notices.ts";
-import { Machine, type MachineOptions } from "../nodejs-host/machine.ts";
-import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
+import { type NodeMachineOptions, type NodeProcess, withNode } from "../nodejs-host/node-process.ts";
+import type { ClientContext, ClientPolicy, Context, Request } from "../protocol.ts";
 import { startedNodeOf } from "../races/http.ts";
 import type { MachineContext } from "../sim/contract/machine.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
@@ -20,8 +21,7 @@ const pauseMs = 50;
 /** What a client needs for the workload `api`. */
 export type ForApi = Pick<Surroundings, "portOf" | "clockOf"> & Pick<ProbeHooks, "began" | "startNode">;
 
-export class ClientMachine extends Machine {
-  override readonly isClient = true;
+export class ClientMachine extends Machine<NodeProcess> {
   private readonly client: ClientContext<Segment>;
   private readonly policy: ClientPolicy;
   private readonly readiness: Readiness | undefined;
@@ -32,31 +32,35 @@ export class ClientMachine extends Machine {
   /** `readiness`: given if the app has `ready` or `setup`. */
   constructor(
     ctx: ClientContext<Segment>,
-    options: MachineOptions,
+    options: NodeMachineOptions,
     policy: ClientPolicy,
     readiness?: Readiness,
     forApi?: ForApi,
   ) {
-    super(ctx, options);
+    super(ctx as Context, withNode(ctx.id, { ...options, isClient: true, onLoaded: () => this.loaded() }));
     this.client = ctx;
     this.policy = policy;
     this.readiness = readiness;
     this.forApi = forApi;
   }
 
-  protected override loaded(): void {
+  private get proc(): AppProcess | undefined {
+    return this.process?.app;
+  }
+
+  private loaded(): void {
     const { proc, client, readiness, policy } = this;
     if (proc === undefined || readiness === undefined || readiness.sessions.has(this.id)) return;
     const nodes = (role?: string): readonly string[] => client.nodes(role);
     const asked = { servers: nodes(policy.role), client: this.id, nodes, timeoutMs: policy.timeoutMs };
-    getReady(proc, (this.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
+    getReady(proc, (this.process?.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
       this.escaped(new CannotHostError(error.message)),
     );
   }
 
   override onTimer(name: string): void {
     const { proc, client, readiness, policy } = this;
-    const app = (this.exports as { readonly default?: App } | undefined)?.default;
+    const app = (this.process?.exports as { readonly default?: App } | undefined)?.default;
     if (readiness?.restarts.hasWork && app !== undefined) {
       const asked = { servers: client.nodes(policy.role), client: this.id, nodes: (role?: string) => client.nodes(role) };
       proc?.after(0, () => readiness.restarts.confirm(proc, app, asked, policy.timeoutMs));
@@ -65,7 +69,7 @@ export class ClientMachine extends Machine {
   }
 
   onRequest(request: Request): void {
-    this.attend(() => this.act(() => this.operate(request)));
+    this.attend(() => this.deliver(() => this.operate(request)));
   }
 
   /** Records the outcome of the operation in progress as unknown. */
@@ -79,7 +83,7 @@ export class ClientMachine extends Machine {
 
   private operate(request: Request): void {
     const { proc, client, forApi } = this;
-    const app = (this.exports as { readonly default?: App } | undefined)?.default;
+    const app = (this.process?.exports as { readonly default?: App } | undefined)?.default;
     if (proc === undefined || app === undefined) {
       client.fail(request, "the client's process is down");
       return;

@@ -8,9 +8,10 @@ import { maskOf, readEnvFile } from "../app-common/env-files.ts";
 import { selectorOf } from "../app-common/facts.ts";
 import type { HostName } from "../app-common/hosts.ts";
 import { decodeFiles, type Image, makeImage } from "../machine/disk/image.ts";
+import { epochMs, home, Machine, usualFolders } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import { starts } from "../machine/restart-invariant.ts";
-import type { AppProcess, ProbeHooks } from "../nodejs-host/app-process.ts";
+import type { ProbeHooks } from "../nodejs-host/app-process.ts";
 import { scanProject } from "../nodejs-host/coverage/scan.ts";
 import { readDefinition } from "../nodejs-host/describe.ts";
 import { warnOfMissed } from "../nodejs-host/diagnostics/missed.ts";
@@ -18,7 +19,7 @@ import { dropNotices, printNotices } from "../nodejs-host/diagnostics/notices.ts
 import { canDrain } from "../nodejs-host/drain.ts";
 import { learnUsualHeaders } from "../nodejs-host/fetch/plain-request.ts";
 import { leadGlobals } from "../nodejs-host/globals.ts";
-import { epochMs, home, Machine, type MachineOptions, usualFolders } from "../nodejs-host/machine.ts";
+import { type NodeMachineOptions, withNode } from "../nodejs-host/node-process.ts";
 import { type BundledProgram, loadProgram } from "../nodejs-host/program.ts";
 import { Discovery } from "../nodejs-host/scraper/discovery.ts";
 import type { ClientContext, Context, NodeId, Options } from "../protocol.ts";
@@ -33,7 +34,7 @@ import { services } from "./services.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
 import { AppDeployment } from "./upgrades/app-deployment.ts";
 import { loadMigrations } from "./upgrades/database-release.ts";
-import { compareReleases, type DatabaseRelease, type Release } from "./upgrades/release.ts";
+import { compareReleases, type DatabaseRelease, type Release, type RoleRelease, type RunOptions } from "./upgrades/release.ts";
 import { type Hosting, worldOfApp } from "./world.ts";
 
 /** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
@@ -150,9 +151,9 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   let loaded: Promise<void> | undefined;
   const afterSetup = makeSetups();
   const empty = makeImage(usualFolders);
-  const shared = { discovery, hosts: hosted.hosts, mask };
+  const shared = { discovery, hosts: hosted.hosts, roles: hosted.roles.map(({ name }) => name), mask };
   /** `added`: what the scenario puts into the environment. */
-  const optionsFor = (ctx: Context, file: string, role?: AppRole, added: Environment = {}): MachineOptions => {
+  const optionsFor = (ctx: Context, file: string, role?: AppRole, added: Environment = {}): NodeMachineOptions => {
     const image = images.get(ctx.role) ?? empty;
     const env = (): Environment => ({
       ...variables.get(ctx.role),
@@ -176,6 +177,20 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   };
   const provided = hosted.roles.filter((role) => "service" in role);
   const databases = new Map<string, DatabaseRelease>();
+  const nodeRole = (ctx: Context, role: HostedRole, env: Environment): RoleRelease => {
+    const options = {
+      ...optionsFor(ctx, role.program, definition!.roles[ctx.role] as AppRole, env),
+      entry: role.entry,
+      missed: warnOfMissed(ctx.role, root, from),
+    };
+    const setup = role.setup && { ...options, ...role.setup, program: programOf(role.setup.program) };
+    return {
+      image: options.image,
+      machineOptions: (ofRun) => withNode(ctx.id, { ...options, ...ofRun }),
+      setup: setup && { fingerprint: setup.fingerprint, launcher: (ofRun) => withNode(ctx.id, { ...setup, ...ofRun }).launch },
+      firstDisk: () => (setup === undefined ? options.image : afterSetup(ctx, setup)),
+    };
+  };
   const release: Release = {
     services: Object.fromEntries(provided.map(({ name, service }) => [name, service])),
     define() {
@@ -184,18 +199,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     serverOf: (role) => servers.get(role),
     roleOf(ctx, env) {
       const role = own.find(({ name }) => name === ctx.role);
-      if (role === undefined) return undefined;
-      const options = {
-        ...optionsFor(ctx, role.program, definition!.roles[ctx.role] as AppRole, env as Environment),
-        entry: role.entry,
-        missed: warnOfMissed(ctx.role, root, from),
-      };
-      const setup = role.setup && { ...role.setup, program: programOf(role.setup.program) };
-      return {
-        options,
-        setup,
-        firstDisk: () => (setup === undefined ? options.image : afterSetup(ctx, { ...options, ...setup })),
-      };
+      return role && nodeRole(ctx, role, env as Environment);
     },
     databaseOf(role) {
       const built = provided.find(({ name }) => name === role)?.migrations;
@@ -204,15 +208,16 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     },
   };
   const machineOf = (ctx: Context, env: Options): Machine => {
-    const ofRun = {
+    const ofRun: RunOptions = {
       onBoot: run?.onBoot,
       probe: run?.probe,
-      onProcess: (proc: AppProcess) => run?.readiness.restarts.started(proc),
+      facts: definition!.facts,
+      discovery,
+      onProcess: (node, process) => run?.readiness.restarts.started(node, process),
     };
-    if (run?.deployment !== undefined)
-      return run.deployment.machineOf(ctx as Context<Segment>, { ...ofRun, discovery, facts: definition!.facts });
-    const { options, firstDisk } = release.roleOf(ctx, env)!;
-    return new Machine(ctx as Context<Segment>, { ...options, ...ofRun, image: firstDisk() });
+    if (run?.deployment !== undefined) return run.deployment.machineOf(ctx, ofRun);
+    const role = release.roleOf(ctx, env)!;
+    return new Machine(ctx, { ...role.machineOptions(ofRun), image: role.firstDisk() });
   };
   const system = programsIn(
     {
@@ -252,7 +257,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
         const deployment = run?.deployment;
         const server = deployment?.serverOf(ctx.role) ?? servers.get(ctx.role);
         if (server !== undefined)
-          return new ServiceMachine(ctx as Context<Segment>, server, {
+          return new ServiceMachine(ctx, server, {
             ...shared,
             onBoot: run?.onBoot,
             probe: run?.probe,

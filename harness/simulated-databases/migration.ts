@@ -6,11 +6,12 @@
 import { Files } from "../machine/disk/files.ts";
 import type { Entry, Image } from "../machine/disk/image.ts";
 import { EventLoop } from "../machine/loop.ts";
+import { epochMs, home } from "../machine/machine.ts";
 import { TcpStack } from "../machine/network/tcp.ts";
 import { blameAddOn } from "../nodejs-host/add-ons/refusal.ts";
 import { AppProcess, type Host } from "../nodejs-host/app-process.ts";
 import { memoryDisk, nowhere } from "../nodejs-host/describe.ts";
-import { epochMs, home, type MachineOptions } from "../nodejs-host/machine.ts";
+import type { NodeMachineOptions } from "../nodejs-host/node-process.ts";
 import { lineOfError } from "../nodejs-host/places.ts";
 import { makeScope } from "../nodejs-host/scope.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
@@ -24,7 +25,7 @@ const linesShown = 5;
  * Returns a function that gives a node's disk after its setup. `options` are those of the node, with the setup as the program. It runs once
  * for each node and environment. @throws CannotHostError
  */
-export function makeSetups(): (node: { readonly role: string; readonly id: string }, options: MachineOptions) => Image {
+export function makeSetups(): (node: { readonly role: string; readonly id: string }, options: NodeMachineOptions) => Image {
   const images = new Map<string, Image>();
   return ({ role, id }, options) => {
     const key = JSON.stringify([id, options.env()]);
@@ -33,7 +34,7 @@ export function makeSetups(): (node: { readonly role: string; readonly id: strin
   };
 }
 
-function runSetup(role: string, id: string, { program, env, image, entry, argv = [], missed }: MachineOptions): Image {
+function runSetup(role: string, id: string, { program, env, image, entry, argv = [], missed }: NodeMachineOptions): Image {
   // The traps for ambient time and randomness apply only to protocols.
   leaveHandler();
   let nowMs = 0;

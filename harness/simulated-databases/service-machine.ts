@@ -1,8 +1,8 @@
 /** A machine that runs a service. Its replica is kept on the same node, so that the role's host name always leads to the primary. */
 
-import type { Segment } from "../machine/network/tcp.ts";
+import { Machine } from "../machine/machine.ts";
 import { currentProcess } from "../nodejs-host/app-process.ts";
-import { Machine, type MachineOptions } from "../nodejs-host/machine.ts";
+import { type NodeMachineOptions, withNode } from "../nodejs-host/node-process.ts";
 import type { Context } from "../protocol.ts";
 import type { MachineContext, MachineOrder } from "../sim/contract/machine.ts";
 import type { RunningServer, Server } from "./service.ts";
@@ -22,7 +22,7 @@ interface State {
 export class ServiceMachine extends Machine {
   private readonly service: State;
 
-  constructor(ctx: Context<Segment>, server: Server, options: Omit<MachineOptions, "program">) {
+  constructor(ctx: Context, server: Server, options: Omit<NodeMachineOptions, "program">) {
     const state: State = { isPromoted: false, wasShutDown: false, running: undefined };
     const start = (): void => {
       const proc = currentProcess()!;
@@ -40,7 +40,7 @@ export class ServiceMachine extends Machine {
         return true;
       };
     };
-    super(ctx, { ...options, program: { file: "", start } });
+    super(ctx, withNode(ctx.id, { ...options, program: { file: "", start } }));
     this.service = state;
   }
 
@@ -48,7 +48,7 @@ export class ServiceMachine extends Machine {
   override onOrder(order: string, meaning?: MachineOrder): void {
     const { service } = this;
     if (order === "fail-over") service.isPromoted = true;
-    else if (order === "become read-only") this.attend(() => this.proc?.act(() => service.running?.demote()));
+    else if (order === "become read-only") this.attend(() => this.process?.deliver(() => service.running?.demote()));
     else if (order === "switch to the new primary") service.running?.switchOver();
     else super.onOrder(order, meaning);
   }

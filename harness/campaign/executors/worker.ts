@@ -1,7 +1,7 @@
 /** A worker thread: receives tasks and sends back their results. */
 
 import { parentPort, workerData } from "node:worker_threads";
-import { printing } from "../../nodejs-host/diagnostics/printing.ts";
+import { printing } from "../../machine/printing.ts";
 import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import { recordLateViolation } from "../../sim/contract/violation.ts";

@@ -1,4 +1,4 @@
-/** The open files of one WebAssembly process, on the simulated disk of its machine. The methods are the file calls of WASI. */
+/** The open files of one process, on the simulated disk of its machine. The methods are the file calls of POSIX, with descriptors. */
 
 import { FileError, type Files } from "./files.ts";
 import type { Entry } from "./image.ts";

@@ -1,16 +1,12 @@
-/** node:dgram over the simulated network. Each datagram is one message, so it may be lost, duplicated or overtaken. */
+/** node:dgram on the machine's UDP stack. */
 
 import { EventEmitter } from "node:events";
-import { type Datagram, datagramType } from "../../machine/network/segment.ts";
+import { anyAddress, type Endpoint, loopback, type UdpSocket } from "../../machine/network/udp.ts";
 import type { AppProcess } from "../app-process.ts";
 import { withCode, wrongType } from "./arguments.ts";
 import { socketError, unknownHost } from "./net.ts";
 import { refuse } from "./refused.ts";
 
-const loopback = "127.0.0.1";
-const anyAddress = "0.0.0.0";
-/** The largest payload that fits into an IPv4 packet. */
-const maxBytes = 65_507;
 /** What Linux gives a new socket. */
 const defaultBufferBytes = 212_992;
 
@@ -25,15 +21,8 @@ interface Options {
   readonly reusePort?: boolean;
 }
 
-interface Endpoint {
-  readonly address: string;
-  readonly port: number;
-}
-
 const failure = (code: string, message: string): Error => withCode(code, new Error(message));
 const isAddress = (name: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(name);
-const isLoopbackAddress = (address: string): boolean => address.startsWith("127.");
-const isBroadcastOrMulticast = (address: string): boolean => Number.parseInt(address, 10) >= 224 || address.endsWith(".255");
 
 function refuseGroups(): never {
   refuse("UDP broadcast and multicast are not simulated; give the program the addresses of its peers", { isNeeded: true });
@@ -70,10 +59,8 @@ function sliceOf(data: unknown, offset: unknown, length: unknown): Buffer {
 
 export function makeDgram(proc: AppProcess): Record<string, unknown> {
   const { host } = proc;
-  /** The machines that have sent a datagram, by address. No name resolves to a client, but it can get a response. */
-  const senders = new Map<string, string>();
-  /** How each port was bound. The ports of other workers of a cluster are not listed. */
-  const bindings = new Map<number, { readonly address: string; readonly isShared: boolean }>();
+  /** Each worker of a cluster has a module of its own. */
+  const worker = Symbol("worker");
 
   const defaultLookup: Lookup = (name, _family, done) => {
     if (isAddress(name)) {
@@ -90,7 +77,7 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
   class Socket extends EventEmitter {
     readonly type = "udp4";
     #state: "unbound" | "binding" | "bound" | "closed" = "unbound";
-    #local: Endpoint | undefined;
+    #bound: UdpSocket | undefined;
     #remote: Endpoint | "connecting" | undefined;
     /** Calls that wait until the socket is bound. */
     #waiting: (() => void)[] = [];
@@ -141,6 +128,7 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
       this.#resolve(rest[0], (error, address) => {
         this.#remote = error === null ? { address, port: checked } : undefined;
         if (error !== null) return this.#fail(error, done);
+        this.#bound!.remote = { address, port: checked };
         done?.();
         this.emit("connect");
       });
@@ -148,6 +136,7 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
 
     disconnect(): void {
       this.remoteAddress();
+      this.#bound!.remote = undefined;
       this.#remote = undefined;
     }
 
@@ -165,8 +154,9 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
       const to = remote?.port ?? checkPort(port);
       this.#resolve(remote?.address ?? name, (error, address) => {
         if (error !== null) return this.#fail(error, done);
-        const problem = bytes.length > maxBytes ? socketError("EMSGSIZE", "send", address, to) : null;
-        if (problem === null) this.#transmit(bytes, { address, port: to });
+        const code = host.udp.send(this.#bound!, bytes, { address, port: to });
+        if (code === "unsupported") refuseGroups();
+        const problem = code === undefined ? null : socketError(code, "send", address, to);
         if (done !== undefined) process.nextTick(done, problem, problem === null ? bytes.length : undefined);
       });
     }
@@ -183,7 +173,7 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
       }
       this.#checkOpen();
       this.#state = "closed";
-      if (this.#local !== undefined) for (const ports of [proc.udpPorts, bindings]) ports.delete(this.#local.port);
+      if (this.#bound !== undefined) host.udp.close(this.#bound);
       proc.handles.delete(this.#keepsAlive);
       process.nextTick(() => this.emit("close"));
       return this;
@@ -195,8 +185,8 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
 
     address(): object {
       this.#checkOpen();
-      if (this.#local === undefined) throw socketError("EBADF", "getsockname");
-      return { address: this.#local.address, family: "IPv4", port: this.#local.port };
+      if (this.#bound === undefined) throw socketError("EBADF", "getsockname");
+      return { address: this.#bound.local.address, family: "IPv4", port: this.#bound.local.port };
     }
 
     remoteAddress(): object {
@@ -270,27 +260,18 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
     }
 
     /** Returns the error if the port is in use. */
-    #listen(address: string, asked: number): Error | undefined {
-      if (proc.udpPorts.has(asked))
-        return this.#conflictsAt(address, asked)
-          ? socketError("EADDRINUSE", "bind", address, asked)
-          : refusal(`several UDP sockets on port ${asked} of one machine are not simulated; bind only one, to ${anyAddress}`);
-      let port = asked;
-      while (port === 0 || proc.udpPorts.has(port)) port = host.tcp.freePort();
-      this.#local = { address, port };
+    #listen(address: string, port: number): Error | undefined {
+      const receive = proc.inContext((bytes: Buffer, from: Endpoint) => {
+        this.emit("message", bytes, { address: from.address, family: "IPv4", port: from.port, size: bytes.length });
+      });
+      const bound = host.udp.bind({ address, port }, { isShared: this.#isShared, worker, receive });
+      if (bound === "unsupported")
+        return refusal(`several UDP sockets on port ${port} of one machine are not simulated; bind only one, to ${anyAddress}`);
+      if (typeof bound === "string") return socketError(bound, "bind", address, port);
+      this.#bound = bound;
       this.#state = "bound";
-      proc.udpPorts.set(port, proc.inContext(this.#receive.bind(this)));
-      bindings.set(port, { address, isShared: this.#isShared });
       proc.handles.add(this.#keepsAlive);
-      if (asked !== 0) host.log(`listens on UDP port ${port}${isLoopbackAddress(address) ? ", only for its own machine" : ""}`);
       return undefined;
-    }
-
-    /** Whether Linux too would deny this socket the port. The workers of a cluster share theirs. */
-    #conflictsAt(address: string, port: number): boolean {
-      const other = bindings.get(port);
-      if (other === undefined || (other.isShared && this.#isShared)) return false;
-      return address === other.address || [address, other.address].includes(anyAddress);
     }
 
     /** Binds the socket if necessary, and then looks up the destination. */
@@ -304,32 +285,6 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
       if (this.#state === "unbound") this.bind(0);
       if (this.#state === "bound") lookUp();
       else this.#waiting.push(lookUp);
-    }
-
-    /** As on a real network, a datagram to an address that no machine has is lost without an error. */
-    #transmit(bytes: Buffer, { address, port }: Endpoint): void {
-      const isLoopback = isLoopbackAddress(address) || address === anyAddress;
-      const to = isLoopback ? host.id : (senders.get(address) ?? host.resolve(address));
-      if (to === undefined && isBroadcastOrMulticast(address)) refuseGroups();
-      if (to === undefined) return;
-      const ends = { port, local: this.#local!.port, ...(isLoopback && { isLoopback }) };
-      host.sendDatagram?.(to, {
-        kind: "datagram",
-        type: datagramType,
-        c: 0,
-        n: host.draw(),
-        ...ends,
-        bytes: bytes.toString("latin1"),
-      });
-    }
-
-    #receive(from: string, { bytes, local: port, isLoopback }: Datagram): void {
-      const own = this.#local!.address;
-      if (own !== anyAddress && isLoopbackAddress(own) !== (isLoopback === true)) return;
-      const address = isLoopback === true ? loopback : host.address(from);
-      if (typeof this.#remote === "object" && (this.#remote.address !== address || this.#remote.port !== port)) return;
-      senders.set(address, from);
-      this.emit("message", Buffer.from(bytes, "latin1"), { address, family: "IPv4", port, size: bytes.length });
     }
   }
 

@@ -31,8 +31,8 @@ const absolute = ({ host }: AppProcess, path: string): string => `/${host.files.
  * Many packages try a call while they load, and do without it. That is no cause if the program then works. `isNeeded`: a program that
  * catches this refusal is unlikely to have a fallback.
  */
-export function recordRefusal({ host, hasListened, udpPorts }: AppProcess, sentence: string, isNeeded: boolean): void {
-  const alwaysMatters = isNeeded || hasListened || udpPorts.size > 0 || host.isClient;
+export function recordRefusal({ host, hasListened }: AppProcess, sentence: string, isNeeded: boolean): void {
+  const alwaysMatters = isNeeded || hasListened || host.udp.open > 0 || host.isClient;
   const text = `${host.id} failed after a call was refused: ${sentence}`;
   const limit = { sentence: () => text, matters: (run: Recording) => alwaysMatters || nothingSucceeded(run) };
   current?.reached.set(`${alwaysMatters} ${text}`, limit);

@@ -3,8 +3,8 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { isEnvFile } from "../../app-common/env-files.ts";
+import { home } from "../../machine/machine.ts";
 import type { AppProcess } from "../app-process.ts";
-import { home } from "../machine.ts";
 import { recordMissingFile } from "./limits.ts";
 import { noticeLater } from "./notices.ts";
 import { observe } from "./observations.ts";

@@ -1,14 +1,14 @@
 /** Hosted programs on a simulated cluster, for tests: a program is a function that is given its globals. */
 
 import { makeImage } from "../../machine/disk/image.ts";
-import type { Segment } from "../../machine/network/tcp.ts";
-import type { Context, NodeId } from "../../protocol.ts";
+import { Machine, usualFolders } from "../../machine/machine.ts";
+import type { NodeId } from "../../protocol.ts";
 import { Cluster } from "../../sim/cluster.ts";
 import { roots } from "../../sim/core/chance.ts";
 import { embeddedSqlite } from "../../simulated-databases/sqlite/index.ts";
 import { inMacrotask } from "../drain.ts";
 import { leadGlobals } from "../globals.ts";
-import { Machine, usualFolders } from "../machine.ts";
+import { withNode } from "../node-process.ts";
 import { type Program, parameters } from "../program.ts";
 
 /** What a program of a test uses of its surroundings; `require` gives Node's modules as the program sees them. */
@@ -65,7 +65,7 @@ export function host(
         clients: [],
         conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
         policy: { target: "any", tryMs: 80, timeoutMs: 400, retry: false },
-        create: (ctx) => new Machine(ctx as Context<Segment>, { program: programOf(programs[ctx.id]!), env: () => ({}), image }),
+        create: (ctx) => new Machine(ctx, withNode(ctx.id, { program: programOf(programs[ctx.id]!), env: () => ({}), image })),
         invariants: [],
         selectors: {},
         goals: [],

@@ -2,8 +2,8 @@
 
 import type { MigrationWait } from "../../check/checkers/recording.ts";
 import { overlayOf } from "../../machine/disk/overlay.ts";
-import type { Segment } from "../../machine/network/tcp.ts";
-import type { Machine, MachineOptions } from "../../nodejs-host/machine.ts";
+import type { Machine, MachineOptions } from "../../machine/machine.ts";
+import { withNode } from "../../nodejs-host/node-process.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { migratorOf, type Version } from "../../sim/model/rollout.ts";
@@ -14,7 +14,7 @@ import type { Deployment, MigrationOutcome } from "../../worlds/upgrades/rollout
 import type { Setup } from "../../worlds/world.ts";
 import { LockWaits } from "./lock-waits.ts";
 import { Migrator } from "./migrator.ts";
-import { pendingMigrations, type Release, releaseOf } from "./release.ts";
+import { pendingMigrations, type Release, type RoleRelease, type RunOptions, releaseOf } from "./release.ts";
 import { VersionedMachine } from "./versioned-machine.ts";
 
 /** Adds a node for each database that has a migration. It is a spare without a role, so the app does not see it among its nodes. */
@@ -69,16 +69,21 @@ export class AppDeployment implements Deployment {
   }
 
   /** `shared`: the options that belong to the run. */
-  machineOf(ctx: Context<Segment>, shared: Partial<MachineOptions>): Machine {
+  machineOf(ctx: Context, shared: RunOptions): Machine {
     const { scenario, releases, first, setUp } = this;
     const database = scenario.old!.migrated.find((one) => migratorOf(one) === ctx.id);
     if (database !== undefined) return this.migratorOf(ctx, database);
-    const current = releases.new.roleOf(ctx as Context, scenario.options)!;
-    const absent = { ...current, options: { ...current.options, program: { file: "", start() {} } } };
-    const roles = { new: current, old: releases.old.roleOf(ctx as Context, scenario.old!.options) ?? absent };
+    const current = releases.new.roleOf(ctx, scenario.options)!;
+    // A role that the old version lacks runs a program that ends at once.
+    const absent: RoleRelease = {
+      ...current,
+      machineOptions: (run) =>
+        withNode(ctx.id, { ...current.machineOptions(run), ...run, env: () => ({}), program: { file: "", start() {} } }),
+    };
+    const roles = { new: current, old: releases.old.roleOf(ctx, scenario.old!.options) ?? absent };
     const optionsOf = (version: Version): MachineOptions => {
-      const { options } = roles[version];
-      return { ...options, ...shared, overlay: overlayOf(options.image, roles[version === "old" ? "new" : "old"].options.image) };
+      const overlay = overlayOf(roles[version].image, roles[version === "old" ? "new" : "old"].image);
+      return { ...roles[version].machineOptions(shared), overlay: () => overlay };
     };
     const hasNewSetup = first === "old" && roles.old.setup?.fingerprint !== current.setup?.fingerprint;
     return new VersionedMachine(
@@ -87,13 +92,13 @@ export class AppDeployment implements Deployment {
       {
         current: () => this.cluster.versions!.of(ctx.id),
         optionsOf,
-        pendingSetup: () => (hasNewSetup && !setUp.has(ctx.id) ? current.setup : undefined),
+        pendingSetup: () => (hasNewSetup && !setUp.has(ctx.id) ? current.setup?.launcher(shared) : undefined),
         onSetupDone: () => setUp.add(ctx.id),
       },
     );
   }
 
-  private migratorOf(ctx: Context<Segment>, database: NodeId): Migrator {
+  private migratorOf(ctx: Context, database: NodeId): Migrator {
     const { releases, cluster } = this;
     const { scripts, runsSetup } = pendingMigrations(releases.old, releases.new).get(database) as PendingMigration;
     const { port, setupOptions } = releases.new.databaseOf(database)!;

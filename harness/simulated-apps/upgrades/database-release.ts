@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
-import { usualFolders } from "../../nodejs-host/machine.ts";
+import { usualFolders } from "../../machine/machine.ts";
 import type { Program } from "../../nodejs-host/program.ts";
 import type { BuiltMigrations } from "../../simulated-databases/service.ts";
 import type { DatabaseRelease } from "./release.ts";

@@ -1,9 +1,9 @@
 /** The machine that migrates a database during a run, as an ordinary client: first the new SQL files, then the new setup program. */
 
 import { makeImage } from "../../machine/disk/image.ts";
-import type { Segment } from "../../machine/network/tcp.ts";
+import { Machine, usualFolders } from "../../machine/machine.ts";
 import { type AppProcess, currentProcess } from "../../nodejs-host/app-process.ts";
-import { Machine, type MachineOptions, usualFolders } from "../../nodejs-host/machine.ts";
+import { type NodeMachineOptions, withNode } from "../../nodejs-host/node-process.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { MachineOrder } from "../../sim/contract/machine.ts";
 import type { PendingMigration } from "../../simulated-databases/upgrades/pending.ts";
@@ -14,7 +14,7 @@ export interface MigrationJob {
   readonly database: NodeId;
   readonly port: number;
   readonly scripts: PendingMigration["scripts"];
-  readonly setup: MachineOptions | undefined;
+  readonly setup: NodeMachineOptions | undefined;
   /** For how long the database has had no work from this machine, in ms. */
   idleMs(): number;
 }
@@ -28,9 +28,11 @@ export class Migrator extends Machine {
   private readonly job: MigrationJob;
   private readonly printed: string[] = [];
 
-  constructor(ctx: Context<Segment>, job: MigrationJob) {
+  constructor(ctx: Context, job: MigrationJob) {
     const start = (values: readonly unknown[]): Promise<unknown> => this.migrate(currentProcess()!, values);
-    super(ctx, { env: () => ({}), image: makeImage(usualFolders), ...job.setup, program: { file: "", start } });
+    const takeExit = (code: number, error: unknown): void => this.setupExited(code, error);
+    const options = { env: () => ({}), image: makeImage(usualFolders), ...job.setup, program: { file: "", start }, takeExit };
+    super(ctx, withNode(ctx.id, options));
     this.job = job;
   }
 
@@ -52,7 +54,7 @@ export class Migrator extends Machine {
     super.print(line);
   }
 
-  override exited(_proc: AppProcess, code: number, error?: unknown): void {
+  private setupExited(code: number, error: unknown): void {
     const why =
       error === undefined ? `exited with code ${code}: ${this.printed.slice(-3).join(" ").slice(0, 400)}` : `threw ${error}`;
     this.end(code === 0 && error === undefined ? "done" : { error: `its setup ${why}`, isCertain: false });

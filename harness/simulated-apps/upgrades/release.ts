@@ -1,7 +1,9 @@
 /** One version of a hosted app, as a run with two versions uses it. */
 
 import type { Image } from "../../machine/disk/image.ts";
-import type { MachineOptions } from "../../nodejs-host/machine.ts";
+import type { MachineOptions } from "../../machine/machine.ts";
+import type { Launcher } from "../../machine/process.ts";
+import type { NodeMachineOptions } from "../../nodejs-host/node-process.ts";
 import type { Context, Options } from "../../protocol.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import {
@@ -12,17 +14,24 @@ import {
 } from "../../simulated-databases/upgrades/pending.ts";
 import type { System, VersionComparison } from "../../worlds/world.ts";
 
+/** What a run adds to the machines of all roles. */
+export type RunOptions = Pick<NodeMachineOptions, "onBoot" | "onProcess" | "probe" | "facts" | "discovery">;
+
+/** How one version of a role runs on one node, whatever its language. */
 export interface RoleRelease {
-  /** Its `image` has the role's files, without what its setup writes. */
-  readonly options: MachineOptions;
-  readonly setup: (Partial<MachineOptions> & { readonly fingerprint: string }) | undefined;
+  /** The role's files, without what its setup writes. */
+  readonly image: Image;
+  /** The options of a machine that runs the role's program. The caller replaces `image`, and adds `overlay`. */
+  machineOptions(run: RunOptions): MachineOptions;
+  /** The program that prepares the disk. An upgrade runs it on the node if its fingerprint has changed. */
+  readonly setup: { readonly fingerprint: string; launcher(run: RunOptions): Launcher } | undefined;
   /** The disk after the setup. */
   firstDisk(): Image;
 }
 
 export interface DatabaseRelease extends SchemaSource {
   readonly port: number;
-  setupOptions(): MachineOptions;
+  setupOptions(): NodeMachineOptions;
 }
 
 export interface Release {

@@ -1,8 +1,7 @@
 /** A machine whose process starts with the code and the files of the version that the machine has at that moment. */
 
-import type { Segment } from "../../machine/network/tcp.ts";
-import type { AppProcess } from "../../nodejs-host/app-process.ts";
-import { Machine, type MachineOptions } from "../../nodejs-host/machine.ts";
+import { Machine, type MachineOptions } from "../../machine/machine.ts";
+import type { Exit, Launcher, Process } from "../../machine/process.ts";
 import type { Context } from "../../protocol.ts";
 import type { MachineOrder } from "../../sim/contract/machine.ts";
 import type { Version } from "../../sim/model/rollout.ts";
@@ -11,7 +10,7 @@ export interface MachineVersions {
   current(): Version;
   optionsOf(version: Version): MachineOptions;
   /** The role's new `setup`, while it has yet to succeed on this machine's disk. */
-  pendingSetup(): Partial<MachineOptions> | undefined;
+  pendingSetup(): Launcher | undefined;
   onSetupDone(): void;
 }
 
@@ -20,7 +19,7 @@ export class VersionedMachine extends Machine {
   private isInSetup = false;
 
   /** `options.image`: the disk with which the machine was first started. */
-  constructor(ctx: Context<Segment>, options: MachineOptions, versions: MachineVersions) {
+  constructor(ctx: Context, options: MachineOptions, versions: MachineVersions) {
     super(ctx, options);
     this.versions = versions;
   }
@@ -30,8 +29,8 @@ export class VersionedMachine extends Machine {
     else super.onOrder(order, meaning);
   }
 
-  override exited(proc: AppProcess, code: number, error?: unknown): void {
-    super.exited(proc, code, error);
+  override exited(process: Process, exit: Exit): void {
+    super.exited(process, exit);
     if (!this.isInSetup || !this.isFinished) return;
     this.versions.onSetupDone();
     this.kernel.after(0, () => this.boot());
@@ -41,7 +40,7 @@ export class VersionedMachine extends Machine {
     const version = this.versions.current();
     const setup = version === "new" ? this.versions.pendingSetup() : undefined;
     this.isInSetup = setup !== undefined;
-    this.options = { ...this.versions.optionsOf(version), ...setup };
+    this.options = { ...this.versions.optionsOf(version), ...(setup && { launch: setup }) };
     super.boot();
   }
 }

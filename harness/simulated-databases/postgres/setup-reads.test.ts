@@ -4,12 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import type { Segment } from "../../machine/network/tcp.ts";
+import { Machine } from "../../machine/machine.ts";
 import { inMacrotask } from "../../nodejs-host/drain.ts";
 import { leadGlobals } from "../../nodejs-host/globals.ts";
-import { Machine } from "../../nodejs-host/machine.ts";
+import { withNode } from "../../nodejs-host/node-process.ts";
 import { writeFiles } from "../../nodejs-host/testing/project.ts";
-import type { Context } from "../../protocol.ts";
 import { Cluster } from "../../sim/cluster.ts";
 import { roots } from "../../sim/core/chance.ts";
 import { bundleRole } from "../../simulated-apps/prepare.ts";
@@ -48,7 +47,7 @@ it.each([
       clients: [],
       conditions: { latency: { kind: "constant", us: 10 }, lossPpm: 0, duplicatePpm: 0 },
       policy: { target: "any", tryMs: 1, timeoutMs: 1, retry: false },
-      create: (ctx) => new Machine(ctx as Context<Segment>, { program, image, env: () => ({}) }),
+      create: (ctx) => new Machine(ctx, withNode(ctx.id, { program, image, env: () => ({}) })),
       invariants: [],
       selectors: {},
       goals: [],

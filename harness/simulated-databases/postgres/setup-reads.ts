@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
-import { usualFolders } from "../../nodejs-host/machine.ts";
+import { usualFolders } from "../../machine/machine.ts";
 import type { PackedProgram } from "../../nodejs-host/modules/bundle.ts";
 import { Code } from "../../nodejs-host/modules/code.ts";
 import type { LoadKind } from "../../nodejs-host/modules/resolve.ts";

@@ -2,12 +2,11 @@
 
 import type { AppRole } from "../../app-common/define.ts";
 import type { Image } from "../../machine/disk/image.ts";
-import type { Segment } from "../../machine/network/tcp.ts";
-import type { AppProcess } from "../../nodejs-host/app-process.ts";
+import { Machine } from "../../machine/machine.ts";
 import { observe } from "../../nodejs-host/diagnostics/observations.ts";
 import { inMacrotask } from "../../nodejs-host/drain.ts";
 import { leadGlobals } from "../../nodejs-host/globals.ts";
-import { Machine } from "../../nodejs-host/machine.ts";
+import { type NodeMachineOptions, withNode } from "../../nodejs-host/node-process.ts";
 import type { Context } from "../../protocol.ts";
 import { Cluster } from "../../sim/cluster.ts";
 import { roots } from "../../sim/core/chance.ts";
@@ -44,6 +43,13 @@ export async function runSetup(
   let end: { readonly code: number; readonly error: unknown } | undefined;
   let statements = 0;
   class Setup extends Machine {
+    constructor(ctx: Context, options: NodeMachineOptions) {
+      const takeExit = (code: number, error: unknown): void => {
+        end ??= { code, error };
+        this.stop();
+      };
+      super(ctx, withNode(ctx.id, { ...options, takeExit }));
+    }
     /** There is only this server, whatever the project's configuration calls it. */
     override resolve(): string {
       return host;
@@ -51,20 +57,13 @@ export async function runSetup(
     override print(line: string): void {
       printed.push(line);
     }
-    override exited(_proc: AppProcess, code: number, error?: unknown): void {
-      end ??= { code, error };
-      this.stop();
-    }
-    override escaped(error: Error): void {
+    override escaped(error: unknown): void {
       end = { code: 1, error };
     }
   }
   let image: Image | undefined;
   class Database extends ServiceMachine {
-    override statement(): void {
-      statements++;
-    }
-    override escaped(error: Error): void {
+    override escaped(error: unknown): void {
       end = { code: 1, error };
     }
     override onOrder(): void {
@@ -83,8 +82,8 @@ export async function runSetup(
       policy: { target: "any", tryMs: 1, timeoutMs: 1, retry: false },
       create: (ctx) =>
         ctx.id === host
-          ? new Database(ctx as Context<Segment>, server, { env: () => ({}), image: server.image! })
-          : new Setup(ctx as Context<Segment>, options),
+          ? new Database(ctx, server, { env: () => ({}), image: server.image!, onStatement: () => void statements++ })
+          : new Setup(ctx, options),
       invariants: [],
       selectors: {},
       goals: [],

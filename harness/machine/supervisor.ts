@@ -1,0 +1,61 @@
+/** Decides what follows when a process ends by itself: a restart, as under systemd or Kubernetes, or a violation. */
+
+import type { MachineContext } from "../sim/contract/machine.ts";
+import { shortened } from "../text/data.ts";
+import type { Crash } from "./crash.ts";
+import { describeExit, type Exit, type ProcessHost } from "./process.ts";
+import { cannotStart, failedStart } from "./restart-invariant.ts";
+
+/** What the machine knows about a process that has ended. */
+export interface EndedProcess extends Exit {
+  readonly hasListened: boolean;
+  readonly uptimeMs: number;
+  /** Whether it had got SIGTERM. The fault that sent the signal starts the next process, so nothing else does. */
+  readonly wasTerminating: boolean;
+}
+
+/** "finished": the process has done its work for good. "failed": a violation was reported, which ends the run. */
+export type AfterExit = "restart" | "finished" | "failed";
+
+/** Records an exit, and says what follows. */
+export type Supervisor = (ended: EndedProcess, host: ProcessHost) => AfterExit;
+
+/** A process that dies within this time counts as a failed start. */
+const startingMs = 100;
+/** After this many failed starts in a row, the process counts as unable to start. */
+const maxFailedStarts = 3;
+
+/**
+ * The rules for the roles of an app, for one machine. A crash of the first process is a violation, and so is an exit with an error before
+ * any fault. A job is not restarted, such as a migration that exits with code 0 and has never listened. Any other process is.
+ */
+export function appSupervisor(): Supervisor {
+  let failedStarts = 0;
+  return (ended, host) => {
+    const { code, crash, thrown } = ended;
+    const { ctx } = host;
+    ctx.fact(describeExit(ended));
+    if (crash === undefined && code !== 0) ctx.exitedWithError(code);
+    if (crash !== undefined && host.isFirstStart) {
+      if (thrown === undefined) reportCrash(ctx, crash);
+      else host.escaped(thrown);
+    }
+    if (ended.wasTerminating) return "restart";
+    if (code === 0 && crash === undefined && !ended.hasListened && !host.isClient) return "finished";
+    failedStarts = ended.uptimeMs < startingMs ? failedStarts + 1 : 0;
+    if (crash !== undefined && failedStarts >= maxFailedStarts)
+      ctx.fact(cannotStart, failedStart(failedStarts, crash.message, crash.sourceLine));
+    return "restart";
+  };
+}
+
+/** Ends the run with the violation `handler-threw`. */
+export function reportCrash(ctx: MachineContext, { message, sourceLine }: Crash): void {
+  const error = shortened(message, 300);
+  ctx.breach({
+    sentence: `${ctx.id} died of ${error}`,
+    code: "handler-threw",
+    data: { node: ctx.id, handler: "message", error },
+    ...(sourceLine !== undefined && { where: sourceLine }),
+  });
+}
