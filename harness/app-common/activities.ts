@@ -67,12 +67,13 @@ export class Activities {
     }
     if (reads.length + writes.length === 0) return undefined;
     const appends = appendsOf(statement);
-    const { assigns } = statement.clauses ?? {};
+    const { assigns, deletesAll } = statement.clauses ?? {};
     return {
       ...{ kind: language, verb, text, from, to, reads, writes, commits },
       ...(error !== undefined && { error }),
       ...(appends && { appends }),
       ...(assigns && { assigns }),
+      ...((verb === "TRUNCATE" || deletesAll === true) && { emptiesTable: true }),
       ...(verb === "UPDATE" && statement.rowCount === 0 && { matchesNoRow: true }),
     };
   }

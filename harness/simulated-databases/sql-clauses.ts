@@ -4,7 +4,7 @@ import type { SqlClauses } from "../sim/model/trace.ts";
 import { type Dialect, scan } from "./sql-scanner.ts";
 
 /** Most statements contain none of these words, and need not be scanned. */
-const keywords = /\b(?:conflict|ignore|replace|share|update)\b/i;
+const keywords = /\b(?:conflict|delete|ignore|replace|share|update)\b/i;
 /** In tokens: "FOR NO KEY UPDATE". */
 const longestPhrase = 4;
 
@@ -17,6 +17,9 @@ export function clausesOf(sql: string, dialect: Dialect): SqlClauses | undefined
   const recent: string[] = [];
   let depth = 0;
   let isUpdate: boolean | undefined;
+  let isDelete: boolean | undefined;
+  /** The tokens from the first one that restricts a DELETE, as far as they are needed to recognize "WHERE 1=1". */
+  const restriction: string[] = [];
   let isInSetList = false;
   let lastName = "";
   /** The column whose new value begins with the next token. */
@@ -24,6 +27,9 @@ export function clausesOf(sql: string, dialect: Dialect): SqlClauses | undefined
   scan(sql, dialect, (kind, start, end) => {
     const token = kind === "word" || kind === "symbol" ? sql.slice(start, end).toUpperCase() : "?";
     if (kind === "word") isUpdate ??= token === "UPDATE";
+    if (kind === "word") isDelete ??= token === "DELETE";
+    if (restriction.length > 0 ? restriction.length < 5 && token !== ";" : ["WHERE", "LIMIT", "JOIN"].includes(token))
+      restriction.push(kind === "number" ? sql.slice(start, end) : token);
     if (recent.push(token) > longestPhrase) recent.shift();
     const phrase = kind === "word" ? recent.join(" ") : "";
     if (/(?:\bDO UPDATE|\bDUPLICATE KEY UPDATE|\bINSERT OR REPLACE)$/.test(phrase)) onConflict = "update";
@@ -46,6 +52,8 @@ export function clausesOf(sql: string, dialect: Dialect): SqlClauses | undefined
   const clauses = {
     ...(onConflict && { onConflict }),
     ...(locksRows ? { locksRows } : {}),
+    // Prisma writes "WHERE 1=1" where there is no condition.
+    ...(isDelete === true && ["", "WHERE 1 = 1"].includes(restriction.join(" ")) && { deletesAll: true }),
     ...(assigns.length > 0 && { assigns }),
   };
   return Object.keys(clauses).length === 0 ? undefined : clauses;

@@ -121,6 +121,24 @@ describe("tests that set a file of the user aside, and fail while a program is b
 });
 
 describe.skipIf(lacks("postgres"))("without isolation", () => {
+  it.each([
+    ["race-shop", packageSets.raceShop, "node --test test/outside/signal.spec.js"],
+    ["python/outside", packageSets.python, "venv/bin/python -m pytest -p no:django test_signal.py"],
+  ])("an attempt in %s sends no signal to another process", async (fixture, set, command) => {
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-signal-")));
+    let signals = 0;
+    const count = () => signals++;
+    process.on("SIGUSR2", count);
+    onTestFinished(() => {
+      process.off("SIGUSR2", count);
+      rmSync(folder, { recursive: true, force: true });
+    });
+    cpSync(join(root, "harness/dev/testing/fixtures", fixture), folder, { recursive: true });
+    installSet(set, folder);
+    const { result, output } = await raceIn(folder, command, { variables: { PROXY: String(process.pid) } });
+    expect([signals, result.coverage.operations[0]?.reason], output).toEqual([1, expect.stringContaining("(a signal) was blocked")]);
+  });
+
   it("nothing that a Node.js attempt has queued leaves the process", async () => {
     const logs = Object.fromEntries(["exit", "late", "pipe", "shell"].map((name) => [`${name}.log`, "line\n"]));
     expect(await race("race-shop", packageSets.raceShop, "node --test test/outside/outside.spec.js")).toEqual({

@@ -36,6 +36,10 @@ export interface RequestStep {
   readonly appends?: "always" | "if-absent";
   /** The columns that an UPDATE sets. */
   readonly assigns?: readonly string[];
+  /** It is a TRUNCATE, or a DELETE without a condition. */
+  readonly emptiesTable?: true;
+  /** Under `race`, for SQL: the values in its conditions, or those that it inserts. */
+  readonly values?: readonly string[];
   /** It is an UPDATE whose condition no row met. */
   readonly matchesNoRow?: true;
   /** It touches only what a queue library keeps for itself. */

@@ -15,6 +15,9 @@ export function checkPlatform(): void {
     );
 }
 
+const limitOfGuards =
+  "seedquake guards repeated requests only in Node.js and Python code, and cannot see what native code sends or writes; isolation covers that too";
+
 function risksOf({ setup }: Invocation): string[] {
   return [
     "Without isolation, this run can change:",
@@ -53,13 +56,14 @@ export async function chooseIsolation(invocation: Invocation): Promise<boolean> 
   if (unavailable !== undefined) {
     complain(`isolation is unavailable (${unavailable.reason}); to get it, ${unavailable.remedy}`);
     for (const line of risksOf(invocation)) complain(line);
-    if (!canAsk()) complain("running without isolation; --no-isolation hides this warning");
+    complain(limitOfGuards);
+    if (!canAsk()) complain("running without isolation; --no-isolation shortens this warning");
     else if (!(await confirm("Run without isolation?")))
       throw new UsageError(
         "nothing was run; add --no-isolation to run without isolation and without this question",
         "test-command",
       );
-  }
+  } else complain(`without isolation, ${limitOfGuards}`);
   if (hosts.length > 0) complain("--host has no effect without isolation; pass the addresses with --env instead");
   if (start !== undefined) complain("--start has no effect without isolation: the server might use your own database");
   return false;

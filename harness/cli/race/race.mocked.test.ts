@@ -254,7 +254,7 @@ describe("race", () => {
       /^isolation is unavailable \(bwrap is missing\); to get it, install it\n.*can change:\n.*your own databases.*running without isolation/s,
     );
     expect(options().isIsolated).toBe(false);
-    expect((await race({}, "--no-isolation")).err).toBe("");
+    expect((await race({}, "--no-isolation")).err).toMatch(/^without isolation, .* native code .*\n$/);
   });
 
   it("asks at a terminal before it runs without isolation, unless that is a CI server's or --no-isolation is given", async () => {

@@ -41,19 +41,19 @@ export interface Effect {
 
 const writtenBy = ({ steps }: Effect): string[] => [...new Set(steps.flatMap(({ writes }) => writes))];
 
-/** Whether it lowers a number, or changes one by an amount that it sends. Two requests that spend the last unit both store 0. Rule: spent-amount. */
+/**
+ * Whether the request lowers a stored number, or changes one by an amount that it sends. Rule: spent-amount.
+ * Example: two requests buy the last ticket. Both store `left = 0`, as one alone would, but two tickets are sold.
+ */
 export function spendsAmount(effect: Effect): boolean {
   // A count that goes down together with a deleted row is right if it does so once.
   if (effect.call.f.startsWith("DELETE ")) return false;
   const [sent, written] = [fieldValuesOf(effect.call).map(amountOf), writtenBy(effect)];
   return differencesOfTables(effect.after, effect.before, () => strictEquality).some((one) => {
+    // With `fixedKeys`, what differs is the key of a JSON object, which is an id and no amount.
+    if (one.kind !== "value" || one.fixedKeys !== undefined || !written.includes(one.source)) return false;
     const change = amountOf(one.found) - amountOf(one.expected);
-    return (
-      one.kind === "value" &&
-      one.fixedKeys === undefined &&
-      written.includes(one.source) &&
-      (change < 0 || sent.some((amount) => amount === change))
-    );
+    return change < 0 || sent.some((amount) => amount === change);
   });
 }
 
@@ -62,6 +62,7 @@ interface Evidence extends Effect {
   /** The existing rows that it changed or deleted. */
   readonly changes: readonly RowChange[];
   readonly uses: readonly Use[];
+  /** A number that changes by less than this in the repetition is a duration or a count, and not a generated value. */
   readonly maxDrift: number;
   /** The texts in its body that were not stored before. */
   readonly newInputs: readonly string[];
@@ -77,27 +78,26 @@ const spendingRules = [
   ["redeemed-value", redeemsValue],
 ] as const satisfies readonly (readonly [RuleName, (evidence: Evidence) => boolean])[];
 
-/** Whether a rule would apply if the numbers that moved only a little in the repetition were random. Another repetition may show that. */
+/**
+ * Whether a rule would apply if every number that changed in the repetition were random. The caller then repeats the request more often.
+ * Example: a new PIN was 4711 and then 4850, which is as close as two durations could be.
+ */
 export const dependsOnDrift = (effect: Effect): boolean => spendingRuleOf(effect, 0) !== undefined;
 
 /** The rule by which the request uses up a credential and gets something for it. Undefined if none applies, as for a log-out. */
 export function spendingRuleOf(effect: Effect, maxDrift = usualDrift): RuleName | undefined {
   const { call, before, after, repeated } = effect;
-  // Rule: plain-removal.
+  // Deleting a session twice gives nobody anything. Rule: plain-removal.
   if (call.f.startsWith("DELETE ")) return undefined;
   const changes = writtenBy(effect).flatMap((name) => rowChangesOf(before.tables[name], after.tables[name]));
   const newInputs = fieldValuesOf(call).filter((value) => isText(value) && !isStored(before, value));
   const hashes = newInputs.flatMap((value) => storedFormsOf(value).slice(1));
   const repeatedRows = writtenBy(effect).flatMap((name) => rowsOnlyIn(repeated.after.tables[name], before.tables[name]));
   const repeatedCells = repeatedRows.map(cellsOf);
-  const isSecret = ([field, value]: Cell): boolean =>
-    hashes.includes(value) ||
-    (isGenerated(
-      value,
-      repeatedCells.flatMap((cells) => cells.get(field) ?? []),
-      maxDrift,
-    ) &&
-      isNew(value, effect, repeatedRows));
+  const isSecret = ([field, value]: Cell): boolean => {
+    const inRepetition = repeatedCells.flatMap((cells) => cells.get(field) ?? []);
+    return hashes.includes(value) || (isGenerated(value, inRepetition, maxDrift) && isNew(value, effect, repeatedRows));
+  };
   const evidence: Evidence = {
     ...effect,
     changes,
@@ -111,8 +111,9 @@ export function spendingRuleOf(effect: Effect, maxDrift = usualDrift): RuleName 
 }
 
 /**
- * Whether one of the overlapping requests left alone the stored value that they send, and has another secret to show, such as a password.
- * It then got its session for that secret. `overlapping`: the steps of each.
+ * Whether only one of two overlapping requests redeemed the value that both sent, and the other was entitled to its session anyway.
+ * Example: both send an invitation code and a password. One deletes the invitation, and the other merely logs in with the password.
+ * `overlapping`: the steps of each request.
  */
 export function skipsRedemption(effect: Effect, overlapping: readonly (readonly RequestStep[])[]): boolean {
   const { call, before, after } = effect;
@@ -121,39 +122,53 @@ export function skipsRedemption(effect: Effect, overlapping: readonly (readonly 
   );
   const redeems = ({ verb, writes }: RequestStep): boolean =>
     verb !== "SELECT" && verb !== "COMMIT" && writes.some((name) => redeemed.includes(name));
+  // A password is recognized as a text that is sent but appears in no row, because only its salted hash is stored.
   const hasSecret = fieldValuesOf(call).some((value) => isText(value) && !isStored(before, value) && !isStored(after, value));
   return hasSecret && overlapping.filter((steps) => steps.some(redeems)).length === 1;
 }
 
-/** Both clients hold something that the app has generated, where only one should. */
+/**
+ * Whether the client receives a generated value that only one client should have. Rule: received-value.
+ * Example: two requests send the same one-time code, and each gets a session token.
+ */
 function receivesGeneratedValue(evidence: Evidence): boolean {
-  const { response, refusal, repeated, before, after, changes, uses, maxDrift } = evidence;
+  const { refusal, uses } = evidence;
+  const sendsCredential = refusal.status === 401 || uses.some(({ isId }) => !isId);
+  return newValuesReceived(evidence).some((value) => sendsCredential || isUsableLater(value, evidence));
+}
+
+const isSignedToken = (value: string): boolean => /\beyJ[\w-]+\.[\w-]+\./.test(value);
+
+/** The values in the response that the app has generated for this request, apart from request ids and the keys of rows. */
+function newValuesReceived(evidence: Evidence): string[] {
+  const { response, refusal, repeated, after, maxDrift } = evidence;
+  const cellsIn = (one: ApiResponse): Cell[] => cellListOf(cellsOf(contentsOf(one)));
   const generatedIn = (first: ApiResponse, again: ApiResponse): Cell[] => {
     const others = cellsOf(contentsOf(again));
-    return cellListOf(cellsOf(contentsOf(first))).filter(([field, value]) =>
-      isGenerated(value, others.get(field) ?? [], maxDrift),
-    );
+    return cellsIn(first).filter(([field, value]) => isGenerated(value, others.get(field) ?? [], maxDrift));
   };
-  // A field that is generated in a refusal too is a request id. The key of a new row is compared with that row.
-  const usual = new Set(generatedIn(refusal, repeated.refusal).map(([field]) => field));
-  // A signed token is the same in every repetition if it holds no time, or if a test has stopped the clock.
-  const signed = cellListOf(cellsOf(contentsOf(response))).filter(([, value]) => /\beyJ[\w-]+\.[\w-]+\./.test(value));
-  const received = [
-    ...generatedIn(response, repeated.response).filter(([, value]) => isNew(value, evidence, contentsOf(repeated.response))),
-    ...signed.filter(([, value]) => isNew(value, evidence)),
-  ]
-    .filter(([field, value]) => !usual.has(field) && !isKey(after, value))
+  const generated = generatedIn(response, repeated.response).filter(([, value]) =>
+    isNew(value, evidence, contentsOf(repeated.response)),
+  );
+  // A JSON web token is the same in every repetition if it holds no time, or if a test has stopped the clock.
+  const signed = cellsIn(response).filter(([, value]) => isSignedToken(value) && isNew(value, evidence));
+  // A field that is also generated in a refusal, such as `requestId`, is no reward for success.
+  const requestIdFields = new Set(generatedIn(refusal, repeated.refusal).map(([field]) => field));
+  return [...generated, ...signed]
+    .filter(([field, value]) => !requestIdFields.has(field) && !isKey(after, value))
     .map(([, value]) => value);
-  const presentsCredential = refusal.status === 401 || uses.some(({ isId }) => !isId);
-  // A link with a token deletes the row of that token, and a session may be kept in a Redis key that expires.
-  const mayKeepUnseen =
-    uses.some(({ value, row }) => row?.after === undefined && !isKey(before, value)) ||
-    writtenBy(evidence).some((name) => name in before.omitted);
-  // Otherwise a value in the changed row is its new revision, and one that is stored nowhere is a trace id.
-  const isOfWorth = (value: string): boolean =>
-    !changes.some((row) => valuesOf(row.after).includes(value)) &&
-    (mayKeepUnseen || signed.some(([, token]) => token === value) || storedFormsOf(value).some((form) => isStored(after, form)));
-  return received.some((value) => presentsCredential || isOfWorth(value));
+}
+
+/** Whether the app could recognize the value in a later request. A voucher code that is stored in a new row counts. A trace id does not. */
+function isUsableLater(value: string, evidence: Evidence): boolean {
+  const { before, after, changes, uses } = evidence;
+  // A value in the row that the request has changed is that row's new revision, such as an ETag.
+  if (changes.some((row) => valuesOf(row.after).includes(value))) return false;
+  if (isSignedToken(value) || storedFormsOf(value).some((form) => isStored(after, form))) return true;
+  // The value may be stored where no snapshot shows it. That is assumed if the request deletes the row of a token that it sends, as a
+  // log-in link does, or if it writes a Redis key that expires.
+  const deletesToken = uses.some((use) => use.row?.after === undefined && !isKey(before, use.value));
+  return deletesToken || writtenBy(evidence).some((name) => name in before.omitted);
 }
 
 /** What a client gets: the body, and the value of each cookie. */
@@ -161,24 +176,35 @@ function contentsOf({ body, cookies = [] }: ApiResponse): unknown {
   return { body, cookies: Object.fromEntries(cookies.map((line) => /^([^=]*)=?([^;]*)/.exec(line)!.slice(1))) };
 }
 
-/** A signed or salted token matches no stored value. It shows, as a password does, by being sent and never stored. */
+/**
+ * Whether the request replaces a secret, and proves its right to do so with a value that matches no row. Rule: replaced-secret.
+ * Example: two requests send the same signed link to reset a password. Both succeed, and only one of the new passwords works.
+ */
 function replacesSecret({ newInputs, changes, after, refusal, storesSecret, storesInput }: Evidence): boolean {
-  if (newInputs.some((value) => !isStored(after, value)) && changes.some(storesSecret)) return true;
-  // The old secret no longer authenticates the second request.
+  // Signed tokens and passwords are never stored as they are sent.
+  const sendsSecret = newInputs.some((value) => !isStored(after, value));
+  if (sendsSecret && changes.some(storesSecret)) return true;
+  // The new secret is stored as plain text. It is a secret because a second request, with the old one, gets 401.
   return refusal.status === 401 && changes.some(storesInput);
 }
 
-/** It sends a stored value, whose row it deletes or changes, and gains something elsewhere or beside the cleared value. */
+/**
+ * Whether the request sends a stored value, uses it up, and gains something in return. Rule: redeemed-value.
+ * Example: a request deletes the row of its confirmation token and marks the user as verified. A log-out only deletes the token.
+ */
 function redeemsValue({ uses, changes, newInputs, response, refusal, storesSecret, storesInput }: Evidence): boolean {
   const hasGains = (row: RowChange): boolean => gainsOf(row).length > 0;
   return uses.some(({ value, row, isId, isCleared }) => {
-    const others = changes.filter((other) => other !== row);
-    // Removing a row by its id may update the state of its parent, which is no gain.
-    if (isId) return others.some((other) => storesSecret(other) || storesInput(other));
-    if (!isCleared) return others.some(hasGains);
-    // The new password of a test may be the one that is stored already.
-    const isExchanged = newInputs.some((other) => other !== value);
-    return changes.some(hasGains) || isExchanged || (response.cookies?.length ?? 0) > (refusal.cookies?.length ?? 0);
+    const otherRows = changes.filter((other) => other !== row);
+    // Deleting a post by its id may mark its blog as empty, which is no gain. A new password in another row is one.
+    if (isId) return otherRows.some((other) => storesSecret(other) || storesInput(other));
+    // The token's row is deleted or marked as used, so the gain must be in another row.
+    if (!isCleared) return otherRows.some(hasGains);
+    // The token was a column, such as `users.reset_token`, so the gain may be in the same row. It may also change no row: a test can
+    // set the password that is stored already, and a session can live in a cookie.
+    const sendsNewValue = newInputs.some((other) => other !== value);
+    const getsCookie = (response.cookies?.length ?? 0) > (refusal.cookies?.length ?? 0);
+    return changes.some(hasGains) || sendsNewValue || getsCookie;
   });
 }
 
@@ -187,7 +213,7 @@ interface Use {
   readonly value: string;
   /** Undefined for a Redis key that expires, which is in no snapshot. */
   readonly row?: RowChange;
-  /** The value only says which row is meant. */
+  /** The value only identifies the row, as the 7 in `POST /orders/7/cancel` does, and is no credential. */
   readonly isId: boolean;
   /** The row remains, without the value. */
   readonly isCleared: boolean;
@@ -200,7 +226,7 @@ function usesOf({ call, steps, before, after }: Effect, changes: readonly RowCha
   const sent = [...inPath.map((part) => decode(part)), ...inFields].filter((value) => !/^(?:|true|false)$/.test(value));
   return [...new Set(sent)].flatMap((value): Use[] => {
     const forms = storedFormsOf(value);
-    // A statement shows only the start of a long value.
+    // Example: `GETDEL reset:<token>`. The text of a command has only the start of a long value.
     const deletesKey = ({ verb, text, writes }: RequestStep): boolean =>
       /^(?:DEL|GETDEL|UNLINK)$/.test(verb) &&
       writes.some((name) => name in before.omitted) &&
@@ -208,12 +234,12 @@ function usesOf({ call, steps, before, after }: Effect, changes: readonly RowCha
     const uses = changes.flatMap((row): Use[] => {
       const [field, held] = [...row.before].find(([, all]) => all.some((one) => forms.includes(one))) ?? [];
       if (field === undefined) return [];
-      // Not if it was renamed, or got a suffix, as some soft deletes add.
+      // A value is not used up if the request replaces it by another that it sends (a rename), or adds a suffix (a soft delete).
       const remains = row.after?.get(field)?.some((one) => sent.includes(one) || forms.some((form) => one.includes(form)));
       const isCleared = row.after !== undefined && remains !== true;
-      const isAddress = isKey(before, value) || (!isCleared && !inFields.includes(value));
-      // Nobody stores an id as a hash.
-      return [{ value, row, isCleared, isId: held!.includes(value) && isAddress }];
+      const identifiesRow = isKey(before, value) || (!isCleared && !inFields.includes(value));
+      // A value that is stored only as a hash is a credential, even where it identifies the row.
+      return [{ value, row, isCleared, isId: held!.includes(value) && identifiesRow }];
     });
     return steps.some(deletesKey) && !isStored(before, value) && !isStored(after, value)
       ? [{ value, isId: false, isCleared: false }]
@@ -246,8 +272,12 @@ function followsClock(number: string, other: string): boolean {
   return atMs !== undefined && otherMs !== undefined && Math.abs(atMs - otherMs) < maxClockDriftMs;
 }
 
-/** Whether the repetition has other values in this field, and they differ by more than the passing of time. Rule: drifting-number. */
+/**
+ * Whether the repetition has other values in this field, and they differ by more than the passing of time. Rule: drifting-number.
+ * Example: "k7x" and then "p2q" is generated. "took 12 ms" and then "took 15 ms" is not.
+ */
 function isGenerated(value: string, repeated: readonly string[], maxDrift: number): boolean {
+  // The parts at odd positions are the numbers.
   const partsOf = (text: string): string[] => withoutTimes(text).split(/(\d+(?:\.\d+)?)/);
   const parts = partsOf(value);
   const isAlike = (others: readonly string[]): boolean => {
@@ -260,8 +290,8 @@ function isGenerated(value: string, repeated: readonly string[], maxDrift: numbe
 }
 
 /**
- * Whether a part of the value first appears with this request. Ids that the set-up has generated also change in a repetition.
- * `repeated`: what the repetition has in its place, whose words are not new either.
+ * Whether some word of the value first appears with this request. Example: "/orders/<id>" differs in a repetition if the set-up has
+ * generated that id, but it is not new. `repeated`: what the repetition has in its place, whose words are not new either.
  */
 function isNew(value: string, { call, earlierResponses, before }: Effect, repeated: unknown = []): boolean {
   const wordsOf = (text: string): string[] => text.match(/[\p{L}\d]+/gu) ?? [];

@@ -82,6 +82,8 @@ export interface SqlClauses {
   readonly locksRows?: boolean;
   /** The columns that an UPDATE sets, other than by a CASE expression. */
   readonly assigns?: readonly string[];
+  /** It is a DELETE without a condition. */
+  readonly deletesAll?: boolean;
 }
 
 export type TraceRecord = RecordBase &

@@ -1,4 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { Activities } from "../../app-common/activities.ts";
+import type { Statement } from "../../sim/model/trace.ts";
+import { clausesOf } from "../../simulated-databases/sql-clauses.ts";
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { Call } from "../../races/call.ts";
 import { CodePaths } from "./code-paths.ts";
@@ -11,7 +14,9 @@ import { isReset } from "./resets.ts";
 function activityOf(...texts: string[]): Activity {
   const steps = texts.map((text, turn) => {
     const [verb, tables] = [text.split(" ")[0], [/(\w+)(?: WHERE .*)?$/.exec(text)![1]]];
-    return { kind: "sql", verb, text, turn, from: "app", to: "db", reads: tables, writes: verb === "SELECT" ? [] : tables };
+    const statement = { language: "sql", verb, text: text.slice(0, 300), from: "app", connection: 1, reads: tables };
+    const more = { writes: verb === "SELECT" ? [] : tables, clauses: clausesOf(text, "postgres") };
+    return { ...new Activities().stepOf({ ...statement, ...more } as Statement, "db"), turn };
   });
   return { steps, files: { reads: [], writes: [] } } as unknown as Activity;
 }
@@ -65,6 +70,8 @@ it.each([
   [true, "/all", ["DELETE FROM carts WHERE id IN (1)", "DELETE FROM items WHERE id IN (1)"], ["carts"]],
   [false, "/mine", ["DELETE FROM carts WHERE owner = 1", "DELETE FROM items WHERE owner = 1"], ["carts", "products"]],
   [false, "/mine", ["DELETE FROM carts WHERE owner = 1"], ["carts"]],
+  [false, "/long", [`DELETE /* ${"-".repeat(300)} */ FROM carts WHERE expired`]],
+  [false, "/some", ["DELETE FROM carts WHERE 1=1 AND expired"]],
   [false, "/rebuild", ["DELETE FROM carts", "SELECT FROM products", "INSERT INTO carts"]],
   [false, "/all?owner=1", ["DELETE FROM carts"]],
   [true, "/all", ["SELECT FROM carts", "DELETE FROM carts", "DELETE FROM items"], ["carts"]],

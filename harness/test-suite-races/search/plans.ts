@@ -1,8 +1,9 @@
 /** Turns two requests into a plan of the race finder. */
 
-import type { Call } from "../../races/call.ts";
+import { type Call, describeResponse, isSuccess } from "../../races/call.ts";
+import { hasEffect } from "../../races/requests/trials.ts";
 import { type Experiment, execute } from "../../races/runner/runner.ts";
-import { type Execution, plannedRequestOf } from "../../races/runner/sequence.ts";
+import { type Execution, plannedRequestOf, responseTo } from "../../races/runner/sequence.ts";
 import type { RacePlan } from "../../races/search/candidates.ts";
 
 /** Two requests that overlap, after those of `setUp`. Saved races refer to it by its name. */
@@ -29,3 +30,14 @@ export function serially(pair: Variation["pair"]): Experiment<Execution> {
 /** The same for every schedule of a plan. */
 export const keyOfPlan = (plan: RacePlan): string =>
   JSON.stringify(plan.map(({ id, op }) => JSON.stringify([id, { ...op, preempt: undefined }])).sort());
+
+/** Undefined if "o1", which was sent first, has succeeded and written. Otherwise it quotes the response, and the database's last error. */
+export function whyNotRepeated(execution: Execution): string | undefined {
+  if (execution.stop !== undefined) return execution.stop.sentence;
+  const [response, activity] = [responseTo(execution, "o1"), execution.activities.get("o1")!];
+  if (isSuccess(response) && hasEffect(activity)) return undefined;
+  const error = activity.steps.findLast((step) => step.error !== undefined)?.error;
+  const got = `got ${response === undefined ? "no response" : describeResponse(response, 200)}`;
+  const outcome = isSuccess(response) ? "committed nothing" : got;
+  return `sent again in the same state, it ${outcome}${error === undefined ? "" : `, after the database error ${error}`}`;
+}

@@ -3,14 +3,13 @@
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { Violation } from "../../check/checkers/violation.ts";
 import type { PairCoverage } from "../../check/coverage.ts";
-import { type Call, describeResponse, isSuccess } from "../../races/call.ts";
+import type { Call } from "../../races/call.ts";
 import { type TableRoles, tableRolesOf } from "../../races/checks/table-roles.ts";
 import { GeneratedValues } from "../../races/compare/generated-values.ts";
 import { subjectOf } from "../../races/hazards/hazard.ts";
 import { searchLockOrder } from "../../races/hazards/lock-order.ts";
-import { hasEffect } from "../../races/requests/trials.ts";
 import { type AppRunner, type Experiment, execute } from "../../races/runner/runner.ts";
-import { type Execution, preemptionsOf, responseTo } from "../../races/runner/sequence.ts";
+import { type Execution, preemptionsOf } from "../../races/runner/sequence.ts";
 import type { RacePlan } from "../../races/search/candidates.ts";
 import { type Finding, Findings } from "../../races/search/findings.ts";
 import { type OperationPair, type Races, scheduled, searchRaces } from "../../races/search/races.ts";
@@ -25,7 +24,7 @@ import { checkAlone, oppositeOrderOf } from "./hazards.ts";
 import { KnownRaces } from "./known-races.ts";
 import { isMainHold } from "./main-holds.ts";
 import { keyOfPair, Partners } from "./partners.ts";
-import { keyOfPlan, planOf, serially, type Variation } from "./plans.ts";
+import { keyOfPlan, planOf, serially, type Variation, whyNotRepeated } from "./plans.ts";
 import { burstVariation, sendBursts, untestedPool } from "./pools.ts";
 import { Reads } from "./reads.ts";
 import { type KnownRequest, referencesOf } from "./references.ts";
@@ -394,12 +393,3 @@ export class SuiteSearch {
 }
 
 const canConflict = ({ activity }: TestRequest): boolean => conflictingPoints(activity, activity).length > 0;
-
-/** Undefined if "o1", which was sent first, has succeeded and written. */
-function whyNotRepeated(execution: Execution): string | undefined {
-  const response = responseTo(execution, "o1");
-  if (execution.stop !== undefined) return execution.stop.sentence;
-  if (isSuccess(response))
-    return hasEffect(execution.activities.get("o1")!) ? undefined : "sent again in the same state, it committed nothing";
-  return `sent again in the same state, it got ${response === undefined ? "no response" : describeResponse(response, 60)}, so it depends on more than the databases, such as a file, a mock or a rate limit`;
-}

@@ -1,4 +1,4 @@
-/** Follows the programs that the process starts. They get the agent too, and none starts during attempts, since nothing would guard it. */
+/** Follows the programs that the process starts. They get the agent too, and none starts or gets a signal during attempts. */
 
 import childProcess, { ChildProcess } from "node:child_process";
 import { basename } from "node:path";
@@ -28,6 +28,13 @@ function starting(command: string): void {
   if (!areCallsBlocked()) return;
   recordRefusal(attemptRequest(), `the program ${name}`);
   throw refusal(name, "EACCES");
+}
+
+/** Signal 0 only checks that the process exists. */
+function signalling(pid: number | undefined, signal: unknown): void {
+  if (!areCallsBlocked() || signal === 0 || pid === process.pid) return;
+  recordRefusal(attemptRequest(), "another process (a signal)");
+  throw refusal("a signal to another process", "EPERM");
 }
 
 const preloadOf = (agent: string): string => `--require ${JSON.stringify(agent)}`;
@@ -83,6 +90,15 @@ export function guardPrograms(agent: string): void {
       if (method === "execSync") return call([file, blocked === undefined ? options : { ...options, shell: missing(blocked) }]);
       return call(blocked === undefined ? [file, args, options] : [missing(blocked), [], { ...options, shell: false }]);
     });
+  // `process.kill` calls this, also where a module has kept a reference to it.
+  wrap<unknown, [number, number]>(process, "_kill", (_, [pid, signal], call) => {
+    signalling(Number(pid), signal);
+    return call();
+  });
+  wrap<ChildProcess>(ChildProcess.prototype, "kill", ({ pid }, [signal], call) => {
+    signalling(pid, signal);
+    return call();
+  });
   if (isSealed) keepAgentInThreads(agent);
 }
 

@@ -47,7 +47,8 @@ class Fork:
     def stop(self):
         self.channel.close()
         try:
-            kill(self._pid, SIGKILL)
+            with programs.own_fork():
+                kill(self._pid, SIGKILL)
             waitpid(self._pid, 0)
         except OSError:
             # A handler of the test's has already collected it.

@@ -48,6 +48,13 @@ class _Outbox(list):
             self.append(message)
 
 
+def _owner_of(connection):
+    """The alias of the real connection. Tests may hide it behind a wrapper, which holds it in an attribute or passes its methods on."""
+    real = getattr(sys.modules.get("django.db.backends.base.base"), "BaseDatabaseWrapper", ())
+    behind = [getattr(getattr(connection, "cursor", None), "__self__", None), *getattr(connection, "__dict__", {}).values()]
+    return next((one.alias for one in [connection, *behind] if issubclass(type(one), real)), None)
+
+
 def _prepare_django():
     """Django's connections belong to a thread, so a new thread is outside the test's transaction. Only its pools are shared."""
     mail = sys.modules.get("django.core.mail")
@@ -56,7 +63,7 @@ def _prepare_django():
     if sys.modules["django.conf"].settings.configured:
         connections = sys.modules["django.db"].connections
         for alias in connections:
-            owner = getattr(getattr(connections._connections, alias, None), "alias", alias)
+            owner = _owner_of(getattr(connections._connections, alias, None))
             if owner != alias and owner in connections:
                 _shared_aliases[alias] = owner
     backend = sys.modules.get("django.db.backends.postgresql.base")

@@ -202,7 +202,15 @@ def _on_program(program, arguments=None, env=None):
     programs.admit(program, arguments, env)
 
 
+def _on_signal(pid, number):
+    """Signal 0 only checks that the process exists."""
+    if sent.is_fork and number != 0 and pid != os.getpid() and not programs.is_own_fork:
+        _reach("another process (a signal)")
+
+
 _handlers = {
+    "os.kill": _on_signal,
+    "os.killpg": lambda _group, number: _on_signal(None, number),
     "socket.connect": _on_connect,
     "socket.sendto": _on_datagram,
     "socket.sendmsg": _on_datagram,

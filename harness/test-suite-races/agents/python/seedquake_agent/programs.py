@@ -14,7 +14,7 @@ _agent = dirname(dirname(__file__))
 # How many processes this one has started, and how many it had when it last had no child.
 _started = 0
 _ended = 0
-_is_own_fork = False
+is_own_fork = False
 
 
 def forget_ended():
@@ -33,17 +33,18 @@ def has_workers():
 
 @contextmanager
 def own_fork():
-    global _is_own_fork
-    _is_own_fork = True
+    """The agent itself starts or ends a fork."""
+    global is_own_fork
+    is_own_fork = True
     try:
         yield
     finally:
-        _is_own_fork = False
+        is_own_fork = False
 
 
 def note_fork():
     global _started
-    _started += not _is_own_fork
+    _started += not is_own_fork
 
 
 def _is_python(program):
