@@ -136,7 +136,10 @@ describe.skipIf(lacks("postgres"))("without isolation", () => {
     cpSync(join(root, "harness/dev/testing/fixtures", fixture), folder, { recursive: true });
     installSet(set, folder);
     const { result, output } = await raceIn(folder, command, { variables: { PROXY: String(process.pid) } });
-    expect([signals, result.coverage.operations[0]?.reason], output).toEqual([1, expect.stringContaining("(a signal) was blocked")]);
+    expect([signals, result.coverage.operations[0]?.reason], output).toEqual([
+      1,
+      expect.stringContaining("(a signal) was blocked"),
+    ]);
   });
 
   it("nothing that a Node.js attempt has queued leaves the process", async () => {

@@ -38,8 +38,8 @@ export interface RequestStep {
   readonly assigns?: readonly string[];
   /** It is a TRUNCATE, or a DELETE without a condition. */
   readonly emptiesTable?: true;
-  /** Under `race`, for SQL: the values in its conditions, or those that it inserts. */
-  readonly values?: readonly string[];
+  /** Under `race`, for SQL: the values by which it selects its rows. */
+  readonly conditions?: readonly Condition[];
   /** It is an UPDATE whose condition no row met. */
   readonly matchesNoRow?: true;
   /** It touches only what a queue library keeps for itself. */
@@ -51,6 +51,9 @@ export interface RequestStep {
   /** Steps with the same number were made without a pause, so no other request of the process can come between them. */
   readonly turn: number;
 }
+
+/** A column, perhaps with its table as in "orders.id", and a value that it must have. The column is empty for a value that is inserted. */
+export type Condition = readonly [column: string, value: string];
 
 /** What one request did. */
 export interface Activity {

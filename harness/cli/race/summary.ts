@@ -6,6 +6,7 @@ import { shellQuote } from "../../report/words/names.ts";
 import type { Test } from "../../test-suite-races/protocol.ts";
 import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import { countOf } from "../../text/count.ts";
+import { notTested } from "../../text/notes.ts";
 import type { Invocation } from "./flags.ts";
 
 export interface Summary {
@@ -53,6 +54,9 @@ export function summaryOf(invocation: Invocation, { findings, coverage, uncalled
   const unjudged = coverage.pairs
     .filter(({ status, first, second }) => status === "unknown" && [first, second].every((one) => isRaced(coverage, one)))
     .map(({ first, second, reason }) => `${nameOf(first)} with ${nameOf(second)}${reason === undefined ? "" : `: ${reason}`}`);
+  const untried = coverage.pairs
+    .filter(({ status, first, second }) => status === "not-tried" && [first, second].every((one) => isRaced(coverage, one)))
+    .map(({ first, second, reason }) => notTested(`${nameOf(first)} with ${nameOf(second)}: ${reason}`));
   const lists = [
     { title: "not raced", items: notRaced },
     { title: "raced without a verdict", items: unjudged },
@@ -63,7 +67,7 @@ export function summaryOf(invocation: Invocation, { findings, coverage, uncalled
   return {
     warnings: describeAccepted(accepted, (table) => `add --ignore ${shellQuote(table)}`),
     lists: lists.filter(({ items }) => items.length > 0),
-    notes,
+    notes: [...untried, ...notes],
   };
 }
 

@@ -1,6 +1,7 @@
 /** All that the workload `api` needs to know about one kind of database server: its wire protocol, its lock waits and its contents. */
 
 import type { Contents, Store } from "../../app-common/store.ts";
+import type { Condition } from "../../check/checkers/instruments.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import type { ServerStore } from "./server-store.ts";
 
@@ -13,6 +14,8 @@ export interface ClientPiece {
     readonly description: Pick<Statement, "language" | "verb" | "text" | "clauses">;
     /** Its text without any values, by which a statement that a background job repeats is recognized. */
     readonly shape: string;
+    /** For SQL. They are read only on demand, because few runs need them. */
+    readonly conditions?: () => readonly Condition[];
     /** False for BEGIN, COMMIT, SET, a ping and the like. They are held only inside the transaction of a request. */
     readonly touchesData: boolean;
   };

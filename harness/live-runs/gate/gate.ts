@@ -348,7 +348,8 @@ export class DatabaseGate {
       connection: number,
       ...(request && { operation: request.id }),
     };
-    this.site.tell({ kind: "statement", node: database, statement });
+    const conditions = this.site.reportsAll === true && request !== undefined ? current!.statement.conditions?.() : undefined;
+    this.site.tell({ kind: "statement", node: database, statement, ...(conditions && { conditions }) });
   }
 
   private hold({ owner }: Lane, at: "send" | "receive", pass: () => void): void {

@@ -3,7 +3,7 @@
  * history.
  */
 
-import type { BackgroundJobs } from "../../check/checkers/instruments.ts";
+import type { BackgroundJobs, Condition } from "../../check/checkers/instruments.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 
@@ -48,4 +48,6 @@ export interface StatementNews {
   readonly kind: "statement";
   readonly node: NodeId;
   readonly statement: Statement;
+  /** Only with `reportsAll`, for a statement of a request. */
+  readonly conditions?: readonly Condition[];
 }

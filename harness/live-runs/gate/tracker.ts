@@ -39,7 +39,7 @@ export class RequestTracker {
     return true;
   }
 
-  private executed({ node, statement }: StatementNews): void {
+  private executed({ node, statement, conditions }: StatementNews): void {
     const { operation: request, blocked } = statement;
     if (blocked === true) {
       if (request !== undefined) this.schedule?.blocked(request);
@@ -49,7 +49,7 @@ export class RequestTracker {
     const made = this.activities.stepOf(statement, node);
     if (made === undefined || request === undefined) return;
     const { steps } = this.activities.of(request);
-    const step = { ...made, turn: steps.length };
+    const step = { ...made, ...(conditions && { conditions }), turn: steps.length };
     steps.push(step);
     this.schedule?.stepped(request, step);
   }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { Activities } from "../../app-common/activities.ts";
-import type { Statement } from "../../sim/model/trace.ts";
-import { clausesOf } from "../../simulated-databases/sql-clauses.ts";
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { Call } from "../../races/call.ts";
+import type { Statement } from "../../sim/model/trace.ts";
+import { clausesOf } from "../../simulated-databases/sql-clauses.ts";
 import { CodePaths } from "./code-paths.ts";
 import { isMainHold } from "./main-holds.ts";
 import { Reads } from "./reads.ts";

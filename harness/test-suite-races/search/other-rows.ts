@@ -4,7 +4,8 @@ import type { Snapshot } from "../../check/checkers/instruments.ts";
 import type { Call } from "../../races/call.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
 import { type Input, inputsOf, isSameOperation, withInputs } from "./inputs.ts";
-import { type KnownRequest, type Reference, recordsOf, rowsNamedBy } from "./references.ts";
+import { type KnownRequest, type Reference, rowsNamedBy } from "./references.ts";
+import { recordsOf } from "./used-rows.ts";
 
 /** An input that identifies a row. */
 interface NamedRow extends Omit<Reference, "name" | "value"> {
@@ -19,12 +20,13 @@ export function namedRowsOf({ call, activity, references }: KnownRequest, before
   const { reads, writes } = footprintOf(activity);
   const tables = [...new Set([...reads, ...writes])];
   const inputs = inputsOf(call).filter(({ part }) => part !== "header");
-  const named = inputs
-    .slice(0, maxInputs)
-    .flatMap((input) => rowsNamedBy(String(input.value), tables, before).map((found) => ({ ...found, input })));
+  const named = inputs.slice(0, maxInputs).flatMap((input): NamedRow[] => {
+    const encoded = references.filter(({ value, encode }) => encode !== undefined && value === input.value);
+    return [...rowsNamedBy(String(input.value), tables, before), ...encoded].map((found) => ({ ...found, input }));
+  });
   const scoreOf = ({ input, table, column, row }: NamedRow): number => {
     const text = JSON.stringify(row);
-    const remaining = (after.tables[table]?.rows ?? []).filter((one) => one.includes(String(input.value)));
+    const remaining = (after.tables[table]?.rows ?? []).filter((one) => one.includes(String(row[column])));
     return (
       8 * Number(!remaining.some((one) => JSON.stringify(JSON.parse(one)) === text)) +
       4 * Number(input.part === "path") +
@@ -60,14 +62,17 @@ function similarRows({ table, column, row }: NamedRow, state: Snapshot): { value
 
 /** The likeliest to be accepted first. */
 export function siblingsOf(call: Call, named: readonly NamedRow[], state: Snapshot): Sibling[] {
-  const taken = (table: string): string[] => named.flatMap((one) => (one.table === table ? [String(one.input.value)] : []));
+  const taken = (table: string): string[] => named.flatMap((one) => (one.table === table ? [String(one.row[one.column])] : []));
   // Each input counts with its likeliest table.
   const likeliest = named.filter((one, i) => named.findIndex(({ input }) => input === one.input) === i);
   const lists = likeliest.slice(0, 2).map((one) =>
     similarRows(one, state)
       .filter(({ value }) => !taken(one.table).includes(value))
       .slice(0, siblingsPerRow)
-      .map(({ value, shared }) => ({ call: withInputs(call, [[one.input, value]]), likeness: `${one.table} ${shared}` })),
+      .map(({ value, shared }) => ({
+        call: withInputs(call, [[one.input, one.encode?.(value) ?? value]]),
+        likeness: `${one.table} ${shared}`,
+      })),
   );
   return Array.from({ length: siblingsPerRow }, (_, nth) => lists.flatMap((list) => list[nth] ?? [])).flat();
 }

@@ -56,6 +56,8 @@ const maxPartners = { ofOtherRoutes: 3, ofOwnRoute: 2 };
 /** The same for one state. */
 const maxPartnersAtOnce = { ofOtherRoutes: 2, ofOwnRoute: 1 };
 
+export const noCommonRow = "their requests touched no common row";
+
 export const keyOfPair = (...names: [string, string]): string => names.sort().join("\n");
 
 /** The requests that have been raced, and which of them have met. */
@@ -113,6 +115,11 @@ export class Partners {
       chosen.push(partner);
     }
     return chosen;
+  }
+
+  /** The requests of these routes had no row in common, so a later state should try the routes again. */
+  missed(first: string, second: string): void {
+    this.tried.routes.delete(keyOfPair(first, second));
   }
 
   notes(): string[] {

@@ -2,11 +2,9 @@
 
 import type { Snapshot } from "../../check/checkers/instruments.ts";
 import { type Call, isRecord, pathOf } from "../../races/call.ts";
-import { rowsOf } from "../../races/compare/tables.ts";
 import { isIdName, looksVolatile, nounOf } from "../../races/names.ts";
 import { type CapturedRequest, fieldsOf, pathIn, withFields } from "./captured.ts";
-
-type Row = Readonly<Record<string, unknown>>;
+import { lookedUpValuesOf, type Row, recordsOf, usedRowsOf } from "./used-rows.ts";
 
 /** A value of a request that identifies a row. */
 export interface Reference {
@@ -16,14 +14,14 @@ export interface Reference {
   readonly table: string;
   readonly column: string;
   readonly row: Row;
+  /** Present if the request has the value of the column in another form. It converts that of any row to this form. */
+  readonly encode?: (value: string) => string;
 }
 
 /** A request that can be sent in other tests. It keeps no snapshot, since a suite has thousands. */
 export interface KnownRequest extends Omit<CapturedRequest, "before"> {
   readonly references: readonly Reference[];
 }
-
-export const recordsOf = ({ tables }: Snapshot, table: string): Row[] => rowsOf(tables[table]).filter(isRecord);
 
 /** Applies `change` to each text and number, with the name of its field. */
 export function mapValues(value: unknown, change: (value: string | number, name: string) => unknown, name = ""): unknown {
@@ -77,33 +75,70 @@ export function rowsNamedBy(value: string, tables: readonly string[], state: Sna
   });
 }
 
-/** Only the tables that the request has used are searched. Small ids occur in several, so there the statements and then the names decide. */
-export function referencesOf({ call, activity, before }: CapturedRequest): Reference[] {
-  const values: (readonly [name: string, value: string])[] = parametersOf(call).map(({ name, value }) => [name, value]);
-  const add = (value: string | number, name: string): void => {
-    if (isIdName(name) || looksVolatile(String(value))) values.push([name, String(value)]);
-  };
-  for (const [name, value] of queryOf(call)) add(value, name);
-  mapValues(fieldsOf(call), add);
-  const tables = [...new Set(activity.steps.flatMap(({ reads, writes }) => [...reads, ...writes]))];
-  return values.slice(0, 20).flatMap(([name, value]) => {
-    const found = rowsNamedBy(value, tables, before).map((one) => ({ ...one, name, value }));
-    const scoreOf = ({ table, column }: Reference): number =>
-      4 * Number(nounOf(table).endsWith(nounOf(name.replace(/[_-]?ids?$/i, "")) || "-")) +
-      2 * Number(column === before.tables[table]!.key) +
-      Number(activity.steps.some(({ text, reads, writes }) => [...reads, ...writes].includes(table) && text.includes(value)));
-    return found.sort((a, b) => scoreOf(b) - scoreOf(a)).slice(0, 1);
+/** The values of `lookedUp` that a text contains, plainly or encoded, as "bill_7" and the base64 of "Bill:7" contain 7. */
+function valuesInside(text: string, lookedUp: ReadonlySet<string>): { inner: string; encode(value: string): string }[] {
+  return (["utf8", "base64", "base64url", "hex"] as const).flatMap((encoding) => {
+    const decoded = Buffer.from(text, encoding).toString();
+    if (Buffer.from(decoded).toString(encoding) !== text || /[\s\p{C}]/u.test(decoded)) return [];
+    return [...lookedUp].flatMap((inner) => {
+      const at = decoded.lastIndexOf(inner);
+      const [start, end] = [decoded.slice(0, at), decoded.slice(at + inner.length)];
+      if (at < 0 || /[a-z\d]$/i.test(start) || /^[a-z\d]/i.test(end)) return [];
+      return [{ inner, encode: (value: string) => Buffer.from(start + value + end).toString(encoding) }];
+    });
   });
 }
 
-/** The row that `own` names in this table, or else one that such a row refers to, or else the last one. */
+/**
+ * An input names a row if the request has looked that row up by it. A plain number equals some key by chance, so it must also be in the
+ * path or have the name of an id. Where several tables have such a row, the names and then the statements decide.
+ */
+export function referencesOf({ call, activity, before }: CapturedRequest): Reference[] {
+  const { steps } = activity;
+  const tables = [...new Set(steps.flatMap(({ reads, writes }) => [...reads, ...writes]))];
+  const lookedUp = lookedUpValuesOf(activity, before);
+  const inputs = parametersOf(call).map(({ name, value }) => ({ name, value, mayBeId: true }));
+  const add = (input: string | number, name: string): void => {
+    const value = String(input);
+    inputs.push({
+      name,
+      value,
+      mayBeId: isIdName(name) || looksVolatile(value) || (lookedUp.has(value) && !/^\d*$/.test(value)),
+    });
+  };
+  for (const [name, value] of queryOf(call)) add(value, name);
+  mapValues(fieldsOf(call), add);
+  inputs.sort((a, b) => Number(b.mayBeId) - Number(a.mayBeId));
+  return inputs.slice(0, 20).flatMap(({ name, value, mayBeId }): Reference[] => {
+    const plain = mayBeId ? rowsNamedBy(value, tables, before) : [];
+    // A text that reaches the database as it is, such as the title "part-1", has not been decoded.
+    const mayBeEncoded = plain.length === 0 && !/^[-\d.]*$/.test(value) && !steps.some(({ text }) => text.includes(value));
+    const encoded = (mayBeEncoded ? valuesInside(value, lookedUp) : []).flatMap(({ inner, encode }) =>
+      rowsNamedBy(inner, tables, before).map((one) => ({ ...one, encode })),
+    );
+    const isUsed = (table: string, row: Row): boolean =>
+      usedRowsOf(activity, table, [row]).length > 0 ||
+      steps.some(({ text, reads, writes }) => [...reads, ...writes].includes(table) && text.includes(value));
+    const scoreOf = ({ table, column, row }: (typeof plain)[number]): number =>
+      4 * Number(isNamedAfter(name, table)) + 2 * Number(column === before.tables[table]!.key) + Number(isUsed(table, row));
+    const [best] = [...plain, ...encoded].sort((a, b) => scoreOf(b) - scoreOf(a));
+    return best === undefined ? [] : [{ ...best, name, value }];
+  });
+}
+
+/** As "order_id" and "orders" are after the table "shop_order". */
+const isNamedAfter = (name: string, table: string): boolean =>
+  nounOf(table).endsWith(nounOf(name.replace(/[_-]?ids?$/i, "")) || "-");
+
+/** The row that `own` names in this table, or else one that such a row refers to, one that it has used, or the last one. */
 function counterpartOf({ table, column }: Reference, own: KnownRequest, state: Snapshot): { value: unknown; isShared: boolean } {
   const named = own.references.find((one) => one.table === table);
   if (named !== undefined) return { value: named.row[column], isShared: true };
   const rows = recordsOf(state, table);
   const key = state.tables[table]?.key ?? column;
-  const linked = new Set(own.references.flatMap(({ row }) => Object.values(row).filter(looksVolatile)));
-  const row = rows.find((one) => linked.has(one[key]));
+  const cells = own.references.flatMap(({ row }) => Object.entries(row));
+  const linked = new Set(cells.flatMap(([name, value]) => (looksVolatile(value) || isNamedAfter(name, table) ? [value] : [])));
+  const row = rows.find((one) => linked.has(one[key])) ?? usedRowsOf(own.activity, table, rows).at(-1);
   return { value: (row ?? rows.at(-1))?.[column], isShared: row !== undefined };
 }
 
@@ -124,7 +159,7 @@ export function transplant(
     const found = counterpartOf(reference, own, state);
     sharesRow ||= found.isShared;
     isComplete &&= found.value != null;
-    return typeof value === "number" ? Number(found.value) : String(found.value);
+    return typeof value === "number" ? Number(found.value) : (reference.encode ?? String)(String(found.value));
   };
   const segments = pathIn(other.call.url).split("/");
   const ownSegments = pathIn(own.call.url).split("/");

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
+import { conditionsOf } from "../../live-runs/databases/conditions.ts";
 import type { Call } from "../../races/call.ts";
 import { callOfRequest, fieldsOf, guessRoute, requestOfCall, withFields } from "./captured.ts";
 import { referencesOf, transplant } from "./references.ts";
+import { mayShareRow } from "./used-rows.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 const requestOf = (type: string, text: string, url = "/") => ({
@@ -74,5 +76,42 @@ describe("a request of another test", () => {
   it("is not sent if this test has no row for one of its ids", () => {
     const state = snapshot({ carts: [8], products: [] });
     expect(transplant(other, known(pay, state), state)).toBeUndefined();
+  });
+});
+
+describe("the rows that requests use", () => {
+  const tableOf = (...rows: object[]) => ({ kind: "sql", key: "id", rows: rows.map((row) => JSON.stringify(row)) });
+  const dishes = tableOf({ id: 5, part_of: 7 }, { id: 6, part_of: 8 });
+  const before = { tables: { bills: tableOf({ id: 7 }, { id: 8 }), dishes } } as unknown as Snapshot;
+  const activityOf = (...texts: string[]) =>
+    ({
+      steps: texts.map((text) => {
+        const [verb, reads] = [text.split(" ")[0], text.match(/bills|dishes/g)];
+        return { verb, text, reads, writes: verb === "SELECT" ? [] : reads, conditions: conditionsOf(text, "postgres") };
+      }),
+    }) as unknown as Activity;
+  const known = (body: object, ...texts: string[]) => {
+    const request = { call: { f: "POST /", url: "/", body }, test: { file: "", name: "" }, activity: activityOf(...texts) };
+    return { ...request, references: referencesOf({ ...request, before }) };
+  };
+  const showBill = known({ id: 7 }, "SELECT FROM bills WHERE id = 7", "SELECT FROM dishes WHERE part_of = 7");
+
+  it.each([
+    (id: number) => base64(`Dish:${id}`),
+    (id: number) => `gid://shop/Dish/${id}`,
+    (id: number) => Buffer.from(`${id}|dish`).toString("hex"),
+  ])("decide the id that a partner gets, in its own spelling: %#", (spell) => {
+    const remove = known({ what: spell(6) }, "DELETE FROM dishes WHERE id = 6");
+    expect(transplant(remove, showBill, before)).toMatchObject({ call: { body: { what: spell(5) } }, sharesRow: true });
+  });
+
+  it("are not named by a text that is stored as it is, or by an amount", () => {
+    expect(known({ title: "part-6", count: 6 }, "UPDATE dishes SET title = 'part-6' WHERE id = 6").references).toEqual([]);
+  });
+
+  it("show whether two requests can meet", () => {
+    const shares = (text: string) => mayShareRow(showBill.activity, activityOf(text), [before]);
+    const texts = ["DELETE FROM dishes WHERE id = 5", "DELETE FROM dishes WHERE id = 6", "DELETE FROM dishes WHERE id > 5"];
+    expect([...texts, "SELECT FROM dishes WHERE id = 5"].map(shares)).toEqual([true, false, true, false]);
   });
 });

@@ -23,7 +23,7 @@ import { type CodePath, CodePaths, outcomeIn, outcomeOf, shapeOf } from "./code-
 import { checkAlone, oppositeOrderOf } from "./hazards.ts";
 import { KnownRaces } from "./known-races.ts";
 import { isMainHold } from "./main-holds.ts";
-import { keyOfPair, Partners } from "./partners.ts";
+import { keyOfPair, noCommonRow, Partners } from "./partners.ts";
 import { keyOfPlan, planOf, serially, type Variation, whyNotRepeated } from "./plans.ts";
 import { burstVariation, sendBursts, untestedPool } from "./pools.ts";
 import { Reads } from "./reads.ts";
@@ -31,6 +31,7 @@ import { type KnownRequest, referencesOf } from "./references.ts";
 import { Refusals, writesOf } from "./refusals.ts";
 import { withFreshKey } from "./repetition-keys.ts";
 import { isReset, resetReason } from "./resets.ts";
+import { mayShareRow } from "./used-rows.ts";
 import { limitVariation, Variations } from "./variations.ts";
 
 export interface ConfirmedRace {
@@ -54,6 +55,8 @@ export type TestRequest = Omit<CapturedRequest, "before">;
 interface Group {
   readonly variations: readonly Variation[];
   readonly partner?: SavedRace["partner"];
+  /** The two requests touch no common row, so a pass says nothing about their routes. */
+  readonly isUnrelated?: boolean;
 }
 
 /** Executions for one state. */
@@ -225,7 +228,7 @@ export class SuiteSearch {
     const isOnlyPartner = this.options.isReplay && saved.every(({ partner }) => partner !== undefined);
     const own = isOnlyPartner ? [] : [{ variations: yield* this.variationsOf(request, path, before, alone.state!) }];
     const isNewPath = !path.isRaced;
-    const { pairs } = yield* this.search(request, [...own, ...this.partnerGroups(request, path, before, true)], path);
+    const { pairs } = yield* this.search(request, [...own, ...(yield* this.partnerGroups(request, path, before, true))], path);
     path.isRaced ||= !isOnlyPartner && ["held", "failed"].includes(pairs[0]!.status);
     if (!path.isRaced) path.failures++;
     if (isNewPath && !this.options.isReplay) yield* checkAlone(this.runner, this.findings, call, alone.state!);
@@ -240,7 +243,7 @@ export class SuiteSearch {
     path.leftOut += Number(canConflict(request));
     yield* this.tryOppositeOrder(request, path);
     const own = variations.length === 0 ? [] : [{ variations }];
-    yield* this.search(request, [...own, ...this.partnerGroups(request, path, before, false)], path);
+    yield* this.search(request, [...own, ...(yield* this.partnerGroups(request, path, before, false))], path);
   }
 
   private *tryOppositeOrder(request: KnownRequest, path: CodePath): Experiment<void> {
@@ -272,7 +275,7 @@ export class SuiteSearch {
   }
 
   /** The partners of saved races, and then those that the budget allows. From now on the request can be a partner too. */
-  private partnerGroups(request: KnownRequest, { key }: CodePath, state: Snapshot, isNewState: boolean): Group[] {
+  private *partnerGroups(request: KnownRequest, { key }: CodePath, state: Snapshot, isNewState: boolean): Experiment<Group[]> {
     const { call, test } = request;
     const savedPairs = this.savedFor(call.f, test).flatMap(({ route, partner, variation }) =>
       partner === undefined || variation === causeVariation ? [] : [keyOfPair(route, partner.route)],
@@ -283,10 +286,13 @@ export class SuiteSearch {
       ...(this.options.isReplay ? [] : this.partners.choose(request, state, isNewState).filter((one) => !isSaved(one.call.f))),
     ];
     this.partners.add(request);
-    return chosen.map(({ from, call: other }) => ({
-      variations: [{ name: "other request", pair: [call, withFreshKey(other, key)] }],
-      partner: { test: from.test, route: other.f },
-    }));
+    const groups: Group[] = [];
+    for (const { from, call: other } of chosen) {
+      const pair = [call, withFreshKey(other, key)] as const;
+      const isUnrelated = !this.options.isReplay && (yield* areUnrelated(pair, state));
+      groups.push({ variations: [{ name: "other request", pair }], partner: { test: from.test, route: other.f }, isUnrelated });
+    }
+    return groups;
   }
 
   /** Tries the schedules of saved races, and then searches all groups in turn. */
@@ -325,7 +331,13 @@ export class SuiteSearch {
     const searched = yield* searchRaces(this.runner, pairs, this.findings, limits);
     const races = { ...searched, pairs: [...reproduced, ...searched.pairs] };
     for (const [plan, { name, kind = name }] of planned) path?.tried(kind, races.plans.flat().includes(plan));
-    for (const pair of races.pairs) this.add(pair);
+    for (const pair of races.pairs) {
+      const isUnrelated = groups
+        .filter(({ partner }) => (partner?.route ?? route) === pair.second)
+        .every((one) => one.isUnrelated);
+      if (isUnrelated && pair.status === "held") this.partners.missed(route, pair.second);
+      this.add(isUnrelated && pair.status === "held" ? { ...pair, status: "not-tried", reason: noCommonRow } : pair);
+    }
     if (races.cutShortBy === "budget") this.cutShort.add(route);
     return races;
   }
@@ -393,3 +405,11 @@ export class SuiteSearch {
 }
 
 const canConflict = ({ activity }: TestRequest): boolean => conflictingPoints(activity, activity).length > 0;
+
+/** The search of the pair needs both of these executions too, and gets them from the runner's cache. */
+function* areUnrelated([one, other]: Variation["pair"], before: Snapshot): Experiment<boolean> {
+  const [first, second] = [yield* serially([one, other]), yield* serially([other, one])];
+  if (first.state === undefined || second.state === undefined) return false;
+  if (outcomeIn(first, "o1") !== outcomeIn(second, "o2") || outcomeIn(first, "o2") !== outcomeIn(second, "o1")) return false;
+  return !mayShareRow(first.activities.get("o1")!, second.activities.get("o1")!, [before, first.state, second.state]);
+}

@@ -23,13 +23,20 @@ const maxSiblings = 3;
 
 export const limitVariation = "one before a limit";
 
-/** The values in the rows that differ between two snapshots, as texts. */
+/** The keys of all objects inside a column. An app may store a list of `{key, value}` pairs as one object. */
+function keysIn(value: unknown): string[] {
+  if (typeof value === "string" && value.startsWith("{")) return [...value.matchAll(/"([^"]+)"\s*:/g)].map(([, key]) => key!);
+  if (typeof value !== "object" || value === null) return [];
+  return [...(Array.isArray(value) ? [] : Object.keys(value)), ...Object.values(value).flatMap(keysIn)];
+}
+
+/** The values in the rows that differ between two snapshots, and the keys in their JSON, as texts. */
 function writtenValues(before: Snapshot, after: Snapshot): Set<string> {
   const rows = Object.entries(after.tables).flatMap(([name, table]) => {
     const old = new Set(table === before.tables[name] ? table.rows : before.tables[name]?.rows);
-    return table.rows.filter((row) => !old.has(row)).map((row): unknown => JSON.parse(row));
+    return table.rows.filter((row) => !old.has(row)).map((row): object => JSON.parse(row));
   });
-  return new Set([...scalarsOf(rows).values()].flat().map(String));
+  return new Set([...scalarsOf(rows).values(), rows.flatMap(Object.values).flatMap(keysIn)].flat().map(String));
 }
 
 /** The headers that may say who sends a request. */

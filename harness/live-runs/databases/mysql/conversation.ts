@@ -2,6 +2,7 @@
 
 import { clausesOf } from "../../../simulated-databases/sql-clauses.ts";
 import { shapeOf } from "../../../simulated-databases/sql-scanner.ts";
+import { conditionsOf } from "../conditions.ts";
 import type { ClientPiece, Conversation, Outcome, ServerPiece } from "../database.ts";
 import { Messages } from "../messages.ts";
 import { MysqlReader, type MysqlStatement, type Result } from "./statements.ts";
@@ -73,6 +74,7 @@ export class MysqlConversation implements Conversation {
     return {
       description: { language: "sql", verb, text, ...(clauses && { clauses }) },
       shape,
+      conditions: () => conditionsOf(sql, "mysql"),
       touchesData: !isControl && !isPing,
     };
   }

@@ -1,8 +1,10 @@
 /** Cuts a connection to PostgreSQL into statements: a client's messages up to Query, or up to Execute and a Sync that directly follows. */
 
-import { letterOf, message, messageLength, problemOf, stringsOf } from "../../../app-common/postgres-wire.ts";
+import { isUtf8 } from "node:buffer";
+import { letterOf, message, messageLength, problemOf, stringsOf, valuesAt } from "../../../app-common/postgres-wire.ts";
 import { StatementReader } from "../../../simulated-databases/postgres/statements.ts";
 import { shapeOf } from "../../../simulated-databases/sql-scanner.ts";
+import { conditionsOf } from "../conditions.ts";
 import type { ClientPiece, Conversation, ServerPiece } from "../database.ts";
 import { Messages } from "../messages.ts";
 import type { Tables } from "./tables.ts";
@@ -17,9 +19,24 @@ function integerOf(value: Buffer): string | undefined {
   return (value.length === 2 || value.length === 4) && value[0]! < 9 ? String(value.readIntBE(0, value.length)) : undefined;
 }
 
+/** The parameters of a Bind message as texts. Any other binary value, such as a UUID, is given in hexadecimal. */
+function parametersIn(bind: Buffer | undefined): (string | undefined)[] {
+  const formats = bind === undefined ? 0 : bind.indexOf(0, bind.indexOf(0, 5) + 1) + 1;
+  if (bind === undefined || formats + 2 > bind.length) return [];
+  return valuesAt(bind, formats + 2 + 2 * bind.readUInt16BE(formats)).map(
+    (value) => value && (integerOf(value) ?? value.toString(isUtf8(value) ? "utf8" : "hex")),
+  );
+}
+
 /** The first messages of a client have no letter. */
 function startupLength(bytes: Buffer): number | undefined {
   return bytes.length < 8 || bytes.length < bytes.readInt32BE(0) ? undefined : Math.max(8, bytes.readInt32BE(0));
+}
+
+/** SQL that is ready to be executed, with the message that has its parameters. */
+interface Portal {
+  readonly sql: string;
+  readonly bind?: Buffer;
 }
 
 type TablesOf = (sql: string, shape: string) => Tables;
@@ -36,7 +53,7 @@ export class PostgresConversation implements Conversation {
   private readonly queue: Buffer[] = [];
   /** The SQL of prepared statements and of portals, by their names. */
   private readonly prepared = new Map<string, string>();
-  private readonly portals = new Map<string, string>();
+  private readonly portals = new Map<string, Portal>();
   /** The statement that runs, and whether it came as a Query. */
   private running: { readonly tables: Tables; readonly isSimple: boolean } | undefined;
   private awaitsReady = false;
@@ -71,9 +88,10 @@ export class PostgresConversation implements Conversation {
     const messages = queue.splice(0, last < 0 ? queue.length : last + 1 + Number(hasSync));
     this.awaitsReady = hasSync || (last >= 0 && letter !== "E");
     reader.clear();
-    let sql: string | undefined;
-    for (const one of this.isSkipping ? [] : messages) sql = this.read(one) ?? sql;
-    if (sql === undefined) return { bytes: Buffer.concat(messages) };
+    let portal: Portal | undefined;
+    for (const one of this.isSkipping ? [] : messages) portal = this.read(one) ?? portal;
+    if (portal === undefined) return { bytes: Buffer.concat(messages) };
+    const { sql, bind } = portal;
     const shape = shapeOf(sql, "postgres");
     const tables = this.tablesOf(sql, shape);
     this.running = { tables, isSimple: letter === "Q" };
@@ -88,6 +106,7 @@ export class PostgresConversation implements Conversation {
           ...(reader.clauses && { clauses: reader.clauses }),
         },
         shape,
+        conditions: () => conditionsOf(sql, "postgres", parametersIn(bind)),
         touchesData: tables.reads.length + tables.writes.length > 0,
       },
     };
@@ -138,13 +157,13 @@ export class PostgresConversation implements Conversation {
   }
 
   /** Returns the SQL that the message executes, if it does. */
-  private read(whole: Buffer): string | undefined {
+  private read(whole: Buffer): Portal | undefined {
     const letter = letterOf(whole);
     if (!"QPBE".includes(letter)) return undefined;
     this.reader.asked(whole);
     const [first = "", second = ""] = stringsOf(whole, 2);
     if (letter === "P") this.prepared.set(first, second);
-    if (letter === "B") this.portals.set(first, this.prepared.get(second) ?? "");
-    return letter === "Q" ? first : letter === "E" ? (this.portals.get(first) ?? "") : undefined;
+    if (letter === "B") this.portals.set(first, { sql: this.prepared.get(second) ?? "", bind: whole });
+    return letter === "Q" ? { sql: first } : letter === "E" ? (this.portals.get(first) ?? { sql: "" }) : undefined;
   }
 }
