@@ -31,9 +31,13 @@ describe("replay --until", () => {
   });
 
   it.each([
-    ["a protocol", replay],
-    ["an app", ["replay", "scenarios/apps/counter/counter.yaml", "--case", "not-synced", "--seed", "3"]],
-  ])("stops a debugger in the run of %s before the handler of that moment, and goes the same way afterwards", async (_what, run) => {
+    ["a protocol", replay, /^on(?:Message|Request|Timer) < (?:handleMessage|fireTimer)\b/],
+    [
+      "an app",
+      ["replay", "scenarios/apps/counter/counter.yaml", "--case", "not-synced", "--seed", "3"],
+      /\b(?:handleMessage|fireTimer)\b/,
+    ],
+  ])("stops a debugger in the run of %s at the handler of that moment, and goes the same way afterwards", async (_what, run, expected) => {
     const child = spawn(process.execPath, [command, ...run, "--until", "30", "--inspect-brk", "127.0.0.1:0"], { cwd: root });
     let out = "";
     child.stdout.on("data", (piece: Buffer) => {
@@ -48,7 +52,7 @@ describe("replay --until", () => {
       });
     });
     const { stack } = await firstStop(port);
-    expect(stack.join(" < ")).toMatch(/\bhandleMessage\b.* < deliver\b|\bfireTimer < timerDue\b/);
+    expect(stack.join(" < ")).toMatch(expected);
     const status = await new Promise((resolve) => child.on("exit", resolve));
     expect([status, out]).toEqual([0, expect.stringContaining("the same run")]);
   });

@@ -12,6 +12,7 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { setting } from "../setting.ts";
 import { complain, exit, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { watchHandlers } from "./breakpoints.ts";
 
 /** The moment to stop at. */
 interface Moment {
@@ -53,8 +54,11 @@ export async function replayUntil(
 ): Promise<number> {
   const task = { kind: "trace", scenario, seed: whole.seed } as const;
   const moment = momentOf(until, whole);
-  if (inspect !== undefined)
-    return pauseInDebugger(inspect, (beat) => new ThisThread(catalogue, { watcher: { beat } }).submit(task), moment, whole);
+  if (inspect !== undefined) {
+    const { watched, pause } = watchHandlers(catalogue);
+    const run = (beat: Heartbeat): Promise<TracedRun> => new ThisThread(watched, { watcher: { beat } }).submit(task);
+    return pauseInDebugger(inspect, run, pause, moment, whole);
+  }
   const trace = whole.trace.filter(({ n }) => n <= moment.last);
   const words = setting(catalogue, "").words(scenario.workload.name);
   const { violation: _later, ...before } = whole;
@@ -78,12 +82,10 @@ function stateOf({ states }: TracedRun, node: string, last: number): Readonly<Re
   return state;
 }
 
-/** Compiled from text, so that a debugger shows this comment wherever it pauses. */
-const pause = new Function("// Step out until handle(). Its next call is the handler of this moment.\ndebugger;") as () => void;
-
 async function pauseInDebugger(
   address: string | true,
   run: (beat: Heartbeat) => Promise<TracedRun>,
+  pause: () => void,
   moment: Moment,
   whole: TracedRun,
 ): Promise<number> {
