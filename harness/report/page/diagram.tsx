@@ -1,7 +1,7 @@
 /** The space-time diagram with its filters, keyboard shortcuts, and details of the event at the cursor. */
 
 import type { JSX } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { FaultBand, StoryStep } from "../html/model.ts";
 import { cut } from "../words/text.ts";
@@ -12,14 +12,17 @@ import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } f
 import { drawDiagram, layout } from "./draw/draw.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
+import type { FoldedStretch } from "./folds.ts";
 import { Keys } from "./ui/keys.tsx";
-import type { View } from "./view.ts";
+import type { Span, View } from "./view.ts";
 
 interface Props {
   readonly view: View;
   readonly left: number;
   readonly axes: Axes;
   readonly faults: readonly FaultBand[];
+  readonly roles: readonly Span[];
+  readonly folds: readonly FoldedStretch[];
   readonly operations: Operations;
   readonly steps: readonly StoryStep[];
   readonly lit: ReadonlySet<number> | undefined;
@@ -37,10 +40,12 @@ interface Props {
   readonly focus: { readonly fromUs: number; readonly toUs: number } | undefined;
 }
 
+const sharedKeys = ["ArrowLeft", "ArrowRight", "[", "]"];
+
 export function DiagramSection(props: Props): JSX.Element {
   const { view, left, axes, faults, operations, steps, lit, cursor, theme, onCursor, onUnpin, filter, onFilter, start, focus } =
     props;
-  const { startAxis, onShown } = props;
+  const { startAxis, onShown, roles, folds } = props;
   const [axisName, setAxisName] = useState<keyof Axes>(startAxis);
   const [shown, setShown] = useState<Window>(start);
   const axis = axes[axisName];
@@ -50,7 +55,7 @@ export function DiagramSection(props: Props): JSX.Element {
     [steps],
   );
   const { height } = layout(view, filter, faults);
-  const scene = { view, axis, window: shown, faults, operations, filter, lit, cursor, steps: numbers, gutter };
+  const scene = { view, axis, window: shown, faults, roles, folds, operations, filter, lit, cursor, steps: numbers, gutter };
   const current = recordOf(view, cursor);
   const seen = useRef(cursor);
   useEffect(() => {
@@ -111,6 +116,16 @@ export function DiagramSection(props: Props): JSX.Element {
     action?.();
     return action !== undefined;
   };
+  // After a click on a step the focus is in the story, from where these keys must reach the diagram too.
+  useLayoutEffect(() => {
+    const pressed = (event: KeyboardEvent): void => {
+      const isFromButton = event.target instanceof Element && event.target.matches(":is(.split, #race) button");
+      const isPlain = !event.ctrlKey && !event.metaKey && !event.altKey;
+      if (isFromButton && isPlain && sharedKeys.includes(event.key) && key(event)) event.preventDefault();
+    };
+    addEventListener("keydown", pressed);
+    return () => removeEventListener("keydown", pressed);
+  });
   const isHidden = filter.nodes.size + filter.names.size + filter.groups.size > 0;
   // An address may have brought a filter along.
   const [isChoosing, setChoosing] = useState(isHidden);
@@ -367,6 +382,9 @@ function Legend(): JSX.Element {
           <path d="M14 7 H44" stroke-dasharray="8 4" />
         </>,
       )}
+      {arrow("leader", "good", <path d="M4 1 h38 v12 h-38 Z" opacity="0.3" />)}
+      {arrow("not a member", "faint", <path d="M1 7 H44" stroke-dasharray="1 4" />)}
+      {arrow("repeated exchanges: zoom in to see them", "faint", <path d="M16 0 l3 4 l-3 5 l3 5 M28 0 l3 4 l-3 5 l3 5" />)}
       {arrow("restart", "good", <path d="M23 1 L29 12 L17 12 Z" />)}
       {arrow("answered", "good bar", <path d="M4 3 h38 v8 h-38 Z" />)}
       {arrow("contradicts another operation", "bad", <path d="M4 3 h38 v8 h-38 Z" />)}

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import type { PageCause } from "../html/model.ts";
 import { ms } from "../words/text.ts";
+import { chooseStep, moveAmongSteps } from "./ui/keys.tsx";
 
 interface Props {
   readonly cause: PageCause;
@@ -34,7 +35,12 @@ export function RaceSection({ cause: { race = ["", ""], steps }, cursor, isDispu
               <td class="time">{ms(atUs)} ms</td>
               {side === 1 && <td />}
               <td colSpan={side === undefined ? 2 : 1}>
-                <button type="button" aria-current={n === cursor ? "step" : undefined} onClick={() => onStep(n)}>
+                <button
+                  type="button"
+                  aria-current={n === cursor ? "step" : undefined}
+                  onClick={chooseStep(() => onStep(n))}
+                  onKeyDown={moveAmongSteps}
+                >
                   <span class="who">{who}</span> {text}
                 </button>
               </td>

@@ -9,6 +9,7 @@ import { disputedTimes, isDisputedRecord, markDisputed } from "./disputed.ts";
 import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, nothingHidden } from "./filter.ts";
+import { foldAt, foldsOf } from "./folds.ts";
 import { FollowSection } from "./follow.tsx";
 import { CycleGraph } from "./history/anomalies.tsx";
 import { HistorySection } from "./history/history.tsx";
@@ -16,6 +17,7 @@ import { DashboardSection } from "./measures/dashboard.tsx";
 import { MeasuresSection } from "./measures/measures.tsx";
 import { EventPanel, FlightPanel, StatesPanel } from "./panels.tsx";
 import { RaceSection } from "./race.tsx";
+import { leaderSpans, nonMemberSpans } from "./roles.ts";
 import { statesOf } from "./states.ts";
 import { StorySection } from "./story.tsx";
 import { readAddress } from "./ui/address.ts";
@@ -39,9 +41,19 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   const view = useMemo(() => (diagram === undefined ? undefined : viewOf(diagram)), [page]);
   const states = useMemo(() => (diagram === undefined ? [] : statesOf(diagram)), [page]);
   const operations = useMemo(() => new Map((history?.operations ?? []).map((operation) => [operation.id, operation])), [page]);
+  const roles = useMemo(
+    () => (view === undefined ? [] : [...nonMemberSpans(view), ...leaderSpans(view, states, page.held ?? [])]),
+    [view],
+  );
+  const numbered = useMemo(() => new Set(((cause ?? story)?.steps ?? []).flatMap(({ n, also = [] }) => [n, ...also])), [page]);
+  const folds = useMemo(() => (view === undefined ? [] : foldsOf(view, [...numbered])), [view]);
   const axes = useMemo(() => {
     if (view === undefined) return undefined;
-    const moments = view.records.map((record) => ({ atUs: record.atUs, loud: prominenceOf(record, view) }));
+    const moments = view.records.map((record) => ({
+      atUs: record.atUs,
+      loud: numbered.has(record.n) ? (3 as const) : prominenceOf(record, view),
+      foldedWith: foldAt(folds, record.atUs)?.moments,
+    }));
     const stepTimes = (cause?.steps ?? []).flatMap(({ n, atUs }) => (n === 0 ? [] : [atUs]));
     return {
       events: storyAxis(moments, [...stepTimes, ...disputedUs]),
@@ -58,6 +70,8 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     [page],
   );
   const [cursor, setCursor] = useState(() => opened?.event ?? diagram?.violation ?? steps.at(-1)?.n ?? 0);
+  // Until the reader moves the cursor, the states leave the first screen to the diagram.
+  const [hasMoved, setMoved] = useState(false);
   const [pinned, setPinned] = useState(false);
   const [followed, setFollowed] = useState(opened?.operation);
   const [filter, setFilter] = useState<Filter>(opened?.filter ?? nothingHidden);
@@ -72,6 +86,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   }, [view, pinned, cursor, found]);
   const goTo = useCallback((n: number, pin?: boolean): void => {
     setCursor(n);
+    setMoved(true);
     if (pin !== undefined) setPinned(pin);
   }, []);
   const unpin = useCallback((): void => {
@@ -179,26 +194,29 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
       {view !== undefined && axes !== undefined && (
         <div class="split">
           <StorySection page={page} steps={steps} cursor={cursor} isDisputed={isDisputed} onStep={step} />
-          <DiagramSection
-            view={view}
-            left={diagram!.left}
-            axes={axes}
-            faults={faults}
-            operations={operations}
-            steps={steps}
-            lit={lit}
-            cursor={cursor}
-            theme={theme}
-            onCursor={goTo}
-            onUnpin={unpin}
-            filter={filter}
-            onFilter={setFilter}
-            start={start}
-            startAxis={opened?.axis ?? "events"}
-            focus={opened?.operation === followed ? undefined : found}
-            onShown={saying}
-          />
-          <div class="panels">
+          <div class={hasMoved ? "panels stepping" : "panels"}>
+            <DiagramSection
+              view={view}
+              left={diagram!.left}
+              axes={axes}
+              roles={roles}
+              folds={folds}
+              faults={faults}
+              operations={operations}
+              steps={steps}
+              lit={lit}
+              cursor={cursor}
+              theme={theme}
+              onCursor={goTo}
+              onUnpin={unpin}
+              filter={filter}
+              onFilter={setFilter}
+              start={start}
+              startAxis={opened?.axis ?? "events"}
+              focus={opened?.operation === followed ? undefined : found}
+              onShown={saying}
+            />
+            <StatesPanel view={view} states={states} cursor={cursor} />
             <EventPanel
               view={view}
               operations={operations}
@@ -207,7 +225,6 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
               pinned={pinned}
               sources={page.sources ?? []}
             />
-            <StatesPanel view={view} states={states} cursor={cursor} />
           </div>
         </div>
       )}

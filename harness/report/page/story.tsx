@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
 import { ms } from "../words/text.ts";
 import { CodeComparison } from "./beside.tsx";
+import { chooseStep, moveAmongSteps } from "./ui/keys.tsx";
 
 interface Props {
   readonly page: RunPage;
@@ -86,7 +87,12 @@ function Step({
   const { n, atUs, who, text, aside, changes = [], weight } = step;
   return (
     <li class={isDisputed ? `${weight} disputed` : weight}>
-      <button type="button" aria-current={isCurrent ? "step" : undefined} onClick={() => onStep(n)}>
+      <button
+        type="button"
+        aria-current={isCurrent ? "step" : undefined}
+        onClick={chooseStep(() => onStep(n))}
+        onKeyDown={moveAmongSteps}
+      >
         <span class="number">{nth}</span>
         <span class="time">{step.time ?? `${ms(atUs)} ms`}</span>
         <span class="who">{weight === "violation" ? "" : who}</span>

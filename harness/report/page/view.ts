@@ -28,10 +28,10 @@ export interface Message {
   readonly arrivals: readonly Arrival[];
 }
 
-/** A period in which a node was down, paused or had a wrong clock. */
+/** A period in which a node was down, paused, the leader or no member, or had a wrong clock. */
 export interface Span {
   readonly lane: number;
-  readonly what: "down" | "paused" | "clock";
+  readonly what: "down" | "paused" | "clock" | "leader" | "no member";
   readonly fromUs: number;
   readonly toUs: number;
   readonly text: string;

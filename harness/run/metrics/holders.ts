@@ -2,6 +2,7 @@
 
 import type { NodeId, Protocol, Selector } from "../../protocol.ts";
 import { Monitors } from "../../sim/index.ts";
+import { likelyLeader } from "../../sim/membership/likely-leader.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 
@@ -13,13 +14,15 @@ export interface HolderPeriod {
   readonly toUs: number;
 }
 
-/** In order of selectors, each in order of time. Follows the trace's facts, as the selectors did in the run. */
+/** In order of selectors, each in order of time. Follows the trace's facts and messages, as the selectors did in the run. */
 export function holders(
-  { selectors = {} }: Pick<Protocol, "selectors">,
-  { servers, clients }: Pick<Scenario, "servers" | "clients">,
+  { selectors: own = {} }: Pick<Protocol, "selectors">,
+  { servers, clients, membership }: Pick<Scenario, "servers" | "clients" | "membership">,
   trace: readonly TraceRecord[],
   endUs: number,
 ): readonly HolderPeriod[] {
+  // With membership changes, the operator and the faults infer the leader of a system that does not name it.
+  const selectors = membership === undefined || "leader" in own ? own : { ...own, "likely leader": likelyLeader };
   const names = Object.keys(selectors);
   if (names.length === 0) return [];
   const monitors = makeMonitors(selectors, servers);
@@ -41,6 +44,8 @@ export function holders(
     const { node, atUs } = record;
     const client = isClient.has(node);
     if (record.kind === "fact") monitors.fact(record.name, record.data, () => ({ node, atMs: atUs / 1000 }));
+    else if (record.kind === "send" && record.channel === "message" && monitors.observesMessages)
+      monitors.message(record.message, node, record.to, atUs / 1000);
     else if (record.kind === "crash") monitors.node(client ? "onClientCrash" : "onCrash", node);
     else if (record.kind === "wipe" && !client) monitors.node("onWipe", node);
     else if (record.kind === "heal") monitors.heal(atUs / 1000, new Set());

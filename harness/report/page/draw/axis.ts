@@ -14,12 +14,16 @@ export function clockAxis(fromUs: number, toUs: number): Axis {
   return { total, at: (us) => us - fromUs, us: (place) => place + fromUs };
 }
 
-/** The width of a moment, by its prominence. */
-const room = [3, 7, 14] as const;
+/** The width of a moment, by its prominence. The widest has room for the number of a step. */
+const room = [3, 7, 14, 26] as const;
+/** The width of a fold. */
+const foldRoom = 24;
 
 interface Moment {
   readonly atUs: number;
-  readonly loud: 0 | 1 | 2;
+  readonly loud: 0 | 1 | 2 | 3;
+  /** If it is inside a fold: the number of moments that share the width of that fold. */
+  readonly foldedWith?: number | undefined;
 }
 
 /** The length of axis that is readable on one screen. */
@@ -53,12 +57,12 @@ export function eventAxis(moments: readonly Moment[], share: (i: number) => numb
   const times: number[] = [];
   const places: number[] = [];
   let place = 0;
-  let before: 0 | 1 | 2 = 0;
-  for (const [i, { atUs, loud }] of moments.entries()) {
+  let before: Moment["loud"] = 0;
+  for (const [i, { atUs, loud, foldedWith }] of moments.entries()) {
     const last = times.length - 1;
     if (last >= 0 && times[last] === atUs) {
       // A more prominent event at the same moment: the extra space goes to its left.
-      if (loud > before) {
+      if (loud > before && foldedWith === undefined) {
         place += (room[loud] - room[before]) * share(i);
         places[last] = place;
         before = loud;
@@ -66,7 +70,9 @@ export function eventAxis(moments: readonly Moment[], share: (i: number) => numb
       continue;
     }
     const idle = last < 0 ? 0 : atUs - times[last]!;
-    place += (room[loud] + (32 - Math.clz32(Math.floor(idle / 1000))) * 0.7) * share(i);
+    const margin = moments[i - 1]?.foldedWith === undefined ? room[1] : 0;
+    if (foldedWith !== undefined) place += (margin + foldRoom / foldedWith) * share(i);
+    else place += (room[loud] + (32 - Math.clz32(Math.floor(idle / 1000))) * 0.7) * share(i);
     times.push(atUs);
     places.push(place);
     before = loud;

@@ -6,11 +6,13 @@ import { cut } from "../../words/text.ts";
 import type { Pick, Surface } from "../board.tsx";
 import { label, type Operations } from "../describe.ts";
 import { type Filter, shows, showsMessage } from "../filter.ts";
-import type { Arrival, Message, View } from "../view.ts";
+import { type FoldedStretch, foldAt } from "../folds.ts";
+import type { Arrival, Message, Span, View } from "../view.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
 import { drawDensity, nearestIn } from "./density.ts";
 import { createScale, drawGutter, drawTicks, type Frame, type Sheet, startSheet } from "./frame.ts";
 import { Labels } from "./labels.ts";
+import { drawFolds, drawLanes } from "./lanes.ts";
 import { drawMessage } from "./messages.ts";
 import { font, line } from "./pen.ts";
 import { drawOperation, drawSign } from "./signs.ts";
@@ -18,6 +20,9 @@ import { drawOperation, drawSign } from "./signs.ts";
 export interface Scene extends Frame {
   readonly view: View;
   readonly faults: readonly FaultBand[];
+  /** When nodes were leaders or no members. */
+  readonly roles: readonly Span[];
+  readonly folds: readonly FoldedStretch[];
   readonly operations: Operations;
   readonly filter: Filter;
   /** The highlighted records; all others are faded. */
@@ -36,8 +41,14 @@ export function layout(
   const lanes = view.lanes.flatMap(({ id }, lane) => (filter.nodes.has(id) ? [] : [lane]));
   const strips = rowsOf(faults);
   const top = ticksHeight + strips.length * stripHeight + 12;
-  const laneHeight = lanes.length > 9 ? 40 : lanes.length > 6 ? 52 : 60;
+  const laneHeight = lanes.length > 9 ? 40 : lanes.length > 6 ? 48 : 60;
   return { lanes, laneHeight, strips, top, height: top + lanes.length * laneHeight + 10 };
+}
+
+/** A record, or the arrival of a message. */
+interface Moment {
+  readonly n: number;
+  readonly atUs: number;
 }
 
 interface Spot {
@@ -54,15 +65,22 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   const rowOf = new Map(lanes.map((lane, row) => [lane, row]));
   const y = (lane: number): number => top + (rowOf.get(lane) ?? 0) * laneHeight + laneHeight / 2;
   const sheet: Sheet = { gutter, x, y, rowOf, laneHeight, top, labels: new Labels(gutter, width) };
-  const shown = recordsWithin(drawnOf(view, filter), axis.us(window.from), axis.us(window.to));
+  const [startUs, endUs] = [axis.us(window.from), axis.us(window.to)];
+  // A fold opens when the zoom gives its events enough room.
+  const closed = scene.folds.filter(
+    ({ fromUs, toUs, moments }) => toUs >= startUs && fromUs <= endUs && x(toUs) - x(fromUs) < moments * minPixelsPerMoment,
+  );
+  const isFolded = ({ n, atUs }: Moment): boolean => foldAt(closed, atUs) !== undefined && n !== cursor && lit?.has(n) !== true;
+  const shown = recordsWithin(drawnOf(view, filter), startUs, endUs).filter((record) => !isFolded(record));
   startSheet(scene, surface);
   drawTicks(scene, surface);
   drawBands({ ...surface, gutter }, strips, x);
-  drawLanes(scene, surface, lanes, sheet);
+  drawFolds(closed, surface, sheet);
+  drawLanes([...scene.roles, ...view.spans], surface, sheet);
   drawOperations(scene, surface, sheet, false);
   // Too many events to draw individually, so draw their density.
   const isDense = lit === undefined && shown.length > (width - gutter) * maxRecordsPerPixel;
-  const segments = isDense ? [] : drawMessages(scene, surface, sheet);
+  const segments = isDense ? [] : drawMessages(scene, surface, sheet, isFolded);
   if (isDense) drawDensity(scene, surface, sheet, shown);
   const spots = drawEvents(scene, surface, sheet, isDense ? shown.filter(({ kind }) => lasting.has(kind)) : shown);
   drawBadges(scene, surface, sheet);
@@ -88,6 +106,9 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawGutter(scene, surface, () => drawNames(scene, surface, lanes, y));
   return (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined);
 }
+
+/** With less room than this for each of its moments, a fold stays closed. */
+const minPixelsPerMoment = 5;
 
 /** More records than this for each pixel are drawn as bands. */
 const maxRecordsPerPixel = 2;
@@ -125,7 +146,12 @@ interface Segment {
   readonly n: number;
 }
 
-function drawMessages(scene: Scene, surface: Surface, { x, y, rowOf, labels }: Sheet): Segment[] {
+function drawMessages(
+  scene: Scene,
+  surface: Surface,
+  { x, y, rowOf, labels }: Sheet,
+  isFolded: (moment: Moment) => boolean,
+): Segment[] {
   const { view, axis, window, filter, lit, gutter } = scene;
   const { pen, width } = surface;
   const plot = width - gutter;
@@ -153,7 +179,11 @@ function drawMessages(scene: Scene, surface: Surface, { x, y, rowOf, labels }: S
   };
   const [first, last] = [axis.us(window.from), axis.us(window.to)];
   const visible = view.messages.filter(
-    (message) => showsMessage(filter, message) && message.send.atUs <= last && lastUs(message) >= first,
+    (message) =>
+      showsMessage(filter, message) &&
+      message.send.atUs <= last &&
+      lastUs(message) >= first &&
+      ![message.send, ...message.arrivals].every(isFolded),
   );
   const isBack = (message: Message): boolean => faded(message.send.n, ...message.arrivals.map(({ n }) => n));
   for (const message of visible) if (isBack(message)) draw(message, 0.13);
@@ -299,38 +329,6 @@ function nearest(
 /** Until when a message can be seen. */
 function lastUs({ send, arrivals, look }: Message): number {
   return look === "flying" ? Number.POSITIVE_INFINITY : (arrivals.at(-1)?.atUs ?? send.atUs);
-}
-
-function drawLanes({ view }: Scene, { pen, width, colours }: Surface, lanes: readonly number[], { x, y, labels }: Sheet): void {
-  const shown = new Set(lanes);
-  for (const lane of lanes) {
-    pen.strokeStyle = colours.lane;
-    pen.lineWidth = 2;
-    pen.setLineDash([]);
-    line(pen, 0, y(lane), width, y(lane));
-  }
-  for (const { lane, what, fromUs, toUs, text } of view.spans) {
-    if (!shown.has(lane)) continue;
-    const [from, to, at] = [x(fromUs), x(toUs), y(lane)];
-    if (what === "clock") {
-      pen.strokeStyle = colours.held;
-      pen.lineWidth = 2;
-      pen.setLineDash([1, 3]);
-      line(pen, from, at + 6, to, at + 6);
-      pen.setLineDash([]);
-      continue;
-    }
-    const colour = what === "down" ? colours.bad : colours.held;
-    pen.strokeStyle = colours.paper;
-    pen.lineWidth = 4;
-    line(pen, from, at, to, at);
-    pen.strokeStyle = colour;
-    pen.lineWidth = 2;
-    pen.setLineDash(what === "down" ? [2, 6] : [8, 4]);
-    line(pen, from, at, to, at);
-    pen.setLineDash([]);
-    if (to - from > 40) labels.add({ text, x: Math.max(from, 0) + 14, y: at - 9, colour, weight: 4 });
-  }
 }
 
 /** Draws either the disputed operations or the others. */

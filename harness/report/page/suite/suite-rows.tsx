@@ -151,14 +151,14 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           {beyond !== undefined && <p class="beyond">{beyond}</p>}
         </details>
       </td>
-      <td>
+      <td data-name="runs">
         {runs}
         {invalid > 0 && <p>{invalid} invalid</p>}
         {unknown > 0 && <p>{unknown} unknown</p>}
       </td>
-      <td>{answered ?? ""}</td>
-      <td>
-        {planned === 0 ? "" : `${effective} of ${planned}`}
+      <td data-name="answered">{answered}</td>
+      <td data-name="faults with an effect">
+        {planned > 0 && `${effective} of ${planned}`}
         {faults.length > 1 && (
           <details>
             <summary>each</summary>
@@ -170,8 +170,8 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           </details>
         )}
       </td>
-      <td>
-        {goals.length === 0 ? "" : `${reached} of ${goals.length}`}
+      <td data-name="goals reached">
+        {goals.length > 0 && `${reached} of ${goals.length}`}
         {goals.length > 0 && (
           <details>
             <summary>each</summary>
@@ -184,8 +184,8 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           </details>
         )}
       </td>
-      <td>{p95 === undefined ? "" : `${Number((p95 / 1000).toPrecision(3))} ms`}</td>
-      <td>{(wallMs / 1000).toFixed(1)} s</td>
+      <td data-name="latency 95 %">{p95 !== undefined && `${Number((p95 / 1000).toPrecision(3))} ms`}</td>
+      <td data-name="took">{(wallMs / 1000).toFixed(1)} s</td>
     </tr>
   );
 }

@@ -1,11 +1,11 @@
-/** The list of keyboard shortcuts, which "?" opens. */
+/** The list of keyboard shortcuts, which "?" opens, and the keys of a list of steps. */
 
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
 const keys = [
   ["← →", "from event to event"],
-  ["↑ ↓", "from node to node"],
+  ["↑ ↓", "from node to node; in the story, from step to step"],
   ["[ ]", "from step to step of the story"],
   ["Enter, Esc", "show only related events, show all events"],
   ["+ - 0", "zoom in, out, show all"],
@@ -13,6 +13,26 @@ const keys = [
   ["Ctrl and wheel, two fingers", "zoom"],
   ["?", "these keys"],
 ] as const;
+
+/** The click handler of a step. It takes the focus, which Safari does not give to a button, so that keys reach the step. */
+export const chooseStep =
+  (onStep: () => void) =>
+  ({ currentTarget }: { readonly currentTarget: HTMLElement }): void => {
+    currentTarget.focus({ preventScroll: true });
+    onStep();
+  };
+
+/** The key handler of a step: the up and down arrows choose its neighbours. */
+export function moveAmongSteps(event: KeyboardEvent): void {
+  const by = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+  if (by === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+  event.preventDefault();
+  const current = event.currentTarget as HTMLButtonElement;
+  const all = [...current.closest("ol, table")!.querySelectorAll("button")];
+  const next = all[all.indexOf(current) + by];
+  next?.focus();
+  next?.click();
+}
 
 export function Keys(): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);

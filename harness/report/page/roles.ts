@@ -1,0 +1,72 @@
+/** When each node was the leader or no member, as spans of its lane. */
+
+import type { HolderPeriod } from "../../run/metrics/holders.ts";
+import type { acceptanceFacts } from "../../sim/model/membership.ts";
+import type { NodeState } from "../../sim/model/trace.ts";
+import type { Span, View } from "./view.ts";
+
+const confirmations: typeof acceptanceFacts = { add: "server-added", remove: "server-removed" };
+const leading = /^(?:leader|primary|master)$/i;
+
+/**
+ * A node leads while a field of its state says so, which also shows a deposed leader that does not know it yet. For a system without such a
+ * field, the spans are those of its selectors.
+ */
+export function leaderSpans(view: View, states: readonly NodeState[], held: readonly HolderPeriod[]): Span[] {
+  const spans: Span[] = [];
+  const open = new Map<string, { readonly field: string; readonly span: Span }>();
+  const close = (node: string, toUs: number): void => {
+    const span = open.get(node)?.span;
+    if (span === undefined) return;
+    const crash = view.spans.find(({ lane, what, fromUs }) => lane === span.lane && what === "down" && fromUs >= span.fromUs);
+    spans.push({ ...span, toUs: Math.min(toUs, crash?.fromUs ?? toUs) });
+    open.delete(node);
+  };
+  for (const { n, node, first, changed, gone = [] } of states) {
+    const lane = view.laneOf.get(node);
+    if (lane === undefined || view.lanes[lane]!.kind === "client") continue;
+    // A state from before the first record that is drawn has no record.
+    const atUs = view.records[view.placeOf.get(n) ?? 0]?.atUs ?? 0;
+    const before = open.get(node)?.field;
+    if (before !== undefined && (first || before in changed || gone.includes(before))) close(node, atUs);
+    // A value may also be the name of a node, as in { upstream: "primary" }.
+    const found = Object.entries(changed).find(
+      ([, value]) => typeof value === "string" && leading.test(value) && !view.laneOf.has(value),
+    );
+    if (found !== undefined && !open.has(node))
+      open.set(node, { field: found[0], span: { lane, what: "leader", fromUs: atUs, toUs: view.endUs, text: String(found[1]) } });
+  }
+  for (const node of [...open.keys()]) close(node, view.endUs);
+  if (spans.length > 0) return spans;
+  return held.flatMap(({ selector, node, fromUs, toUs }): Span[] => {
+    const lane = view.laneOf.get(node);
+    return lane === undefined ? [] : [{ lane, what: "leader", fromUs, toUs, text: selector }];
+  });
+}
+
+/**
+ * A spare is no member until the operator asks to add it, and a server from when its removal is confirmed. Empty if the run has a protocol's
+ * own orders, which may change the members unseen, or if its first events are not on the page.
+ */
+export function nonMemberSpans({ lanes, laneOf, records, endUs }: View): Span[] {
+  const orders = records.filter((record) => record.kind === "order");
+  const isComplete = records[0]?.n === 1 && orders.every(({ order }) => /^(?:add|remove)-server \S|^SIGTERM$/.test(order));
+  const confirmed = (name: string): (readonly [string, number])[] =>
+    records.flatMap((record) =>
+      record.kind === "fact" && record.name === name ? [[String(Object(record.data).server), record.atUs] as const] : [],
+    );
+  const span = (id: string, fromUs: number, toUs: number, text: string): Span[] => {
+    const lane = laneOf.get(id);
+    return lane === undefined || fromUs >= toUs ? [] : [{ lane, what: "no member", fromUs, toUs, text }];
+  };
+  const added = confirmed(confirmations.add);
+  const spares = lanes.flatMap(({ id, kind }) => {
+    if (kind !== "spare" || !isComplete) return [];
+    const askedUs = orders.find(({ order }) => order === `add-server ${id}`)?.atUs ?? endUs;
+    const addedUs = added.find(([server]) => server === id)?.[1] ?? endUs;
+    return [...span(id, 0, askedUs, "not a member"), ...span(id, askedUs, addedUs, "addition not confirmed")];
+  });
+  // A repeated request may be confirmed again, and the first confirmation counts.
+  const removed = new Map(confirmed(confirmations.remove).reverse());
+  return [...spares, ...[...removed].flatMap(([id, atUs]) => span(id, atUs, endUs, "removed"))];
+}
