@@ -12,10 +12,11 @@ import type { Context, NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
 import type { BreakOrder, MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
+import type { DiskModelName } from "../sim/contract/write-order.ts";
 import { Files } from "./disk/files.ts";
 import type { Image } from "./disk/image.ts";
+import { diskModels } from "./disk/models.ts";
 import type { Overlay } from "./disk/overlay.ts";
-import { remainsOf } from "./disk/power-cut.ts";
 import { EventLoop, running } from "./loop.ts";
 import { type Segment, TcpStack } from "./network/tcp.ts";
 import { UdpStack } from "./network/udp.ts";
@@ -49,6 +50,8 @@ export interface MachineOptions<P extends Process = Process> {
   readonly image: Image;
   /** In a scenario with `old`: the files of the version that starts. Called at each start. */
   readonly overlay?: (() => Overlay | undefined) | undefined;
+  /** Unless the scenario has the key `disk`. Default: strict. */
+  readonly diskModel?: DiskModelName;
   /** A client's process is restarted even if it has never listened. */
   readonly isClient?: boolean;
   /** Patterns that turn printed lines into facts: see `facts` of App. */
@@ -100,6 +103,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   readonly files: Files;
   readonly tcp: TcpStack;
   readonly udp: UdpStack;
+  readonly diskCrash: MachineNode["diskCrash"];
   readonly remainsOf: MachineNode["remainsOf"];
   protected options: MachineOptions<P>;
   /** The tasks of TCP and of the supervisor, which go on while the process stands still. */
@@ -133,15 +137,15 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     const { format } = this.ctx;
     const isPlain = format === 1;
     this.progress = new Progress(this.ctx);
-    this.remainsOf = isPlain ? undefined : remainsOf;
-    this.files = new Files(
-      this.ctx.drive(),
-      home,
-      () => this.now(),
-      options.image,
-      isPlain,
-      format < 3 ? undefined : () => this.draw(),
-    );
+    const model = diskModels[this.ctx.diskModel ?? options.diskModel ?? "strict"];
+    this.diskCrash = model.crash;
+    this.remainsOf = isPlain ? undefined : model.remainsOf;
+    this.files = new Files(this.ctx.drive(), home, () => this.now(), options.image, {
+      model,
+      copiesOnWrite: isPlain,
+      nextRandom: format < 3 ? undefined : () => this.draw(),
+      syncsMoves: format < 4,
+    });
     this.files.onAccess = options.onFileAccess;
     this.tcp = new TcpStack(
       { send: (to, segment) => this.transmit(to, segment), draw: () => (this.draw() % 2_147_483_646) + 1 },

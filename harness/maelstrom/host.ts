@@ -39,7 +39,15 @@ function worldFor(form: ProgramForm, folder: string): ProgramWorld {
 export function hostProgram({ name, form, notes = [] }: HostedProgram, folder: string): System {
   return programsIn(
     // As long as Maelstrom lets nodes recover.
-    { ...worldFor(form, folder), runs: "program", hasProcesses: true, numbersFromZero: true, settleUs: 10_000_000 },
+    {
+      ...worldFor(form, folder),
+      runs: "program",
+      hasProcesses: true,
+      hasFiles: true,
+      format: 4,
+      numbersFromZero: true,
+      settleUs: 10_000_000,
+    },
     {
       name,
       notes,

@@ -16,6 +16,7 @@ export interface NodeRuntime<P extends Process> {
 
 export class SimulatedNode<P extends Process> implements MachineNode {
   readonly wire: Wire;
+  readonly diskCrash: MachineNode["diskCrash"];
   readonly remainsOf: MachineNode["remainsOf"];
   private readonly machine: Machine<P>;
 
@@ -29,6 +30,7 @@ export class SimulatedNode<P extends Process> implements MachineNode {
       onStop: () => this.wire.stopped(),
       packetRefusal: `${ctx.id} sends data over a socket, but a simulated program has only its standard input and output; test it as an app instead`,
     });
+    this.diskCrash = this.machine.diskCrash;
     this.remainsOf = this.machine.remainsOf;
   }
 

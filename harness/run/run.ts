@@ -87,6 +87,8 @@ export interface TracedRun extends Run {
   readonly correct?: TracedRun;
   /** For the report of a failure with `old`: the versions that fail in the same way by themselves. */
   readonly failsAlone?: readonly ("old" | "new")[];
+  /** Set if the failure seems to need the strict disk model: how often its plan was run under ext4, and never failed in this way. */
+  readonly passesOnExt4?: number;
   /** For the report of an app that failed. */
   readonly nearest?: NearestRun;
 }

@@ -18,5 +18,6 @@ export function formatOf(scenario: Scenario, catalogue: Catalogue): Format {
     scenario.promises?.some((shape) => "after" in shape || "equal-at-end" in shape) === true ||
     catalogue.invariants?.some(({ name }) => scenario.check.includes(name)) === true ||
     scenario.faults.some(({ isOptional }) => isOptional === true);
-  return needsLatest ? 3 : (worldOf(protocolOf(scenario, catalogue)).format ?? 1);
+  // Format 4 changes only files, so protocols have no need for it.
+  return worldOf(protocolOf(scenario, catalogue)).format ?? (needsLatest ? 3 : 1);
 }

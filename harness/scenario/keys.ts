@@ -25,6 +25,7 @@ const keys = {
   zones: "case",
   workload: "case",
   network: "case",
+  disk: "case",
   observe: "case",
   alerts: "case",
   faults: "case",

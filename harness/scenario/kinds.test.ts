@@ -63,7 +63,7 @@ const explicit = ["format: 1", "seed: 1", "plan: []"];
 const lines = (...texts: string[]): string => of("all", ...texts);
 
 const keys: Readonly<Record<string, Kind>> = {
-  format: [lines(...explicit), lines("format: 4", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
+  format: [lines(...explicit), lines("format: 5", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
   description: [lines("description: of leaders"), lines("description: 5"), lines("description: [a]"), lines("descripton: a")],
   aliases: [
     lines("aliases: [old-name]"),
@@ -138,6 +138,7 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("network: { links: { n1 -> n9: 50ms } }"),
     lines("network: { stream-timeout: 1s }"),
   ],
+  disk: [ofApp("disk: ext4"), ofApp("disk: ext3"), ofApp("disk: [ext4]"), lines("disk: ext4")],
   faults: [
     lines("faults: [{ crash: any }]"),
     lines("faults: { crash: any }"),
@@ -247,10 +248,10 @@ test("every key of a file", () => {
   expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
-      3:9: format: expected one of 1, 2, 3, found the number 4.
+      3:9: format: expected one of 1, 2, 3, 4, found the number 5.
       3:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
       3:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-      3:9: format: expected one of 1, 2, 3, found the text "yes".
+      3:9: format: expected one of 1, 2, 3, 4, found the text "yes".
     description
       3:14: description: expected text, found the number 5.
       3:14: description: expected text, found a list.
@@ -333,6 +334,10 @@ test("every key of a file", () => {
       3:18: network.loss: expected a percentage such as 20% (0% to 100%), found the number 1; write 1%.
       3:21: network.links.n1 -> n9: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3, server.
       3:12: network.stream-timeout: this protocol uses datagrams, which have no connections; remove the key.
+    disk
+      3:7: disk: unknown value "ext3"; did you mean "ext4"?
+      3:7: disk: expected one of strict, ext4, found a list.
+      3:1: disk: a protocol has records instead of files, and no file system; remove the key.
     faults
       3:9: faults: expected a list of faults, found a map; begin each item with a dash.
       3:10: faults[0]: expected a fault with its target, found the text "crash"; write "- crash: any", or another target.
@@ -400,7 +405,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, supports, mutant, options, env, old, nodes, spare, clients, zones, workload, network, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, supports, mutant, options, env, old, nodes, spare, clients, zones, workload, network, disk, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

@@ -161,6 +161,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       maxProperties: 1,
     }),
     network: network.optional(),
+    disk: doc(
+      z.enum(["strict", "ext4"]),
+      "For an app or a program: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4: as that file system with its default options, where any sync also keeps all earlier changes to directories.",
+      "ext4",
+    ).optional(),
     observe: observe.optional(),
     alerts: alerts.optional(),
     faults: doc(
@@ -216,8 +221,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "places",
     ).optional(),
     format: doc(
-      z.literal([1, 2, 3]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 is the current one: it also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate.",
+      z.literal([1, 2, 3, 4]),
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, the current one for apps and programs, a rename between directories syncs neither of them.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),

@@ -2,6 +2,7 @@
 
 import type { ClientContext, ClientPolicy, Context, Invariant, Node, NodeId, Selector, Tolerance } from "../protocol.ts";
 import type { Observer } from "./contract/observer.ts";
+import type { DiskModelName } from "./contract/write-order.ts";
 import type { Roots } from "./core/chance.ts";
 import type { MembershipOptions } from "./membership/limits.ts";
 import type { Budgets } from "./model/budgets.ts";
@@ -23,6 +24,8 @@ export interface ClusterOptions {
   readonly monitoring?: MonitorOptions | undefined;
   /** The `Format` of the scenario. Default: the latest. */
   readonly format?: number | undefined;
+  /** The disk model of all machines. Default: each machine's own. */
+  readonly diskModel?: DiskModelName | undefined;
   readonly roots: Roots;
   /** Members first, then spares. */
   readonly servers: readonly ServerSetup[];

@@ -156,8 +156,8 @@ export function createParts(options: ClusterOptions): ClusterParts {
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
   const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs ?? 0);
-  const { format = 3 } = options;
-  const contextDependencies = { format, loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
+  const { format = 4, diskModel } = options;
+  const contextDependencies = { format, diskModel, loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
   const lifecycle: Lifecycle = new Lifecycle({
     watches,
     loop,

@@ -4,6 +4,7 @@ import type { Observation } from "../alerts/monitoring/settings.ts";
 import type { PromiseShape } from "../check/invariants/promise.ts";
 import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
+import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 
@@ -78,9 +79,9 @@ export interface Claim {
 /**
  * The version of the behaviour that an explicit scenario replays. 2: kills, power cuts and full disks of apps are as on Linux. 3: the final
  * state is checked before the probes, a broken connection can end at any byte, a write to an empty file can be short, and
- * `terminate` shuts a database down in an orderly way.
+ * `terminate` shuts a database down in an orderly way. 4: a rename between directories syncs neither of them.
  */
-export type Format = 1 | 2 | 3;
+export type Format = 1 | 2 | 3 | 4;
 
 /** The search strategies that a scenario can name. */
 export type StrategyName =
@@ -162,6 +163,8 @@ export interface Scenario {
   readonly weather: NetworkConditions;
   /** For protocols on streams: after how long without traffic a connection breaks. */
   readonly streamTimeoutUs?: number;
+  /** The disk model of all machines. Absent: each has its default. */
+  readonly disk?: DiskModelName;
   /** The keys `observe` and `alerts`, with the rules of their files. */
   readonly observe?: Observation;
   readonly faults: readonly FaultItem[];

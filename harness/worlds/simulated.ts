@@ -217,9 +217,10 @@ function createCluster(
           cluster.halt(violation);
           throw halted;
         };
+  const seedRoots = roots(seed);
   let sharedView: ClusterView | undefined;
   const cluster: Cluster = make({
-    roots: roots(seed),
+    roots: { ...seedRoots, disks: (seedRoots.disks + (options.diskSalt ?? 0)) >>> 0 },
     servers: scenario.servers,
     clients: scenario.clients,
     monitoring: monitoring?.options,
@@ -232,6 +233,7 @@ function createCluster(
         ? setup.old!.create(ctx, scenario.old!.options)
         : servers.create(ctx, protocolOptions),
     format: setup.format,
+    diskModel: scenario.disk,
     ...(clients.createClient !== undefined && {
       createClient: (ctx) => clients.createClient!(ctx, protocolOptions, scenario.workload.settings, scenario.policy),
     }),

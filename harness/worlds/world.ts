@@ -21,6 +21,8 @@ export interface World {
   readonly usesTcp?: true;
   /** Its nodes are processes: they have environment variables instead of options, and run none of a protocol's handlers. */
   readonly hasProcesses?: true;
+  /** Its nodes keep their data in files, so a scenario may select a disk model. */
+  readonly hasFiles?: true;
   /** Its nodes are named n0, n1, ... instead of n1, n2, ..., and any scenario may list their names. */
   readonly numbersFromZero?: true;
   /** Its nodes show only facts: no state, typed messages or named disk records. */
@@ -104,7 +106,8 @@ export const appCapabilities = {
   servesAnyWorkload: true,
   loadsPackages: true,
   hasCostlyRuns: true,
-  format: 3,
+  hasFiles: true,
+  format: 4,
 } as const satisfies Partial<World>;
 
 /** A system under test. Without a world of its own, it is a protocol in the simulator. */
@@ -158,6 +161,8 @@ export interface WorldOptions {
   /** Whether the instruments record what the project's own code does. */
   readonly measuresCode?: boolean;
   readonly budgets?: Budgets;
+  /** Changes what crashes leave of unsynced writes, and no other random choice. Default: 0. */
+  readonly diskSalt?: number;
   /** Whether a trace names the lines of protocol code that its effects come from; default true. */
   readonly sites?: boolean;
   /** Whether a trace keeps what nodes show of their state; default true. */

@@ -85,7 +85,7 @@ export class FileSystem {
   }
 
   close(descriptor: number): void {
-    this.opened(descriptor);
+    this.files.close(this.opened(descriptor).entry);
     this.descriptors.delete(descriptor);
   }
 

@@ -1,6 +1,6 @@
 /**
- * The files of a machine, on its simulated disk. What a program writes is seen at once by every process of the machine; what outlives a
- * power cut is what was synced: a file's sync covers its contents, a directory's sync the names in it.
+ * The files of a machine, on its simulated disk. What a program writes is seen at once by every process of the machine. What survives a
+ * power cut depends on what was synced, and on the disk model (models.ts).
  *
  * A directory is one record with all of its names, so names change atomically and in order. A file is a log of writes and truncations, of
  * which a power cut may lose or tear any that were not synced (power-cut.ts).
@@ -9,10 +9,12 @@
 import type { Disk } from "../../protocol.ts";
 import type { Drive } from "../../sim/contract/machine.ts";
 import type { Entry, Image } from "./image.ts";
+import { type DiskModel, diskModels } from "./models.ts";
 import { type Overlay, overlaid } from "./overlay.ts";
 import type { Change } from "./power-cut.ts";
 
 type Names = Readonly<Record<string, Entry>>;
+type NameChanges = readonly (readonly [name: string, entry: Entry | undefined])[];
 
 /** The current contents of a file. The buffer may be larger than the file. */
 interface Contents {
@@ -46,6 +48,17 @@ export class FileError extends Error {
   }
 }
 
+export interface FilesOptions {
+  /** Default: strict. */
+  readonly model?: DiskModel;
+  /** An unsigned 32-bit number. Without it, a full disk never has a last free block, as up to format 2. */
+  readonly nextRandom?: (() => number) | undefined;
+  /** As in format 1: every change needs space, so a full disk refuses them all. */
+  readonly copiesOnWrite?: boolean;
+  /** As up to format 3: a rename between directories syncs its destination. */
+  readonly syncsMoves?: boolean;
+}
+
 export class Files {
   private readonly disk: Drive;
   private readonly now: () => number;
@@ -61,6 +74,10 @@ export class Files {
   private readonly generations = new Map<string, number>();
   /** The ids that had a name since the machine started. */
   private named: Set<string> | undefined;
+  private readonly model: DiskModel;
+  private readonly syncsMoves: boolean;
+  /** Files that were truncated to zero, and not closed since. */
+  private readonly emptied = new Set<string>();
   private readonly copiesOnWrite: boolean;
   private readonly nextRandom: (() => number) | undefined;
   /** How often each file and directory was changed, and how many of these changes a sync has dealt with. By their names on the disk. */
@@ -77,20 +94,12 @@ export class Files {
   /** Hears of each read and each change of a file. */
   onAccess: ((id: string, how: "reads" | "writes") => void) | undefined;
 
-  /**
-   * `now`: the wall clock, in ms. `image`: the initial contents of the disk. `copiesOnWrite`: every change needs space, so a full disk refuses
-   * them all. `nextRandom`: an unsigned 32-bit number; without it, a full disk never has a last free block.
-   */
-  constructor(
-    disk: Disk | Drive,
-    home: string,
-    now: () => number,
-    image: Image,
-    copiesOnWrite = false,
-    nextRandom?: () => number,
-  ) {
-    this.nextRandom = nextRandom;
-    this.copiesOnWrite = copiesOnWrite;
+  /** `now`: the wall clock, in ms. `image`: the initial contents of the disk. */
+  constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, options: FilesOptions = {}) {
+    this.model = options.model ?? diskModels.strict;
+    this.nextRandom = options.nextRandom;
+    this.copiesOnWrite = options.copiesOnWrite === true;
+    this.syncsMoves = options.syncsMoves === true;
     this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
     this.image = image;
     this.home = home;
@@ -165,14 +174,25 @@ export class Files {
     return parent;
   }
 
-  private changeNames(directory: Entry, change: (names: Record<string, Entry>) => void): void {
-    const names = { ...this.names(directory) };
-    change(names);
+  /** Adds, replaces or, with undefined, removes names of a directory. `other` does so atomically in a second one. */
+  private changeNames(
+    directory: Entry,
+    changes: NameChanges,
+    {
+      other,
+      orderedWith = this.model.metadataOrder,
+    }: { other?: [Entry, NameChanges]; orderedWith?: readonly string[] | undefined } = {},
+  ): void {
+    const names = changed(this.names(directory), changes);
     this.named ??= new Set(this.idsBelow(root));
     if (this.copiesOnWrite) this.needSpace(directory.id);
-    this.disk.write(recordOf(directory), names);
-    this.changesOf(recordOf(directory)).made++;
-    this.times.set(directory.id, this.now());
+    const also = other && { name: recordOf(other[0]), value: changed(this.names(other[0]), other[1]) };
+    if (also === undefined && orderedWith === undefined) this.disk.write(recordOf(directory), names);
+    else this.disk.writeOrdered(recordOf(directory), names, { ...(also && { also }), ...(orderedWith && { orderedWith }) });
+    for (const one of other === undefined ? [directory] : [directory, other[0]]) {
+      this.changesOf(recordOf(one)).made++;
+      this.times.set(one.id, this.now());
+    }
   }
 
   private idsBelow(directory: Entry): string[] {
@@ -189,9 +209,7 @@ export class Files {
     if (kind === "directory") this.needSpace(parent.id);
     const id = this.freeId(`/${names.join("/")}`, kind);
     const entry: Entry = { id, kind, mode, ms: this.now(), ...(to === undefined ? {} : { to }) };
-    this.changeNames(parent, (all) => {
-      all[name] = entry;
-    });
+    this.changeNames(parent, [[name, entry]]);
     return entry;
   }
 
@@ -220,9 +238,7 @@ export class Files {
     const names = this.split(path);
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EBUSY");
-    this.changeNames(this.parent(names), (all) => {
-      delete all[name];
-    });
+    this.changeNames(this.parent(names), [[name, undefined]]);
   }
 
   move(from: string, to: string): void {
@@ -241,22 +257,16 @@ export class Files {
     } else if (there !== undefined && entry.kind === "directory") throw new FileError("ENOTDIR");
     const source = this.parent(names);
     const destination = this.parent(target);
-    if (source.id === destination.id) {
-      this.changeNames(source, (all) => {
-        delete all[names.at(-1)!];
-        all[target.at(-1)!] = entry;
-      });
-      return;
+    const [removal, addition] = [[names.at(-1)!, undefined] as const, [target.at(-1)!, entry] as const];
+    const { metadataOrder, flushesReplacements } = this.model;
+    const orderedWith = flushesReplacements && there?.kind === "file" ? [...(metadataOrder ?? []), entry.id] : metadataOrder;
+    if (source.id === destination.id) this.changeNames(source, [removal, addition], { orderedWith });
+    else if (!this.syncsMoves) this.changeNames(destination, [addition], { other: [source, [removal]], orderedWith });
+    else {
+      this.changeNames(destination, [addition], { orderedWith });
+      this.disk.sync(recordOf(destination));
+      this.changeNames(source, [removal]);
     }
-    // Sync the new name before removing the old one, so that a power cut cannot lose a file that moves between
-    // directories.
-    this.changeNames(destination, (all) => {
-      all[target.at(-1)!] = entry;
-    });
-    this.disk.sync(recordOf(destination));
-    this.changeNames(source, (all) => {
-      delete all[names.at(-1)!];
-    });
   }
 
   /** Changes the mode of what a path leads to. */
@@ -265,9 +275,7 @@ export class Files {
     const name = names.at(-1);
     const entry = this.must(path, false);
     if (name === undefined) return;
-    this.changeNames(this.parent(names), (all) => {
-      all[name] = { ...entry, mode: mode & 0o7777 };
-    });
+    this.changeNames(this.parent(names), [[name, { ...entry, mode: mode & 0o7777 }]]);
   }
 
   /** How many names a file has. Only files that were linked since the machine started are counted, as that takes a search. */
@@ -281,9 +289,7 @@ export class Files {
     this.linked.add(entry.id);
     const target = this.split(to);
     if (this.find(target, false) !== undefined) throw new FileError("EEXIST");
-    this.changeNames(this.parent(target), (all) => {
-      all[target.at(-1)!] = entry;
-    });
+    this.changeNames(this.parent(target), [[target.at(-1)!, entry]]);
   }
 
   private load(file: Entry): Contents {
@@ -373,13 +379,21 @@ export class Files {
   truncate(file: Entry, size: number): void {
     if (this.size(file) === size) return;
     if (this.copiesOnWrite) this.needSpace(file.id);
+    if (size === 0 && this.model.flushesReplacements) this.emptied.add(file.id);
     this.change(file, { size, ms: this.now() });
+  }
+
+  /** A descriptor of the file is closed. If the file was emptied, its new size goes into the journal, which orders its data before it. */
+  close(file: Entry): void {
+    if (this.emptied.delete(file.id)) this.change(file, { size: this.size(file), ms: this.changedMs(file) });
   }
 
   private change(file: Entry, change: Change): void {
     const contents = this.load(file);
     this.onAccess?.(file.id, "writes");
-    this.disk.log<Change>(file.id).append(change);
+    const order = "size" in change ? this.model.metadataOrder : undefined;
+    if (order === undefined) this.disk.log<Change>(file.id).append(change);
+    else this.disk.appendOrdered(file.id, change, order);
     this.changesOf(file.id).made++;
     this.times.delete(file.id);
     apply(contents, change);
@@ -436,9 +450,30 @@ export class Files {
   }
 }
 
+/** A disk that never loses power, so the ordering of its writes does not matter. */
 function withoutFaults(disk: Disk): Drive {
-  const sound = { lackOfSpace: () => undefined, syncMs: () => 0, finishSync() {}, failsSync: () => false };
+  const sound: Omit<Drive, keyof Disk> = {
+    writeOrdered(name, value, { also }) {
+      disk.write(name, value);
+      if (also !== undefined) disk.write(also.name, also.value);
+    },
+    appendOrdered: (name, entry) => disk.log(name).append(entry),
+    lackOfSpace: () => undefined,
+    syncMs: () => 0,
+    finishSync() {},
+    failsSync: () => false,
+  };
   return Object.assign(Object.create(disk) as Disk, sound);
+}
+
+function changed(names: Names, changes: NameChanges): Names {
+  const result = { ...names };
+  for (const [name, entry] of changes) {
+    if (entry === undefined) delete result[name];
+    // An assignment to `__proto__` would set the prototype.
+    else Object.defineProperty(result, name, { value: entry, enumerable: true, writable: true, configurable: true });
+  }
+  return result;
 }
 
 function recordOf(directory: Entry): string {

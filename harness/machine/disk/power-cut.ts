@@ -21,8 +21,13 @@ const pageBytes = 4_096;
 
 type RandomByIndex = (i: number) => number;
 
-/** See `remainsOf` of MachineNode. */
-export function remainsOf(unsynced: readonly unknown[], nextRandom: RandomByIndex, tearsLast: boolean): Remains {
+/** See `remainsOf` of MachineNode. `growsLast`: a file grows only once its new data is on the disk. */
+export function remainsOf(
+  unsynced: readonly unknown[],
+  nextRandom: RandomByIndex,
+  tearsLast: boolean,
+  growsLast = false,
+): Remains {
   const changes = unsynced as readonly Change[];
   const { length } = changes;
   if (tearsLast) return inOrder(changes, length - 1, nextRandom(2));
@@ -30,7 +35,7 @@ export function remainsOf(unsynced: readonly unknown[], nextRandom: RandomByInde
   if (way < 3) return { entries: [], lost: length, torn: 0 };
   if (way < 5) return { entries: changes, lost: 0, torn: 0 };
   if (way < 8) return inOrder(changes, nextRandom(1) % length, nextRandom(2));
-  return bySector(changes, nextRandom);
+  return bySector(changes, nextRandom, growsLast);
 }
 
 /** The first `whole` changes, and the beginning of the next. What it appends may end at any byte, what it overwrites only with a sector. */
@@ -45,11 +50,13 @@ function inOrder(changes: readonly Change[], whole: number, chance: number): Rem
   return { entries, lost: changes.length - entries.length, torn: entries.length - whole };
 }
 
-/** The size of the file has reached the disk, but not every sector. Those that were new read as zeroes. */
-function bySector(changes: readonly Change[], nextRandom: RandomByIndex): Remains {
+/** The size of the file has reached the disk, but not every sector. Those that were new read as zeroes, unless `growsLast` is set. */
+function bySector(changes: readonly Change[], nextRandom: RandomByIndex, growsLast: boolean): Remains {
   const unit = nextRandom(1) % 2 === 0 ? sectorBytes : pageBytes;
+  const firstAppend = changes.find((one): one is Write => "bytes" in one && one.at + one.bytes.length > one.oldSize);
   /** How many of the changes a sector has seen. */
   const seenBy = (sector: number): number => {
+    if (growsLast && firstAppend !== undefined && (sector + 1) * unit > firstAppend.oldSize) return changes.length;
     const chance = nextRandom(3 + sector);
     return chance % 3 === 0 ? changes.length : (chance >>> 8) % changes.length;
   };

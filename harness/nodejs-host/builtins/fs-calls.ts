@@ -132,7 +132,7 @@ export function makeFileCalls(proc: AppProcess) {
       });
     },
     close(fd: number): void {
-      if (fd !== 0 && !isOutput(fd)) descriptor(fd, "close");
+      if (fd !== 0 && !isOutput(fd)) files.close(descriptor(fd, "close").entry);
       open.delete(fd);
     },
     read(

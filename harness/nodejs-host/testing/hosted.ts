@@ -5,6 +5,7 @@ import { Machine, usualFolders } from "../../machine/machine.ts";
 import type { NodeId } from "../../protocol.ts";
 import { Cluster } from "../../sim/cluster.ts";
 import { roots } from "../../sim/core/chance.ts";
+import type { ClusterOptions } from "../../sim/options.ts";
 import { embeddedSqlite } from "../../simulated-databases/sqlite/index.ts";
 import { inMacrotask } from "../drain.ts";
 import { leadGlobals } from "../globals.ts";
@@ -55,6 +56,7 @@ export function host(
   forMs: number,
   during: (cluster: Cluster) => void = () => {},
   seed = 1,
+  options: Partial<ClusterOptions> = {},
 ): Promise<Hosted> {
   return inMacrotask(() => {
     const release = leadGlobals();
@@ -70,6 +72,7 @@ export function host(
         selectors: {},
         goals: [],
         trace: true,
+        ...options,
       });
       cluster.boot();
       during(cluster);

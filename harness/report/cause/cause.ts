@@ -10,6 +10,7 @@ import { visible } from "../words/text.ts";
 import { appStory } from "./apps/steps.ts";
 import { withoutFaultIds } from "./apps/unnamed.ts";
 import { type Changes, chooseSteps } from "./choose-steps.ts";
+import { diskModelSentence } from "./disk-model.ts";
 import { type Headline, headline } from "./headline.ts";
 import { missedMessages } from "./missed.ts";
 import { findKeyFacts, mentionedValues } from "./relevance.ts";
@@ -57,7 +58,7 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun):
   if (steps.at(-1)?.weight !== "violation") steps.push(verdictStep(run));
   const departure = correctRun && findDeparture(correctRun, run);
   const { race, difference } = app ?? {};
-  const nearest = versionsSentence(run) ?? difference?.sentence;
+  const nearest = [versionsSentence(run) ?? difference?.sentence, diskModelSentence(run)].filter(Boolean).join(" ") || undefined;
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   const sentence = summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence;

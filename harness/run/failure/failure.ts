@@ -9,6 +9,7 @@ import type { Run, TracedRun, Violation } from "../run.ts";
 import { rootSeed } from "../seeds.ts";
 import { runOnce, runTraced, tracedOf } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
+import { withDiskModel } from "./disk-model.ts";
 import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
@@ -113,7 +114,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     foundDigest: run.digest,
     violation: traced.violation!,
     scenario: small.scenario,
-    run: stoppable(watch.interrupted, () => withSingleVersions(left, withNearest(left, traced))) ?? traced,
+    run: stoppable(watch.interrupted, () => withRelatedRuns(left, traced)) ?? traced,
     before: small.before,
     after: small.after,
     shrinkRuns: small.runs,
@@ -176,7 +177,12 @@ export function why(
 /** A seed's run with everything that its report draws. The search for the nearest run that passes takes several more runs. */
 export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, seeksNearest = true): TracedRun {
   const run = withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
-  return seeksNearest ? withSingleVersions(prepared, withNearest(prepared, run)) : run;
+  return seeksNearest ? withRelatedRuns(prepared, run) : run;
+}
+
+/** Adds what similar runs show: the nearest one that passes, those with a single version, and those with another disk model. */
+function withRelatedRuns(prepared: Prepared, run: TracedRun): TracedRun {
+  return withDiskModel(prepared, withSingleVersions(prepared, withNearest(prepared, run)));
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */

@@ -3,6 +3,7 @@
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ConnectionBreak, Statement } from "../model/trace.ts";
 import type { ContractViolation } from "./violation.ts";
+import type { DiskModelName, DiskWrite, WriteOrder } from "./write-order.ts";
 
 /** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
 export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | BreakOrder;
@@ -19,6 +20,16 @@ export interface Remains {
   readonly torn: number;
 }
 
+/**
+ * Decides which unsynced writes a power cut keeps whole, and which it loses. The others are then decided name by name. `tearsNext`: a fault
+ * tears the write that follows these.
+ */
+export type DiskCrash = (
+  unsynced: readonly DiskWrite[],
+  nextRandom: (i: number) => number,
+  tearsNext: boolean,
+) => { readonly kept: ReadonlySet<DiskWrite>; readonly lost: ReadonlySet<DiskWrite> } | undefined;
+
 export interface MachineNode extends Node {
   /** `order` names the handler for digests and crash points; `meaning` says what to do. */
   onOrder?(order: string, meaning?: MachineOrder): void;
@@ -29,6 +40,7 @@ export interface MachineNode extends Node {
   onKernel?(applied: number, arrival?: { readonly from: NodeId; readonly message: unknown }): void;
   /** Whether its process has done its work for good, so that there is none to stop. */
   readonly isFinished?: boolean;
+  readonly diskCrash?: DiskCrash | undefined;
   /** Decides what a power cut leaves of a file. `draw(i)` is an unsigned 32-bit number. `tearsLast`: a fault asks for that. */
   readonly remainsOf?:
     | ((unsynced: readonly unknown[], nextRandom: (i: number) => number, tearsLast: boolean) => Remains)
@@ -37,6 +49,10 @@ export interface MachineNode extends Node {
 
 /** A disk as a file system uses it. Writes never fail for lack of space, as only some of them need any. */
 export interface Drive extends Disk {
+  /** Like `write`, with an ordering. */
+  writeOrdered(name: string, value: unknown, order: WriteOrder): void;
+  /** Like `append` of a log, with an ordering. */
+  appendOrdered(name: string, entry: unknown, orderedWith: readonly string[]): void;
   /** The error for a write that needs space; undefined unless the disk is full. */
   lackOfSpace(name: string): Error | undefined;
   /** How long a sync takes now, in ms. */
@@ -52,6 +68,8 @@ export interface MachineContext extends Context {
   readonly recorded: number;
   /** The `Format` of the scenario. A fault that has changed keeps its earlier behaviour below the format that changed it. */
   readonly format: number;
+  /** The scenario's `disk`, if it has that key. */
+  readonly diskModel: DiskModelName | undefined;
   /** The number of the running handler's record in the trace; 0 without a trace. */
   readonly handlerRecord: number;
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */

@@ -3,6 +3,7 @@
 import type { Disk, Log, Torn } from "../../protocol.ts";
 import { effectKind } from "../contract/effects.ts";
 import type { Drive } from "../contract/machine.ts";
+import type { WriteOrder } from "../contract/write-order.ts";
 import { hashText } from "../core/chance.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ContextChecks } from "./context-checks.ts";
@@ -66,6 +67,17 @@ export class ContextDisk implements Disk {
 export class MachineDrive extends ContextDisk implements Drive {
   override record(write: DiskWrite, hash: number): void {
     this.add(write, hash);
+  }
+
+  writeOrdered(name: string, value: unknown, order: WriteOrder): void {
+    this.context.check("disk.write");
+    this.add({ kind: "write", name, value, ...order }, this.context.plain([value, order], "a directory", "value"));
+  }
+
+  appendOrdered(name: string, value: unknown, orderedWith: readonly string[]): void {
+    this.context.check("disk.log.append");
+    const index = this.node.disk.log(name).length;
+    this.add({ kind: "append", name, index, value, orderedWith }, this.context.plain(value, "a file", "entry"));
   }
 
   lackOfSpace(name: string): Error | undefined {

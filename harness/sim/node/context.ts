@@ -28,6 +28,7 @@ export interface ContextDependencies extends RandomSource {
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
   readonly format: number;
+  readonly diskModel: MachineContext["diskModel"];
 }
 
 /** Timers are set less than this far ahead. */
@@ -185,6 +186,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   get format(): number {
     return this.deps.format;
+  }
+
+  get diskModel(): MachineContext["diskModel"] {
+    return this.deps.diskModel;
   }
 
   get handlerRecord(): number {

@@ -150,9 +150,9 @@ export class DiskFaults {
     const { disk } = node;
     const key = mix(mix(random.roots.disks, node.key), Math.floor(loop.nowUs / 1000));
     const nextRandom = (i: number): number => finish(mix(key, i));
-    if (disk.sound && disk.pretended === 0) return disk.crash(nextRandom, loop.nowUs, undefined, node.code?.remainsOf);
+    if (disk.sound && disk.pretended === 0) return disk.crash(nextRandom, loop.nowUs, undefined, node.code);
     this.losePretended(node);
-    return disk.crash(nextRandom, loop.nowUs, this.tearingFault(node), node.code?.remainsOf);
+    return disk.crash(nextRandom, loop.nowUs, this.tearingFault(node), node.code);
   }
 
   /** Loses what a sync had only pretended to make durable, unless the tolerance forbids it. */

@@ -2,15 +2,12 @@
 
 import type { Torn } from "../../protocol.ts";
 import { TORN } from "../../protocol.ts";
-import type { MachineNode } from "../contract/machine.ts";
+import type { DiskCrash, MachineNode } from "../contract/machine.ts";
+import { type DiskWrite, isJournaled, isOrdered, namesOf, withPredecessors } from "../contract/write-order.ts";
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
 
-/** A write to a disk. */
-export type DiskWrite =
-  | { readonly kind: "write"; readonly name: string; readonly value: unknown }
-  | { readonly kind: "append"; readonly name: string; readonly index: number; readonly value: unknown }
-  | { readonly kind: "truncate"; readonly name: string; readonly length: number };
+export type { DiskWrite };
 
 /** Replaces a value that no longer matches its checksum. */
 export class Damaged {
@@ -43,6 +40,7 @@ function apply(contents: Contents, write: DiskWrite): void {
   switch (write.kind) {
     case "write":
       contents.records.set(write.name, write.value);
+      if (write.also !== undefined) contents.records.set(write.also.name, write.also.value);
       return;
     case "append":
       logOf(contents, write.name).push(write.value);
@@ -83,6 +81,8 @@ export class SimDisk {
   private readonly sorted = new Map<string, { readonly write: DiskWrite; readonly order: number }[]>();
   private sortedCount = 0;
   private order = 0;
+  /** Those of `pending` that have a `WriteOrder`. */
+  private readonly ordered = new Set<DiskWrite>();
   /** What faults do to it now: see disk-faults.ts. */
   readonly defects = new Map<FaultId, DiskFault>();
   /** No fault affects it, and nothing on it is damaged: reads and syncs need no further checks. */
@@ -131,12 +131,27 @@ export class SimDisk {
   /** The write is applied. */
   addPending(write: DiskWrite): void {
     this.recent.push(write);
+    if (isOrdered(write)) this.ordered.add(write);
   }
 
-  /** `name`: only what was written to this record or log, without the last `later` writes. */
+  /** What a sync of this name covers, if that includes an ordered write. */
+  private orderedCover(name: string, later: number): Set<DiskWrite> | undefined {
+    if (this.ordered.size === 0 || ![...this.ordered].some((write) => isJournaled(write) || namesOf(write).includes(name)))
+      return undefined;
+    const own = this.pending.filter((write) => write.name === name || write.also?.name === name);
+    const last = own[own.length - later - 1];
+    return withPredecessors(this.pending, (write) => write === last || isJournaled(write));
+  }
+
+  /** `name`: only what was written to this record or log, without the last `later` writes, and what is ordered before that. */
   sync(nowUs = 0, name?: string, later = 0): void {
     if (this.unsynced === 0) return;
     if (name !== undefined) {
+      const covered = this.orderedCover(name, later);
+      if (covered !== undefined) {
+        this.commitAll((write) => covered.has(write), nowUs);
+        return;
+      }
       const own = this.pendingOf(name);
       for (const { write } of own.splice(0, own.length - later)) {
         this.commit(write, nowUs);
@@ -168,6 +183,7 @@ export class SimDisk {
 
   private commit(write: DiskWrite, nowUs: number): void {
     apply(this.durable, write);
+    if (this.ordered.size > 0) this.ordered.delete(write);
     this.past?.since.push({ atUs: nowUs, write });
   }
 
@@ -190,7 +206,10 @@ export class SimDisk {
 
   /** A sync that reports success without making anything durable. */
   pretendSync(by: FaultId, beyond: boolean, name?: string): void {
-    const covered = name === undefined ? this.pending : this.pending.filter((write) => write.name === name);
+    const covered =
+      name === undefined
+        ? this.pending
+        : [...(this.orderedCover(name, 0) ?? this.pending.filter((write) => write.name === name))];
     if (covered.length === 0) return;
     for (const write of covered) this.feigned.add(write);
     this.liars.set(by, beyond);
@@ -237,10 +256,17 @@ export class SimDisk {
   /**
    * Decides for each unsynced write whether it survives. A surviving append may be torn, if it is the last one of its log. Writes that a
    * sync only pretended to make durable are lost. `nextRandom(i)` is an unsigned 32-bit number for the i-th write. `tornBy`: the fault that
-   * tears the last one. `remainsOf` decides instead for logs that are files.
+   * tears the last one. A machine's file system decides instead, through `diskCrash` and `remainsOf`.
    */
-  crash(nextRandom: (i: number) => number, nowUs = 0, tornBy?: FaultId, remainsOf?: MachineNode["remainsOf"]): Loss {
-    let lost = 0;
+  crash(
+    nextRandom: (i: number) => number,
+    nowUs = 0,
+    tornBy?: FaultId,
+    machine?: Pick<MachineNode, "diskCrash" | "remainsOf">,
+  ): Loss {
+    const remainsOf = machine?.remainsOf;
+    let lost =
+      machine?.diskCrash === undefined ? 0 : this.crashInOrder(machine.diskCrash, nextRandom, nowUs, tornBy !== undefined);
     let torn = 0;
     const { pending, feigned } = this;
     const files = new Map<string, { readonly first: number; readonly entries: unknown[] }>();
@@ -280,9 +306,20 @@ export class SimDisk {
       torn += remains.torn;
     }
     pending.length = 0;
+    this.ordered.clear();
     this.clearPretended();
     this.view = copyContents(this.durable);
     return { lost, torn };
+  }
+
+  /** Commits and drops the writes that the file system decides together, and returns how many it has dropped. */
+  private crashInOrder(crash: DiskCrash, nextRandom: (i: number) => number, nowUs: number, tearsLast: boolean): number {
+    const writes = this.pending.filter((write) => !this.feigned.has(write));
+    const fate = crash(tearsLast ? writes.slice(0, -1) : writes, (i) => nextRandom(-1 - i), tearsLast);
+    if (fate === undefined) return 0;
+    this.commitAll((write) => fate.kept.has(write), nowUs);
+    this.recent = this.recent.filter((write) => !fate.lost.has(write));
+    return fate.lost.size;
   }
 
   /** Forgets the writes that were only recorded: the process that made them has died before they were applied. */
@@ -305,6 +342,7 @@ export class SimDisk {
     this.durable = empty();
     this.view = empty();
     this.pending.length = 0;
+    this.ordered.clear();
     this.clearPretended();
     this.damaged = false;
     if (this.past !== undefined) this.past = { start: empty(), since: [] };

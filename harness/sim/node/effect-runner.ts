@@ -286,8 +286,10 @@ export class EffectRunner {
     node.disk.addPending(write);
     recorder.addToDigest(digestKind.disk, node.key, hashOfWrite(write, hash));
     if (!recorder.tracing) return;
-    if (write.kind === "write") recorder.record(node.id, cause, { kind: "write", record: write.name, value: write.value }, site);
-    else if (write.kind === "append") {
+    if (write.kind === "write") {
+      for (const { name, value } of write.also === undefined ? [write] : [write, write.also])
+        recorder.record(node.id, cause, { kind: "write", record: name, value }, site);
+    } else if (write.kind === "append") {
       recorder.record(node.id, cause, { kind: "append", log: write.name, index: write.index, value: write.value }, site);
     } else recorder.record(node.id, cause, { kind: "truncate", log: write.name, length: write.length }, site);
   }

@@ -1,0 +1,8 @@
+/** What a failure depends on in the file system. */
+
+import type { TracedRun } from "../../run/run.ts";
+
+export function diskModelSentence({ passesOnExt4 }: TracedRun): string | undefined {
+  if (passesOnExt4 === undefined) return undefined;
+  return `The failure needs the strict disk model: it did not occur in ${passesOnExt4} runs with \`disk: ext4\`. Set that key if the program may rely on ext4.`;
+}

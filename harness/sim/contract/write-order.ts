@@ -1,0 +1,51 @@
+/** Writes to a disk, and the ordering that a file system imposes on them before they are synced. */
+
+/** Which guarantees a machine's file system gives in a power cut: see machine/disk/models.ts. */
+export type DiskModelName = "strict" | "ext4";
+
+/** Without these fields, writes under different names become durable independently. */
+export interface WriteOrder {
+  /** A second record that changes atomically with the first. */
+  readonly also?: { readonly name: string; readonly value: unknown };
+  /** Further names. If this write is durable, so is every earlier write under or ordered with one of them, and under its own name. */
+  readonly orderedWith?: readonly string[];
+}
+
+/** A write to a disk. */
+export type DiskWrite = WriteOrder &
+  (
+    | { readonly kind: "write"; readonly name: string; readonly value: unknown }
+    | { readonly kind: "append"; readonly name: string; readonly index: number; readonly value: unknown }
+    | { readonly kind: "truncate"; readonly name: string; readonly length: number }
+  );
+
+/** A name for `orderedWith`. Every sync also covers the writes that are ordered with it. */
+export const journal = "(journal)";
+
+export const isOrdered = ({ also, orderedWith }: DiskWrite): boolean => also !== undefined || orderedWith !== undefined;
+export const isJournaled = ({ orderedWith }: DiskWrite): boolean => orderedWith?.includes(journal) === true;
+
+/** All names with which a write is ordered, including its own. */
+export function namesOf({ name, also, orderedWith = [] }: DiskWrite): string[] {
+  return [name, ...(also === undefined ? [] : [also.name]), ...orderedWith];
+}
+
+/**
+ * The chosen writes, and all that must be durable if they are. `writes` are in the order in which they were made. For example, if a file
+ * is created in a/ and another one moves from a/ to b/, a sync of b/ covers both.
+ */
+export function withPredecessors(
+  writes: readonly DiskWrite[],
+  isChosen: (write: DiskWrite, i: number) => boolean,
+): Set<DiskWrite> {
+  const durable = new Set<DiskWrite>();
+  const needed = new Set<string>();
+  for (let i = writes.length - 1; i >= 0; i--) {
+    const write = writes[i]!;
+    const names = namesOf(write);
+    if (!isChosen(write, i) && !names.some((name) => needed.has(name))) continue;
+    durable.add(write);
+    for (const name of names) needed.add(name);
+  }
+  return durable;
+}
