@@ -38,8 +38,8 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
     const wider = rate >= maxPerSecond ? [] : [{ perSecond: rate * 2, ...(queue === undefined ? {} : { queue }) }];
     return queue === undefined ? wider : [{ perSecond: rate }, ...wider];
   },
-  begin: (world, id, link, rate) => world.worsen(id, link, { rate }),
-  end: (world, id, link) => world.mend(id, link),
+  begin: (world, id, link, rate) => world.degradeLink(id, link, { rate }),
+  end: (world, id, link) => world.restoreLink(id, link),
 });
 
 function checkQueueLimit({ queue }: Options, { transport }: { readonly transport?: "datagram" | "stream" }): Problem | undefined {

@@ -26,6 +26,6 @@ export const bias = linkFault<"bias", Options, { readonly toward: Toward }>({
   },
   draw: ({ toward }) => fc.constant({ toward: toward ?? "late" }),
   explicit: ({ toward }) => ({ toward }),
-  begin: (world, id, link, { toward }) => world.worsen(id, link, { toward }),
-  end: (world, id, link) => world.mend(id, link),
+  begin: (world, id, link, { toward }) => world.degradeLink(id, link, { toward }),
+  end: (world, id, link) => world.restoreLink(id, link),
 });

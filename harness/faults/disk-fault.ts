@@ -28,8 +28,8 @@ export function diskFault<const W extends string>({ destroys, defect, ...kind }:
     begin: (world, id, nodes, params) =>
       onEach(
         nodes,
-        (node) => world.ail(id, node, defect(params.beyond === true)),
-        (node) => world.cure(id, node),
+        (node) => world.addDiskFault(id, node, defect(params.beyond === true)),
+        (node) => world.removeDiskFault(id, node),
       ),
   }) as Fault;
 }

@@ -72,11 +72,11 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
   },
   begin(world, id, link, { ppm, copies, lateUs, types }) {
     const several = copies !== undefined || lateUs !== undefined;
-    world.worsen(id, link, {
+    world.degradeLink(id, link, {
       duplicatePpm: ppm,
       types,
       ...(several ? { copies: { count: copies ?? 1, lateUs: lateUs ?? 0 } } : {}),
     });
   },
-  end: (world, id, link) => world.mend(id, link),
+  end: (world, id, link) => world.restoreLink(id, link),
 });

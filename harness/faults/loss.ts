@@ -27,6 +27,6 @@ export const loss = linkFault<"loss", Options, Loss>({
   draw: (item) => generatePpm(item.share ?? usual).map((ppm) => ({ ppm })),
   explicit: ({ ppm }) => ({ share: formatShare(ppm) }),
   milder: ({ ppm }) => shrinkAmount(ppm, minPpm).map((less) => ({ ppm: less })),
-  begin: (world, id, link, { ppm, types }) => world.worsen(id, link, { lossPpm: ppm, types }),
-  end: (world, id, link) => world.mend(id, link),
+  begin: (world, id, link, { ppm, types }) => world.degradeLink(id, link, { lossPpm: ppm, types }),
+  end: (world, id, link) => world.restoreLink(id, link),
 });

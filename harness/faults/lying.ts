@@ -72,7 +72,7 @@ export function lyingFault<const W extends string, Item extends object, Own exte
       onEach(
         nodes,
         (node) => world.lie(id, node, kind.lie(ownOf<Own>(params))),
-        (node) => world.unlie(id, node),
+        (node) => world.stopLying(id, node),
       ),
   }) as Fault;
 }

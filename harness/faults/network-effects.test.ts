@@ -189,11 +189,11 @@ test("faults of one link under several ids: each ends its own", () => {
   cluster.at(105_000, () => {
     cluster.gate("a", link, { kind: "jam", keeps: 9, drops: "oldest" });
     cluster.gate("b", link, { kind: "shuffle", count: 2, withinUs: 50_000 });
-    cluster.worsen("c", link, { rate: { perSecond: 50 } });
-    cluster.worsen("d", link, { slowLane: { ppm: 1_000_000, extraUs: 5_000 } });
+    cluster.degradeLink("c", link, { rate: { perSecond: 50 } });
+    cluster.degradeLink("d", link, { slowLane: { ppm: 1_000_000, extraUs: 5_000 } });
   });
   cluster.at(135_000, () => cluster.ungate("a", link));
-  cluster.at(155_000, () => cluster.mend("c", link));
+  cluster.at(155_000, () => cluster.restoreLink("c", link));
   cluster.at(175_000, () => cluster.heal());
   cluster.runUntil(200_000);
   expect(heard("n2", "n1", 105, 134)).toEqual([]);

@@ -38,6 +38,6 @@ export const slowLane = linkFault<"slow-lane", Options, Lane>({
     ...shrinkAmount(lane.extraUs, minUs).map((extraUs) => ({ ...lane, extraUs })),
   ],
   // A zero delay must not count as an effect.
-  begin: (world, id, link, lane) => world.worsen(id, link, lane.extraUs === 0 ? {} : { slowLane: lane }),
-  end: (world, id, link) => world.mend(id, link),
+  begin: (world, id, link, lane) => world.degradeLink(id, link, lane.extraUs === 0 ? {} : { slowLane: lane }),
+  end: (world, id, link) => world.restoreLink(id, link),
 });

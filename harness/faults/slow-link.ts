@@ -29,6 +29,6 @@ export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: numb
   milder: ({ extraUs }) => shrinkAmount(extraUs, minUs).map((less) => ({ extraUs: less })),
   // A zero delay must not count as an effect.
   begin: (world, id, link, { extraUs, types }) =>
-    world.worsen(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs }, types }),
-  end: (world, id, link) => world.mend(id, link),
+    world.degradeLink(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs }, types }),
+  end: (world, id, link) => world.restoreLink(id, link),
 });

@@ -9,6 +9,6 @@ export const slowSync = slownessFault({
   whose: "whose syncs are slow",
   howLong: "how long a sync takes",
   usual: "5ms..200ms",
-  begin: (world, id, node, extraUs) => world.ail(id, node, { kind: "slow", extraUs }),
-  end: (world, id, node) => world.cure(id, node),
+  begin: (world, id, node, extraUs) => world.addDiskFault(id, node, { kind: "slow", extraUs }),
+  end: (world, id, node) => world.removeDiskFault(id, node),
 });

@@ -81,9 +81,49 @@ export function stuckReads(operations: readonly Operation[], document: string): 
   ].join("\n");
 }
 
+/**
+ * Among items whose fix helps equally many writes, this is the order. A write that was accepted comes last, as it may be correct that it
+ * changes nothing.
+ */
+const problems = ["same-error", "rejected", "denied", "accepted"] as const;
+
+interface Item {
+  readonly problem: (typeof problems)[number];
+  /** How many writes may work once it is fixed, including its own. */
+  readonly writes: number;
+  readonly lines: readonly string[];
+}
+
+/** The writes that never succeeded. `denied` and `failed` are disjoint parts of `all`. */
+interface StuckWrites {
+  readonly all: readonly Operation[];
+  /** Those that lack only a session or a permission, such as a `POST /orders` that gets 401. */
+  readonly denied: readonly Operation[];
+  /** Those that need advice of their own. */
+  readonly failed: readonly Operation[];
+  /** Whether no sign-up works. Log-ins and denied writes then get no advice, since they cannot work before it does. */
+  readonly lacksSignUp: boolean;
+  isSignUp(operation: Operation): boolean;
+  /** The last attempt of every operation, also of those that work. */
+  readonly attempts: readonly Attempt[];
+}
+
 /** One item for each write, or for all that lack the same right or meet the same error. `isSignedIn`: whether the requests had a session. */
 export function stuckWrites(operations: readonly Operation[], isSignedIn: boolean, places: Places): string[] {
-  const stuck = operations.filter(
+  const stuck = classify(operations, isSignedIn);
+  const byCause = new Map<unknown, Operation[]>();
+  for (const one of stuck.failed) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
+  const items = [...byCause.values()].map((alike) =>
+    alike.length > 1 ? sameErrorItem(alike, stuck, places) : singleItem(alike[0]!, stuck, places),
+  );
+  if (stuck.denied.length > 0 && !stuck.lacksSignUp) items.push(deniedItem(stuck.denied, isSignedIn, places));
+  return items
+    .sort((a, b) => b.writes - a.writes || problems.indexOf(a.problem) - problems.indexOf(b.problem))
+    .map(({ lines }) => lines.join("\n"));
+}
+
+function classify(operations: readonly Operation[], isSignedIn: boolean): StuckWrites {
+  const all = operations.filter(
     (one) => !isRead(one) && one.outcome !== "works" && one.skipped === undefined && one.last !== undefined,
   );
   const isSignUp = (one: Operation): boolean =>
@@ -92,66 +132,82 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
       (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !hasLogInPath(one) && !isDenied(one.last!)));
   const hasWrongPassword = (one: Operation): boolean =>
     hasPassword(one) && messagesOf(one.last!).some((message) => mentions(message, "password"));
-  const denied = stuck.filter((one) => isDenied(one.last!) && !isSignUp(one) && !checksPassword(one) && !hasWrongPassword(one));
-  // Log-ins and denied writes need no advice of their own until the sign-up works.
-  const lacksSignUp = stuck.some(isSignUp) && !operations.some((one) => one.outcome === "works" && isSignUp(one));
-  const others = stuck.filter((one) => !denied.includes(one) && !(lacksSignUp && hasLogInPath(one)));
-  const rowAdvice = (operation: Operation): string | undefined => {
-    // Another write may add the row once it works.
-    if (hasParameters(operation) || hasLogInPath(operation) || stuck.some((one) => needs(operation, one))) return undefined;
-    const table = tableWithoutRow(
-      operation.last!,
-      operations.flatMap(({ last }) => last ?? []),
-    );
-    return (
-      table &&
-      `add the rows of ${table} that this needs, since no request has added any: let the server insert them when it starts, or give the database a \`setup\` in ${places.appFile}`
-    );
+  const denied = all.filter((one) => isDenied(one.last!) && !isSignUp(one) && !checksPassword(one) && !hasWrongPassword(one));
+  const lacksSignUp = all.some(isSignUp) && !operations.some((one) => one.outcome === "works" && isSignUp(one));
+  const failed = all.filter((one) => !denied.includes(one) && !(lacksSignUp && hasLogInPath(one)));
+  return { all, denied, failed, lacksSignUp, isSignUp, attempts: operations.flatMap(({ last }) => last ?? []) };
+}
+
+function sameErrorItem(alike: readonly Operation[], stuck: StuckWrites, places: Places): Item {
+  const first = alike[0]!;
+  return {
+    problem: "same-error",
+    writes: alike.length + (alike.some(stuck.isSignUp) ? stuck.denied.length : 0),
+    lines: [
+      `${alike.map(({ f }) => f).join(", ")}: fail with the same error`,
+      ...exchangeLines(first.last!),
+      rowAdvice(first, stuck, places) ?? appAdvice(places),
+    ],
   };
-  const appAdvice = `correct the app, or what ${places.appFile} gives it`;
-  const byCause = new Map<unknown, Operation[]>();
-  for (const one of others) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
-  const items = [...byCause.values()].map((alike) => {
-    const operation = alike[0]!;
-    if (alike.length > 1) {
-      const head = `${alike.map(({ f }) => f).join(", ")}: fail with the same error`;
-      const advice = rowAdvice(operation) ?? appAdvice;
-      return {
-        weight: alike.length + (alike.some(isSignUp) ? denied.length : 0),
-        lines: [head, ...exchangeLines(operation.last!), advice],
-      };
-    }
-    const blocked = stuck.filter((one) => needs(one, operation) || (isSignUp(operation) && denied.includes(one))).length;
-    const messages = operation.outcome === "accepted" ? [] : messagesOf(operation.last!);
-    const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));
-    const what =
-      field === undefined
-        ? operation.outcome === "accepted"
-          ? "give it values that change data"
-          : "correct the request"
-        : `give ${field.name} an \`example\` that the app accepts`;
-    const create =
-      operation.last!.status === 404 ? others.find((one) => needs(operation, one) && !needs(one, operation)) : undefined;
-    const orTheApp = operation.last!.status >= 500 ? `. If the request is valid, ${appAdvice}` : "";
-    const lines = [
+}
+
+function singleItem(operation: Operation, stuck: StuckWrites, places: Places): Item {
+  const { all, denied, isSignUp } = stuck;
+  const blocked = all.filter((one) => needs(one, operation) || (isSignUp(operation) && denied.includes(one))).length;
+  return {
+    problem: operation.outcome === "accepted" ? "accepted" : "rejected",
+    writes: blocked + 1,
+    lines: [
       `${operation.f}${blocked === 0 ? "" : `, which blocks ${count(blocked, "other write")}`}`,
       ...exchangeLines(operation.last!),
-      (create && `first get ${create.f} to work`) ??
-        rowAdvice(operation) ??
-        `${operation.readsUpload === true ? uploadAdvice : operation.outcome === "accepted" ? readOnlyAdvice : ""}edit ${places.inDocument(operation, field)}: ${what}${orTheApp}`,
-    ];
-    return { weight: blocked + (operation.outcome === "accepted" ? 0 : 0.5), lines };
-  });
-  if (denied.length > 0 && !lacksSignUp) {
-    const advice = isSignedIn
-      ? "let `login` sign in an account that may do this (docs/guides/api-races.md#several-accounts)"
-      : "add a function `login` that signs a user in (docs/guides/api-races.md#flows-and-log-in)";
-    const lines = [
-      `${denied.map(({ f }) => f).join(", ")}: denied ${isSignedIn ? "to the test user" : "without an account"}`,
-      ...exchangeLines(denied[0]!.last!),
-      `edit ${places.appFile}: ${advice}`,
-    ];
-    items.push({ weight: denied.length - 0.75, lines });
-  }
-  return items.sort((a, b) => b.weight - a.weight).map(({ lines }) => lines.join("\n"));
+      orderAdvice(operation, stuck) ?? rowAdvice(operation, stuck, places) ?? requestAdvice(operation, places),
+    ],
+  };
+}
+
+function deniedItem(denied: readonly Operation[], isSignedIn: boolean, places: Places): Item {
+  const advice = isSignedIn
+    ? "let `login` sign in an account that may do this (docs/guides/api-races.md#several-accounts)"
+    : "add a function `login` that signs a user in (docs/guides/api-races.md#flows-and-log-in)";
+  const lines = [
+    `${denied.map(({ f }) => f).join(", ")}: denied ${isSignedIn ? "to the test user" : "without an account"}`,
+    ...exchangeLines(denied[0]!.last!),
+    `edit ${places.appFile}: ${advice}`,
+  ];
+  return { problem: "denied", writes: denied.length, lines };
+}
+
+/** For example, `PUT /orders/{id}` gets 404 while `POST /orders` is stuck too. */
+function orderAdvice(operation: Operation, { failed }: StuckWrites): string | undefined {
+  if (operation.last!.status !== 404) return undefined;
+  const create = failed.find((one) => needs(operation, one) && !needs(one, operation));
+  return create && `first get ${create.f} to work`;
+}
+
+/** For example, `POST /orders` looks for a product, and no route adds products. */
+function rowAdvice(operation: Operation, { all, attempts }: StuckWrites, { appFile }: Places): string | undefined {
+  // Another write may add the row once it works.
+  if (hasParameters(operation) || hasLogInPath(operation) || all.some((one) => needs(operation, one))) return undefined;
+  const table = tableWithoutRow(operation.last!, attempts);
+  return (
+    table &&
+    `add the rows of ${table} that this needs, since no request has added any: let the server insert them when it starts, or give the database a \`setup\` in ${appFile}`
+  );
+}
+
+/** Names the field that the app's error message mentions, if there is one. */
+function requestAdvice(operation: Operation, places: Places): string {
+  const isAccepted = operation.outcome === "accepted";
+  const messages = isAccepted ? [] : messagesOf(operation.last!);
+  const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));
+  const general = isAccepted ? "give it values that change data" : "correct the request";
+  const what = field === undefined ? general : `give ${field.name} an \`example\` that the app accepts`;
+  const orTheApp = operation.last!.status >= 500 ? `. If the request is valid, ${appAdvice(places)}` : "";
+  const edit = `edit ${places.inDocument(operation, field)}: ${what}${orTheApp}`;
+  if (operation.readsUpload === true) return uploadAdvice + edit;
+  return isAccepted ? readOnlyAdvice + edit : edit;
+}
+
+function appAdvice({ appFile }: Places): string {
+  return `correct the app, or what ${appFile} gives it`;
 }

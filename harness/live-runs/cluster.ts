@@ -174,11 +174,11 @@ export class ProxiedCluster extends LiveCluster {
     this.uncut(id, link);
   }
 
-  override worsen(id: FaultId, link: Link, change: LinkChange): void {
+  override degradeLink(id: FaultId, link: Link, change: LinkChange): void {
     this.change(link, ({ changes }) => changes.set(id, change));
   }
 
-  override mend(id: FaultId, link: Link): void {
+  override restoreLink(id: FaultId, link: Link): void {
     this.change(link, ({ changes }) => changes.delete(id));
   }
 

@@ -20,11 +20,12 @@ import type {
   ProcessOnly,
   Versions,
 } from "./model/fault-target.ts";
+import { EarlierFaultNames } from "./model/fault-target.ts";
 import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
 import type { ClusterParts } from "./parts.ts";
 
-export class FaultableCluster implements FaultTarget {
+export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   healed = false;
   versions: Versions | undefined = undefined;
   /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
@@ -39,6 +40,7 @@ export class FaultableCluster implements FaultTarget {
   private readonly hasStreams: boolean;
 
   constructor(parts: ClusterParts, options: ClusterOptions) {
+    super();
     this.parts = parts;
     this.loop = parts.loop;
     this.monitor = options.monitoring?.id;
@@ -86,11 +88,11 @@ export class FaultableCluster implements FaultTarget {
     this.parts.transport.release(id, this.find(from), this.find(to));
   }
 
-  worsen(id: FaultId, { from, to }: Link, change: LinkChange): void {
+  degradeLink(id: FaultId, { from, to }: Link, change: LinkChange): void {
     this.parts.transport.setWorse(id, this.find(from), this.find(to), change);
   }
 
-  mend(id: FaultId, { from, to }: Link): void {
+  restoreLink(id: FaultId, { from, to }: Link): void {
     this.parts.transport.setWorse(id, this.find(from), this.find(to), undefined);
   }
 
@@ -176,12 +178,12 @@ export class FaultableCluster implements FaultTarget {
     this.parts.diskFaults.wipe(id, this.find(node), beyond);
   }
 
-  ail(id: FaultId, node: NodeId, defect: DiskFault): void {
-    this.parts.diskFaults.ail(id, this.find(node), defect);
+  addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void {
+    this.parts.diskFaults.addDiskFault(id, this.find(node), defect);
   }
 
-  cure(id: FaultId, node: NodeId): void {
-    this.parts.diskFaults.cure(id, this.find(node));
+  removeDiskFault(id: FaultId, node: NodeId): void {
+    this.parts.diskFaults.removeDiskFault(id, this.find(node));
   }
 
   rot(id: FaultId, node: NodeId, beyond: boolean, record?: string): void {
@@ -228,7 +230,7 @@ export class FaultableCluster implements FaultTarget {
     this.parts.transport.setLie(id, this.find(node), lie);
   }
 
-  unlie(id: FaultId, node: NodeId): void {
+  stopLying(id: FaultId, node: NodeId): void {
     this.parts.transport.setLie(id, this.find(node), undefined);
   }
 

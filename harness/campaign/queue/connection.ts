@@ -31,7 +31,7 @@ export function loadLibraries(): Libraries {
 /** A connection that brings no response for this long has been cut on the way, and is made again. */
 const silenceMs = 30_000;
 
-/** Errors that waiting does not mend, with what to do. */
+/** Errors that waiting does not fix, with what to do. */
 const lasting: readonly (readonly [RegExp, string])[] = [
   [/^(?:WRONGPASS|NOAUTH|ERR AUTH)/, "put the correct user and password in the URL, or set SEEDQUAKE_QUEUE_PASSWORD"],
   [

@@ -77,19 +77,9 @@ export interface UpgradeReruns {
   runAlone(version: "old" | "new", script: Script, seed: number): Recording;
 }
 
-/** What comes of a rerun depends on its arguments and the scenario alone, so a checker that makes them is still pure. */
-export interface Reruns {
+/** Further runs. Their results depend only on their arguments and the scenario, so a checker that makes them is still pure. */
+export interface FurtherRuns {
   readonly upgrade?: UpgradeReruns | undefined;
-  /** The settings of the scenario's workload. */
-  readonly settings: unknown;
-  readonly clients: readonly NodeId[];
-  readonly servers?: readonly { readonly id: NodeId; readonly role: string }[];
-  /** The operations of the plan that is judged; none while plans are generated. */
-  readonly operations: readonly PlannedOperation[];
-  /** Whether the plan is as the workload generated it, and not from a file or from shrinking. */
-  readonly isDrawn: boolean;
-  /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
-  firstFaultUs(recording: Recording): number;
   /** Runs a script on the same cluster without faults, on a network with constant delays. Nodes that `operations` start wait for the script. */
   calm(
     script: Script,
@@ -100,10 +90,16 @@ export interface Reruns {
       readonly operations?: readonly PlannedOperation[];
     },
   ): Recording;
-  /** The writes and routes in the project's source files other than these, found without running them. */
-  scanProject(loadedFiles: readonly string[]): readonly CodePlace[];
   /** Runs a script with the faults, the network and the seed of the run that is judged. */
   again(script: Script): Recording;
+  /** The writes and routes in the project's source files other than these, found without running them. */
+  scanProject(loadedFiles: readonly string[]): readonly CodePlace[];
+}
+
+/** Caches for results that were computed from further runs, from the shortest-lived to the longest-lived. */
+export interface ResultCaches {
+  /** For plain data that depends on `isOutOfTime`: all tasks of a campaign get what `compute` returned during its search. */
+  share<T>(key: string, compute: () => T): T;
   /** What `compute` returns, kept for this cluster and these settings. It may depend on `key` and on calm runs only. */
   keep<T>(key: string, compute: () => T): T;
   /** Like `keep`, for plain data that takes long to compute. A later command gets it from disk, unless something that the system reads has changed. */
@@ -112,18 +108,37 @@ export interface Reruns {
   keepSegment<T>(key: string, compute: () => T): T;
   /** Whether those two can save anything for this scenario. */
   hasDiskCache(): boolean;
-  /** For plain data that depends on `isOutOfTime`: all tasks of a campaign get what `compute` returned during its search. */
-  share<T>(key: string, compute: () => T): T;
+}
+
+/** How a long search reports to the user, and learns that it must stop. */
+export interface SearchProgress {
   /** Whether the time limit of the search has been reached. Always false outside `Workload.search`. */
   isOutOfTime(): boolean;
-  /** Whether the scenario has a fault of this word that can hit these nodes. */
-  hasFault(word: string, nodes: readonly NodeId[]): boolean;
+  /** Whether the user has interrupted the command. The next run then does not begin. */
+  isInterrupted(): boolean;
   /** Tells the user at once of a violation that a search has confirmed, and of the operations that showed it. */
   announce(violation: Violation, operations: readonly PlannedOperation[]): void;
   /** Tells the user how far a search has come, as in "40 tries, 3 of 9 conflicting pairs tested". */
   showProgress(text: string): void;
-  /** Whether the user has interrupted the command. The next run then does not begin. */
-  isInterrupted(): boolean;
+}
+
+/** The scenario and the plan that are judged. */
+export interface ScenarioView {
+  /** The settings of the scenario's workload. */
+  readonly settings: unknown;
+  readonly clients: readonly NodeId[];
+  readonly servers?: readonly { readonly id: NodeId; readonly role: string }[];
+  /** The operations of the plan that is judged; none while plans are generated. */
+  readonly operations: readonly PlannedOperation[];
+  /** Whether the plan is as the workload generated it, and not from a file or from shrinking. */
+  readonly isDrawn: boolean;
+  /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
+  firstFaultUs(recording: Recording): number;
+  /** Whether the scenario has a fault of this word that can hit these nodes. */
+  hasFault(word: string, nodes: readonly NodeId[]): boolean;
   /** The contents of a file of data that the settings name, such as an OpenAPI document. */
   document(name: string): unknown;
 }
+
+/** What a checker or a workload gets in addition to a recording. A function that needs only one part should take that part. */
+export interface Reruns extends ScenarioView, FurtherRuns, ResultCaches, SearchProgress {}

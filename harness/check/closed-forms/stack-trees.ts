@@ -2,11 +2,14 @@
 
 import type { Columns } from "./form.ts";
 
-/** How many items must be inside, by segment; a segment at which none must is taken once. */
+/**
+ * For each segment of time, the number of items that must be on the stack throughout it. A segment with a count of 0 is vacant.
+ * Counts only fall and never become negative, and `takeVacant` returns each vacant segment exactly once.
+ */
 export interface Covers {
-  /** One less in segments from `from` to before `to`. */
+  /** Subtracts 1 from the counts of the segments in [from, to). */
   lower(from: number, to: number): void;
-  /** A segment at which nothing must be inside and that was not taken yet, or -1. */
+  /** Returns a vacant segment that it has not returned before, or -1 if there is none. */
   takeVacant(): number;
 }
 
@@ -19,7 +22,7 @@ export function coversOf(cover: Int32Array): Covers {
   return total <= SHALLOW * cover.length ? new ShallowCovers(cover) : new DeepCovers(cover);
 }
 
-/** One number a segment. All items together are gone through once. */
+/** An array of counts, and a stack of the vacant segments. `lower` takes time linear in its range. */
 export class ShallowCovers implements Covers {
   readonly #cover: Int32Array;
   readonly #vacant: Int32Array;
@@ -41,7 +44,14 @@ export class ShallowCovers implements Covers {
   }
 }
 
-/** A tree of what is least, and of what was added to all below. */
+/**
+ * A segment tree with range addition and range minimum, without push-down. Both operations take O(log n).
+ *
+ * Node 1 is the root, node i has the children 2i and 2i + 1, and segment s is the leaf `leaves + s`. Between calls:
+ * - `added[i]` has been added to every segment below the inner node i, and is not included in the nodes below it.
+ * - `min[i]` is the smaller `min` of its children plus `added[i]`. So `min[1]` is the smallest count of all.
+ * - A leaf that was returned, or that only pads the tree to a power of two, holds TAKEN and never reaches 0 again.
+ */
 export class DeepCovers implements Covers {
   readonly #leaves: number;
   readonly #min: Int32Array;
@@ -78,13 +88,13 @@ export class DeepCovers implements Covers {
         if (right < leaves) added[right]!--;
       }
     }
-    // Up both sides to where they meet; above that, no further than something changes.
+    // Recompute the ancestors of both ends up to the common one, and from there only as long as a minimum changes.
     for (first >>= 1, last >>= 1; first !== last; first >>= 1, last >>= 1) {
-      this.#mend(first);
-      this.#mend(last);
+      this.#recompute(first);
+      this.#recompute(last);
     }
-    this.#mend(first);
-    this.#repair(first);
+    this.#recompute(first);
+    this.#recomputeAncestors(first);
   }
 
   takeVacant(): number {
@@ -97,16 +107,16 @@ export class DeepCovers implements Covers {
       if (min[node] !== needed) node++;
     }
     min[node] = TAKEN;
-    this.#repair(node);
+    this.#recomputeAncestors(node);
     return node - this.#leaves;
   }
 
-  #repair(below: number): void {
-    for (let node = below >> 1; node > 0 && this.#mend(node); node >>= 1);
+  #recomputeAncestors(below: number): void {
+    for (let node = below >> 1; node > 0 && this.#recompute(node); node >>= 1);
   }
 
-  /** True when that changes something. */
-  #mend(node: number): boolean {
+  /** Restores the invariant of `min` for one inner node. Returns whether its value has changed. */
+  #recompute(node: number): boolean {
     const min = this.#min;
     const a = min[2 * node]!;
     const b = min[2 * node + 1]!;
@@ -120,16 +130,22 @@ export class DeepCovers implements Covers {
 const TAKEN = 1 << 30;
 
 /**
- * Operations that wait for a vacant segment of theirs: an interval tree. Each operation hangs at the number, of those that its
- * interval spans, that more halvings leave whole than any other (at the odd one beside it when it spans but one), in two lists: by
- * first segment, and by last one backwards. So whatever a segment releases is at the heads of lists.
+ * A centered interval tree of the operations that wait for one of their segments to become vacant. It is filled with `add` and `build`,
+ * and then only shrinks.
+ *
+ * The tree is implicit: a node is the number of a segment, and its level is its number of trailing zero bits. An interval belongs to the
+ * node of the highest level inside it, so [5, 9] belongs to 8. An interval of one segment belongs to the leaf `segment | 1`.
+ *
+ * Each node has its intervals in two linked lists: by ascending first segment, and by descending last segment. The intervals that contain
+ * a given segment are therefore a prefix of one list in each of its ancestors. A released operation stays in its other list, and `waits`
+ * keeps it from being released twice.
  */
 export class WaitTree {
   readonly #nodes: number;
   readonly #low: Int32Array;
   readonly #high: Int32Array;
   readonly #waits: Uint8Array;
-  /** By node, the head of each list, and its key, so that most nodes need one look; by operation, the next in each. */
+  /** By node: the head of each list, and the key of that head. By operation: its successor in each list. */
   readonly #headLow: Int32Array;
   readonly #headHigh: Int32Array;
   readonly #lowest: Int32Array;
@@ -160,7 +176,7 @@ export class WaitTree {
     if (last - first > this.#span) this.#span = last - first;
   }
 
-  /** Operations come in order of invocation, so that their first segments ascend; and the last ones as they return. */
+  /** Needs no sorting: first segments ascend in the order of invocation, and last segments in the order of return. */
   build({ size, ret, end, events }: Pick<Columns, "size" | "ret" | "end" | "events">): void {
     for (let i = size - 1; i >= 0; i--) {
       if (this.#waits[i] === 0) continue;
@@ -171,13 +187,13 @@ export class WaitTree {
     }
     for (let rank = 0; rank < events.length; rank++) {
       const i = -1 - events[rank]!;
-      if (i >= 0 && ret[i] === rank && this.#waits[i] === 1) this.#last(i);
+      if (i >= 0 && ret[i] === rank && this.#waits[i] === 1) this.#prependByLast(i);
     }
-    for (let i = 0; i < size; i++) if (ret[i] === end && this.#waits[i] === 1) this.#last(i);
+    for (let i = 0; i < size; i++) if (ret[i] === end && this.#waits[i] === 1) this.#prependByLast(i);
     while (this.#stride <= 2 * this.#span) this.#stride *= 2;
   }
 
-  #last(i: number): void {
+  #prependByLast(i: number): void {
     const node = this.#node(i);
     this.#nextHigh[i] = this.#headHigh[node]!;
     this.#headHigh[node] = i;
@@ -192,14 +208,14 @@ export class WaitTree {
     return (high >> level) << level;
   }
 
-  /** Lets go of every operation that spans a segment. */
+  /** Removes every operation whose interval contains the segment, and calls `each` for it. */
   release(segment: number, each: (i: number) => void): void {
     const nodes = this.#nodes;
     const stride = this.#stride;
     const span = this.#span;
     const lowest = this.#lowest;
     const highest = this.#highest;
-    // Nodes of higher levels are multiples of the stride. Mostly none is near enough.
+    // Nodes of higher levels are multiples of the stride. They can be skipped if no interval is long enough to reach one.
     const near = segment & (stride - 1);
     const max = near > span && stride - near > span ? stride : nodes;
     for (let bit = 1; bit < max; bit *= 2) {

@@ -15,6 +15,7 @@ import type {
   LinkGate,
   Versions,
 } from "../../sim/model/fault-target.ts";
+import { EarlierFaultNames } from "../../sim/model/fault-target.ts";
 import type { MembershipTarget } from "../../sim/model/membership.ts";
 import type { Cluster } from "../fault.ts";
 
@@ -28,19 +29,19 @@ interface Armed {
 const ends: Readonly<Record<string, string>> = {
   uncut: "cut",
   release: "hold",
-  mend: "worsen",
+  restoreLink: "degradeLink",
   ungate: "gate",
-  unlie: "lie",
+  stopLying: "lie",
   resume: "pause",
   unslow: "slow",
   undrift: "drift",
-  cure: "ail",
+  removeDiskFault: "addDiskFault",
   thaw: "freeze",
   disarmCrash: "armCrash",
   restart: "crash",
 };
 
-export class FakeWorld implements FaultTarget {
+export class FakeWorld extends EarlierFaultNames implements FaultTarget {
   nowUs = 0;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
@@ -69,6 +70,7 @@ export class FakeWorld implements FaultTarget {
   private timers: { readonly atUs: number; readonly action: () => void }[] = [];
 
   constructor(cluster: Cluster) {
+    super();
     this.servers = cluster.servers.map((server) => server.id);
     this.clients = cluster.clients;
     this.roles = new Map(cluster.servers.map((server) => [server.id, server.role]));
@@ -123,11 +125,11 @@ export class FakeWorld implements FaultTarget {
   release(id: FaultId, link: Link): void {
     this.link("release", id, link);
   }
-  worsen(id: FaultId, link: Link, change: LinkChange): void {
-    this.link("worsen", id, link, ` ${JSON.stringify(change)}`);
+  degradeLink(id: FaultId, link: Link, change: LinkChange): void {
+    this.link("degradeLink", id, link, ` ${JSON.stringify(change)}`);
   }
-  mend(id: FaultId, link: Link): void {
-    this.link("mend", id, link);
+  restoreLink(id: FaultId, link: Link): void {
+    this.link("restoreLink", id, link);
   }
   gate(id: FaultId, link: Link, gate: LinkGate): void {
     this.link("gate", id, link, ` ${JSON.stringify(gate)}`);
@@ -201,18 +203,18 @@ export class FakeWorld implements FaultTarget {
   lie(id: FaultId, node: NodeId, lie: Lie): void {
     this.note("lie", id, this.known(node), ` ${JSON.stringify(lie)}`);
   }
-  unlie(id: FaultId, node: NodeId): void {
-    this.note("unlie", id, node);
+  stopLying(id: FaultId, node: NodeId): void {
+    this.note("stopLying", id, node);
   }
   jumpClock(_id: FaultId, node: NodeId, byUs: number): void {
     this.offsets.set(this.known(node), (this.offsets.get(node) ?? 0) + byUs);
     this.calls.push(`jumpClock ${node} ${byUs}`);
   }
-  ail(id: FaultId, node: NodeId, defect: DiskFault): void {
-    this.note("ail", id, node, ` ${JSON.stringify(defect)}`);
+  addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void {
+    this.note("addDiskFault", id, node, ` ${JSON.stringify(defect)}`);
   }
-  cure(id: FaultId, node: NodeId): void {
-    this.note("cure", id, node);
+  removeDiskFault(id: FaultId, node: NodeId): void {
+    this.note("removeDiskFault", id, node);
   }
   rot(_id: FaultId, node: NodeId, beyond: boolean, record = "anything"): void {
     this.calls.push(`rot ${this.known(node)} ${record} ${beyond}`);

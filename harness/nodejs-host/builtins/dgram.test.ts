@@ -127,13 +127,13 @@ describe("datagrams between two machines", () => {
   };
 
   it.each<[string, string, (cluster: Cluster) => void, (cluster: Cluster) => void]>([
-    ["loss", "1456", (cluster) => cluster.worsen("f", link, { lossPpm: 1e6 }), (cluster) => cluster.mend("f", link)],
+    ["loss", "1456", (cluster) => cluster.degradeLink("f", link, { lossPpm: 1e6 }), (cluster) => cluster.restoreLink("f", link)],
     ["a partition", "1456", (cluster) => cluster.cut("f", link), (cluster) => cluster.uncut("f", link)],
     [
       "duplication",
       "12233456",
-      (cluster) => cluster.worsen("f", link, { duplicatePpm: 1e6 }),
-      (cluster) => cluster.mend("f", link),
+      (cluster) => cluster.degradeLink("f", link, { duplicatePpm: 1e6 }),
+      (cluster) => cluster.restoreLink("f", link),
     ],
     ["a pause", "123456", (cluster) => cluster.pause("f", "b"), (cluster) => cluster.resume("f", "b")],
     ["a kill", "1456", (cluster) => cluster.crash("f", "b", "process"), (cluster) => cluster.restart("f", "b", "process")],

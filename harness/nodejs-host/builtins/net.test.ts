@@ -177,7 +177,7 @@ describe("a socket", () => {
           { from: "server", to: "client" },
           { from: "client", to: "server" },
         ]) {
-          cluster.worsen("bad", link, {
+          cluster.degradeLink("bad", link, {
             lossPpm: 200_000,
             duplicatePpm: 100_000,
             extraLatency: { kind: "uniform", minUs: 0, maxUs: 20_000 },

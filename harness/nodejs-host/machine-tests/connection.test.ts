@@ -137,7 +137,7 @@ describe("the kernel", () => {
     const server = hosted(serving('socket.once("data", () => socket.write("bye", () => process.exit(0)))', 7));
     for (let seed = 1; seed <= 8; seed++) {
       const lossy = (cluster: Cluster) =>
-        cluster.at(2_500, () => cluster.worsen("loss", { from: "server", to: "client" }, { lossPpm: 300_000 }));
+        cluster.at(2_500, () => cluster.degradeLink("loss", { from: "server", to: "client" }, { lossPpm: 300_000 }));
       expect((await host({ server, client: caller }, 4_000, lossy, seed)).lines("client")).toEqual(["bye end"]);
     }
   });

@@ -24,7 +24,7 @@ const saving =
 
 async function afterCut(server: Main, defect?: DiskFault, seed = 1): Promise<string[]> {
   const during = (cluster: Cluster): void => {
-    if (defect !== undefined) cluster.at(10 * ms, () => cluster.ail("disk", "server", defect));
+    if (defect !== undefined) cluster.at(10 * ms, () => cluster.addDiskFault("disk", "server", defect));
     cluster.at(500 * ms, () => cluster.crash("cut", "server"));
     cluster.at(510 * ms, () => cluster.restart("cut", "server"));
   };

@@ -72,7 +72,7 @@ describe("a message keeps its fate", () => {
   it("when the faults of another link come and go", () => {
     const other = run({ n1: talker(["n2", "n3"], 1), n2: {}, n3: {} }, {}, (cluster) => {
       cluster.cut("f", { from: "n1", to: "n3" });
-      cluster.worsen("g", { from: "n1", to: "n3" }, { lossPpm: 500_000, duplicatePpm: 500_000 });
+      cluster.degradeLink("g", { from: "n1", to: "n3" }, { lossPpm: 500_000, duplicatePpm: 500_000 });
     });
     expect(fatesOn(other, "n1", "n2")).toEqual(fates);
   });

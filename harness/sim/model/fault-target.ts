@@ -121,7 +121,7 @@ export interface Versions {
  * any fault wants it. The cluster counts the effects of each fault, such as a message that was dropped, or a skewed clock that was read.
  * A fault calls `effect` only for what the cluster cannot observe.
  */
-export interface FaultTarget {
+export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" | "ail" | "cure" | "unlie"> {
   readonly nowUs: number;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
@@ -136,8 +136,9 @@ export interface FaultTarget {
   /** Messages wait at the end of the link. They are delivered in order of arrival when no fault holds it any more. `types`: only messages of these types. */
   hold(id: FaultId, link: Link, types?: readonly string[]): void;
   release(id: FaultId, link: Link): void;
-  worsen(id: FaultId, link: Link, change: LinkChange): void;
-  mend(id: FaultId, link: Link): void;
+  /** Adds delay, loss or duplication to a link, until `restoreLink`. */
+  degradeLink(id: FaultId, link: Link, change: LinkChange): void;
+  restoreLink(id: FaultId, link: Link): void;
   gate(id: FaultId, link: Link, gate: LinkGate): void;
   /** The messages that waited are delivered in order of arrival, unless another fault keeps them. */
   ungate(id: FaultId, link: Link): void;
@@ -172,8 +173,9 @@ export interface FaultTarget {
    * stays within the protocol's tolerance, unless `beyond` is set.
    */
   wipe(id: FaultId, node: NodeId, beyond?: boolean): void;
-  ail(id: FaultId, node: NodeId, defect: DiskFault): void;
-  cure(id: FaultId, node: NodeId): void;
+  /** Makes the node's disk fail in this way, until `removeDiskFault`. */
+  addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void;
+  removeDiskFault(id: FaultId, node: NodeId): void;
   /** Damages one durable entry, in this record or log, or anywhere. Each read of it counts as an effect. */
   rot(id: FaultId, node: NodeId, beyond: boolean, record?: string): void;
   /** Crashes the node and sets its disk back by `ageUs`. False, without any effect, when nothing would be lost. */
@@ -200,7 +202,7 @@ export interface FaultTarget {
   unslow(id: FaultId, node: NodeId): void;
   /** Makes a server byzantine; clients never are. It counts as an effect when a node handles a message that was changed or sent again. */
   lie(id: FaultId, node: NodeId, lie: Lie): void;
-  unlie(id: FaultId, node: NodeId): void;
+  stopLying(id: FaultId, node: NodeId): void;
 
   /** Shifts the wall clock permanently. To undo it, shift it back. `between`: not now, but between two readings in one handler. */
   jumpClock(id: FaultId, node: NodeId, byUs: number, between?: "readings"): void;
@@ -217,4 +219,34 @@ export interface FaultTarget {
   effect(id: FaultId): void;
   /** A number in 0..2^32-1 that depends only on the seed, the fault and `purpose`, for decisions that are made during the run. */
   draw(id: FaultId, purpose: string): number;
+}
+
+/** The names that five methods of `FaultTarget` had in earlier releases, which users' faults may still call. */
+export abstract class EarlierFaultNames {
+  abstract degradeLink(id: FaultId, link: Link, change: LinkChange): void;
+  abstract restoreLink(id: FaultId, link: Link): void;
+  abstract addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void;
+  abstract removeDiskFault(id: FaultId, node: NodeId): void;
+  abstract stopLying(id: FaultId, node: NodeId): void;
+
+  /** @deprecated Use `degradeLink`. */
+  worsen(id: FaultId, link: Link, change: LinkChange): void {
+    this.degradeLink(id, link, change);
+  }
+  /** @deprecated Use `restoreLink`. */
+  mend(id: FaultId, link: Link): void {
+    this.restoreLink(id, link);
+  }
+  /** @deprecated Use `addDiskFault`. */
+  ail(id: FaultId, node: NodeId, defect: DiskFault): void {
+    this.addDiskFault(id, node, defect);
+  }
+  /** @deprecated Use `removeDiskFault`. */
+  cure(id: FaultId, node: NodeId): void {
+    this.removeDiskFault(id, node);
+  }
+  /** @deprecated Use `stopLying`. */
+  unlie(id: FaultId, node: NodeId): void {
+    this.stopLying(id, node);
+  }
 }

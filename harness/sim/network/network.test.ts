@@ -110,7 +110,7 @@ describe("the network", () => {
     );
     cluster.cut("f", { from: "n1", to: "n1" });
     cluster.hold("f", { from: "n1", to: "n1" });
-    cluster.worsen("f", { from: "n1", to: "n1" }, { lossPpm: 1_000_000 });
+    cluster.degradeLink("f", { from: "n1", to: "n1" }, { lossPpm: 1_000_000 });
     cluster.runUntil(ms(5));
     expect(got(cluster, "n1")).toEqual(["1 at 1", "2 at 1", "3 at 1"]);
     expect(cluster.effectCounts.size).toBe(0);
@@ -125,7 +125,7 @@ describe("the network", () => {
       { from: "c1", to: "n1" },
       { from: "n1", to: "c1" },
     ]) {
-      cluster.worsen("f", link, { duplicatePpm: 1_000_000 });
+      cluster.degradeLink("f", link, { duplicatePpm: 1_000_000 });
     }
     for (let i = 0; i < 5; i++) cluster.offer(ms(1), "c1", `o${i}`, i);
     cluster.runUntil(ms(100));
@@ -245,8 +245,8 @@ describe("a held link", () => {
 describe("a worsened link", () => {
   it("loses and delays in addition to its network, and says which fault had a hand in it", () => {
     const cluster = chatter();
-    cluster.worsen("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
-    cluster.worsen("lossy", link12, { lossPpm: 300_000 });
+    cluster.degradeLink("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
+    cluster.degradeLink("lossy", link12, { lossPpm: 300_000 });
     cluster.runUntil(ms(1_000));
     const sends = records(cluster, "send");
     const lost = sends.filter(({ fate }) => fate === "lost");
@@ -259,10 +259,10 @@ describe("a worsened link", () => {
 
   it("adds up the delays of several faults, and takes them away one by one", () => {
     const cluster = chatter();
-    cluster.worsen("f", link12, { extraLatency: { kind: "constant", us: 500 } });
-    cluster.worsen("g", link12, { extraLatency: { kind: "constant", us: 100 } });
-    at(cluster, 1.5, () => cluster.mend("f", link12));
-    at(cluster, 2.5, () => cluster.mend("g", link12));
+    cluster.degradeLink("f", link12, { extraLatency: { kind: "constant", us: 500 } });
+    cluster.degradeLink("g", link12, { extraLatency: { kind: "constant", us: 100 } });
+    at(cluster, 1.5, () => cluster.restoreLink("f", link12));
+    at(cluster, 2.5, () => cluster.restoreLink("g", link12));
     cluster.runUntil(ms(4));
     expect(got(cluster)).toEqual(["1 at 2.6", "2 at 3.1", "3 at 4"]);
     expect([cluster.effectCounts.get("f"), cluster.effectCounts.get("g")]).toEqual([1, 2]);
@@ -270,7 +270,7 @@ describe("a worsened link", () => {
 
   it("duplicates, and has no effect on what it leaves alone", () => {
     const cluster = chatter();
-    cluster.worsen("f", link12, { duplicatePpm: 250_000 });
+    cluster.degradeLink("f", link12, { duplicatePpm: 250_000 });
     cluster.runUntil(ms(4_000));
     const { doubled, sent } = fates(cluster);
     expect(doubled! / (doubled! + sent!)).toBeCloseTo(0.25, 1.6);
@@ -279,9 +279,9 @@ describe("a worsened link", () => {
 
   it.each(["conditions", "another fault"])("delays both copies of a message that is duplicated by %s", (by) => {
     const cluster = chatter(by === "conditions" ? { conditions: { duplicatePpm: 1_000_000 } } : {});
-    if (by !== "conditions") cluster.worsen("before", link12, { duplicatePpm: 1_000_000 });
-    cluster.worsen("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
-    if (by !== "conditions") cluster.worsen("after", link12, { duplicatePpm: 1_000_000 });
+    if (by !== "conditions") cluster.degradeLink("before", link12, { duplicatePpm: 1_000_000 });
+    cluster.degradeLink("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
+    if (by !== "conditions") cluster.degradeLink("after", link12, { duplicatePpm: 1_000_000 });
     cluster.runUntil(ms(8));
     expect(got(cluster)).toEqual(["1 at 7", "1 at 7", "2 at 8", "2 at 8"]);
   });

@@ -259,8 +259,8 @@ describe("other trouble on a link", () => {
 
   it("a fault that loses everything is a silence: the connection breaks by its time-out, and reconnects", () => {
     const cluster = pair({}, 6_000);
-    at(cluster, 505, () => cluster.worsen("loss", { from: "n1", to: "n2" }, { lossPpm: 1_000_000 }));
-    at(cluster, 4_005, () => cluster.mend("loss", { from: "n1", to: "n2" }));
+    at(cluster, 505, () => cluster.degradeLink("loss", { from: "n1", to: "n2" }, { lossPpm: 1_000_000 }));
+    at(cluster, 4_005, () => cluster.restoreLink("loss", { from: "n1", to: "n2" }));
     cluster.runUntil(ms(4_005));
     expect(news(cluster).slice(0, 3)).toEqual([
       "n1 connect n2 at 101",
@@ -278,7 +278,7 @@ describe("the heal", () => {
       { n1: { onConnect: (ctx) => ctx.send("n2", { type: "hello" }) }, n2: {} },
       { transport: "stream", conditions: { latency: { kind: "constant", us: 100_000 } } },
     );
-    cluster.worsen("loss", { from: "n1", to: "n2" }, { lossPpm: 1_000_000 });
+    cluster.degradeLink("loss", { from: "n1", to: "n2" }, { lossPpm: 1_000_000 });
     // Connected, and lost, at 200 ms; it would be tried again at 400.
     cluster.runUntil(ms(390));
     cluster.heal();
@@ -569,11 +569,11 @@ describe("whatever happens", () => {
         cluster.hold(id, there);
         return () => cluster.release(id, there);
       case "loss":
-        cluster.worsen(id, there, { lossPpm: 700_000, duplicatePpm: 300_000 });
-        return () => cluster.mend(id, there);
+        cluster.degradeLink(id, there, { lossPpm: 700_000, duplicatePpm: 300_000 });
+        return () => cluster.restoreLink(id, there);
       case "slow":
-        cluster.worsen(id, there, { extraLatency: { kind: "uniform", minUs: 0, maxUs: 400_000 } });
-        return () => cluster.mend(id, there);
+        cluster.degradeLink(id, there, { extraLatency: { kind: "uniform", minUs: 0, maxUs: 400_000 } });
+        return () => cluster.restoreLink(id, there);
       case "crash":
         cluster.crash(id, a);
         return () => void cluster.restart(id, a);

@@ -38,7 +38,7 @@ const effects = (cluster: Cluster, id = "f"): number => cluster.effectCounts.get
 describe("an uncaught disk error", () => {
   it("kills the process where it was thrown: what it recorded before happens, the rest does not", () => {
     const cluster = counting();
-    cluster.ail("f", "n1", { kind: "full" });
+    cluster.addDiskFault("f", "n1", { kind: "full" });
     cluster.runUntil(ms(10));
     expect(traceLines(cluster, "n1")).toEqual(["start", "fact started", "timer tick", "send n2 before", "crash"]);
     const [crash] = records(cluster, "crash");
@@ -48,7 +48,7 @@ describe("an uncaught disk error", () => {
 
   it("brings it back after 500ms to 1s, again and again while the error lasts, each time after a different delay", () => {
     const cluster = counting();
-    at(cluster, 5, () => cluster.ail("f", "n1", { kind: "unreadable" }));
+    at(cluster, 5, () => cluster.addDiskFault("f", "n1", { kind: "unreadable" }));
     cluster.runUntil(ms(6_000));
     const downs = records(cluster, "crash").map(({ atUs }) => atUs);
     const ups = records(cluster, "restart").map(({ atUs }) => atUs);
@@ -56,7 +56,7 @@ describe("an uncaught disk error", () => {
     expect(gaps.length).toBeGreaterThanOrEqual(5);
     expect(gaps.every((us) => us >= 500_000 && us <= 1_000_000)).toBe(true);
     expect(new Set(gaps).size).toBe(gaps.length);
-    cluster.cure("f", "n1");
+    cluster.removeDiskFault("f", "n1");
     cluster.runUntil(ms(8_000));
     expect(cluster.isUp("n1")).toBe(true);
     expect(records(cluster, "write", "n1").length).toBeGreaterThan(10);
@@ -64,7 +64,7 @@ describe("an uncaught disk error", () => {
 
   it("is over at the heal", () => {
     const cluster = counting();
-    cluster.ail("f", "n1", { kind: "full" });
+    cluster.addDiskFault("f", "n1", { kind: "full" });
     cluster.runUntil(ms(100));
     expect(cluster.isUp("n1")).toBe(false);
     cluster.heal();
@@ -74,16 +74,16 @@ describe("an uncaught disk error", () => {
 
   it("leaves a node alone that another fault has restarted meanwhile", () => {
     const cluster = counting();
-    cluster.ail("f", "n1", { kind: "full" });
-    at(cluster, 100, () => [cluster.cure("f", "n1"), cluster.restart("g", "n1")]);
+    cluster.addDiskFault("f", "n1", { kind: "full" });
+    at(cluster, 100, () => [cluster.removeDiskFault("f", "n1"), cluster.restart("g", "n1")]);
     cluster.runUntil(ms(2_000));
     expect(records(cluster, "restart", "n1")).toHaveLength(1);
   });
 
   it("has no effect when the disk is not used", () => {
     const cluster = boot({ n1: { onStart: (ctx) => ctx.setTimer("t", 5), onTimer: () => undefined } });
-    for (const kind of ["unreadable", "full"] as const) cluster.ail(kind, "n1", { kind });
-    cluster.ail("slow", "n1", { kind: "slow", extraUs: 9 });
+    for (const kind of ["unreadable", "full"] as const) cluster.addDiskFault(kind, "n1", { kind });
+    cluster.addDiskFault("slow", "n1", { kind: "slow", extraUs: 9 });
     cluster.runUntil(ms(100));
     expect(cluster.effectCounts.size).toBe(0);
   });
@@ -118,7 +118,7 @@ describe("a protocol that catches it", () => {
     const cluster = boot({ n1: careful, n2: peer }, { clients: 1 });
     cluster.offer(ms(1), "c1", "o1", 1);
     cluster.offer(ms(50), "c1", "o2", 2);
-    at(cluster, 40, () => cluster.ail("f", "n1", { kind: "full" }));
+    at(cluster, 40, () => cluster.addDiskFault("f", "n1", { kind: "full" }));
     cluster.runUntil(ms(100));
     expect(cluster.operations.map(({ outcome, output, reason }) => [outcome, output ?? reason])).toEqual([
       ["ok", "done"],
@@ -145,7 +145,7 @@ describe("a protocol that catches it", () => {
 describe("a slow sync", () => {
   it("keeps the node busy, and what comes behind it waits", () => {
     const cluster = counting();
-    cluster.ail("f", "n1", { kind: "slow", extraUs: 4_000 });
+    cluster.addDiskFault("f", "n1", { kind: "slow", extraUs: 4_000 });
     cluster.runUntil(ms(14));
     const when = (type: string): unknown =>
       records(cluster, "send").flatMap(({ message, atUs }) => ((message as { type: string }).type === type ? [atUs] : []));
@@ -163,7 +163,7 @@ describe("a slow sync", () => {
       [15, 1],
     ] as const) {
       const cluster = counting({ seed: 3 });
-      cluster.ail("f", "n1", { kind: "slow", extraUs: 4_000 });
+      cluster.addDiskFault("f", "n1", { kind: "slow", extraUs: 4_000 });
       at(cluster, crashAt, () => cluster.crash("c", "n1"));
       cluster.runUntil(ms(20));
       expect(records(cluster, "sync")).toHaveLength(synced);
@@ -175,7 +175,7 @@ describe("a slow sync", () => {
     const cluster = boot({
       n1: { onStart: (ctx) => [ctx.setTimer("t", 1)], onTimer: (ctx) => [ctx.disk.sync(), ctx.fact("done")] },
     });
-    cluster.ail("f", "n1", { kind: "slow", extraUs: 4_000 });
+    cluster.addDiskFault("f", "n1", { kind: "slow", extraUs: 4_000 });
     cluster.runUntil(ms(1));
     expect([records(cluster, "fact"), effects(cluster)]).toMatchObject([[{ atUs: 1_000 }], 0]);
   });
@@ -186,7 +186,7 @@ describe("a slow sync", () => {
       ["after", 14_000],
     ] as const) {
       const cluster = counting();
-      cluster.ail("f", "n1", { kind: "slow", extraUs: 4_000 });
+      cluster.addDiskFault("f", "n1", { kind: "slow", extraUs: 4_000 });
       const seen: number[] = [];
       for (const nth of [1, 2])
         cluster.watch(
@@ -203,7 +203,7 @@ describe("a slow sync", () => {
   it("leaves the places of crashes where they are: a place behind the sync is the same, slow or not", () => {
     for (const extraUs of [0, 4_000]) {
       const cluster = counting();
-      if (extraUs > 0) cluster.ail("f", "n1", { kind: "slow", extraUs });
+      if (extraUs > 0) cluster.addDiskFault("f", "n1", { kind: "slow", extraUs });
       cluster.armCrash("c", "n1", { handler: "timer tick", after: 4 }, () => undefined);
       cluster.runUntil(ms(20));
       expect(records(cluster, "crash").map(({ cut, atUs }) => [cut, atUs])).toEqual([
@@ -217,7 +217,7 @@ describe("a slow sync", () => {
 describe("a sync that lies", () => {
   it("loses at the next crash what it had covered", () => {
     const cluster = counting();
-    at(cluster, 15, () => cluster.ail("f", "n1", { kind: "lies", beyond: true }));
+    at(cluster, 15, () => cluster.addDiskFault("f", "n1", { kind: "lies", beyond: true }));
     at(cluster, 45, () => cluster.crash("c", "n1"));
     at(cluster, 46, () => cluster.restart("c", "n1"));
     cluster.runUntil(ms(50));
@@ -230,8 +230,8 @@ describe("a sync that lies", () => {
 
   it("has no effect without a crash, nor when an honest sync comes before it", () => {
     const cluster = counting();
-    at(cluster, 15, () => cluster.ail("f", "n1", { kind: "lies", beyond: true }));
-    at(cluster, 45, () => cluster.cure("f", "n1"));
+    at(cluster, 15, () => cluster.addDiskFault("f", "n1", { kind: "lies", beyond: true }));
+    at(cluster, 45, () => cluster.removeDiskFault("f", "n1"));
     at(cluster, 55, () => cluster.crash("c", "n1"));
     at(cluster, 56, () => cluster.restart("c", "n1"));
     cluster.runUntil(ms(60));
@@ -251,7 +251,7 @@ describe("a crash that tears the last write", () => {
   });
   function torn(last: "record" | "log", beyond: boolean, tolerance?: { wiped: number }): Cluster {
     const cluster = boot({ n1: writes(last) }, tolerance === undefined ? {} : { tolerance });
-    cluster.ail("f", "n1", { kind: "tears", beyond });
+    cluster.addDiskFault("f", "n1", { kind: "tears", beyond });
     at(cluster, 10, () => cluster.crash("c", "n1"));
     at(cluster, 11, () => cluster.restart("c", "n1"));
     cluster.runUntil(ms(12));

@@ -55,12 +55,12 @@ export class DiskFaults {
     this.deps = deps;
   }
 
-  ail(id: FaultId, { disk }: SimNode, defect: DiskFault): void {
+  addDiskFault(id: FaultId, { disk }: SimNode, defect: DiskFault): void {
     disk.defects.set(id, defect);
     disk.updateSound();
   }
 
-  cure(id: FaultId, { disk }: SimNode): void {
+  removeDiskFault(id: FaultId, { disk }: SimNode): void {
     disk.defects.delete(id);
     disk.updateSound();
   }

@@ -74,7 +74,7 @@ export function stormy(seed: number, trace: boolean): Cluster {
       [
         80,
         () =>
-          cluster.worsen("worse", link, {
+          cluster.degradeLink("worse", link, {
             extraLatency: { kind: "exponential", minUs: 0, meanUs: 3_000 },
             lossPpm: 100_000,
             duplicatePpm: 100_000,
