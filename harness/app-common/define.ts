@@ -75,15 +75,17 @@ export interface AppRole {
   readonly setup?: string | Pick<AppRole, "entry" | "args">;
 }
 
-/** A node of a role with `command`. */
+/** A node of a role with `command` or `go`. In the simulation, a Go node has an address of its own, and each port the number in `ports`. */
 export interface CommandNode extends AppNode {
-  /** An empty folder, in which the process starts unless the role has `cwd`. It outlasts a kill, and is removed after the run. */
+  /** An empty folder for its data, in which a `command` starts unless the role has `cwd`. It outlasts a kill, and is removed after the run. */
   readonly folder: string;
+  /** The IP address on which this node must listen: 127.0.0.1 for a real process. */
+  readonly host: string;
   /** Which version to start. Always "new" in a scenario without `old`. */
   readonly version: "old" | "new";
   /** The scenario's `env`, with that of `old` while the node has the old version. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The free port of 127.0.0.1 on which this node must listen, for one of its `ports`. Default: the first. */
+  /** The free port of `host` on which this node must listen, for one of its `ports`. Default: the first. */
   port(name?: string): number;
   /** Where a port of any node, this one too, is reached through the faults: "127.0.0.1:20017". `port` is its name or number; default: the first. */
   address(node: string, port?: string | number): string;
@@ -102,6 +104,23 @@ export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"
   readonly ports?: Readonly<Record<string, number>>;
   /** Environment variables. Of your own ones, it gets only PATH. */
   readonly env?: CommandNode["env"] | ((node: CommandNode) => CommandNode["env"]);
+}
+
+/** A client that is a Go program. It gets each operation as a line of JSON on its standard input, in the form that a Maelstrom node gets. */
+export interface GoClient extends Pick<AppRole, "files">, Pick<CommandRole, "env"> {
+  /**
+   * A main package: its folder, relative to the file that defines the app, or the import path of a package that this file's Go module
+   * requires. The process starts in the folder of this file.
+   */
+  readonly go: string;
+  /** Command-line arguments, or a function that returns them for a node. */
+  readonly args?: readonly (string | number)[] | ((node: CommandNode) => readonly (string | number)[]);
+}
+
+/** An unchanged Go server. It runs in the simulation on Linux with amd64, and as a real process with `--live`. */
+export interface GoRole extends GoClient, Pick<AppRole, "nodes" | "empty" | "hosts" | "envFile"> {
+  /** Its ports by name, for `node.port` and `node.address`. Clients use the first. A live run needs them. */
+  readonly ports?: Readonly<Record<string, number>>;
 }
 
 /**
@@ -172,7 +191,9 @@ export interface App<Op = Operation, Session = unknown> {
   /** One sentence, for lists and reports. */
   readonly description?: string;
   /** The processes of the app. Clients send their requests to the servers of the first role. */
-  readonly roles: Readonly<Record<string, AppRole | ServiceRole | CommandRole>>;
+  readonly roles: Readonly<Record<string, AppRole | GoRole | ServiceRole | CommandRole>>;
+  /** A Go program that performs the operations, instead of `operate`, `ready` and `setup`. Each client is a process of it. */
+  readonly client?: GoClient;
   /**
    * Says whether the app is ready for clients. The first client asks every 50 ms, for at most 30 s, until it neither throws nor returns
    * `false`. Default: the app is ready when every node of the first role listens on a port.

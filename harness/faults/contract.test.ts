@@ -15,6 +15,7 @@ const cluster: Cluster = {
   selectors: ["leader", "holder"],
   orders: ["hand-over"],
   versions: { services: [] },
+  hasGoroutines: true,
 };
 
 /** Items of each fault, generated once for all tests: most of what its schema allows is refused, which takes its time. */

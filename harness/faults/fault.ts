@@ -25,6 +25,8 @@ export interface Cluster {
   readonly versions?: { readonly services: readonly NodeId[] };
   /** Whether its nodes can receive SIGTERM. */
   readonly hasSignals?: boolean;
+  /** Whether some of its servers are Go programs whose goroutines can be delayed. */
+  readonly hasGoroutines?: boolean;
   /** Whether the system does not declare how many servers it can lose. */
   readonly hasUnknownTolerance?: boolean;
   /** @deprecated Use `usesTcp` or `hasSignals`. */
@@ -115,6 +117,8 @@ export interface Traits {
    * such links for as long as the fault lasts.
    */
   readonly holdsLinks?: true;
+  /** Goroutines wait at the lines that its parameter `pick` chooses, unless it has `lines`. */
+  readonly delaysGoroutines?: true;
   /** The cluster may need it to get its work done, so strategies neither leave it out nor move it. */
   readonly keepsSchedule?: true;
   /** A server's messages are not what its protocol makes it send. The protocol states whether it tolerates that. */
@@ -169,6 +173,8 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   without(params: P, gone: ReadonlySet<NodeId>): P | undefined;
   /** For a crash between two effects: parameters that name the place where it fell, so that a counterexample is exact. */
   pin?(params: P, place: CutPlace): P;
+  /** For a fault that chooses source lines during the run: parameters that name these lines, at which it had an effect. */
+  pinLines?(params: P, lines: readonly string[]): P;
   /** Called once before the run, so that the world can start recording what the fault needs. */
   prepare?(world: FaultTarget, params: P): void;
   begin(world: FaultTarget, id: string, params: P, forUs?: number): () => void;

@@ -10,6 +10,7 @@ import { clockOffset } from "./clock-offset.ts";
 import { corrupt } from "./corrupt.ts";
 import { crash } from "./crash.ts";
 import { crashLoop } from "./crash-loop.ts";
+import { delayGoroutine } from "./delay-goroutine.ts";
 import { disconnect } from "./disconnect.ts";
 import { duplicate } from "./duplicate.ts";
 import { equivocate } from "./equivocate.ts";
@@ -56,6 +57,7 @@ export const faults: readonly Fault[] = [
   corrupt,
   crash,
   crashLoop,
+  delayGoroutine,
   disconnect,
   downgrade,
   duplicate,

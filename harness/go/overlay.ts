@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Returns the new text of a file, or undefined if the text is not as expected. */
+/** Returns the new text of a file, or undefined if the text is not as expected. A file that does not exist is empty. */
 export type Edit = (text: string) => string | undefined;
 
 export interface Change {
@@ -19,9 +19,24 @@ export interface Change {
 /** Replaces each pattern once, and appends `added`. */
 export function replacing(replacements: readonly (readonly [RegExp, string])[], added = ""): Edit {
   return (text) =>
-    replacements.every(([pattern]) => pattern.test(text))
+    replacements.every(([pattern]) => text.search(pattern) >= 0)
       ? replacements.reduce((edited, [pattern, replacement]) => edited.replace(pattern, replacement), text) + added
       : undefined;
+}
+
+/** A replacement that puts a statement on the first line of a function. `name` is a pattern, with the receiver of a method. */
+export function atStart(name: string, statement: string): readonly [RegExp, string] {
+  return [new RegExp(`\\nfunc ${name}\\(.*\\{(?=\\n)`), `$& ${statement};`];
+}
+
+/** Creates a file that Go does not have. */
+export function adding(contents: () => string): Edit {
+  return (text) => (text === "" ? contents() : undefined);
+}
+
+/** One of the Go files in this layer, by its path from here. */
+export function goSource(path: string): string {
+  return readFileSync(new URL(path, import.meta.url), "utf8");
 }
 
 export interface Overlay {
@@ -38,7 +53,7 @@ export function overlayFor(goRoot: string, changes: readonly Change[]): Overlay 
   for (const { loss, edits } of changes) {
     const edited = Object.entries(edits).map(([name, edit]) => {
       const path = join(goRoot, "src", name);
-      return [path, existsSync(path) ? edit(files.get(path) ?? readFileSync(path, "utf8")) : undefined] as const;
+      return [path, edit(files.get(path) ?? (existsSync(path) ? readFileSync(path, "utf8") : ""))] as const;
     });
     if (edited.some(([, text]) => text === undefined)) losses.push(loss);
     else for (const [path, text] of edited) files.set(path, text!);

@@ -17,22 +17,34 @@ export type GoSettings = Readonly<
 >;
 
 /** Runs `go` in the package's directory, and returns its standard output. @throws GoBuildError with its standard error */
-export type Go = (...args: string[]) => Promise<string>;
+export interface Go {
+  (...args: string[]): Promise<string>;
+  /** The same command with further variables. `onStderr` gets what it prints there, as it comes. */
+  with(variables: Readonly<Record<string, string>>, onStderr?: (text: string) => void): Go;
+}
 
 /** `go` has failed. The message is what it printed. */
 export class CommandError extends GoBuildError {}
 
-function goCommand(command: string, directory: string, variables: Readonly<Record<string, string>>): Go {
+function goCommand(
+  command: string,
+  directory: string,
+  variables: Readonly<Record<string, string>>,
+  onStderr?: (text: string) => void,
+): Go {
   const options = { cwd: directory, env: { ...process.env, ...variables }, maxBuffer: 64 * 1024 * 1024 };
-  return (...args) =>
+  const run = (...args: string[]): Promise<string> =>
     new Promise((done, fail) => {
-      execFile(command, args, options, (error, stdout, stderr) => {
+      const child = execFile(command, args, options, (error, stdout, stderr) => {
         if (error === null) done(stdout);
         else if (error.code !== "ENOENT") fail(new CommandError(stderr.trim() || error.message));
         else
           fail(new GoMissingError("building this folder needs Go 1.21 or later, and there is no `go` on the PATH; install Go"));
       });
+      if (onStderr !== undefined) child.stderr?.on("data", onStderr);
     });
+  const further: Go["with"] = (more, listener) => goCommand(command, directory, { ...variables, ...more }, listener);
+  return Object.assign(run, { with: further });
 }
 
 export interface ToolchainOptions {

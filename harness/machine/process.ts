@@ -52,6 +52,8 @@ export interface Exit {
   readonly crash?: Crash | undefined;
   /** What a program in JavaScript has thrown. It gives a violation its stack. */
   readonly thrown?: unknown;
+  /** What a process that exits with an error has printed last, in a language in which that is the usual way to fail. */
+  readonly lastLine?: string | undefined;
   /** Whether the process gave up after a fault had failed one of its file calls. */
   readonly followsDiskError?: boolean;
 }

@@ -28,6 +28,9 @@ const maxFailedStarts = 3;
 /**
  * The rules for the roles of an app, for one machine. A crash of the first process is a violation, and so is an exit with an error before
  * any fault. A job is not restarted, such as a migration that exits with code 0 and has never listened. Any other process is.
+ *
+ * Go has no uncaught errors of the kind that a lost connection causes in JavaScript. So a panic is also a violation in a later process,
+ * unless the program chose it before it listened, as one does that cannot reach its database, or after a disk error.
  */
 export function appSupervisor(): Supervisor {
   let failedStarts = 0;
@@ -35,16 +38,17 @@ export function appSupervisor(): Supervisor {
     const { code, crash, thrown } = ended;
     const { ctx } = host;
     ctx.fact(describeExit(ended));
+    if (ended.followsDiskError === true && code !== 0 && crash?.isAccidental !== true) return "restart";
     if (crash === undefined && code !== 0) ctx.exitedWithError(code);
-    if (crash !== undefined && host.isFirstStart) {
-      if (thrown === undefined) reportCrash(ctx, crash);
-      else host.escaped(thrown);
-    }
+    if (thrown !== undefined && host.isFirstStart) host.escaped(thrown);
+    if (thrown === undefined && crash !== undefined && (host.isFirstStart || ended.hasListened || crash.isAccidental === true))
+      reportCrash(ctx, crash);
     if (ended.wasTerminating) return "restart";
     if (code === 0 && crash === undefined && !ended.hasListened && !host.isClient) return "finished";
     failedStarts = ended.uptimeMs < startingMs ? failedStarts + 1 : 0;
-    if (crash !== undefined && failedStarts >= maxFailedStarts)
-      ctx.fact(cannotStart, failedStart(failedStarts, crash.message, crash.sourceLine));
+    const reason = crash?.message ?? ended.lastLine;
+    if (reason !== undefined && failedStarts >= maxFailedStarts)
+      ctx.fact(cannotStart, failedStart(failedStarts, reason, crash?.sourceLine));
     return "restart";
   };
 }

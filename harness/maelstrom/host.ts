@@ -1,8 +1,8 @@
 /** A program that speaks Maelstrom's protocol as a system under test: in the simulation if it can be, or else as real processes. */
 
+import { talks } from "../app-common/maelstrom/requests.ts";
 import { programsIn, type System } from "../worlds/world.ts";
 import { realWorld } from "./real-world.ts";
-import { talks } from "./requests.ts";
 import type { ProgramWorld } from "./run-parts.ts";
 import { type BundledJavaScript, type BundledModule, javaScriptWorld, unbuiltWorld, wasiWorld } from "./simulated-world.ts";
 

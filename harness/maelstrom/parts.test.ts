@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { type Envelope, readMessage, writeMessage } from "../app-common/maelstrom/messages.ts";
 import { stream } from "../sim/index.ts";
-import { type Envelope, readMessage, writeMessage } from "./messages.ts";
 import { makeServices } from "./services.ts";
 import { gridOf } from "./wire.ts";
 

@@ -19,9 +19,6 @@ export interface ProgramMode {
   readonly compiles: boolean;
 }
 
-/** A build that takes longer than this is announced. */
-const slowBuildMs = 5_000;
-
 /** `name`: its path from the working directory. @throws BundleError */
 export async function prepareProgram(name: string, path: string, mode: ProgramMode): Promise<PreparedApp> {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return preparePackage(name, path, mode);
@@ -34,7 +31,8 @@ export async function prepareProgram(name: string, path: string, mode: ProgramMo
       throw new BundleError(
         `${name}: a WebAssembly module runs only in the simulation; name a native build, or run without --live`,
       );
-    if (existsSync(path)) return prepareModule(name, { file: path, sourceRoots: [], isRestartable: false, notes: [] });
+    if (existsSync(path))
+      return prepareModule(name, { file: path, importPath: "", sourceRoots: [], isRestartable: false, notes: [] });
     return unbuilt(name, "there is no such file; build it, or correct the path");
   }
   if (mode.isLive || !/\.[cm]?[jt]s$/.test(path))
@@ -59,7 +57,6 @@ async function prepareJavaScript(name: string, path: string): Promise<PreparedAp
 
 async function preparePackage(name: string, directory: string, { isLive, compiles }: ProgramMode): Promise<PreparedApp> {
   if (!compiles) return unbuilt(name, "it was not built");
-  const notice = setTimeout(() => process.stderr.write(`building ${name} with go; later builds use its cache\n`), slowBuildMs);
   try {
     if (!isLive) return prepareModule(name, await buildPackage(directory, wasip1));
     const { file } = await buildPackage(directory, thisComputer);
@@ -68,8 +65,6 @@ async function preparePackage(name: string, directory: string, { isLive, compile
     // The other scenarios of a suite can run without Go.
     if (error instanceof GoMissingError) return unbuilt(name, error.message);
     throw error instanceof GoBuildError ? new BundleError(`${name}: ${error.message}`) : error;
-  } finally {
-    clearTimeout(notice);
   }
 }
 

@@ -1,10 +1,10 @@
 /** What the runs of a program have in common, whether its nodes are simulated or real. */
 
+import { type Clients, MaelstromClient } from "../app-common/maelstrom/client.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { stableLatenciesUs } from "../check/weak/stable-latency.ts";
 import type { Protocol } from "../protocol.ts";
 import type { Setup, World } from "../worlds/world.ts";
-import { type Clients, MaelstromClient } from "./client.ts";
 import { makeServices } from "./services.ts";
 import type { Shared } from "./wire.ts";
 

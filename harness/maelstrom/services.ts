@@ -3,9 +3,9 @@
  * timestamps.
  */
 
+import { type Body, error } from "../app-common/maelstrom/messages.ts";
 import { fingerprint } from "../check/search/fingerprint.ts";
 import type { Random } from "../protocol.ts";
-import { type Body, error } from "./messages.ts";
 
 /** Handles one request of the node `from`. */
 export type Service = (request: Body, from: string, random: Pick<Random, "integer">) => Body;

@@ -1,10 +1,10 @@
 /** Connects the standard input and output of one program to the cluster's network, and to the services. */
 
+import { type Body, definiteErrors, readMessage, writeMessage } from "../app-common/maelstrom/messages.ts";
 import type { MembershipChange, NodeId, Request } from "../protocol.ts";
 import type { MachineContext } from "../sim/contract/machine.ts";
 import { operatorName as operator } from "../sim/model/membership.ts";
 import { shortened } from "../text/data.ts";
-import { type Body, definiteErrors, readMessage, writeMessage } from "./messages.ts";
 import type { Service } from "./services.ts";
 
 /** What all nodes of a run share. */

@@ -8,7 +8,8 @@ import type { Recording } from "../check/checkers/recording.ts";
 import type { Protocol } from "../protocol.ts";
 import { type Catalogue, planGenerator } from "../scenario/index.ts";
 import { roots } from "../sim/index.ts";
-import { measureLead, postponed } from "./lead.ts";
+import { postponed } from "../worlds/postponed.ts";
+import { measureLead } from "./lead.ts";
 import { type Prepared, withoutPlantedBug } from "./prepared.ts";
 
 /** The seeds that detectors learn from count down from here. No campaign runs them. */

@@ -73,6 +73,7 @@ export function judgeRun(
     ...(recording.traffic && { traffic: recording.traffic }),
     ...(recording.membership && { membership: recording.membership }),
     virtualUs: endUs,
+    ...(recording.postponedUs && { postponedUs: recording.postponedUs }),
     operations,
     ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
     effects,

@@ -1,6 +1,5 @@
 /** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
-import type { Plan } from "../worlds/scenario.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { record } from "./simulate.ts";
@@ -22,14 +21,4 @@ export function measureLead(prepared: Prepared): number {
     () => record(prepared, measuredSeed, { plan, untilReady: true }).readyAtUs ?? 0,
   );
   return readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
-}
-
-export function postponed(plan: Plan, leadUs: number): Plan {
-  if (leadUs === 0) return plan;
-  return {
-    ...plan,
-    operations: plan.operations.map((operation) => ({ ...operation, atUs: operation.atUs + leadUs })),
-    faults: plan.faults.map((fault) => (fault.moment === undefined ? { ...fault, atUs: fault.atUs + leadUs } : fault)),
-    healAtUs: plan.healAtUs + leadUs,
-  };
 }

@@ -11,9 +11,10 @@ import { clusterOf, isBound, planGenerator, planSource, protocolOf, workloadOf }
 import { oldSystemOf } from "../scenario/values/old.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
+import { postponed } from "../worlds/postponed.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import { assessor } from "./alerts.ts";
-import { measureLead, postponed } from "./lead.ts";
+import { measureLead } from "./lead.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";

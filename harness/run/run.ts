@@ -42,6 +42,8 @@ export interface Run {
   /** Only in a scenario whose members change. */
   readonly membership?: ChangeCounts;
   readonly virtualUs: number;
+  /** See `Recording`. */
+  readonly postponedUs?: number;
   /** Of the plan (probes not counted); `asked` were planned, the others add up to those that were invoked. */
   readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };
   /** Virtual time from the heal until every client got a response; absent when it did not come to that. */

@@ -68,6 +68,7 @@ export function clusterOf(
     transport,
     usesTcp,
     hasSignals,
+    hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,
     hasUnknownTolerance,
     hasMachines: usesTcp,
     isApp: usesTcp,

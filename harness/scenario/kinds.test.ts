@@ -19,7 +19,7 @@ const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server
 /** As paxos, on streams. */
 const piped: Protocol = { ...all, name: "piped", transport: "stream" };
 const hosted = { ...all, name: "hosted", world: hostedWorld };
-const talking = { ...all, name: "talking", world: { ...hostedWorld, runs: "program" as const } };
+const talking = { ...all, name: "talking", world: { ...hostedWorld, runs: "program" as const, goRoles: ["server"] } };
 const catalogue: Catalogue = {
   protocols: [all, piped, small.protocols[1]!, hosted, talking],
   workloads: small.workloads,
@@ -32,6 +32,7 @@ const of = (protocol: string, ...lines: string[]): string =>
   `protocol: ${protocol}\n${lines.some((line) => line.startsWith("workload")) ? "" : `${work}\n`}${lines.join("\n")}\n`;
 const withOld = (fault: string): string => of("all", "old: { protocol: all }", `faults: [{ ${fault} }]`);
 /** A scenario of an app. */
+const ofGo = (fault: string): string => `program: talking\n${work}\nfaults: [{ ${fault} }]\n`;
 const ofApp = (line: string): string => `app: hosted\n${work}\n${line}\n`;
 const ofProgram = (line: string): string => `program: talking\n${work}\n${line}\n`;
 
@@ -493,6 +494,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("crash-loop: any, times: 0"),
     item("crash-loop: any, back-off: 5"),
   ],
+  "delay-goroutine": [
+    ofGo("delay-goroutine: any, lines: [store.go:88], extra: 9ms, inside: kill"),
+    item("delay-goroutine: any"),
+    ofGo("delay-goroutine: any, lines: [store.go]"),
+    ofGo("delay-goroutine: any, lines: [store.go:88], count: 2"),
+  ],
   disconnect: [
     item("disconnect: n1 <-> n2, heard: one", "piped"),
     item("disconnect: n1 <-> n2"),
@@ -727,6 +734,10 @@ test("every fault", () => {
       3:36: faults[0].times: the range 5..2 is reversed; did you mean 2..5?
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
       3:39: faults[0].back-off: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
+    delay-goroutine
+      3:10: faults[0]: only a Go program in the simulation has goroutines to delay; write slow or pause.
+      3:42: faults[0].lines[0]: expected a file and a line, such as store.go:88, found the text "store.go".
+      3:41: faults[0].lines: "count" and "pick" choose lines; remove them, or "lines".
     disconnect
       3:24: faults[0].disconnect: this protocol uses datagrams, which have no connections: disconnect does not apply; cut or hold links instead, with partition or hold.
       3:24: faults[0].disconnect: "n1" has no connection to itself; name two servers.
@@ -995,7 +1006,7 @@ test("every kind of user module", () => {
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, delay-goroutine, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector

@@ -4,6 +4,7 @@ import type { NodeId } from "../protocol.ts";
 import { randomForFault } from "./core/chance.ts";
 import type { EventLoop } from "./core/loop.ts";
 import type { Operator } from "./membership/operator.ts";
+import type { DelayCoverage, DelayRule } from "./model/delays.ts";
 import { eventKind } from "./model/events.ts";
 import type {
   Clocks,
@@ -216,6 +217,14 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
 
   operate(id: FaultId, node: NodeId, order: string): void {
     this.parts.lifecycle.operate(id, this.find(node), order);
+  }
+
+  delayGoroutines(id: FaultId, node: NodeId, rule: DelayRule | undefined): void {
+    this.parts.delays.setRule(id, this.find(node), rule);
+  }
+
+  get delayCoverage(): DelayCoverage | undefined {
+    return this.parts.delays.coverage;
   }
 
   slow(id: FaultId, node: NodeId, extraUs: number): void {

@@ -19,6 +19,7 @@ import { NodeContext } from "./node/context.ts";
 import { Crashes } from "./node/crashes.ts";
 import { DiskFaults } from "./node/disk-faults.ts";
 import { EffectRunner } from "./node/effect-runner.ts";
+import { GoroutineDelays } from "./node/goroutine-delays.ts";
 import { HandlerCalls } from "./node/handler-calls.ts";
 import { Inbox } from "./node/inbox.ts";
 import { Intervals } from "./node/intervals.ts";
@@ -50,6 +51,7 @@ export interface ClusterParts {
   readonly operations: Operations;
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
+  readonly delays: GoroutineDelays;
   readonly effectRunner: EffectRunner;
   readonly lifecycle: Lifecycle;
   /** Only in a run whose members may change. */
@@ -95,6 +97,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers });
   const tolerance = (): Tolerance | undefined => operator?.tolerance ?? options.tolerance;
   const diskFaults: DiskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance });
+  const delays = new GoroutineDelays({ handler, recorder, faultEffects });
   const changing = options.operator;
   const operator: Operator | undefined =
     changing &&
@@ -133,6 +136,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     transport,
     timers,
     diskFaults,
+    delays,
     crashes,
     operations,
     mutation: mutator,
@@ -157,7 +161,19 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
   const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs ?? 0);
   const { format = 4, diskModel } = options;
-  const contextDependencies = { format, diskModel, loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
+  const contextDependencies = {
+    format,
+    diskModel,
+    loop,
+    random,
+    recorder,
+    handler,
+    membership,
+    clockFaults,
+    diskFaults,
+    delays,
+    isCalm,
+  };
   const lifecycle: Lifecycle = new Lifecycle({
     watches,
     loop,
@@ -200,6 +216,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     operations,
     clockFaults,
     diskFaults,
+    delays,
     effectRunner,
     lifecycle,
     operator,

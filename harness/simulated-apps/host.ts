@@ -3,10 +3,11 @@
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { App, AppNode, AppRole } from "../app-common/define.ts";
+import type { App, AppNode, AppRole, GoClient, GoRole } from "../app-common/define.ts";
 import { maskOf, readEnvFile } from "../app-common/env-files.ts";
 import { selectorOf } from "../app-common/facts.ts";
 import type { HostName } from "../app-common/hosts.ts";
+import type { Clients } from "../app-common/maelstrom/client.ts";
 import { decodeFiles, type Image, makeImage } from "../machine/disk/image.ts";
 import { epochMs, home, Machine, usualFolders } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
@@ -23,12 +24,17 @@ import { type NodeMachineOptions, withNode } from "../nodejs-host/node-process.t
 import { type BundledProgram, loadProgram } from "../nodejs-host/program.ts";
 import { Discovery } from "../nodejs-host/scraper/discovery.ts";
 import type { ClientContext, Context, NodeId, Options } from "../protocol.ts";
+import type { Version } from "../sim/model/rollout.ts";
 import { makeSetups } from "../simulated-databases/migration.ts";
 import type { BuiltMigrations, Server } from "../simulated-databases/service.ts";
 import { ServiceMachine } from "../simulated-databases/service-machine.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { programsIn, type ResultCache, type System } from "../worlds/world.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
+import { goCapabilities } from "./go/capabilities.ts";
+import { GoClientMachine } from "./go/client.ts";
+import { type GoLaunch, launchGo } from "./go/machines.ts";
+import type { HostedGoProgram } from "./go/prepare.ts";
 import { cacheOfApp } from "./results/inputs.ts";
 import { services } from "./services.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
@@ -46,7 +52,8 @@ export interface HostedApp {
   readonly operates: boolean;
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
-  readonly roles: readonly (HostedRole | HostedService)[];
+  readonly goClient?: HostedGo;
+  readonly roles: readonly (HostedRole | HostedGoRole | HostedService)[];
   /** The names of its facts. */
   readonly facts: readonly string[];
   readonly hosts: readonly HostName[];
@@ -74,6 +81,14 @@ export interface HostedRole {
   };
 }
 
+export interface HostedGo extends Pick<HostedRole, "files"> {
+  readonly go: HostedGoProgram;
+  /** The folder of the app's file on the simulated disk. */
+  readonly directory: string;
+}
+
+export interface HostedGoRole extends HostedGo, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {}
+
 export interface HostedService {
   readonly name: string;
   readonly service: string;
@@ -88,7 +103,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** `folder`: the URL of the bundle of the user's own files, whose folder contains the bundled programs. */
 export function hostApp(hosted: HostedApp, folder: string): System {
-  const own = hosted.roles.filter((role) => "program" in role);
+  const own = hosted.roles.filter((role) => "files" in role);
+  const goPrograms = [...own, ...(hosted.goClient ? [hosted.goClient] : [])].flatMap((one) => ("go" in one ? one.go : []));
   const servers = new Map<string, Server>();
   const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
   const variables = new Map(
@@ -98,20 +114,26 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   const mask = maskOf(secrets);
   let definition: App | undefined;
   let run:
-    | (ReturnType<Hosting["begin"]> & { readonly probe: ProbeHooks | undefined; readonly onBoot: (node: NodeId) => void })
+    | (ReturnType<Hosting["begin"]> & {
+        readonly probe: ProbeHooks | undefined;
+        readonly onBoot: (node: NodeId) => void;
+        readonly clients: Clients;
+      })
     | undefined;
   const discovery = new Discovery();
   const world = worldOfApp({
     mask,
+    hasGo: goPrograms.length > 0,
     createMonitor: (ctx, monitored) => discovery.createMonitor(ctx, monitored),
     begin(setup, onBoot, probe, cluster) {
       const { scenario } = setup;
-      const waits = isAwaited(definition!) && (probe?.directedStarts.size ?? 0) === 0;
+      const waits = (isAwaited(definition!) || goPrograms.length > 0) && (probe?.directedStarts.size ?? 0) === 0;
       run = {
         readiness: new Readiness(scenario.clients),
         waits,
         probe,
         onBoot,
+        clients: { workload: setup.workload.name, names: scenario.clients, asked: new Map(), committed: new Map() },
         deployment: setup.old && new AppDeployment(setup, cluster),
       };
       const { restarts } = run.readiness;
@@ -138,7 +160,10 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     return cache[0];
   };
   const images = new Map<string, Image>();
+  let clientImage: Image | undefined;
   const loadRoles = async (): Promise<void> => {
+    const { goClient } = hosted;
+    if (goClient !== undefined) clientImage = makeImage(usualFolders, decodeFiles(readFileSync(new URL(goClient.files, folder))));
     for (const role of hosted.roles) {
       if ("service" in role)
         servers.set(role.name, await (await services[role.service]!()).load(role.built, new URL(".", folder)));
@@ -191,15 +216,38 @@ export function hostApp(hosted: HostedApp, folder: string): System {
       firstDisk: () => (setup === undefined ? options.image : afterSetup(ctx, setup)),
     };
   };
+  const goLaunch = ({ go, directory }: HostedGo, fields: GoClient, env: Options, version: Version = "new"): GoLaunch => ({
+    program: go,
+    folder,
+    app: definition!,
+    fields,
+    directory,
+    version,
+    fromFile: {},
+    fromScenario: env as Environment,
+  });
+  const goRole = (role: HostedGoRole, env: Options, version?: Version): RoleRelease => {
+    const image = images.get(role.name)!;
+    const launch = {
+      ...goLaunch(role, definition!.roles[role.name] as GoRole, env, version),
+      fromFile: variables.get(role.name)!,
+    };
+    return {
+      image,
+      machineOptions: (ofRun) => ({ ...shared, ...ofRun, image, diskModel: "ext4", launch: (host) => launchGo(host, launch) }),
+      setup: undefined,
+      firstDisk: () => image,
+    };
+  };
   const release: Release = {
     services: Object.fromEntries(provided.map(({ name, service }) => [name, service])),
     define() {
       definition ??= readDefinition(programOf(hosted.client));
     },
     serverOf: (role) => servers.get(role),
-    roleOf(ctx, env) {
+    roleOf(ctx, env, version) {
       const role = own.find(({ name }) => name === ctx.role);
-      return role && nodeRole(ctx, role, env as Environment);
+      return role && ("go" in role ? goRole(role, env, version) : nodeRole(ctx, role, env as Environment));
     },
     databaseOf(role) {
       const built = provided.find(({ name }) => name === role)?.migrations;
@@ -222,6 +270,12 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   const system = programsIn(
     {
       ...world,
+      ...(goPrograms.length > 0 &&
+        goCapabilities(
+          goPrograms,
+          own.flatMap((role) => ("go" in role ? role.name : [])),
+          own.every((role) => "go" in role),
+        )),
       cache: cacheOf,
       scanProject: (loadedFiles) => scanProject(root, from, loadedFiles),
       refuses,
@@ -237,7 +291,12 @@ export function hostApp(hosted: HostedApp, folder: string): System {
         min: 1,
         ...("nodes" in role ? { default: role.nodes } : { default: 1, max: 1 }),
       })),
-      client: { target: "any", tryMs: hosted.timeoutMs, timeoutMs: hosted.timeoutMs, retry: false },
+      client: {
+        target: hosted.goClient === undefined ? "any" : "sticky",
+        tryMs: hosted.timeoutMs,
+        timeoutMs: hosted.timeoutMs,
+        retry: false,
+      },
       load: () => (loaded ??= loadRoles()),
       surround() {
         if (loaded === undefined)
@@ -276,17 +335,25 @@ export function hostApp(hosted: HostedApp, folder: string): System {
           run?.readiness.servers.set(ctx.id, () => machine.isUp);
         return machine;
       },
-      createClient: (ctx: ClientContext, _options, _settings, policy) =>
-        new ClientMachine(
+      createClient(ctx: ClientContext, options, _settings, given) {
+        const policy = { ...given, role: given.role ?? hosted.roles[0]!.name };
+        if (hosted.goClient !== undefined)
+          return new GoClientMachine(ctx, {
+            machine: { ...shared, image: clientImage!, facts: definition!.facts },
+            launch: goLaunch(hosted.goClient, definition!.client!, options),
+            policy,
+            clients: run!.clients,
+            readiness: run!.readiness,
+          });
+        const readiness = run?.waits === true ? run.readiness : undefined;
+        return new ClientMachine(
           ctx as ClientContext<Segment>,
           optionsFor(ctx, hosted.client),
-          {
-            ...policy,
-            role: policy.role ?? hosted.roles[0]!.name,
-          },
-          run?.waits === true ? run.readiness : undefined,
+          policy,
+          readiness,
           run?.probe && forApi,
-        ),
+        );
+      },
       workloads: hosted.operates ? [] : ["api"],
       invariants: [starts],
       goals: hosted.facts,

@@ -3,8 +3,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative, resolve } from "node:path";
-import type { App, AppRole, ServiceRole } from "../app-common/define.ts";
+import { dirname, join, posix, relative, resolve } from "node:path";
+import type { App, AppRole, GoRole, ServiceRole } from "../app-common/define.ts";
+import { findGoProblem, goClientFields, goRoleFields } from "../app-common/go-roles.ts";
 import { type HostName, readHosts } from "../app-common/hosts.ts";
 import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
 import { findReplacements } from "../nodejs-host/add-ons/replace.ts";
@@ -25,7 +26,8 @@ import { loadProgram } from "../nodejs-host/program.ts";
 import type { BundledRole, Service, UpgradeSite } from "../simulated-databases/service.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { didYouMean } from "../text/suggest.ts";
-import { defaultClientMs, type HostedApp, type HostedRole } from "./host.ts";
+import { prepareGoProgram } from "./go/prepare.ts";
+import { defaultClientMs, type HostedApp, type HostedGo, type HostedRole } from "./host.ts";
 import { services } from "./services.ts";
 import { fingerprintOfSetup } from "./upgrades/fingerprint.ts";
 
@@ -41,12 +43,13 @@ export function definesApp(path: string): boolean {
   return /\bfrom\s*["']seedquake\/app["']/.test(readFileSync(path, "utf8"));
 }
 
-/** `name`: what the app is called, which is its path. `live` prepares an app that has a role with `command`. @throws BundleError */
+/** `name`: what the app is called, which is its path. `live` prepares an app that has a role with `command`. Without `compiles`, it will not run. @throws BundleError */
 export async function prepareApp(
   name: string,
   path: string,
   live?: (app: App) => Promise<PreparedApp>,
   upgrade?: UpgradeSite,
+  compiles = true,
 ): Promise<PreparedApp> {
   const root = rootOf(path);
   const from = dirname(path);
@@ -54,13 +57,22 @@ export async function prepareApp(
   const definition = await define(name, client);
   warnOfOthers(name, "the app", definition, appFields);
   checkFields(name, definition);
+  const goProblem = findGoProblem(definition);
+  if (goProblem !== undefined) throw new BundleError(`${name}: ${goProblem}`);
   const hosts = hostsOf(name, definition);
   const hasCommand = (role: object): boolean => "command" in role || "command" in Object(Object(role).options?.setup);
   if (live !== undefined && Object.values(definition.roles).some(hasCommand)) return live(definition);
   const programs = new Map<string, Bundle<string | Buffer>>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
   const notes: string[] = [];
-  const listed = Object.entries(definition.roles as Record<string, AppRole | ServiceRole>);
+  const listed = Object.entries(definition.roles as Record<string, AppRole | GoRole | ServiceRole>);
+  const prepareGo = async (whose: string, { go, files = [], empty = [] }: GoRole): Promise<HostedGo> => {
+    const { hosted, executable, notes: more } = await prepareGoProgram(`${name}: ${whose}`, go, from, compiles);
+    const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from));
+    for (const one of executable === undefined ? [disk] : [disk, executable]) programs.set(one.name, one);
+    notes.push(...more);
+    return { go: hosted, files: disk.name, directory: posix.resolve(toSimulatedPath(from, root)) };
+  };
   // Services come last, because they load what the programs will ask of them.
   const servicesLast = listed.toSorted(([, a], [, b]) => Number("service" in a) - Number("service" in b));
   for (const [role, fields] of servicesLast) {
@@ -89,6 +101,12 @@ export async function prepareApp(
       roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
       continue;
     }
+    if ("go" in fields) {
+      warnOfOthers(name, `the role ${role}`, fields, goRoleFields);
+      const prepared = await prepareGo(`the role ${role}`, fields);
+      roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
+      continue;
+    }
     warnOfOthers(name, `the role ${role}`, fields, roleFields);
     const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
     for (const one of [...(first === undefined ? [] : [first]), program, disk]) programs.set(one.name, one);
@@ -112,11 +130,13 @@ export async function prepareApp(
   const placeOf = (role: { readonly name: string }): number => listed.findIndex(([one]) => one === role.name);
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
+  if (definition.client !== undefined) warnOfOthers(name, "the client", definition.client, goClientFields);
   const hosted: HostedApp = {
     name,
     description: definition.description ?? "",
     timeoutMs: definition.timeoutMs ?? defaultClientMs,
-    operates: typeof definition.operate === "function",
+    operates: typeof definition.operate === "function" || definition.client !== undefined,
+    ...(definition.client && { goClient: await prepareGo("the client", definition.client) }),
     client: client.name,
     roles,
     facts: Object.keys(definition.facts ?? {}),
@@ -163,12 +183,16 @@ export async function bundleRole(
       ...envFiles.map((one) => resolve(from, one)),
     ],
     root,
-    empty.map((one) => [
-      one.startsWith("/") ? one : `${toSimulatedPath(resolve(from, one), root)}${one.endsWith("/") ? "/" : ""}`,
-      Buffer.alloc(0),
-    ]),
+    emptyFiles(empty, root, from),
   );
   return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
+}
+
+function emptyFiles(paths: readonly string[], root: string, from: string): StartFiles {
+  return paths.map((one) => [
+    one.startsWith("/") ? one : posix.join(toSimulatedPath(resolve(from, one), root), one.endsWith("/") ? "/" : ""),
+    Buffer.alloc(0),
+  ]);
 }
 
 /** @throws BundleError */
@@ -185,7 +209,7 @@ function hostsOf(name: string, { roles }: App): HostName[] {
 function envFilesOf(
   name: string,
   role: string,
-  { envFile, files = [] }: AppRole,
+  { envFile, files = [] }: Pick<AppRole, "envFile" | "files">,
   { root, from }: { readonly root: string; readonly from: string },
 ): Pick<HostedRole, "envFile" | "secretFiles"> {
   const fromRoot = (path: string): string => relative(root, resolve(from, path)).replaceAll("\\", "/");
@@ -226,6 +250,7 @@ async function bundleSetup(whose: string, setup: unknown, options: BundleOptions
 const appFields = [
   "description",
   "roles",
+  "client",
   "ready",
   "setup",
   "operate",
@@ -286,7 +311,7 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, login, acc
     );
   }
   for (const [role, fields] of Object.entries(roles)) {
-    if ("service" in fields || "command" in fields) continue;
+    if ("service" in fields || "command" in fields || "go" in fields) continue;
     const { args, files, modules, empty } = fields;
     for (const [field, list = []] of Object.entries({ args, files, modules, empty })) {
       if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;

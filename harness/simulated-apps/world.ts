@@ -63,6 +63,8 @@ export interface Hosting {
     cluster: Cluster,
   ) => { readonly readiness: Readiness; readonly waits: boolean; readonly deployment?: AppDeployment | undefined };
   readonly mask?: Mask | undefined;
+  /** Whether it has Go programs, whose start-up varies by seconds. */
+  readonly hasGo?: boolean;
   readonly createMonitor?: CreateMonitor;
 }
 
@@ -114,6 +116,7 @@ export function worldOfApp(hosting?: Hosting): World {
             // A scripted run only serves to judge or plan another.
             ...(options.script === undefined && { finish: withHungRequests }),
             finalReads: true,
+            postponesPlan: hosting?.hasGo === true,
             deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
             instruments: () => probe,
             createMonitor: hosting?.createMonitor,

@@ -7,6 +7,7 @@ import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
 import { membershipOf } from "./membership.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
+import { beginningOf, postponed } from "./postponed.ts";
 import type { Plan } from "./scenario.ts";
 import { scheduleFaults } from "./schedule-faults.ts";
 import { type Direction, playScript } from "./scripted-run.ts";
@@ -42,6 +43,8 @@ export interface Variation {
   readonly begin?: (cluster: Cluster) => void;
   /** Called after the boot. It may run the cluster until the system is ready; what is planned for an earlier time begins then. */
   readonly start?: (cluster: Cluster) => void;
+  /** If the start has taken until after the plan's first item, postpones the whole plan instead. */
+  readonly postponesPlan?: boolean;
   /** Called when a run has settled. It may run the cluster further, and returns the recording with what it has found. */
   readonly finish?: (cluster: Cluster, recording: Recording) => Recording;
   /** Makes the cluster, instead of the simulator's own. */
@@ -78,8 +81,10 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
   const monitoring = monitoringOf(setup, (): Cluster => cluster, variation.createMonitor);
   const cluster = createCluster(setup, plan, seed, options, monitoring, variation.cluster);
   const rollouts = attachRollouts(setup, plan, cluster, variation.deployment);
+  let postponedUs = 0;
   const recording = (settled?: ReturnType<typeof settle>): Recording => ({
     ...withVersions(recordingOf(setup, plan, cluster, settled), setup.scenario, rollouts),
+    ...(postponedUs > 0 && { postponedUs }),
     ...(monitoring && { monitored: monitoring.resultOf(plan) }),
   });
   const release = setup.protocol.surround?.() ?? setGuards();
@@ -88,6 +93,8 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     cluster.boot();
     variation.start?.(cluster);
     if (options.untilReady === true) return recording();
+    if (variation.postponesPlan === true) postponedUs = Math.max(0, cluster.nowUs - beginningOf(plan));
+    plan = postponed(plan, postponedUs);
     if (plan.healAtUs < cluster.nowUs) plan = { ...plan, healAtUs: cluster.nowUs };
     const script = options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
     if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
@@ -151,6 +158,7 @@ function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Return
     stop: cluster.stop,
     exceeded: exceededTolerance(setup, plan, cluster),
     ...(cluster.operator && { membership: cluster.operator.counts }),
+    ...(cluster.delayCoverage && { delayCoverage: cluster.delayCoverage }),
     destroyed: cluster.destroyed,
     goals: cluster.goals,
     facts: cluster.statedFacts,

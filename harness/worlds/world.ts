@@ -29,6 +29,10 @@ export interface World {
   readonly showsOnlyFacts?: true;
   /** Faults can send SIGTERM to its nodes. */
   readonly hasSignals?: true;
+  /** The disk model of all its machines, unless a scenario selects one; default strict. */
+  readonly diskModel?: "ext4";
+  /** The roles whose processes are Go programs with delay points. */
+  readonly goRoles?: readonly string[];
   /** Its systems do not declare how many servers they can lose. */
   readonly hasUnknownTolerance?: true;
   /** The roles whose servers seedquake provides, such as databases. */

@@ -182,7 +182,9 @@ function keep({ code, map }: Bundle, apps: Apps = new Map()): string {
   const prelude = preludeFor(process.cwd());
   const shifted = { ...map, mappings: ";".repeat(prelude.split("\n").length - 1) + map.mappings };
   const url = `data:application/json;base64,${Buffer.from(JSON.stringify(shifted)).toString("base64")}`;
-  for (const { programs } of apps.values()) for (const { name, text } of programs) writeFileSync(join(folder, name), text);
+  for (const { programs } of apps.values())
+    for (const { name, text, isExecutable } of programs)
+      writeFileSync(join(folder, name), text, { mode: isExecutable ? 0o755 : 0o644 });
   writeFileSync(file, `${prelude}${code}\n//# sourceMappingURL=${url}\n`);
   return pathToFileURL(file).href;
 }
@@ -223,7 +225,7 @@ async function prepareApps(files: ReadonlyMap<string, string>, mode: ProgramMode
         continue;
       }
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
-      apps.set(realpathSync(path), await (mode.isLive ? live() : prepareApp(name, path, live, upgrade)));
+      apps.set(realpathSync(path), await (mode.isLive ? live() : prepareApp(name, path, live, upgrade, mode.compiles)));
     } catch (error) {
       const exported = Object.values(olds.exported).find((one) => one.name === name);
       if (exported !== undefined) throw oldVersionError(exported, error as Error);

@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Stop } from "../../sim/model/budgets.ts";
+import type { DelayCoverage } from "../../sim/model/delays.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
@@ -151,6 +152,10 @@ export interface Recording {
   readonly membership?: ChangeCounts;
   /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
   readonly readyAtUs?: number;
+  /** The system was ready so late that everything in the plan happened this much later. */
+  readonly postponedUs?: number;
+  /** Only if a server is a Go program. */
+  readonly delayCoverage?: DelayCoverage | undefined;
   /** When all faults ended. */
   readonly healAtUs: number;
   readonly endUs: number;

@@ -17,7 +17,12 @@ import { bundlePage } from "./page.ts";
 // npm starts scripts at the top of the checkout, so all paths in this folder begin there.
 const cli = resolve("dist/harness/cli.js");
 /** Folders that are shipped as they are. */
-const copied = ["harness/cli/init/template", "harness/test-suite-races/agents/python"];
+const copied = [
+  "harness/cli/init/template",
+  "harness/test-suite-races/agents/python",
+  "harness/go/native/runtime",
+  "harness/go/delays/runtime",
+];
 const builtFrom = "dist/.fingerprint";
 
 /** Checks the types, and writes the declarations and the single modules that benchmarks and some tests load. */

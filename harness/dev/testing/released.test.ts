@@ -18,7 +18,9 @@ const root = join(import.meta.dirname, "../../..");
 const released = join(import.meta.dirname, "released");
 const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
 // Apps came later, and have tests of their own.
-const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !/scenarios\/(?:apps|live|maelstrom)\//.test(file));
+const files = findScenarioFiles([join(root, "scenarios")]).filter(
+  (file) => !/scenarios\/(?:apps|go|live|maelstrom)\//.test(file),
+);
 const catalogue = await catalogueFor(registry, files);
 
 describe("files of the first release", () => {

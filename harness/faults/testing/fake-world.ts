@@ -1,6 +1,7 @@
 /** A world for tests of faults: nothing runs in it, every call is kept, and what was begun must have been ended. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { DelayRule } from "../../sim/model/delays.ts";
 import type {
   Clocks,
   CutCondition,
@@ -34,6 +35,7 @@ const ends: Readonly<Record<string, string>> = {
   stopLying: "lie",
   resume: "pause",
   unslow: "slow",
+  endDelays: "delayGoroutines",
   undrift: "drift",
   removeDiskFault: "addDiskFault",
   thaw: "freeze",
@@ -49,6 +51,7 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
   readonly calls: string[] = [];
   /** What the selectors point at; a test sets it. */
   readonly selected = new Map<string, NodeId>();
+  readonly delayRules = new Map<NodeId, DelayRule>();
   readonly versions: Versions = {
     stage: 0,
     of: () => "old",
@@ -199,6 +202,11 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
   }
   unslow(id: FaultId, node: NodeId): void {
     this.note("unslow", id, node);
+  }
+  delayGoroutines(id: FaultId, node: NodeId, rule: DelayRule | undefined): void {
+    const had = this.delayRules.delete(node);
+    if (rule !== undefined) this.delayRules.set(node, rule);
+    if (had || rule !== undefined) this.note(rule === undefined ? "endDelays" : "delayGoroutines", id, node);
   }
   lie(id: FaultId, node: NodeId, lie: Lie): void {
     this.note("lie", id, this.known(node), ` ${JSON.stringify(lie)}`);

@@ -72,6 +72,7 @@ function value(schema: JsonSchema, cluster: Cluster, outer: Arrow = "->"): fc.Ar
       return fc.integer({ min: schema.minimum ?? 0, max: 5 });
     case "array":
       if (schema.items?.type === "array") return groups(nodes);
+      if (schema.items?.pattern !== undefined) return fc.array(value(schema.items, cluster), { minLength: 1, maxLength: 7 });
       return fc.oneof(fc.subarray(nodes, { minLength: 1 }), fc.uniqueArray(link(nodes, arrow), { minLength: 1, maxLength: 5 }));
     case "object": {
       if (schema.properties === undefined) {

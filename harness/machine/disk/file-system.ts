@@ -22,10 +22,13 @@ export interface OpenOptions {
   readonly appends: boolean;
   /** Whether every write is synced, as with O_SYNC. */
   readonly syncs: boolean;
+  /** The permissions of a new file. Default: 0o644. */
+  readonly mode?: number;
 }
 
 export interface FileStatus {
   readonly kind: Entry["kind"];
+  readonly mode: number;
   readonly inode: number;
   readonly links: number;
   readonly size: number;
@@ -72,7 +75,7 @@ export class FileSystem {
     let entry = files.find(files.split(path), options.followsLink && !isExclusive);
     if (entry !== undefined && isExclusive) throw new FileError("EEXIST");
     if (entry === undefined && !options.creates) throw new FileError("ENOENT");
-    entry ??= files.create(this.targetOf(path), "file", 0o644);
+    entry ??= files.create(this.targetOf(path), "file", options.mode ?? 0o644);
     if (entry.kind === "link") throw new FileError("ELOOP");
     if (entry.kind === "file" && options.needsDirectory) throw new FileError("ENOTDIR");
     if (entry.kind === "directory" && (options.writes || options.creates || options.truncates)) throw new FileError("EISDIR");
@@ -112,7 +115,7 @@ export class FileSystem {
     if (!file.reads) throw new FileError("EBADF");
     const from = offset ?? file.position;
     if (from < 0) throw new FileError("EINVAL");
-    const bytes = this.files.read(file.entry).toString("latin1", from, from + length);
+    const bytes = this.files.readAt(file.entry, from, length).toString("latin1");
     if (offset === null) file.position += bytes.length;
     return bytes;
   }
@@ -145,7 +148,8 @@ export class FileSystem {
 
   resize(descriptor: number, size: number): void {
     const { entry } = this.writable(descriptor, "EINVAL");
-    this.checkSize(size, size);
+    // The zeroes at the end of a file take no memory.
+    this.checkSize(0, size);
     this.files.truncate(entry, size);
   }
 
@@ -179,8 +183,8 @@ export class FileSystem {
     this.files.setChangedMs(this.entryOf(file, followsLink), ms);
   }
 
-  createDirectory(location: Location): void {
-    this.files.create(this.unusedPath(location), "directory", 0o755);
+  createDirectory(location: Location, mode = 0o755): void {
+    this.files.create(this.unusedPath(location), "directory", mode);
   }
 
   removeDirectory(location: Location): void {
@@ -259,14 +263,21 @@ export class FileSystem {
     return to === undefined ? path : this.targetOf(to.startsWith("/") ? to : `${path}/../${to}`);
   }
 
-  private entryOf(file: number | Location, followsLink: boolean): Entry {
+  entryOf(file: number | Location, followsLink: boolean): Entry {
     return typeof file === "number" ? this.opened(file).entry : this.files.must(this.resolve(file), followsLink);
   }
 
   private statusOf(entry: Entry): FileStatus {
     const { files } = this;
     const size = entry.kind === "file" ? files.size(entry) : Buffer.byteLength(entry.to ?? "");
-    return { kind: entry.kind, inode: this.inodeOf(entry), links: files.linksOf(entry), size, changedMs: files.changedMs(entry) };
+    return {
+      kind: entry.kind,
+      mode: entry.mode,
+      inode: this.inodeOf(entry),
+      links: files.linksOf(entry),
+      size,
+      changedMs: files.changedMs(entry),
+    };
   }
 
   private inodeOf({ id, kind }: Entry): number {

@@ -16,7 +16,7 @@ import type { Change } from "./power-cut.ts";
 type Names = Readonly<Record<string, Entry>>;
 type NameChanges = readonly (readonly [name: string, entry: Entry | undefined])[];
 
-/** The current contents of a file. The buffer may be larger than the file. */
+/** The current contents of a file. The buffer may be larger than the file, or smaller: what it lacks is zeroes. */
 interface Contents {
   buffer: Buffer;
   size: number;
@@ -322,8 +322,22 @@ export class Files {
   /** Returns a view of the bytes. Copy it to keep it. */
   read(file: Entry): Buffer {
     this.onAccess?.(file.id, "reads");
+    const contents = this.load(file);
+    if (contents.buffer.length < contents.size) makeRoom(contents, contents.size);
+    return contents.buffer.subarray(0, contents.size);
+  }
+
+  /** Like `read`, for at most `length` bytes from `at` on. It allocates nothing for the rest of a preallocated file. */
+  readAt(file: Entry, at: number, length: number): Buffer {
+    this.onAccess?.(file.id, "reads");
     const { buffer, size } = this.load(file);
-    return buffer.subarray(0, size);
+    const end = Math.max(at, Math.min(size, at + length));
+    return end <= buffer.length ? buffer.subarray(at, end) : Buffer.concat([buffer.subarray(at, end)], end - at);
+  }
+
+  /** From here on the file has only zeroes. */
+  writtenSize(file: Entry): number {
+    return this.load(file).zeroFrom;
   }
 
   /** Writes all bytes. @throws DiskError on a full disk, where a part of them may have been written */
@@ -410,6 +424,18 @@ export class Files {
    * @throws FileError EIO when a fault fails it. As on Linux, the data can still be read for a while, and the next sync succeeds without it.
    */
   sync(entry: Entry): void {
+    const { name, finish } = this.startSync(entry);
+    const ms = this.slowSyncs === undefined ? 0 : this.disk.syncMs();
+    if (ms === 0) this.disk.sync(name);
+    else this.slowSyncs!.push({ ms, finish });
+  }
+
+  /** Like `sync`, for a caller that waits while its process goes on. `ms` is what a slow disk adds to its time. @throws FileError EIO */
+  beginSync(entry: Entry): SlowSync {
+    return { finish: this.startSync(entry).finish, ms: this.disk.syncMs() };
+  }
+
+  private startSync(entry: Entry): Pick<SlowSync, "finish"> & { readonly name: string } {
     const name = entry.kind === "directory" ? recordOf(entry) : entry.id;
     const changes = this.changesOf(name);
     const { made, synced } = changes;
@@ -418,9 +444,7 @@ export class Files {
       this.unwritten.add(name);
       throw new FileError("EIO");
     }
-    const ms = this.slowSyncs === undefined ? 0 : this.disk.syncMs();
-    if (ms === 0) this.disk.sync(name);
-    else this.slowSyncs!.push({ ms, finish: () => this.disk.finishSync(name, changes.made - made) });
+    return { name, finish: () => this.disk.finishSync(name, changes.made - made) };
   }
 
   /** Makes a call of the thread pool. If it syncs a slow disk, the process goes on, and the caller must wait for `slow` and finish it. */
@@ -484,7 +508,7 @@ function apply(contents: Contents, change: Change): void {
   contents.changedMs = change.ms;
   if ("size" in change) {
     contents.size = Math.min(contents.size, change.size);
-    makeRoom(contents, change.size);
+    makeRoom(contents, Math.min(contents.size, contents.zeroFrom));
     // Zero the truncated bytes, so that they do not reappear when the file grows.
     if (change.size < contents.zeroFrom) contents.buffer.fill(0, change.size, contents.zeroFrom);
     contents.zeroFrom = Math.min(contents.zeroFrom, change.size);
@@ -501,7 +525,9 @@ function apply(contents: Contents, change: Change): void {
 /** Gives the file a buffer of its own, with at least this size. */
 function makeRoom(contents: Contents, size: number): void {
   if (contents.buffer.length >= size && !contents.isShared) return;
-  const buffer = Buffer.alloc(Math.max(size, contents.isShared ? contents.size : 2 * contents.buffer.length, 64));
+  const buffer = Buffer.alloc(
+    Math.max(size, contents.isShared ? Math.min(contents.size, contents.zeroFrom) : 2 * contents.buffer.length, 64),
+  );
   contents.zeroFrom = contents.buffer.copy(buffer, 0, 0, Math.min(contents.size, contents.zeroFrom));
   contents.buffer = buffer;
   contents.isShared = false;

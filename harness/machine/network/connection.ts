@@ -133,6 +133,11 @@ export class Connection {
     return this.nextOut;
   }
 
+  /** How many bytes `write` can take without leaving a rest. */
+  get room(): number {
+    return this.rest === undefined ? sendBufferBytes - this.bufferedBytes : 0;
+  }
+
   connect(): void {
     this.isConnectPending = true;
     const segment = { kind: "connect", type: "connect", c: this.number, port: this.port, local: this.localPort } as const;

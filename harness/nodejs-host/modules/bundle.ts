@@ -19,6 +19,7 @@ export { toSimulatedPath } from "./sources.ts";
 export interface Bundle<Contents = string> {
   readonly name: string;
   readonly text: Contents;
+  readonly isExecutable?: true;
 }
 
 export interface ProgramBundle extends Bundle {
@@ -157,7 +158,10 @@ function positionOf(name: string, file: string): string {
 
 /** The folder of the nearest package.json. */
 export function rootOf(file: string): string {
+  let goModule: string | undefined;
   for (let folder = dirname(resolve(file)); ; folder = dirname(folder)) {
-    if (existsSync(resolve(folder, "package.json")) || dirname(folder) === folder) return folder;
+    if (existsSync(resolve(folder, "package.json"))) return folder;
+    if (existsSync(resolve(folder, "go.mod"))) goModule ??= folder;
+    if (dirname(folder) === folder) return goModule ?? folder;
   }
 }

@@ -37,6 +37,7 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
   return: ["op", "#process", "outcome", "output"],
   violation: ["check", "sentence"],
   disk: ["says", "by"],
+  delay: ["line", "operation", "#forUs", "by"],
 };
 const kinds = Object.keys(shapes) as readonly Kind[];
 

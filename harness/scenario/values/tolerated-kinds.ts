@@ -39,7 +39,7 @@ export function faultKinds(
   const restart = { "back-after": percent(0, 15) };
   const quickRestart = { "back-after": percent(0, 3) };
 
-  const { runs, usesTcp = false, hasProcesses = false, serviceRoles = [] } = worldOf(system);
+  const { runs, usesTcp = false, hasProcesses = false, serviceRoles = [], goRoles = [] } = worldOf(system);
   const isProtocol = runs === "protocol";
   const { wiped, forgets, damaged } = completeTolerance(cluster.bears ?? { wiped: 0 });
 
@@ -64,6 +64,12 @@ export function faultKinds(
     hasServices
       ? ownRoles.map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }))
       : [{ name, [word]: "any", ...options }];
+  const isAllGo = cluster.servers.every(({ role }) => goRoles.includes(role));
+  const onGo = (name: string, target: "any" | "all", options: object): Item[] => {
+    const nodes = cluster.servers.flatMap(({ id, role }) => (goRoles.includes(role) ? id : []));
+    if (isAllGo || target === "all") return [{ name, "delay-goroutine": isAllGo ? target : nodes, ...options }];
+    return goRoles.map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, "delay-goroutine": role, ...options }));
+  };
   const crashes = (word: string): Item[] => [
     ...onAnyOwn(word, word, { ...sometimes, ...restart }),
     ...onAnyOwn(`${word}-mid-write`, word, { between: "persists", ...often, ...quickRestart }),
@@ -163,6 +169,14 @@ export function faultKinds(
         ...(system.bears?.length ? system.bears : ["equivocate", "replay", "corrupt"]).map(
           (word): Item => ({ name: word, [word]: cluster.servers[0]!.id, ...outage }),
         ),
+      ),
+    ),
+    when(
+      goRoles.length > 0,
+      ...onGo("delay", "any", outage),
+      ...onGo("delay-all", "all", { ...sometimes, for: percent(10, 40) }),
+      ...(["kill", "power-cut"] as const).flatMap((inside) =>
+        supports.includes("persistence") ? onGo(`${inside}-in-delay`, "any", { inside, ...sometimes, for: percent(10, 40) }) : [],
       ),
     ),
   ];

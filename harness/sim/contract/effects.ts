@@ -20,6 +20,7 @@ export const effectKind = {
   statement: 15,
   breach: 16,
   tellOperator: 17,
+  delay: 18,
 } as const;
 
 /** An effect that a mutation left out. It keeps its place among the others. */
@@ -52,6 +53,7 @@ export interface SkippedEffect {
  *     failedSync   name                which entries it loses, and by which fault
  *     breach       Breach: it ends the run
  *     tellOperator the response        the change                                       of the response
+ *     delay        Delay               the DelayRule                                    of the line and the time
  *     terminated   the process that got SIGTERM has ended
  *     skipped      SkippedEffect: a mutation left it out
  */

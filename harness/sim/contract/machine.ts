@@ -1,6 +1,7 @@
 /** The interface between the simulator and the machine of a hosted app, beyond that of a protocol's node. */
 
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
+import type { NodeDelays } from "../model/delays.ts";
 import type { ConnectionBreak, Statement } from "../model/trace.ts";
 import type { ContractViolation } from "./violation.ts";
 import type { DiskModelName, DiskWrite, WriteOrder } from "./write-order.ts";
@@ -75,6 +76,7 @@ export interface MachineContext extends Context {
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */
   continues(record: number): void;
   drive(): Drive;
+  readonly delays: NodeDelays;
   /** States the fact that an HTTP request, such as "GET /notes", got a response. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */

@@ -1,6 +1,7 @@
 /** What faults can do to a simulated cluster. cluster.ts implements it. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { DelayRule } from "./delays.ts";
 import type { MembershipTarget } from "./membership.ts";
 import type { Rollout, Version } from "./rollout.ts";
 
@@ -197,6 +198,8 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
    * The default client accepts only `resubmits`, which count when it sends something. A protocol's own clients take no orders.
    */
   operate(id: FaultId, node: NodeId, order: string): void;
+  /** Makes the node's processes ask this rule at each delay point. Undefined ends that. */
+  delayGoroutines?(id: FaultId, node: NodeId, rule: DelayRule | undefined): void;
   /** Each event keeps the node busy for `extraUs`. */
   slow(id: FaultId, node: NodeId, extraUs: number): void;
   unslow(id: FaultId, node: NodeId): void;

@@ -1,6 +1,7 @@
 /** The trace of a run: one typed record for each thing that happened, with its cause. Kept only on request. */
 
 import type { Labels, NodeId } from "../../protocol.ts";
+import type { Delay } from "./delays.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
 export interface RecordBase {
@@ -155,6 +156,8 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "wipe" }
     /** What else a fault did to the disk, or what it was not allowed to do: "has the record "ballot" damaged". */
     | { readonly kind: "disk"; readonly says: string; readonly by: string }
+    /** A fault delays one goroutine of the node. */
+    | ({ readonly kind: "delay" } & Delay)
     | { readonly kind: "pause" }
     | { readonly kind: "resume" }
     /**

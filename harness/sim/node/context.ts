@@ -5,6 +5,7 @@ import type { AskingContext, NodeResponse } from "../contract/client-context.ts"
 import { effectKind } from "../contract/effects.ts";
 import type { Drive, MachineContext } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
+import type { NodeDelays } from "../model/delays.ts";
 import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
 import type { Statement } from "../model/trace.ts";
@@ -15,6 +16,7 @@ import { ContextChecks } from "./context-checks.ts";
 import { ContextDisk, MachineDrive } from "./context-disk.ts";
 import { ContextRandom, type RandomSource, randomKey } from "./context-random.ts";
 import type { DiskFaults } from "./disk-faults.ts";
+import type { GoroutineDelays } from "./goroutine-delays.ts";
 import type { Membership } from "./membership.ts";
 import type { SimNode } from "./node.ts";
 
@@ -24,6 +26,7 @@ export interface ContextDependencies extends RandomSource {
   readonly membership: Membership;
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
+  readonly delays: GoroutineDelays;
   readonly recorder: Recorder;
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
@@ -41,6 +44,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   readonly disk: Disk;
   readonly random: Random;
   private readonly deps: ContextDependencies;
+  private ownDelays: NodeDelays | undefined;
 
   constructor(deps: ContextDependencies, node: SimNode) {
     super(deps.handler, node);
@@ -204,6 +208,11 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   drive(): Drive {
     return new MachineDrive(this, this.handler, this.deps.diskFaults, this.node);
+  }
+
+  get delays(): NodeDelays {
+    this.ownDelays ??= this.deps.delays.of(this.node);
+    return this.ownDelays;
   }
 
   terminated(): void {

@@ -6,6 +6,7 @@ import { type Effects, effectKind, type SkippedEffect } from "../contract/effect
 import type { ContractViolation } from "../contract/violation.ts";
 import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
+import type { Delay, DelayRule } from "../model/delays.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
 import { acceptanceFacts } from "../model/membership.ts";
 import type { Statement } from "../model/trace.ts";
@@ -18,6 +19,7 @@ import type { ActiveHandler } from "./active-handler.ts";
 import type { Crashes, CrashPlace } from "./crashes.ts";
 import type { DiskWrite } from "./disk.ts";
 import type { DiskFaults, FailedSync } from "./disk-faults.ts";
+import type { GoroutineDelays } from "./goroutine-delays.ts";
 import type { MutationHooks, OperationHooks, Outcome } from "./hooks.ts";
 import type { ArmedCrash, BusyState, SimNode } from "./node.ts";
 import type { Timers } from "./timers.ts";
@@ -33,6 +35,7 @@ interface Dependencies {
   readonly transport: Transport;
   readonly timers: Timers;
   readonly diskFaults: DiskFaults;
+  readonly delays: GoroutineDelays;
   readonly crashes: Crashes;
   readonly operations: OperationHooks;
   readonly mutation: MutationHooks | undefined;
@@ -125,6 +128,9 @@ export class EffectRunner {
         case effectKind.breach:
           deps.handler.reportViolation(subjects[i] as ContractViolation);
           return;
+        case effectKind.delay:
+          deps.delays.apply(node, subjects[i] as Delay, details[i] as DelayRule, hash, cause);
+          break;
         case effectKind.terminated:
           deps.crashes.terminated(node, cause);
           break;
@@ -354,7 +360,13 @@ function hashOfWrite({ kind, name }: DiskWrite, hash: number): number {
 }
 
 /** Effects that only observers see. They are not counted when a crash is placed, so adding a fact or a log line moves no crash. */
-const observed: ReadonlySet<number> = new Set([effectKind.fact, effectKind.statement, effectKind.goal, effectKind.log]);
+const observed: ReadonlySet<number> = new Set([
+  effectKind.fact,
+  effectKind.statement,
+  effectKind.goal,
+  effectKind.log,
+  effectKind.delay,
+]);
 
 /** The pairs of successive effects between which a crash makes a difference. Only facts, goals and log lines are between the two. */
 function placesToCrash({ kinds, count }: Effects): readonly { readonly previous: number; readonly next: number }[] {

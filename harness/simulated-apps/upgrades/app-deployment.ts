@@ -80,7 +80,7 @@ export class AppDeployment implements Deployment {
       machineOptions: (run) =>
         withNode(ctx.id, { ...current.machineOptions(run), ...run, env: () => ({}), program: { file: "", start() {} } }),
     };
-    const roles = { new: current, old: releases.old.roleOf(ctx, scenario.old!.options) ?? absent };
+    const roles = { new: current, old: releases.old.roleOf(ctx, scenario.old!.options, "old") ?? absent };
     const optionsOf = (version: Version): MachineOptions => {
       const overlay = overlayOf(roles[version].image, roles[version === "old" ? "new" : "old"].image);
       return { ...roles[version].machineOptions(shared), overlay: () => overlay };

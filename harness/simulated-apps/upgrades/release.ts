@@ -5,6 +5,7 @@ import type { MachineOptions } from "../../machine/machine.ts";
 import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs-host/node-process.ts";
 import type { Context, Options } from "../../protocol.ts";
+import type { Version } from "../../sim/model/rollout.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import {
   comparisonOf,
@@ -41,7 +42,7 @@ export interface Release {
   define(): void;
   serverOf(role: string): Server | undefined;
   /** Undefined if this version lacks the role. `env`: what the scenario adds. */
-  roleOf(ctx: Context, env: Options): RoleRelease | undefined;
+  roleOf(ctx: Context, env: Options, version?: Version): RoleRelease | undefined;
   /** Undefined for a service without migrations. */
   databaseOf(role: string): DatabaseRelease | undefined;
 }

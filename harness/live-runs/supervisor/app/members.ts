@@ -52,7 +52,7 @@ export class MemberFactory {
     });
     const child = this.run.supervisor.add(id, launch(role));
     const before = () => this.run.supervisor.run(id, launch(`${role} setup`));
-    return { child, role, ...(fields.setup !== undefined && { before }) };
+    return { child, role, ...("setup" in fields && fields.setup !== undefined && { before }) };
   }
 
   private commandOf(base: AppNode, folder: string, fields: CommandRole): Member {
@@ -71,6 +71,7 @@ export class MemberFactory {
     const place: Omit<CommandNode, "version" | "env"> = {
       ...base,
       folder,
+      host: "127.0.0.1",
       port(name) {
         const real = ports.find(([port]) => port === numberOf(id, name))?.[1];
         if (real === undefined) throw new Error(`${id} has no port ${name}; list it under \`ports\``);

@@ -10,7 +10,15 @@ import { type List, reduceList, removeChunks, removeIrrelevantParts, removePairs
 import { removeNoise, replaceNoiseWithFaults } from "./noise.ts";
 import type { Candidate, Search, ShrinkCheckpoint } from "./search.ts";
 import { mergeFaults, resetOptions, simplerFaults, simplerOperations, triggerFaultsEarlier, widenFaults } from "./simpler.ts";
-import { moveFaultsEarlier, pinCrashes, pinNumberedCrashes, pinTimes, removeIdleTime, tidyTimes } from "./times.ts";
+import {
+  moveFaultsEarlier,
+  pinCrashes,
+  pinDelayedLines,
+  pinNumberedCrashes,
+  pinTimes,
+  removeIdleTime,
+  tidyTimes,
+} from "./times.ts";
 
 /** A plan up to this size is short enough: other seeds are not searched for a shorter one. */
 const short = { operations: 3, faults: 2 } as const;
@@ -61,6 +69,7 @@ export function minimise(search: Search): void {
 function descend(search: Search): ShrinkCheckpoint {
   pinNumberedCrashes(search);
   removeIrrelevantParts(search);
+  pinDelayedLines(search);
   pinTimes(search);
   const { place } = search;
   toLocalMinimum(search);

@@ -1,11 +1,11 @@
 /** A client that speaks Maelstrom's protocol. It sends each request once, and only to the servers that are assigned to it. */
 
-import type { Op } from "../check/checkers/recording.ts";
-import type { ClientContext, ClientPolicy, Node, NodeId, Request } from "../protocol.ts";
-import type { MachineContext } from "../sim/contract/machine.ts";
-import { shortened } from "../text/data.ts";
+import type { Op } from "../../check/checkers/recording.ts";
+import type { ClientContext, ClientPolicy, Node, NodeId, Request } from "../../protocol.ts";
+import type { MachineContext } from "../../sim/contract/machine.ts";
+import { shortened } from "../../text/data.ts";
 import { type Body, definiteErrors } from "./messages.ts";
-import { type Call, type Memory, type Talk, talks } from "./requests.ts";
+import { type Call, type Memory, plainTalk, type Talk, talks } from "./requests.ts";
 
 /** How long it waits after an error before it goes on, in ms. */
 const pauseMs = 50;
@@ -22,12 +22,15 @@ export class MaelstromClient implements Node<Body> {
   private readonly ctx: ClientContext;
   private readonly policy: ClientPolicy;
   private readonly all: Clients;
+  private readonly send: (to: NodeId, body: Body) => void;
   private readonly memory: Memory;
   private open: { readonly request: Request; readonly talk: Talk; readonly server: NodeId; call?: Call | undefined } | undefined;
   private messages = 0;
   private successes = 0;
 
-  constructor(ctx: ClientContext, policy: ClientPolicy, all: Clients) {
+  /** `send` delivers a request. Default: as a message of the simulator. */
+  constructor(ctx: ClientContext, policy: ClientPolicy, all: Clients, send = (to: NodeId, body: Body) => ctx.send(to, body)) {
+    this.send = send;
     this.ctx = ctx;
     this.policy = policy;
     this.all = all;
@@ -38,7 +41,7 @@ export class MaelstromClient implements Node<Body> {
     const op = request.op as Op;
     const server = (op["replica"] as NodeId | undefined) ?? this.chooseServer();
     this.all.asked.set(this.ctx.id, server);
-    this.open = { request, server, talk: talks[this.all.workload]!(op, this.memory) };
+    this.open = { request, server, talk: (talks[this.all.workload] ?? plainTalk)(op, this.memory) };
     this.goOn(undefined);
   }
 
@@ -77,7 +80,7 @@ export class MaelstromClient implements Node<Body> {
   /** Clients share the servers among them. One that has several moves on only after a success, so a server that hangs is noticed. */
   private chooseServer(): NodeId {
     const { ctx, all } = this;
-    const servers = ctx.nodes();
+    const servers = ctx.nodes(this.policy.role);
     if (this.policy.target === "any") return ctx.random.pick(servers);
     const nth = all.names.indexOf(ctx.id) % servers.length;
     const own = servers.filter((_, i) => i % all.names.length === nth);
@@ -92,7 +95,7 @@ export class MaelstromClient implements Node<Body> {
       return;
     }
     open.call = step.value;
-    this.ctx.send(open.server, { ...step.value.body, msg_id: ++this.messages });
+    this.send(open.server, { ...step.value.body, msg_id: ++this.messages });
     this.ctx.setTimer("give up", this.policy.timeoutMs);
   }
 

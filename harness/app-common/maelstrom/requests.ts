@@ -1,7 +1,7 @@
 /** Translates each operation of a workload into a Maelstrom request, and validates the response. */
 
 import { z } from "zod";
-import type { Op } from "../check/checkers/recording.ts";
+import type { Op } from "../../check/checkers/recording.ts";
 import type { Body } from "./messages.ts";
 
 /** Sends a request, and returns the fields of its response, which must have this shape. An error ends the operation. */
@@ -98,6 +98,11 @@ function* kafka({ f, key, value, offsets, replica }: Op, memory: Memory): Talk {
 
 /** The workload calls its logs k1, k2 and so on. Maelstrom sends "1", "2", and some nodes parse those as numbers. */
 const keyOnWire = (log: string): string => log.replace(/^k(?=\d+$)/, "");
+
+/** For a workload that Maelstrom does not have: the request has the fields of the operation, and `value` of the response is its result. */
+export function* plainTalk({ f, replica: _, ...fields }: Op): Talk {
+  return (yield* call({ ...fields, type: f }, { value: z.unknown().optional() })).value ?? null;
+}
 
 /** By the name of the workload. */
 export const talks: Readonly<Record<string, (op: Op, memory: Memory) => Talk>> = {

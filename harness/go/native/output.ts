@@ -1,0 +1,45 @@
+/** What a Go process prints: passes it on to its machine, and keeps the end of it to explain an exit. */
+
+import type { ProcessHost } from "../../machine/process.ts";
+import { CannotHostError } from "../../sim/contract/violation.ts";
+import { maxOutputBytes, reasons } from "./limits.ts";
+import { LineOutput } from "./linux/streams.ts";
+
+/** How many lines are kept. A fatal error lists every goroutine. */
+const maxKeptLines = 20_000;
+/** How many lines from before its last wait may still say why a process has failed. */
+const earlierLines = 5;
+
+export class Output {
+  readonly stdout: LineOutput;
+  readonly stderr: LineOutput;
+  /** While this is set, it gets the lines of the standard error instead of the machine. */
+  captured: string[] | undefined;
+  /** What the process has printed since it last waited, after a few earlier lines. */
+  readonly lastLines: string[] = [];
+  private readonly host: ProcessHost;
+  private bytes = 0;
+
+  /** `onLine` gets the lines of the standard output, which are printed otherwise. */
+  constructor(host: ProcessHost, onLine?: (line: string) => void) {
+    this.host = host;
+    this.stdout = new LineOutput(onLine ?? ((line) => this.print(line)));
+    this.stderr = new LineOutput((line) => (this.captured === undefined ? this.print(line) : this.captured.push(line)));
+  }
+
+  onWait(): void {
+    if (this.lastLines.length > earlierLines) this.lastLines.splice(0, this.lastLines.length - earlierLines);
+  }
+
+  flush(): void {
+    this.stdout.flush();
+    this.stderr.flush();
+  }
+
+  private print(line: string): void {
+    this.bytes += line.length + 1;
+    if (this.bytes > maxOutputBytes) throw new CannotHostError(`${this.host.id} ${reasons.output}`);
+    if (this.lastLines.push(line) > 2 * maxKeptLines) this.lastLines.splice(0, maxKeptLines);
+    this.host.print(line.replaceAll("\t", "  "));
+  }
+}

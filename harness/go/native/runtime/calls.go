@@ -1,0 +1,161 @@
+// The entry points through which every system call of the program, and of its runtime, reaches the simulator.
+
+package runtime
+
+import "unsafe"
+
+// The call in progress, and its result. They are global, so that passing them to the system stack needs no closure.
+var (
+	seedquakeCall   seedquakeCallHeader
+	seedquakeResult uintptr
+)
+
+// Arguments may be addresses on the goroutine's stack, so that stack must not move before the call returns.
+//
+//go:nosplit
+func seedquakeEnter(caller, number uintptr, args *[6]uintptr) uintptr {
+	seedquakeCall.number, seedquakeCall.length, seedquakeCall.caller, seedquakeCall.args = uint32(number), 0, caller, *args
+	systemstack(seedquakeServe)
+	return seedquakeResult
+}
+
+// A call of the runtime's own. If it has to wait, the whole process does.
+//
+//go:nosplit
+func seedquakeAsk(number, a1, a2, a3 uintptr) uintptr {
+	return seedquakeEnter(seedquakeCallerBlocks, number, &[6]uintptr{a1, a2, a3})
+}
+
+//go:nosplit
+func seedquakeSplit(result uintptr) (r1, r2, errno uintptr) {
+	if -result < 4096 && result != 0 {
+		return ^uintptr(0), 0, -result
+	}
+	return result, 0, 0
+}
+
+// Stands in for syscall.RawSyscall6.
+//
+//go:linkname seedquakeRawSyscall internal/runtime/syscall/linux.simulatedSyscall6
+//go:nosplit
+func seedquakeRawSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uintptr) {
+	return seedquakeSplit(seedquakeEnter(seedquakeCallerBlocks, number, &[6]uintptr{a1, a2, a3, a4, a5, a6}))
+}
+
+// Stands in for syscall.Syscall6. A call that has to wait, such as fsync, parks only its goroutine, and is sent again when the
+// simulator wakes that.
+//
+//go:linkname seedquakeSyscall syscall.simulatedSyscall6
+//go:nosplit
+func seedquakeSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uintptr) {
+	gp := getg()
+	caller, args := uintptr(seedquakeCallerBlocks), [6]uintptr{a1, a2, a3, a4, a5, a6}
+	if seedquakeCanPark() {
+		caller = uintptr(unsafe.Pointer(gp))
+	}
+	for {
+		if result := seedquakeEnter(caller, number, &args); int(result) != seedquakeParked {
+			seedquakeCountSteps(seedquakeStepsPerCall)
+			return seedquakeSplit(result)
+		}
+		before := gp.stack
+		seedquakePark()
+		// The stack may have moved meanwhile.
+		for i := range args {
+			if before.lo <= args[i] && args[i] < before.hi {
+				args[i] += gp.stack.hi - before.hi
+			}
+		}
+	}
+}
+
+// Answers a call here if its result is known already, and sends it otherwise.
+func seedquakeServe() {
+	call := &seedquakeCall
+	args := &call.args
+	seedquakePostChangedPages()
+	switch call.number {
+	case seedquakeSys_read:
+		if args[0] < seedquakeMaxDescriptors && seedquakeDescriptors[args[0]].flags&seedquakeFlag_empty != 0 && args[2] > 0 {
+			seedquakeResult = seedquakeError(_EAGAIN)
+			return
+		}
+	case seedquakeSys_write, seedquakeSys_pwrite64, seedquakeSys_sendto:
+		buffer := [1]seedquakeBuffer{{args[1], args[2]}}
+		seedquakeResult = seedquakeSendBytes(call, buffer[:])
+		return
+	case seedquakeSys_writev, seedquakeSys_pwritev:
+		seedquakeResult = seedquakeSendBytes(call, (*[1024]seedquakeBuffer)(unsafe.Pointer(args[1]))[:min(args[2], 1024)])
+		return
+	case seedquakeSys_mmap, seedquakeSys_munmap, seedquakeSys_madvise, seedquakeSys_mprotect:
+		seedquakeResult = seedquakeServeMemory(call)
+		return
+	case seedquakeSys_site:
+		seedquakePost(call.number, args[0], args[1], args[2], args[3], args[4])
+		return
+	}
+	seedquakeBegin(call)
+	seedquakeResult = seedquakeAwaitResult()
+}
+
+func seedquakeError(errno uintptr) uintptr {
+	return -errno
+}
+
+// struct iovec.
+type seedquakeBuffer struct{ address, length uintptr }
+
+// Sends a call with the bytes that it writes. A write within the credit of its descriptor cannot fail, so it is only posted.
+func seedquakeSendBytes(call *seedquakeCallHeader, buffers []seedquakeBuffer) uintptr {
+	total := uintptr(0)
+	for _, buffer := range buffers {
+		total = min(total+buffer.length, seedquakeMaxDataBytes)
+	}
+	call.length = uint32(total)
+	fd := call.args[0]
+	isStream := call.number == seedquakeSys_write || call.number == seedquakeSys_writev
+	isPosted := isStream && total > 0 && fd < seedquakeMaxDescriptors && uintptr(seedquakeDescriptors[fd].credit) >= total
+	if isPosted {
+		seedquakeDescriptors[fd].credit -= call.length
+		call.caller = seedquakeCallerPosts
+	}
+	seedquakeBegin(call)
+	left := total
+	for _, buffer := range buffers {
+		count := min(buffer.length, left)
+		seedquakeAppend(buffer.address, count)
+		left -= count
+	}
+	if isPosted {
+		return total
+	}
+	return seedquakeAwaitResult()
+}
+
+//go:nosplit
+func exit(code int32) {
+	seedquakeAsk(seedquakeSys_exit_group, uintptr(code), 0, 0)
+}
+
+// The runtime sleeps only to let other threads go on, and there are none.
+//
+//go:nosplit
+func usleep(usec uint32) {}
+
+// Tells the simulator that the program has started a child process, which it cannot host.
+//
+//go:linkname seedquakeRefuseChild os/exec.refuseChild
+func seedquakeRefuseChild(name string) {
+	seedquakeAsk(seedquakeSys_child, uintptr(unsafe.Pointer(unsafe.StringData(name))), uintptr(len(name)), 0)
+	KeepAlive(name)
+}
+
+func seedquakeReportSite(id uint32, file string, line, operation uint32) {
+	args := [6]uintptr{uintptr(id), uintptr(line), uintptr(operation), uintptr(unsafe.Pointer(unsafe.StringData(file))), uintptr(len(file))}
+	seedquakeEnter(seedquakeCallerPosts, seedquakeSys_site, &args)
+}
+
+//go:nosplit
+func seedquakeAskDelay(id, passes uint32) int32 {
+	return int32(seedquakeAsk(seedquakeSys_delay, uintptr(id), uintptr(passes), 0))
+}

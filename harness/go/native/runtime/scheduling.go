@@ -1,0 +1,204 @@
+// The virtual clock, the network poller and preemption of a process that has one thread.
+
+package runtime
+
+import "unsafe"
+
+// The monotonic clock in ns, and what the wall clock is ahead of it. The clock follows the simulator's, and never goes back.
+var seedquakeNow, seedquakeWallOffset int64 = 1, 0
+
+func seedquakeSetClock(now, wallOffset int64) {
+	seedquakeNow, seedquakeWallOffset = max(seedquakeNow, now), wallOffset
+}
+
+// Each reading takes a few ns, because programs rely on two readings being different.
+//
+//go:nosplit
+func seedquakeNanotime() int64 {
+	seedquakeNow += 5
+	return seedquakeNow
+}
+
+//go:linkname time_now time.now
+func time_now() (sec int64, nsec int32, mono int64) {
+	mono = seedquakeNanotime()
+	wall := mono + seedquakeWallOffset
+	return wall / 1e9, int32(wall % 1e9), mono
+}
+
+//go:nosplit
+func cputicks() int64 {
+	return seedquakeNanotime()
+}
+
+// What the process knows about a descriptor. The simulator keeps flags and credit up to date.
+type seedquakeDescriptor struct {
+	// Its pollDesc, if the poller watches it.
+	poll taggedPointer
+	// How many bytes a write is certain to accept.
+	credit uint32
+	flags  uint8
+	// The flags "readable" and "writable" that the poller has not seen. Not 0 exactly if it is listed in seedquakeNews.
+	events uint8
+}
+
+var seedquakeDescriptors [seedquakeMaxDescriptors]seedquakeDescriptor
+
+// What has happened since the poller last ran.
+var seedquakeNews struct {
+	descriptors     [seedquakeMaxDescriptors]uint16
+	descriptorCount int
+	// Parked goroutines whose call can go on.
+	woken gList
+	// A bit for each signal.
+	signals uint64
+}
+
+func seedquakeDescribe(fd, flags, credit uintptr) {
+	descriptor, news := &seedquakeDescriptors[fd], &seedquakeNews
+	descriptor.flags, descriptor.credit = uint8(flags), uint32(credit)
+	events := uint8(flags) & (seedquakeFlag_readable | seedquakeFlag_writable)
+	if events != 0 && descriptor.events == 0 {
+		news.descriptors[news.descriptorCount] = uint16(fd)
+		news.descriptorCount++
+	}
+	descriptor.events |= events
+}
+
+// Stands in for netpollopen, and without a pollDesc for netpollclose. Returns an error number.
+func seedquakeWatch(fd uintptr, pd *pollDesc) uintptr {
+	const notPermitted = 1
+	if fd >= seedquakeMaxDescriptors || seedquakeDescriptors[fd].flags&seedquakeFlag_pollable == 0 {
+		return notPermitted
+	}
+	seedquakeDescriptors[fd].poll = 0
+	if pd != nil {
+		seedquakeDescriptors[fd].poll = taggedPointerPack(unsafe.Pointer(pd), pd.fdseq.Load())
+	}
+	return 0
+}
+
+// Parks the goroutine until seedquakePoll returns it.
+func seedquakePark() {
+	netpollGenericInit()
+	netpollAdjustWaiters(1)
+	gopark(nil, nil, waitReasonIOWait, traceBlockGeneric, 1)
+}
+
+// The goroutines that wait for a note: one for signals, and one for each kind of profile.
+var seedquakeNoteWaiters [8]struct {
+	note uintptr
+	g    guintptr
+}
+
+// Stands in for notetsleepg, which would hand the processor to a second thread.
+func seedquakeSleepOnNote(n *note, ns int64) bool {
+	for left := ns; n.key == 0 && left > 0; left -= 1e6 {
+		timeSleep(min(left, 1e6))
+	}
+	for i := 0; n.key == 0 && ns < 0; i++ {
+		if waiter := &seedquakeNoteWaiters[i]; waiter.g == 0 {
+			waiter.note = uintptr(unsafe.Pointer(n))
+			waiter.g.set(getg())
+			seedquakePark()
+		}
+	}
+	return n.key != 0
+}
+
+// Stands in for netpoll. Only a call that would block asks the simulator, because news arrives with every response.
+func seedquakePoll(delay int64) (gList, int32) {
+	ready, delta := seedquakeTakeNews()
+	if delay == 0 || !ready.empty() {
+		return ready, delta
+	}
+	deadline := int64(-1)
+	if delay > 0 {
+		deadline = seedquakeNow + min(delay, 1e14)
+	}
+	seedquakeWait(deadline)
+	return seedquakeTakeNews()
+}
+
+// Lets the simulator go on until there is news, or until the deadline. A negative deadline never comes.
+func seedquakeWait(deadline int64) {
+	seedquakeSteps = 0
+	seedquakeAsk(seedquakeSys_wait, uintptr(deadline), 0, 0)
+}
+
+// Returns the goroutines that can run again, and the change in the number of those that wait for the poller.
+func seedquakeTakeNews() (gList, int32) {
+	news := &seedquakeNews
+	for sig := uint32(0); news.signals != 0; sig++ {
+		if news.signals&(1<<sig) != 0 {
+			news.signals &^= 1 << sig
+			seedquakeDeliverSignal(sig)
+		}
+	}
+	for i := range seedquakeNoteWaiters {
+		if waiter := &seedquakeNoteWaiters[i]; waiter.g != 0 && (*note)(unsafe.Pointer(waiter.note)).key != 0 {
+			news.woken.push(waiter.g.ptr())
+			waiter.g = 0
+		}
+	}
+	var ready gList
+	delta := int32(0)
+	for ; !news.woken.empty(); delta-- {
+		ready.push(news.woken.pop())
+	}
+	for _, fd := range news.descriptors[:news.descriptorCount] {
+		descriptor := &seedquakeDescriptors[fd]
+		mode := int32(0)
+		if descriptor.events&seedquakeFlag_readable != 0 {
+			mode += 'r'
+		}
+		if descriptor.events&seedquakeFlag_writable != 0 {
+			mode += 'w'
+		}
+		descriptor.events = 0
+		if pd := (*pollDesc)(descriptor.poll.pointer()); pd != nil && pd.fdseq.Load() == descriptor.poll.tag() {
+			delta += netpollready(&ready, pd, mode)
+		}
+	}
+	news.descriptorCount = 0
+	return ready, delta
+}
+
+func seedquakeDeliverSignal(sig uint32) {
+	if sig == seedquakeSignalPrintGoroutines {
+		seedquakePrintGoroutines()
+	} else if !sigsend(sig) && !signal_ignored(sig) && sigtable[sig].flags&(_SigKill|_SigThrow) != 0 {
+		exit(128 + int32(sig))
+	}
+}
+
+// Computing takes no virtual time, so a goroutine that polls in a loop would stop the world. Work is therefore counted in steps: one
+// for each delay point and each reading of the clock, and more for what takes longer. A process that has done a time slice of them
+// without waiting is busy for a millisecond, and its goroutine then yields.
+const (
+	seedquakeStepsPerSlice = 20000
+	seedquakeStepsPerYield = 20
+	seedquakeStepsPerCall  = 100
+)
+
+var seedquakeSteps uint32
+
+//go:nosplit
+func seedquakeCountSteps(count uint32) {
+	if seedquakeSteps += count; seedquakeSteps >= seedquakeStepsPerSlice {
+		seedquakePreempt()
+	}
+}
+
+func seedquakePreempt() {
+	if !seedquakeCanPark() {
+		return
+	}
+	systemstack(func() {
+		seedquakeWait(seedquakeNow)
+		ready, delta := seedquakeTakeNews()
+		injectglist(&ready)
+		netpollAdjustWaiters(delta)
+	})
+	mcall(gosched_m)
+}

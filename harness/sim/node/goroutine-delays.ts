@@ -1,0 +1,76 @@
+/** Keeps the faults that delay goroutines, asks them on behalf of a process, and records their delays. */
+
+import { effectKind } from "../contract/effects.ts";
+import { hashText, mix } from "../core/chance.ts";
+import type { Delay, DelayCoverage, DelayRule, NodeDelays } from "../model/delays.ts";
+import type { FaultId } from "../model/fault-target.ts";
+import type { FaultEffects } from "../trace/fault-effects.ts";
+import { digestKind, type Recorder } from "../trace/recorder.ts";
+import type { ActiveHandler } from "./active-handler.ts";
+import type { SimNode } from "./node.ts";
+
+interface Dependencies {
+  readonly handler: ActiveHandler;
+  readonly recorder: Recorder;
+  readonly faultEffects: FaultEffects;
+}
+
+export class GoroutineDelays {
+  private readonly deps: Dependencies;
+  private readonly nodes = new Map<SimNode, { readonly rules: Map<FaultId, DelayRule>; epoch: number }>();
+  private epochs = 0;
+  private lines: { readonly ran: Set<string>; readonly delayed: Set<string> } | undefined;
+
+  constructor(deps: Dependencies) {
+    this.deps = deps;
+  }
+
+  /** Undefined if no server has goroutines. */
+  get coverage(): DelayCoverage | undefined {
+    return this.lines;
+  }
+
+  /** Undefined removes the fault's rule. A delay that has begun runs to its end. */
+  setRule(id: FaultId, node: SimNode, rule: DelayRule | undefined): void {
+    const rules = this.nodes.get(node)?.rules ?? new Map<FaultId, DelayRule>();
+    if (rule === undefined) rules.delete(id);
+    else rules.set(id, rule);
+    this.nodes.set(node, { rules, epoch: rules.size === 0 ? 0 : ++this.epochs });
+  }
+
+  of(node: SimNode): NodeDelays {
+    const { nodes, deps } = this;
+    return {
+      get epoch() {
+        return nodes.get(node)?.epoch ?? 0;
+      },
+      ran: ({ line }) => {
+        if (node.isClient) return;
+        this.lines ??= { ran: new Set(), delayed: new Set() };
+        this.lines.ran.add(line);
+      },
+      at(pass) {
+        let result: number | undefined;
+        for (const [by, rule] of nodes.get(node)?.rules ?? []) {
+          const forUs = rule.delayAt(pass);
+          result = forUs ?? result;
+          if (!forUs) continue;
+          const delay: Delay = { by, forUs, line: pass.line, operation: pass.operation };
+          deps.handler.effects.add(effectKind.delay, delay, rule, 0, mix(hashText(pass.line), forUs));
+          break;
+        }
+        return result;
+      },
+    };
+  }
+
+  /** Applies the effect. `cause`: the trace record of the handler. */
+  apply(node: SimNode, delay: Delay, rule: DelayRule, hash: number, cause: number): void {
+    const { recorder, faultEffects } = this.deps;
+    faultEffects.count(delay.by);
+    this.lines?.delayed.add(delay.line);
+    recorder.addToDigest(digestKind.log, node.key, hash);
+    if (recorder.tracing) recorder.record(node.id, cause, { kind: "delay", ...delay });
+    rule.onDelay(delay.forUs);
+  }
+}
