@@ -177,7 +177,7 @@ function* runBatches(
     recorded,
   );
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
-  const size = batchSize(count, dispatch.workers);
+  const size = Math.max(batchSize(count, dispatch.workers), prepared.world.seedsPerRepetition ?? 0);
   const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
     const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
     // Short batches repeat no more seeds than those of the full size would.

@@ -168,7 +168,7 @@ const firstDrySeed = -1_000;
 function takeProfile(prepared: Prepared, planOfSeed: (seed: number) => Plan): Profile {
   return keptOnDisk(prepared, "profile", () => {
     const census = new Census();
-    for (let i = 0; i < dryRuns; i++) {
+    for (let i = 0; i < (prepared.world.dryRuns ?? dryRuns); i++) {
       const seed = firstDrySeed - i;
       record(prepared, seed, { plan: planOfSeed(seed), observer: census.begin() });
     }

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { readSync, writeSync } from "node:fs";
-import { batchBytes, callers, callHeaderBytes, channelDescriptor, orderHeaderBytes, orders } from "./protocol.ts";
+import { batchBytes, callers, callHeaderBytes, channelDescriptors, orderHeaderBytes, orders } from "./protocol.ts";
 
 /** A call of the process. */
 export interface Call {
@@ -41,19 +41,23 @@ export class Channel {
   /** Undefined if the process could not be started. */
   readonly pid: number | undefined;
   private readonly child: ChildProcess;
-  private readonly descriptor: number;
+  private readonly descriptors: Readonly<Record<keyof typeof channelDescriptors, number>>;
   private outbox = Buffer.allocUnsafeSlow(4_096);
   private outboxLength = 0;
 
   /** `argv` begins with the name of the program. The process gets no descriptor but the channel, and no variable but these. */
   constructor(file: string, [argv0, ...args]: readonly string[], env: Readonly<Record<string, string>>) {
     // In a session of its own, no signal of the terminal reaches it.
-    this.child = spawn(file, args, { argv0, env, cwd: "/", detached: true, stdio: ["ignore", "ignore", "ignore", "pipe"] });
+    this.child = spawn(file, args, {
+      argv0,
+      env,
+      cwd: "/",
+      detached: true,
+      stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"],
+    });
     this.child.on("error", () => {}).unref();
     this.pid = this.child.pid;
-    const pipe = this.child.stdio?.[channelDescriptor] as { readonly _handle?: PipeHandle | null } | null | undefined;
-    pipe?._handle?.setBlocking(true);
-    this.descriptor = (this.pid !== undefined && pipe?._handle?.fd) || -1;
+    this.descriptors = { orders: this.ownEnd(channelDescriptors.orders), calls: this.ownEnd(channelDescriptors.calls) };
     [have, used] = [0, 0];
   }
 
@@ -110,13 +114,20 @@ export class Channel {
   /** Kills the process. */
   close(): void {
     this.child.kill("SIGKILL");
-    this.child.stdio?.[channelDescriptor]?.destroy();
+    for (const pipe of this.child.stdio ?? []) pipe?.destroy();
+  }
+
+  /** The blocking descriptor at this end of one of the process's pipes; -1 if there is no process. */
+  private ownEnd(theirs: number): number {
+    const pipe = this.child.stdio?.[theirs] as { readonly _handle?: PipeHandle | null } | null | undefined;
+    pipe?._handle?.setBlocking(true);
+    return (this.pid !== undefined && pipe?._handle?.fd) || -1;
   }
 
   private flush(): void {
     const length = this.outboxLength;
     this.outboxLength = 0;
-    for (let at = 0; at < length; ) at += transfer(writeSync, this.descriptor, this.outbox, at, length - at);
+    for (let at = 0; at < length; ) at += transfer(writeSync, this.descriptors.orders, this.outbox, at, length - at);
   }
 
   /** Waits until this many bytes are unread, and returns the buffer that has them. */
@@ -125,7 +136,7 @@ export class Channel {
     if (have - used >= count) return inbox;
     inbox.copyWithin(0, used, have);
     [have, used] = [have - used, 0];
-    while (have < count) have += transfer(readSync, this.descriptor, inbox, have, inbox.length - have);
+    while (have < count) have += transfer(readSync, this.descriptors.calls, inbox, have, inbox.length - have);
     return inbox;
   }
 }

@@ -52,6 +52,7 @@ const oneThread: Change = {
       instead("futexsleep", 'throw("seedquake: the program needs a second thread")'),
       instead("futexwakeup", "return"),
     ]),
+    "runtime/runtime2.go": replacing([[/(\ntype g struct \{[\s\S]*?\n)\}/, "$1\tseedquakeResult uintptr\n}"]]),
     "runtime/cgroup_linux.go": replacing([instead("defaultGOMAXPROCSInit", "return")]),
     "runtime/lock_futex.go": replacing([instead("notetsleepg", "return seedquakeSleepOnNote(n, ns)")]),
     "runtime/signal_unix.go": replacing([[/preemptMSupported = true/, "preemptMSupported = false"]]),

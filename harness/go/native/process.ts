@@ -228,7 +228,7 @@ export class GoProcess implements Process, Kernel {
     return {
       isOver: () => descriptors.hasNews || this.hasOrders,
       untilMs: deadlineNs < 0 ? undefined : Math.max(deadlineMs + toleranceMs, nowMs + minWaitMs),
-      resume: () => 0,
+      finish: () => 0,
     };
   }
 
@@ -266,10 +266,16 @@ export class GoProcess implements Process, Kernel {
   private wakeGoroutines(): void {
     for (const [goroutine, call] of this.parkedCalls) {
       if (call.isWoken || !this.isOver(call.blocked)) continue;
-      call.isWoken = true;
-      this.hasOrders = true;
-      this.channel!.order(orders.wake, goroutine);
+      const { finish } = call.blocked;
+      if (finish === undefined) call.isWoken = true;
+      else this.parkedCalls.delete(goroutine);
+      this.wake(goroutine, finish?.() ?? parked);
     }
+  }
+
+  private wake(goroutine: number, result: number): void {
+    this.channel!.order(orders.wake, goroutine, result);
+    this.hasOrders = true;
   }
 
   /** Serves the process until it waits or ends. `resumed`: the call in which it has waited. */
@@ -279,16 +285,21 @@ export class GoProcess implements Process, Kernel {
     try {
       let call = resumed?.call ?? channel.receive();
       for (let blocked = resumed?.blocked; ; call = channel.receive(), blocked = this.takeParked(call)) {
-        const result = this.handle(call, blocked?.resume);
+        const result = this.handle(call, blocked?.finish ?? blocked?.resume);
         if (this.isDead) return;
-        if (call.caller === callers.posts) continue;
+        if (call.caller % 2 === callers.posts) {
+          const goroutine = call.caller - callers.posts;
+          if (typeof result !== "number") this.parkedCalls.set(goroutine, { blocked: result, isWoken: false });
+          else if (goroutine !== 0) this.wake(goroutine, result);
+          continue;
+        }
         if (this.parkedCalls.size > 0) this.wakeGoroutines();
         if (typeof result !== "number" && call.caller === callers.blocks) {
           this.pending = { call: call.data.length === 0 ? call : { ...call, data: Buffer.from(call.data) }, blocked: result };
           return;
         }
         if (typeof result !== "number") this.parkedCalls.set(call.caller, { blocked: result, isWoken: false });
-        this.descriptors.report((fd, flags, credit) => channel.order(orders.describe, fd, flags, credit));
+        this.descriptors.report(this.describe);
         this.hasOrders = false;
         channel.respond(typeof result === "number" ? result : parked);
       }
@@ -312,7 +323,11 @@ export class GoProcess implements Process, Kernel {
     this.delayEpoch = epoch;
   }
 
+  private readonly describe = (fd: number, flags: number, credit: number, preview?: Buffer): void =>
+    this.channel!.order(orders.describe, fd, flags + 256 * (preview?.length ?? 0), credit, preview);
+
   private takeParked({ caller }: Call): Blocked | undefined {
+    if (caller <= callers.posts) return undefined;
     const call = this.parkedCalls.get(caller);
     this.parkedCalls.delete(caller);
     return call?.blocked;

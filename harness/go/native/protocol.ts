@@ -10,8 +10,8 @@ import { architecture, systemCalls } from "./linux/amd64.ts";
 
 export const callHeaderBytes = 64;
 export const orderHeaderBytes = 32;
-/** The descriptor of the channel in the process. */
-export const channelDescriptor = 3;
+/** The descriptors of the channel in the process. With one socket for both directions, each read would wake the other side for nothing. */
+export const channelDescriptors = { orders: 3, calls: 4 } as const;
 
 /** The calls that Linux does not have. */
 const ownCalls = [
@@ -23,6 +23,8 @@ const ownCalls = [
   "wait",
   // The data is what an order has asked to read.
   "memory",
+  // (descriptor, count) The program has read this many of the bytes that came with the order `describe`.
+  "consumed",
   // (address) The data is a page of a mapped file that the program has changed.
   "page",
   // (id, line, operation) A delay point runs for the first time. The data is its file.
@@ -40,7 +42,10 @@ const callNumbers = new Map([...systemCalls, ...ownCalls.map((name, i) => [name,
 /** The name of each call, by its number. */
 export const callNames: ReadonlyMap<number, string> = new Map([...callNumbers].map(([name, number]) => [number, name]));
 
-/** Callers other than these are goroutines, which the result `parked` suspends until the order `wake`. They then repeat their call. */
+/**
+ * Callers other than these are goroutines, which the result `parked` suspends until the order `wake`. A goroutine plus `posts` is one that
+ * has posted its call and parked at once, because that call always waits.
+ */
 export const callers = { blocks: 0, posts: 1 } as const;
 export const parked = -4_096;
 
@@ -57,9 +62,9 @@ export const orders = {
   fill: 4,
   /** (monotonic ns, seconds and ns that the wall clock is ahead) */
   clock: 5,
-  /** (descriptor, `descriptorFlags`, how many bytes a write is certain to accept) */
+  /** (descriptor, `descriptorFlags` plus 256 times the length of the data, how many bytes a write is certain to accept) The data is unread. */
   describe: 6,
-  /** (goroutine) */
+  /** (goroutine, the result of its call) With the result `parked`, it makes the call again. */
   wake: 7,
   /** (signal number) */
   signal: 8,
@@ -69,7 +74,7 @@ export const orders = {
   seed: 10,
 } as const;
 
-/** `empty`: a read fails with EAGAIN. `readable` and `writable` are events, which wake the goroutines that wait for the descriptor. */
+/** `empty`: after the data of the order, a read fails with EAGAIN. `readable` and `writable` are events, which wake the goroutines that wait for the descriptor. */
 export const descriptorFlags = { pollable: 1, empty: 2, readable: 4, writable: 8 } as const;
 
 /** No real signal has this number. It makes the process print its goroutines. */
@@ -80,6 +85,8 @@ export const maxDataBytes = 2 ** 20;
 /** The most bytes of one batch of calls. A process with more posted calls sends several. */
 export const batchBytes = maxDataBytes + 2 ** 16;
 export const maxDescriptors = 16_384;
+/** The order `describe` has data only for descriptors below this one, and at most this many bytes. */
+export const previews = { descriptors: 1_024, bytes: 4_096 } as const;
 /** How many files may be mapped at once. */
 export const maxMappings = 4_096;
 export const maxMemoryBytes = 2 * 2 ** 30;
@@ -91,7 +98,8 @@ export function goConstants(): string {
   const group = (prefix: string, values: Iterable<readonly [string, number]>): string[] =>
     [...values].map(([name, value]) => `\tseedquake${prefix}${name} = ${value}`);
   const single = {
-    Channel: channelDescriptor,
+    Orders: channelDescriptors.orders,
+    Calls: channelDescriptors.calls,
     CallerBlocks: callers.blocks,
     CallerPosts: callers.posts,
     Parked: parked,
@@ -99,6 +107,8 @@ export function goConstants(): string {
     MaxDataBytes: maxDataBytes,
     BatchBytes: batchBytes,
     MaxDescriptors: maxDescriptors,
+    PreviewDescriptors: previews.descriptors,
+    PreviewBytes: previews.bytes,
     MaxMappings: maxMappings,
     MaxMemoryBytes: maxMemoryBytes,
     MaxBusySeconds: maxBusySeconds,

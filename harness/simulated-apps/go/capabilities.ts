@@ -17,6 +17,8 @@ export function goCapabilities(
   return {
     goRoles,
     shrinkMs,
+    dryRuns: 2,
+    seedsPerRepetition: 20,
     programHash: `sha256:${createHash("sha256").update(hashes.join()).digest("hex").slice(0, 16)}`,
     // Servers wait for elections and leases of several seconds.
     settleUs: 20_000_000,

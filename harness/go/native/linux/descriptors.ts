@@ -1,6 +1,6 @@
 /** The descriptor table of a process, and what every kind of open file can do. */
 
-import { descriptorFlags, maxDescriptors } from "../protocol.ts";
+import { descriptorFlags, maxDescriptors, previews } from "../protocol.ts";
 import { type Blocked, Failure, fail, type Handler } from "./handlers.ts";
 
 /** What `stat` reports. */
@@ -43,6 +43,10 @@ export abstract class OpenFile {
   get credit(): number {
     return 0;
   }
+  /** Its unread bytes, if they are at most `max` and a read after them would fail with EAGAIN. */
+  preview(_max: number): Buffer | undefined {
+    return undefined;
+  }
   /** O_RDONLY, O_WRONLY or O_RDWR, and O_APPEND. */
   get flags(): number {
     return 2;
@@ -79,7 +83,8 @@ export class Descriptors {
     }
     this.files[fd] = file;
     file.numbers.add(fd);
-    this.outdated.set(fd, false);
+    this.outdated.delete(fd);
+    this.refresh(file);
     return fd;
   }
 
@@ -118,7 +123,7 @@ export class Descriptors {
   }
 
   /** Passes on the state of each descriptor that has changed: see the order `describe`. */
-  report(describe: (fd: number, flags: number, credit: number) => void): void {
+  report(describe: (fd: number, flags: number, credit: number, preview?: Buffer) => void): void {
     if (this.outdated.size === 0) return;
     for (const [fd, isNews] of this.outdated) {
       const file = this.files[fd];
@@ -127,8 +132,11 @@ export class Descriptors {
         continue;
       }
       const { pollable, empty, readable, writable } = descriptorFlags;
-      const ifReadable = file.isReadable ? readable * Number(isNews) : empty * Number(file.isNonBlocking);
-      describe(fd, pollable | ifReadable | (isNews && file.isWritable ? writable : 0), file.credit);
+      const mayPreview = file.isNonBlocking && file.numbers.size === 1 && fd < previews.descriptors;
+      const preview = mayPreview ? file.preview(previews.bytes) : undefined;
+      const isEmpty = file.isNonBlocking && (!file.isReadable || preview !== undefined);
+      const events = isNews ? (file.isReadable ? readable : 0) | (file.isWritable ? writable : 0) : 0;
+      describe(fd, pollable | (isEmpty ? empty : 0) | events, file.credit, preview);
     }
     this.outdated.clear();
     this.hasNews = false;

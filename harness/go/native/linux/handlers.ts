@@ -10,6 +10,8 @@ export interface Blocked {
   readonly untilMs?: number | undefined;
   /** Handles the repeated call, instead of the usual handler. */
   readonly resume?: Handler;
+  /** Gives the result of a call that needs nothing more from the process, which then does not repeat it. It must not fail. */
+  readonly finish?: () => number;
 }
 
 type Returning<Result> = (a: number, b: number, c: number, d: number, e: number, f: number) => Result;

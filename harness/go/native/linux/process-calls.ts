@@ -18,7 +18,7 @@ export function processCalls(kernel: Kernel, pid: number, signal: (number: numbe
   const give = (at: number, bytes: Buffer): undefined => void memory.write(at, bytes);
   const limitOf = (resource: number): Buffer =>
     resource === openFilesLimit ? words(maxDescriptors, maxDescriptors) : words(unlimited, unlimited);
-  const sleepUntil = (untilMs: number): ReturnType<Handler> => ({ isOver: () => false, untilMs, resume: () => 0 });
+  const sleepUntil = (untilMs: number): ReturnType<Handler> => ({ isOver: () => false, untilMs, finish: () => 0 });
   const clockMs = (clock: number): number => (wallClocks.includes(clock) ? host.now() : kernel.nowMs);
   const kill = (target: number, number: number): void => {
     if (target !== pid && target !== 0) fail("ESRCH");

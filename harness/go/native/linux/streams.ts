@@ -18,15 +18,17 @@ export class ByteQueue {
   }
 
   peek(max: number): Buffer {
-    return Buffer.concat(this.chunks, Math.min(max, this.length));
+    const count = Math.min(max, this.length);
+    const [first] = this.chunks;
+    if (first?.length === count) return first;
+    return first !== undefined && first.length > count ? first.subarray(0, count) : Buffer.concat(this.chunks, count);
   }
 
   take(max: number): Buffer {
     const { chunks } = this;
-    const count = Math.min(max, this.length);
-    const bytes = count > 0 && chunks[0]!.length >= count ? chunks[0]!.subarray(0, count) : this.peek(count);
-    this.length -= count;
-    for (let left = count; left > 0; ) {
+    const bytes = this.peek(max);
+    this.length -= bytes.length;
+    for (let left = bytes.length; left > 0; ) {
       const first = chunks[0]!;
       if (first.length > left) chunks[0] = first.subarray(left);
       else chunks.shift();

@@ -42,8 +42,8 @@ func seedquakeRawSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno 
 	return seedquakeSplit(seedquakeEnter(seedquakeCallerBlocks, number, &[6]uintptr{a1, a2, a3, a4, a5, a6}))
 }
 
-// Stands in for syscall.Syscall6. A call that has to wait, such as fsync, parks only its goroutine, and is sent again when the
-// simulator wakes that.
+// Stands in for syscall.Syscall6. A call that has to wait, such as fsync, parks only its goroutine. The simulator
+// wakes that with the result, or to make the call again.
 //
 //go:linkname seedquakeSyscall syscall.simulatedSyscall6
 //go:nosplit
@@ -53,20 +53,23 @@ func seedquakeSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uin
 	if seedquakeCanPark() {
 		caller = uintptr(unsafe.Pointer(gp))
 	}
-	for {
-		if result := seedquakeEnter(caller, number, &args); int(result) != seedquakeParked {
-			seedquakeCountSteps(seedquakeStepsPerCall)
-			return seedquakeSplit(result)
-		}
+	result := seedquakeEnter(caller, number, &args)
+	for int(result) == seedquakeParked {
 		before := gp.stack
 		seedquakePark()
+		if result = gp.seedquakeResult; int(result) != seedquakeParked {
+			break
+		}
 		// The stack may have moved meanwhile.
 		for i := range args {
 			if before.lo <= args[i] && args[i] < before.hi {
 				args[i] += gp.stack.hi - before.hi
 			}
 		}
+		result = seedquakeEnter(caller, number, &args)
 	}
+	seedquakeCountSteps(seedquakeStepsPerCall)
+	return seedquakeSplit(result)
 }
 
 // Answers a call here if its result is known already, and sends it otherwise.
@@ -77,7 +80,14 @@ func seedquakeServe() {
 	switch call.number {
 	case seedquakeSys_read:
 		if args[0] < seedquakeMaxDescriptors && seedquakeDescriptors[args[0]].flags&seedquakeFlag_empty != 0 && args[2] > 0 {
-			seedquakeResult = seedquakeError(_EAGAIN)
+			seedquakeResult = seedquakeReadPreview(args[0], args[1], args[2])
+			return
+		}
+	case seedquakeSys_fsync, seedquakeSys_fdatasync:
+		if call.caller != seedquakeCallerBlocks {
+			call.caller |= seedquakeCallerPosts
+			seedquakeBegin(call)
+			seedquakeResult = seedquakeError(-seedquakeParked)
 			return
 		}
 	case seedquakeSys_write, seedquakeSys_pwrite64, seedquakeSys_sendto:
@@ -96,6 +106,19 @@ func seedquakeServe() {
 	}
 	seedquakeBegin(call)
 	seedquakeResult = seedquakeAwaitResult()
+}
+
+// Reads from a descriptor that has nothing but its preview.
+func seedquakeReadPreview(fd, address, length uintptr) uintptr {
+	descriptor := &seedquakeDescriptors[fd]
+	count := min(length, uintptr(descriptor.to-descriptor.from))
+	if count == 0 {
+		return seedquakeError(_EAGAIN)
+	}
+	memmove(unsafe.Pointer(address), unsafe.Pointer(&seedquakePreviews[fd][descriptor.from]), count)
+	descriptor.from += uint16(count)
+	seedquakePost(seedquakeSys_consumed, fd, count, 0, 0, 0)
+	return count
 }
 
 func seedquakeError(errno uintptr) uintptr {

@@ -1,4 +1,4 @@
-// The channel to the simulator: a socket on which the process sends calls and receives orders. abi.ts describes both.
+// The channel to the simulator: a socket on which the process sends calls, and one on which it receives orders. See protocol.ts.
 // The process has one thread, so all state is global. Except where noted, this code runs on the system stack, which never moves.
 
 package runtime
@@ -46,9 +46,9 @@ func seedquakeReal(number, a1, a2, a3, a4, a5, a6 uintptr) uintptr {
 }
 
 // Reads or writes the channel, and ends the process if the simulator is gone.
-func seedquakeTransfer(number, address, length uintptr) uintptr {
+func seedquakeTransfer(number, fd, address, length uintptr) uintptr {
 	for {
-		count := seedquakeReal(number, seedquakeChannel, address, length, 0, 0, 0)
+		count := seedquakeReal(number, fd, address, length, 0, 0, 0)
 		if int(count) > 0 {
 			return count
 		}
@@ -61,7 +61,7 @@ func seedquakeTransfer(number, address, length uintptr) uintptr {
 func seedquakeFlush() {
 	out := &seedquakeOut
 	for done := uintptr(0); done < out.used; {
-		done += seedquakeTransfer(seedquakeSys_write, uintptr(unsafe.Pointer(&out.bytes))+done, out.used-done)
+		done += seedquakeTransfer(seedquakeSys_write, seedquakeCalls, uintptr(unsafe.Pointer(&out.bytes))+done, out.used-done)
 	}
 	out.used = 0
 }
@@ -91,7 +91,7 @@ func seedquakeReceive(address, length uintptr) {
 	in := &seedquakeIn
 	for length > 0 {
 		if in.used == in.have {
-			in.used, in.have = 0, seedquakeTransfer(seedquakeSys_read, uintptr(unsafe.Pointer(&in.bytes)), uintptr(len(in.bytes)))
+			in.used, in.have = 0, seedquakeTransfer(seedquakeSys_read, seedquakeOrders, uintptr(unsafe.Pointer(&in.bytes)), uintptr(len(in.bytes)))
 		}
 		count := min(length, in.have-in.used)
 		memmove(unsafe.Pointer(address), add(unsafe.Pointer(&in.bytes), in.used), count)
@@ -125,9 +125,11 @@ func seedquakeAwaitResult() uintptr {
 		case seedquakeOrder_clock:
 			seedquakeSetClock(int64(order.a), int64(order.b)*1e9+int64(order.c))
 		case seedquakeOrder_describe:
-			seedquakeDescribe(order.a, order.b, order.c)
+			seedquakeDescribe(order.a, order.b&0xff, order.b>>8, order.c)
 		case seedquakeOrder_wake:
-			seedquakeNews.woken.push(guintptr(order.a).ptr())
+			gp := guintptr(order.a).ptr()
+			gp.seedquakeResult = order.b
+			seedquakeNews.woken.push(gp)
 		case seedquakeOrder_signal:
 			seedquakeNews.signals |= 1 << order.a
 		case seedquakeOrder_seed:

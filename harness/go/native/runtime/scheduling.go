@@ -37,12 +37,17 @@ type seedquakeDescriptor struct {
 	poll taggedPointer
 	// How many bytes a write is certain to accept.
 	credit uint32
-	flags  uint8
+	// The part of its entry in seedquakePreviews that the program has not read.
+	from, to uint16
+	flags    uint8
 	// The flags "readable" and "writable" that the poller has not seen. Not 0 exactly if it is listed in seedquakeNews.
 	events uint8
 }
 
 var seedquakeDescriptors [seedquakeMaxDescriptors]seedquakeDescriptor
+
+// Copies of the bytes that wait in sockets. Most reads are served from here, which saves two switches between processes.
+var seedquakePreviews [seedquakePreviewDescriptors][seedquakePreviewBytes]byte
 
 // What has happened since the poller last ran.
 var seedquakeNews struct {
@@ -54,9 +59,13 @@ var seedquakeNews struct {
 	signals uint64
 }
 
-func seedquakeDescribe(fd, flags, credit uintptr) {
+func seedquakeDescribe(fd, flags, length, credit uintptr) {
 	descriptor, news := &seedquakeDescriptors[fd], &seedquakeNews
 	descriptor.flags, descriptor.credit = uint8(flags), uint32(credit)
+	descriptor.from, descriptor.to = 0, uint16(length)
+	if length > 0 {
+		seedquakeReceive(uintptr(unsafe.Pointer(&seedquakePreviews[fd])), length)
+	}
 	events := uint8(flags) & (seedquakeFlag_readable | seedquakeFlag_writable)
 	if events != 0 && descriptor.events == 0 {
 		news.descriptors[news.descriptorCount] = uint16(fd)

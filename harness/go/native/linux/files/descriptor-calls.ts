@@ -42,12 +42,12 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
 
   /** Only the caller waits, and only what was written before now becomes durable. */
   function sync(entry: Entry, result = 0): Blocked {
-    const { ms, finish } = files.beginSync(entry);
-    const resume = (): number => {
-      finish();
+    const begun = files.beginSync(entry);
+    const finish = (): number => {
+      begun.finish();
       return result;
     };
-    return { isOver: () => false, untilMs: kernel.nowMs + ms + syncMs(), resume };
+    return { isOver: () => false, untilMs: kernel.nowMs + begun.ms + syncMs(), finish };
   }
 
   const written = (file: OpenFile, count: number): number | Blocked =>
@@ -111,6 +111,7 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
 
   return {
     read: (fd, at, length) => reading(fd, length, (bytes) => memory.write(at, bytes)),
+    consumed: (fd, count) => void descriptors.get(fd).read(count),
     readv(fd, at, count) {
       const buffers = readBuffers(memory, at, count);
       const length = buffers.reduce((sum, buffer) => sum + buffer.length, 0);

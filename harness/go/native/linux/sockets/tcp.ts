@@ -70,6 +70,10 @@ export class TcpSocket extends Socket implements SocketEnd {
   override get credit(): number {
     return this.state === "connected" && !this.isWriteShut && this.connection!.state === "open" ? this.connection!.room : 0;
   }
+  override preview(max: number): Buffer | undefined {
+    const { length } = this.unread;
+    return length > 0 && length <= max && !this.hasEnded ? this.unread.peek(length) : undefined;
+  }
   get localAddress(): Buffer {
     return encodeEndpoint(this.local, this.family);
   }
