@@ -18,7 +18,7 @@ export function withReportsFolder<Flags extends { readonly out: string }>(flags:
 }
 
 /** Where an earlier command that was given this folder has left its reports. */
-export function folderToRead(given: string): string {
-  const { folder } = chooseFolder(given, ["reports"]);
+export function folderToRead(given: string, groups: readonly FileGroup[] = ["reports"]): string {
+  const { folder } = chooseFolder(given, groups);
   return existsSync(folder) ? folder : given;
 }

@@ -28,7 +28,10 @@ const known = z.strictObject({
   check: z.string().min(1).optional(),
   /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
   signature: z.string().min(1).optional(),
-  /** For a finding of `race`: its conflicting statements. Without it, the entry accepts any cause on its route. */
+  /** For a finding of `race`: what it leaves wrong, and the tests that show it, each as "file > name". */
+  effect: z.string().min(1).optional(),
+  tests: z.array(z.string()).optional(),
+  /** In place of `effect` in baselines of 0.5.0: the conflicting statements. Without either, the entry accepts any finding on its route. */
   cause: z.array(z.string().min(1)).optional(),
   /** In how many of how many runs it occurred. Absent if the runs were not independent. */
   failed: z.int().min(1).optional(),
@@ -230,14 +233,14 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
-function keyOf({ scenario, verdict, check = "", signature = "", cause = [] }: BaselineEntry): string {
-  return JSON.stringify([scenario, verdict, check, signature, ...cause]);
+function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effect }: BaselineEntry): string {
+  return JSON.stringify([scenario, verdict, check, signature, ...(effect === undefined ? cause : [effect])]);
 }
 
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
 export function baselineText(entries: readonly BaselineEntry[]): string {
-  const lines = entries.map(({ scenario, verdict, check, signature, cause, failed, runs, note }) => {
-    const fields = Object.entries({ scenario, verdict, check, signature, cause, failed, runs, note }).filter(
+  const lines = entries.map(({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note }) => {
+    const fields = Object.entries({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note }).filter(
       ([, value]) => value !== undefined,
     );
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
@@ -245,13 +248,13 @@ export function baselineText(entries: readonly BaselineEntry[]): string {
   return `{\n  "format": ${format},\n  "failures": [${lines.length === 0 ? "" : `\n${lines.join(",\n")}\n  `}]\n}\n`;
 }
 
-/** "POST /pay: SELECT orders, then UPDATE orders". */
-export const describeSignature = ({ signature, cause }: Pick<BaselineEntry, "signature" | "cause">): string =>
-  `${signature}${cause === undefined ? "" : `: ${cause.join("; ")}`}`;
+/** "POST /pay: duplicate in payments". */
+export const describeSignature = ({ signature, effect, cause }: Pick<BaselineEntry, "signature" | "effect" | "cause">): string =>
+  [signature, effect ?? cause?.join("; ")].filter((part) => part !== undefined).join(": ");
 
 /** "raft-harsh: linearizable is violated", "raft-harsh: inconclusive". */
-export function describeBaselineEntry({ scenario, verdict, check, signature, cause }: BaselineEntry): string {
-  const which = signature === undefined ? "" : ` (${describeSignature({ signature, cause })})`;
+export function describeBaselineEntry({ scenario, verdict, check, signature, effect, cause }: BaselineEntry): string {
+  const which = signature === undefined ? "" : ` (${describeSignature({ signature, effect, cause })})`;
   if (check === undefined) return `${scenario}: ${verdict}`;
   return verdict === "violation" ? `${scenario}: ${check} is violated${which}` : `${scenario}: ${check} is ${verdict}`;
 }

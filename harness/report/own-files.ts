@@ -8,6 +8,9 @@ export const subfolderName = "seedquake";
 /** The first line of the logs of `seedquake race`. */
 export const logHeader = "seedquake race: the output of the set-up command and the tests\n";
 
+/** The result of one shard of `seedquake race`. */
+export const raceShardName = "race-shard.json";
+
 const headBytes = 4_096;
 /** The log of a run is a little older than the run's duration suggests, because the reports are written afterwards. */
 const reportingMs = 60_000;
@@ -75,6 +78,7 @@ const recognizers = {
     "tests.log": (path) => hasLogHeader(path) || isLogWithoutHeader(path),
     "tests.replay.log": (path) => hasLogHeader(path) || isLogWithoutHeader(join(dirname(path), "tests.log")),
   },
+  raceShard: { [raceShardName]: beginsLike(/^\{"raceShard":\d+,/) },
   compare: {
     "cells.jsonl": beginsLike(/^\s*$|^\s*\{"mutant":/),
     "table.md": beginsLike(/^Runs until a mutant is found: /),

@@ -61,7 +61,8 @@ function describe({ verb, reads = [], writes = [], site }: PlacedStatement): str
 /** Each conflict reads like "SELECT accounts at src/bank.js:10, then UPDATE accounts at src/bank.js:12". */
 export function causeOf(finding: SuiteFinding): Cause {
   const conflicts = conflictsIn(finding).map(({ first, second }) => `${describe(first)}, then ${describe(second)}`);
-  return { conflicts: [...new Set(conflicts)].sort(), tables: finding.differing ?? [], bypassedCheck: finding.bypassedCheck };
+  const { differing: tables = [], bypassedCheck, wrongWrites } = finding;
+  return { conflicts: [...new Set(conflicts)].sort(), tables, bypassedCheck, wrongWrites };
 }
 
 /** The groups and their members keep the order of `items`. A finding whose source lines are unknown is a group by itself. */

@@ -5,6 +5,8 @@ import type { SavedRace, SuiteFinding, SuiteListener, SuiteOptions, SuiteResult 
 
 /** The first line. Any further line interrupts the run. */
 export interface Order extends SuiteOptions {
+  /** Each route gets only its most productive attempts. */
+  readonly isFirstPass?: boolean;
   /** False if the tests only run, to show which of them fail without attempts. */
   readonly races: boolean;
   readonly only: AgentSettings["only"];
@@ -33,7 +35,10 @@ export interface SealOutcome {
 }
 
 /** What one run of the test command has shown. */
-export interface TestRunOutcome extends Pick<SuiteResult, "findings" | "coverage" | "uncalled" | "notes" | "attempts"> {
+export interface TestRunOutcome
+  extends Pick<SuiteResult, "findings" | "dataTables" | "testsWithRequests" | "coverage" | "uncalled" | "notes" | "attempts"> {
+  /** It includes the results of a complete first pass. */
+  readonly hasFirstPass?: boolean;
   /** Undefined if the command was stopped. */
   readonly exitCode: number | undefined;
   /** The replays that would show whether a request can exhaust its pool. Each ends with `stoppedBy: "burst"`. */

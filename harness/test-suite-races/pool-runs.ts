@@ -1,6 +1,6 @@
 /** After the suite, runs the test of each request that may exhaust its pool again, and adds the results. */
 
-import { severities } from "../races/checks/severity.ts";
+import { mergeFindings } from "./findings.ts";
 import type { TestRunOutcome } from "./order.ts";
 import type { SavedRace } from "./result.ts";
 import { untestedPool } from "./search/pools.ts";
@@ -35,6 +35,6 @@ export async function withPoolRuns(
     const reason = pair?.reason ?? burst.error ?? (isStopped ? "the run was stopped" : "its test does not work by itself");
     notes.push(untestedPool(race.route, reason));
   }
-  findings.sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-  return { ...outcome, findings, notes, attempts, coverage: { ...outcome.coverage, findings: findings.length } };
+  const merged = mergeFindings(findings, outcome.dataTables);
+  return { ...outcome, findings: merged, notes, attempts, coverage: { ...outcome.coverage, findings: merged.length } };
 }

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { errorIn } from "./error-line.ts";
 import type { TestRunOutcome } from "./order.ts";
-import { problemOf, unreadableReason } from "./problems.ts";
-import type { SuiteOptions } from "./result.ts";
+import { problemOf } from "./problems.ts";
+import { type SuiteOptions, unreadableReason } from "./result.ts";
 import { UnmatchedNames } from "./supervisor/unmatched.ts";
 
 function sentenceOf(parts: Partial<TestRunOutcome>, databases: string[] = []): string | undefined {

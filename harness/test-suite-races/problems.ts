@@ -1,12 +1,12 @@
 /** Explains why a run of a test suite cannot be a pass, and what to do about it. */
 
 import { existsSync } from "node:fs";
-import { defaultExercisedPpm, exercisedShare } from "../check/coverage.ts";
+import { type Coverage, defaultExercisedPpm, exercisedShare } from "../check/coverage.ts";
 import { isWithin } from "../live-runs/isolation/visible.ts";
 import { countOf } from "../text/count.ts";
 import { quotedOutput } from "./error-line.ts";
 import type { TestRunOutcome } from "./order.ts";
-import type { SuiteOptions, SuiteResult } from "./result.ts";
+import { type SuiteOptions, type SuiteResult, unreadableReason } from "./result.ts";
 import { maxIdleMs } from "./supervisor/watchdog.ts";
 import { remedyFor } from "./unsealed-run.ts";
 
@@ -14,9 +14,6 @@ const otherWays = "`npx seedquake record` takes requests from any client, and `n
 
 const connectionError = /connect|refused|\bhost|ENOTFOUND|EAI_AGAIN|ENETUNREACH|P1001/i;
 const missingSchema = /does(?: not|n't) exist|no such (?:table|column)|unknown (?:table|column)/i;
-
-/** Why a route was not raced. The cause lies in seedquake and usually affects all later tests, so the result is no pass. */
-export const unreadableReason = "a database could not be read before it";
 
 /** What to do when the tests reach none of our databases. */
 function connectionRemedy({ isIsolated }: SuiteOptions, { evidence }: TestRunOutcome): string {
@@ -65,6 +62,24 @@ function whyNothingWasWritten(options: SuiteOptions, outcome: TestRunOutcome): s
 
 export const hasFailures = ({ exitCode, failed }: TestRunOutcome): boolean => exitCode !== 0 || failed.length > 0;
 
+const inconclusive = (sentence: string) => ({ kind: "inconclusive", code: "not-raced", sentence }) as const;
+
+function tooFewRaced(coverage: Coverage): SuiteResult["problem"] {
+  const { exercised, of } = exercisedShare(coverage);
+  if (exercised * 1e6 >= defaultExercisedPpm * of) return undefined;
+  const { name, reason } = coverage.operations.find(({ status }) => status === "not-reached")!;
+  const share = `${exercised === 0 ? "none" : `only ${exercised}`} of ${countOf(of, "write route")}`;
+  return inconclusive(`${share} could be raced; ${name}: ${reason}`);
+}
+
+/** `shards`: their results, in order. `coverage`: that of all of them, which alone shows whether enough was raced. */
+export function problemOfShards(shards: readonly SuiteResult[], coverage: Coverage): SuiteResult["problem"] {
+  for (const [i, { problem }] of shards.entries())
+    if (problem !== undefined) return { ...problem, sentence: `shard ${i + 1}: ${problem.sentence}` };
+  if (exercisedShare(coverage).of > 0) return tooFewRaced(coverage);
+  return inconclusive("nothing was raced in any shard; run `race` without --shard to see why");
+}
+
 export interface Runs {
   /** The run with the search. */
   readonly first: TestRunOutcome;
@@ -82,7 +97,6 @@ export function problemOf(
   { first, plain, isCutShort }: Runs,
 ): SuiteResult["problem"] {
   const { error, stoppedBy, coverage, evidence } = outcome;
-  const inconclusive = (sentence: string) => ({ kind: "inconclusive", code: "not-raced", sentence }) as const;
   if (error !== undefined) {
     const remedy =
       evidence.databases.length === 0 && error.startsWith("the set-up") && connectionError.test(error)
@@ -92,7 +106,12 @@ export function problemOf(
   }
   if (outcome.exitCode === 127 && outcome.testCount === 0)
     return { kind: "set-up", code: "test-command", sentence: `the test command was not found: ${outcome.lastLines.join(" | ")}` };
-  if (stoppedBy === "time") return inconclusive("--time ended the run before the last test");
+  if (stoppedBy === "time")
+    return inconclusive(
+      outcome.hasFirstPass === true
+        ? "--time ended the run after the first attempts of every route, and before the rest"
+        : "--time ended the run before the last test",
+    );
   const blocked = first.seal?.blocked ?? [];
   const whileBlocked = blocked.length === 0 ? "" : ` while ${blocked.join(" and ")} was blocked`;
   if (isCutShort && !options.isReplay)
@@ -127,17 +146,13 @@ export function problemOf(
     if (first.testCount + of === 0 && !hasFailures(plain) && hasFailures(first))
       return inconclusive(`nothing was raced: the test command failed${whileBlocked}; ${remedyFor(blocked)}`);
   }
-  if (exercised === 0 && evidence.otherStores.length > 0)
-    return inconclusive(`nothing was raced: ${whyNothingWasWritten(options, outcome)}`);
-  if (of === 0)
-    return inconclusive(
-      `nothing was raced: ${coverage.operations.length > 0 ? "--skip excludes every route" : whyNothingWasWritten(options, outcome)}`,
-    );
-  if (exercised * 1e6 < defaultExercisedPpm * of) {
-    const { name, reason } = coverage.operations.find(({ status }) => status === "not-reached")!;
-    return inconclusive(
-      `${exercised === 0 ? "none" : `only ${exercised}`} of ${countOf(of, "write route")} could be raced; ${name}: ${reason}`,
-    );
+  // A shard may have no writes at all, so `problemOfShards` judges how much was raced.
+  if (options.shard === undefined || (of === 0 && hasFailures(plain))) {
+    const isAllSkipped = of === 0 && coverage.operations.length > 0 && evidence.otherStores.length === 0;
+    if (isAllSkipped) return inconclusive("nothing was raced: --skip excludes every route");
+    if (of === 0 || (exercised === 0 && evidence.otherStores.length > 0))
+      return inconclusive(`nothing was raced: ${whyNothingWasWritten(options, outcome)}`);
+    if (tooFewRaced(coverage) !== undefined) return tooFewRaced(coverage);
   }
   const unread = coverage.operations.find(({ reason }) => reason?.startsWith(unreadableReason));
   if (unread !== undefined) return inconclusive(`${unread.name} could not be raced: ${unread.reason}`);

@@ -17,6 +17,14 @@
 /** The environment variable that holds `AgentSettings` as JSON. Without it an agent does nothing. */
 export const settingsVariable = "SEEDQUAKE_RACE";
 
+/** The tests that run: those of `files`, or with `names` only those tests of them, or those of a shard. */
+export interface Selection {
+  readonly files?: readonly string[];
+  readonly names?: readonly string[];
+  /** A file belongs to the shard if the CRC-32 of its path, modulo `of`, is `index - 1`. */
+  readonly shard?: { readonly index: number; readonly of: number } | undefined;
+}
+
 export interface AgentSettings {
   /** The path of the supervisor's socket. */
   readonly socket: string;
@@ -25,8 +33,7 @@ export interface AgentSettings {
   readonly socketPaths: readonly string[];
   /** The absolute path of the working directory. Files are named relative to it. */
   readonly project: string;
-  /** Runs only the tests of these files, or with `names`, only those tests of them. */
-  readonly only?: { readonly files: readonly string[]; readonly names?: readonly string[] } | undefined;
+  readonly only?: Selection | undefined;
   /** The process is the app alone, without tests. */
   readonly isAppServer?: boolean;
   /** Present without isolation. */

@@ -10,11 +10,12 @@ import { startIsolated } from "../live-runs/isolation/sandbox.ts";
 import { warning } from "../text/notes.ts";
 import { abandonedJournals } from "./abandoned-journals.ts";
 import { hostsIn, readProjectVariables } from "./addresses.ts";
+import { joinRuns } from "./joined-runs.ts";
 import type { Order, SupervisorEvent, TestRunOutcome } from "./order.ts";
 import { withPoolRuns } from "./pool-runs.ts";
 import { hasFailures, problemOf } from "./problems.ts";
 import type { Test } from "./protocol.ts";
-import type { SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
+import { parseResult, type SuiteListener, type SuiteOptions, type SuiteResult } from "./result.ts";
 import { isProgram, isSameTest, needsUnsealedRun, notesOnFiles, unsealedAfter, withUnsealedRun } from "./unsealed-run.ts";
 
 /** The project cannot be isolated, for a reason that the user can remove. */
@@ -43,14 +44,14 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
   const run = async (
     races: boolean,
     only: Order["only"],
-    own = options,
+    own: SuiteOptions & Pick<Order, "isFirstPass"> = options,
     unsealed?: Order["unsealed"],
   ): Promise<TestRunOutcome> => {
     const timeMs = options.timeMs === undefined ? undefined : Math.max(0, options.timeMs - (performance.now() - beganMs));
     runs++;
     const outcome = await runSupervisor(
       { ...own, hosts, agents, races, only, timeMs, unsealed },
-      races && own === options ? listener : { ...listener, progress() {} },
+      races && own.isReplay === isReplay ? listener : { ...listener, progress() {} },
       interrupt,
     );
     if (outcome.seal !== undefined) notes.push(...notesOnFiles(outcome.seal));
@@ -58,7 +59,9 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
   };
   const mayRunAgain = (last: TestRunOutcome): boolean =>
     !isHalfDone(options, last) && (runs < 2 || !hasUnguardedParts(options, last));
-  const first = isReplay ? await replay(options, (only) => run(true, only), mayRunAgain) : await run(true, undefined);
+  const first = isReplay
+    ? await replay(options, (only) => run(true, only), mayRunAgain)
+    : await search(options, (isFirstPass) => run(true, undefined, { ...options, isFirstPass }));
   // These come before the run with the tests' real effects, whose output is the one that stays.
   let outcome = await withPoolRuns(
     first,
@@ -102,10 +105,26 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
     tests,
     { first, plain, isCutShort },
   );
-  const { findings, coverage, uncalled, attempts } = outcome;
+  const { attempts } = outcome;
   if (isKnown && attempts > 0) notes.push(...unmatchedNotes(first, plain));
   const isInterrupted = interrupt?.aborted === true;
-  return { findings, coverage, uncalled, notes: [...outcome.notes, ...notes], attempts, tests, problem, isInterrupted };
+  return { ...joinRuns([outcome]), notes: [...outcome.notes, ...notes], tests, problem, isInterrupted };
+}
+
+/**
+ * A state exists only while its test is paused, so a search with a time limit goes breadth first by running the tests twice. That needs
+ * isolation: without it, each run may have effects that seedquake cannot undo.
+ */
+async function search(
+  { timeMs, isIsolated }: SuiteOptions,
+  run: (isFirstPass: boolean) => Promise<TestRunOutcome>,
+): Promise<TestRunOutcome> {
+  if (timeMs === undefined || !isIsolated) return run(false);
+  const first = await run(true);
+  if (first.stoppedBy !== undefined || first.error !== undefined || first.evidence.databases.length === 0) return first;
+  const second = await run(false);
+  const testCount = second.stoppedBy === undefined ? second.testCount : first.testCount;
+  return { ...second, ...joinRuns([first, second]), testCount, hasFirstPass: true };
 }
 
 /** Adds the routes that only the run without attempts has reached. A disturbed test may have ended before its later requests. */
@@ -194,11 +213,8 @@ function runSupervisor(order: Order, listener: SuiteListener, interrupt: AbortSi
   if (interrupt?.aborted === true) stop();
   interrupt?.addEventListener("abort", stop);
   let outcome: TestRunOutcome | undefined;
-  // JSON has no Infinity, which is the end of a request without a response.
-  const revive = (name: string, value: unknown): unknown =>
-    value === null && /^returned(?:AtUs)?$/.test(name) ? Number.POSITIVE_INFINITY : value;
   createInterface({ input: events }).on("line", (line) => {
-    const event = JSON.parse(line, revive) as SupervisorEvent;
+    const event = parseResult(line) as SupervisorEvent;
     if (event.kind === "output") listener.output(event.text);
     else if (event.kind === "progress") listener.progress(event.state);
     else if (event.kind === "finding") listener.finding(event.finding);

@@ -8,10 +8,13 @@ import type { Severity } from "../races/checks/severity.ts";
 import type { Interleaving } from "../races/search/schedules.ts";
 import type { Settings } from "../races/settings.ts";
 import type { Statement } from "../sim/model/trace.ts";
-import type { Test } from "./protocol.ts";
+import type { Selection, Test } from "./protocol.ts";
 
 export const databaseKinds = ["postgres", "mysql", "mongodb", "redis"] as const;
 export type DatabaseKind = (typeof databaseKinds)[number];
+
+/** Why a route was not raced. The cause lies in seedquake and usually affects all later tests, so the result is no pass. */
+export const unreadableReason = "a database could not be read before it";
 
 export interface SuiteOptions {
   /** The test command with its arguments, and a shell command that runs before it. */
@@ -29,8 +32,10 @@ export interface SuiteOptions {
   readonly settings: Pick<Settings, "skip" | "ignore" | "allow">;
   /** No search begins or goes on after this time, in ms from the start. */
   readonly timeMs?: number | undefined;
-  /** Stops at the first finding that fails, unless its route is one of `known`. */
+  /** Stops at the first finding that fails, unless `known` has the `bailKeyOf` of each of its effects. */
   readonly bail?: { readonly known: readonly string[] } | undefined;
+  /** Runs only the test files that belong to this shard, of which the first is 1. */
+  readonly shard?: Selection["shard"];
   /** Races that are tried first when their test is reached, whatever else has been tried for the route. */
   readonly saved: readonly SavedRace[];
   /** Runs only the tests of `saved`, and tries only its routes. */
@@ -63,8 +68,21 @@ export interface TimedStatement {
   readonly site?: string | undefined;
 }
 
+/** One thing that a race leaves wrong. A baseline has an entry for each. */
+export interface RouteEffect {
+  readonly route: string;
+  /** Such as "lost update in cards.cents", "duplicate in payments", "broken limit" or "deadlock". */
+  readonly name: string;
+  /** The tests whose requests have shown it. */
+  readonly tests: readonly Test[];
+}
+
 export interface SuiteFinding {
   readonly severity: Severity;
+  /** What identifies it. Never empty. */
+  readonly effects: readonly RouteEffect[];
+  /** The tables with an extra row that its requests only append to. That row is wrong data if another request changes the table. */
+  readonly appendedTables: readonly string[];
   /** With the severity "extra-rows": the tables that have them. */
   readonly tables: readonly string[];
   /** All tables that differ from the closest serial ordering. */
@@ -73,6 +91,8 @@ export interface SuiteFinding {
   readonly onlyTable?: string | undefined;
   /** Identifies the check that both requests have passed, although one fails it in every serial ordering. */
   readonly bypassedCheck?: string | undefined;
+  /** Equal for findings in which the same statements write what differs. */
+  readonly wrongWrites?: string | undefined;
   /** Its `code` is the route that is to blame, and its `data` has the pattern, the rows and the remedy. */
   readonly violation: Violation;
   readonly race: SavedRace;
@@ -88,6 +108,10 @@ export interface SuiteResult {
   readonly coverage: Coverage;
   /** Write routes of the app's router through which no test wrote. Undefined if the router is unknown. */
   readonly uncalled: readonly string[] | undefined;
+  /** The tables whose existing rows some request has changed. */
+  readonly dataTables: readonly string[];
+  /** The tests that have sent a request, and have not failed. */
+  readonly testsWithRequests: readonly Test[];
   readonly tests: {
     readonly count: number;
     /** They failed after attempts, and pass without. */
@@ -109,6 +133,10 @@ export interface SuiteListener {
   /** What the commands print. */
   output(text: string): void;
   progress(state: { readonly tests: number; readonly routes: number; readonly raced: number; readonly current?: string }): void;
-  /** A confirmed finding. Its severity may still drop, when later tests show that a table is only a log. */
+  /** A confirmed finding. A warning is not announced, even if later tests show that its table holds data. */
   finding(finding: SuiteFinding): void;
 }
+
+/** Parses JSON that holds findings. JSON has no Infinity, which is the end of a request without a response. @throws SyntaxError */
+export const parseResult = (text: string): unknown =>
+  JSON.parse(text, (name, value) => (value === null && /^returned(?:AtUs)?$/.test(name) ? Number.POSITIVE_INFINITY : value));

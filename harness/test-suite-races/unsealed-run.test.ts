@@ -5,6 +5,7 @@ import { withUnsealedRun } from "./unsealed-run.ts";
 const outcomeWith = (parts: object): TestRunOutcome =>
   ({
     findings: [],
+    dataTables: [],
     notes: [],
     failed: [],
     attempts: 0,
@@ -13,9 +14,10 @@ const outcomeWith = (parts: object): TestRunOutcome =>
     ...parts,
   }) as never;
 
+const effects = { effects: [{ route: "POST /pay", name: "broken limit" }], tables: [], appendedTables: [] };
 const sealed = outcomeWith({
   seal: { blocked: ["locks:2379"] },
-  findings: [{ severity: "wrong-data", race: { route: "POST /pay" }, violation: { sentence: "It pays twice." } }],
+  findings: [{ ...effects, severity: "wrong-data", race: { route: "POST /pay" }, violation: { sentence: "It pays twice." } }],
   coverage: { operations: [{ name: "POST /pay", status: "exercised" }], pairs: [] },
   uncalled: ["POST /other"],
 });

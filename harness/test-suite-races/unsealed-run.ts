@@ -3,9 +3,9 @@
  * run, in which the only attempts are those that forks can make for routes that have not been raced yet.
  */
 
-import { severities } from "../races/checks/severity.ts";
 import { countOf } from "../text/count.ts";
 import { notTested, warning } from "../text/notes.ts";
+import { joinRuns } from "./joined-runs.ts";
 import type { Order, SealOutcome, TestRunOutcome } from "./order.ts";
 import type { Test } from "./protocol.ts";
 
@@ -57,21 +57,15 @@ export function withUnsealedRun(sealed: TestRunOutcome, unsealed: TestRunOutcome
   // An app may go on without a service that it could not reach, such as one for locks, and then has races that it otherwise lacks.
   const lackedBy = (route: string): string =>
     (unsealed.otherStoresByRoute[route] ?? []).filter((store) => sealed.seal!.blocked.includes(store)).join(" and ");
-  const findings = [...sealed.findings.filter(({ race }) => lackedBy(race.route) === ""), ...unsealed.findings];
-  findings.sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-  const doubts = sealed.findings.filter((finding) => !findings.includes(finding));
-  const operations = new Map(sealed.coverage.operations.map((one) => [one.name, one]));
-  for (const one of unsealed.coverage.operations)
-    if (one.status === "exercised" || !operations.has(one.name)) operations.set(one.name, one);
-  for (const { route: name } of doubts.map(({ race }) => race))
-    operations.set(name, {
-      name,
-      status: "not-reached",
-      reason: `it uses ${lackedBy(name)}, which is blocked in a run with attempts`,
-    });
-  const isTriedAgain = ({ first, second }: { readonly first: string; readonly second: string }): boolean =>
-    unsealed.coverage.pairs.some((pair) => pair.first === first && pair.second === second);
-  const pairs = [...sealed.coverage.pairs.filter((pair) => !isTriedAgain(pair)), ...unsealed.coverage.pairs];
+  const doubts = sealed.findings.filter(({ race }) => lackedBy(race.route) !== "");
+  const joined = joinRuns([{ ...sealed, findings: sealed.findings.filter((one) => !doubts.includes(one)) }, unsealed]);
+  const operations = joined.coverage.operations.map((one) => {
+    const { name } = one;
+    const reason = `it uses ${lackedBy(name)}, which is blocked in a run with attempts`;
+    if (doubts.some(({ race }) => race.route === name)) return { name, status: "not-reached", reason } as const;
+    // The sealed run knows best why it could not race a route.
+    return one.status === "exercised" ? one : (sealed.coverage.operations.find((other) => other.name === name) ?? one);
+  });
   const affected = sealed.failed.filter((test) => !unsealed.failed.some((other) => isSameTest(test, other)));
   const cause = `${blocked} was blocked${sealed.attempts > 0 ? " and attempts were made" : ""}`;
   const notes = [
@@ -94,10 +88,9 @@ export function withUnsealedRun(sealed: TestRunOutcome, unsealed: TestRunOutcome
   ];
   return {
     ...unsealed,
-    findings,
-    coverage: { ...unsealed.coverage, operations: [...operations.values()], pairs, findings: findings.length },
-    uncalled: unsealed.uncalled?.filter((route) => sealed.uncalled?.includes(route) ?? true) ?? sealed.uncalled,
+    ...joined,
+    testsWithRequests: sealed.testsWithRequests,
+    coverage: { ...joined.coverage, operations },
     notes: [...new Set([...sealed.notes, ...unsealed.notes, ...notes])],
-    attempts: sealed.attempts + unsealed.attempts,
   };
 }

@@ -9,12 +9,12 @@ import { type ReportedRun, reportedFailures } from "../../report/reported-run.ts
 import { shellQuote } from "../../report/words/names.ts";
 import { MetricsTotals } from "../../run/metrics/metrics.ts";
 import { conflictingStatementsOf } from "../../test-suite-races/causes.ts";
-import { baselineCauseOf, signatureOf } from "../../test-suite-races/known-findings.ts";
+import { signatureOf } from "../../test-suite-races/findings.ts";
 import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Invocation } from "./flags.ts";
 import { raceFileText } from "./race-file.ts";
-import { failingFindings, summaryOf, testName } from "./summary.ts";
+import { effectNamesOf, failingFindings, summaryOf, testName } from "./summary.ts";
 import { appNode, digestOf, tracedRunOf } from "./traced-run.ts";
 
 /** What reports and baselines have in place of a scenario's name. */
@@ -60,7 +60,7 @@ function scenarioOf(invocation: Invocation, finding: SuiteFinding | undefined): 
   };
 }
 
-function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number, all: readonly SuiteFinding[]): Failure {
+function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number): Failure {
   const { race } = finding;
   const [scenario, run] = [scenarioOf(invocation, finding), tracedRunOf(finding, seed)];
   const { servers, clients } = scenario;
@@ -85,7 +85,7 @@ function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number, 
       folder: `${campaignName}-${fileNameOf(finding)}`,
       raceFile: raceFileText({ ...invocation, race }),
       conflict: conflictingStatementsOf(finding),
-      cause: baselineCauseOf(finding, all),
+      cause: effectNamesOf(finding.effects),
       onlyTable: finding.onlyTable,
     },
   };
@@ -105,7 +105,7 @@ function verdictOf(result: SuiteResult, [first]: readonly Failure[]): Pick<Campa
 /** It has a failure for each of `failingFindings`, in their order. Its runs are the attempts. */
 export function campaignOf(invocation: Invocation, result: SuiteResult, wallMs: number): Campaign {
   const failing = failingFindings(invocation, result);
-  const failures = failing.map((finding, i) => failureOf(invocation, finding, i + 1, failing));
+  const failures = failing.map((finding, i) => failureOf(invocation, finding, i + 1));
   const { warnings, lists, notes } = summaryOf(invocation, result);
   const { problem, attempts, coverage } = result;
   return {

@@ -11,10 +11,10 @@ import { inFolder } from "../../report/words/names.ts";
 import { count, visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
 import { groupByCause } from "../../test-suite-races/causes.ts";
-import type { SuiteResult } from "../../test-suite-races/result.ts";
+import type { RouteEffect, SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import { groupNotes, warning } from "../../text/notes.ts";
 import type { ReportedFinding } from "./campaign.ts";
-import { coverageSentence, type Summary } from "./summary.ts";
+import { coverageSentence, effectNamesOf, type Summary } from "./summary.ts";
 
 export interface RaceReport {
   readonly result: SuiteResult;
@@ -22,6 +22,8 @@ export interface RaceReport {
   /** The findings that fail the command, and those that the baseline lists. */
   readonly failing: readonly ReportedFinding[];
   readonly known: readonly Failure[];
+  /** Those effects of a finding that the baseline lacks. Absent without a baseline. */
+  readonly newEffectsOf?: (finding: SuiteFinding) => readonly RouteEffect[];
   /** The file with the output of the tests. */
   readonly log: string;
   readonly wallMs: number;
@@ -31,9 +33,15 @@ export interface RaceReport {
 const maxItems = 10;
 const indent = "    ";
 
+function describeEffects(finding: SuiteFinding, { newEffectsOf }: RaceReport): string {
+  const unknown = effectNamesOf(newEffectsOf?.(finding) ?? finding.effects);
+  const names = effectNamesOf(finding.effects).map((name) => (unknown.includes(name) ? name : `${name} (in the baseline)`));
+  return visible(names.join("; "));
+}
+
 /** Findings with one cause share the story of the first. */
-function findingLines([first, ...others]: readonly ReportedFinding[], setting: Setting): string[] {
-  const { reported } = first!;
+function findingLines([first, ...others]: readonly ReportedFinding[], report: RaceReport, setting: Setting): string[] {
+  const { reported, finding } = first!;
   const { paint, out, width = usualWidth } = setting;
   const { violation, fromTest } = reported.failure!;
   const inner = width - indent.length;
@@ -41,11 +49,15 @@ function findingLines([first, ...others]: readonly ReportedFinding[], setting: S
     ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
     ...storyLines(reported, setting, inner, paint),
     "",
+    ...wrapped(describeEffects(finding, report), "effect    ", " ".repeat(10), inner),
     `test      ${visible(fromTest!.test)}`,
     `replay    ${paint("cyan", replayOf(reported, out))}`,
     `report    ${inFolder(out, reported.folder, "report.html")}`,
     ...(others.length === 0 ? [] : ["", "the same statements also cause a race in:"]),
-    ...others.map((other) => `  ${visible(other.reported.failure!.fromTest!.routes)}: ${replayOf(other.reported, out)}`),
+    ...others.flatMap((other) => [
+      `  ${visible(other.reported.failure!.fromTest!.routes)}: ${replayOf(other.reported, out)}`,
+      `    ${describeEffects(other.finding, report)}`,
+    ]),
   ];
   const title = paint("red", `\u2717 ${visible(fromTest!.routes)}: ${visible(violation.check)} is violated`);
   return [title, "", ...lines.map((line) => line && indent + line), ""];
@@ -96,7 +108,7 @@ export function consoleText(report: RaceReport, setting: Setting): string {
   ];
   return [
     "",
-    ...groups.flatMap((group) => findingLines(group, setting)),
+    ...groups.flatMap((group) => findingLines(group, report, setting)),
     ...sections.filter((lines) => lines.length > 0).flatMap((lines) => [...lines, ""]),
   ].join("\n");
 }

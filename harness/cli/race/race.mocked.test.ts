@@ -19,7 +19,7 @@ import { findScenarioFiles } from "../../campaign/project/load.ts";
 import { main } from "../../cli.ts";
 import { checkIsolation } from "../../live-runs/isolation/availability.ts";
 import { logHeader } from "../../report/own-files.ts";
-import { isNew } from "../../test-suite-races/known-findings.ts";
+import { isNew } from "../../test-suite-races/findings.ts";
 import { raceTests, SandboxError } from "../../test-suite-races/race-tests.ts";
 import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 
@@ -58,6 +58,8 @@ function findingOf(route: string, more: Partial<SuiteFinding> = {}): SuiteFindin
   const data = { rows: "payments has 2 rows instead of 1", remedy: "add a unique constraint" };
   return {
     severity: "wrong-data",
+    effects: [{ route, name: "duplicate in payments", tests: [test] }],
+    appendedTables: [],
     tables: [],
     violation: { family: "checker", check: "as-if-serial", code: route, sentence: `${route} succeeded twice`, data, atUs: 1 },
     race: {
@@ -93,6 +95,8 @@ const coverageOf = (...raced: string[]): SuiteResult["coverage"] => ({
 const tests = { count: 5, disturbed: [], failing: [], failsByItself: false };
 const clean = {
   findings: [],
+  dataTables: [],
+  testsWithRequests: [test],
   coverage: coverageOf(pay, refund),
   uncalled: [],
   tests,
@@ -347,7 +351,7 @@ describe("race", () => {
   });
 });
 
-it("knows a finding of the baseline by its check, route and cause", async () => {
+it("knows a finding of the baseline by its check, route and effect", async () => {
   const [known, baseline] = [{ findings: [findingOf(pay)] }, ["--baseline", "known.json"]];
   expect((await race(known, ...baseline, "--update-baseline")).status).toBe(0);
   const written = read("known.json");
@@ -357,33 +361,61 @@ it("knows a finding of the baseline by its check, route and cause", async () => 
   expect((await race({ ...known, problem: inconclusive }, ...baseline)).status).toBe(3);
   await race({ problem: inconclusive }, ...baseline, "--update-baseline");
   await race({ coverage: coverageOf(refund) }, ...baseline, "--update-baseline");
+  await race({ testsWithRequests: [{ ...test, name: "another" }] }, ...baseline, "--update-baseline");
+  expect((await race({ testsWithRequests: [] }, ...baseline)).out).not.toContain("no longer found");
+  expect((await race({ findings: [findingOf(pay, { severity: "extra-rows" })] }, ...baseline)).out).not.toContain(
+    "no longer found",
+  );
   expect(read("known.json")).toBe(written);
   expect((await race({}, ...baseline)).out).toContain(`no longer found: ${pay}`);
   await race({}, ...baseline, "--update-baseline");
   expect(JSON.parse(read("known.json")).failures).toEqual([]);
 });
 
-describe("a second cause on a route", () => {
+describe("a second finding on a route", () => {
   const baseline = ["--baseline", "known.json"];
   const first = findingOf(pay);
   const movedTo = (file: string, table = "payments"): SuiteFinding => ({
     ...first,
+    effects: [{ route: pay, name: `duplicate in ${table}`, tests: [test] }],
     statements: JSON.parse(JSON.stringify(first.statements).replaceAll("payments", table).replaceAll("orders.py", file)),
     race: { ...first.race, schedule: [[0, [{ after: 3 }]]] },
   });
   const [alike, other] = [movedTo("other.py"), movedTo("orders.py", "receipts")];
   const statusOf = async (...findings: SuiteFinding[]) => (await race({ findings }, ...baseline)).status;
 
-  it("is new to a baseline, even if its statements read alike, but code that has moved is not", async () => {
+  const lostCents = { ...first, effects: [...first.effects, { route: pay, name: "lost update in cards.cents", tests: [test] }] };
+
+  it("is new if it has another effect, whatever its statements are", async () => {
     await race({ findings: [first] }, ...baseline, "--update-baseline");
-    expect([await statusOf(alike), await statusOf(first, other), await statusOf(first, alike)]).toEqual([0, 1, 1]);
+    expect([await statusOf({ ...other, effects: first.effects }), await statusOf(first, other)]).toEqual([0, 1]);
+    const { status, out } = await race({ findings: [lostCents] }, ...baseline);
+    expect([status, out]).toEqual([
+      1,
+      expect.stringContaining("duplicate in payments (in the baseline); lost update in"),
+    ]);
     await race({}, ...baseline, "--bail");
-    expect([alike, other].map((one) => isNew(one, options().bail!.known))).toEqual([false, true]);
-    await race({ findings: [first, alike, other] }, ...baseline, "--update-baseline");
-    expect([await statusOf(first, alike, other), await statusOf(first)]).toEqual([0, 0]);
-    expect((await race({ findings: [first] }, ...baseline)).out).toContain(
-      `no longer found: ${pay}: SELECT receipts, then INSERT receipts`,
+    expect([alike, lostCents].map((one) => isNew(one, options().bail!.known))).toEqual([false, true]);
+    await race({ findings: [first, other] }, ...baseline, "--update-baseline");
+    expect((await race({ findings: [first] }, ...baseline)).out).toContain(`no longer found: ${pay}: duplicate in receipts`);
+  });
+
+  it("is matched with a baseline of 0.5.0 by its statements, until that is updated", async () => {
+    const entry = { scenario: "race", verdict: "violation", check: "checker/as-if-serial", signature: pay };
+    writeFileSync(
+      "known.json",
+      JSON.stringify({ format: 1, failures: [{ ...entry, cause: ["SELECT payments, then INSERT payments"] }] }),
     );
+    const statuses = [
+      await statusOf(alike),
+      await statusOf(first, lostCents),
+      await statusOf(first, other),
+      await statusOf(first, alike),
+    ];
+    expect(statuses).toEqual([0, 0, 1, 1]);
+    expect((await race({ findings: [first] }, ...baseline)).out).toContain("entries of an earlier release");
+    await race({ findings: [first] }, ...baseline, "--update-baseline");
+    expect([await statusOf(first), await statusOf(lostCents)]).toEqual([0, 1]);
   });
 
   it("is accepted by a baseline of 0.4.0, whose note an update keeps", async () => {
@@ -392,7 +424,9 @@ describe("a second cause on a route", () => {
     expect((await race({ findings: [first, other] }, ...baseline, "--bail")).status).toBe(0);
     expect(isNew(other, options().bail!.known)).toBe(false);
     await race({ findings: [first] }, ...baseline, "--update-baseline");
-    expect(JSON.parse(read("known.json")).failures).toEqual([{ ...entry, cause: ["SELECT payments, then INSERT payments"] }]);
+    expect(JSON.parse(read("known.json")).failures).toEqual([
+      { ...entry, effect: "duplicate in payments", tests: [`${test.file} > ${test.name}`] },
+    ]);
     writeFileSync("known.json", read("known.json").replace(`"signature": "${pay}",`, ""));
     expect((await race({ findings: [other] }, ...baseline, "--bail")).status).toBe(0);
     expect(options().bail).toBeUndefined();
@@ -409,6 +443,45 @@ describe("a second cause on a route", () => {
       return clean;
     });
     expect((await race({})).err.match(/^found: \S+ \S+/gm)).toEqual(Array(2).fill(`found: ${pay}`));
+  });
+});
+
+describe("merge", () => {
+  const shard = (index: number, result: Partial<SuiteResult>, ...flags: string[]) =>
+    race(result, "--shard", `${index}/2`, "--out", `part${index}`, ...flags);
+  const merge = (...flags: string[]) => type({}, "merge", "part1", "part2", ...flags);
+
+  it("joins the findings and routes of all shards, and compares them with the baseline", async () => {
+    await race({ findings: [findingOf(pay)] }, "--baseline", "known.json", "--update-baseline");
+    await shard(1, { findings: [findingOf(pay)], coverage: coverageOf(pay) });
+    expect(options().shard).toEqual({ index: 1, of: 2 });
+    await shard(2, { findings: [findingOf(pay)], coverage: coverageOf(refund) });
+    const { status, out } = await merge();
+    expect([status, out]).toEqual([1, expect.stringContaining("10 tests wrote through 3 routes; 2 were raced, in 80 attempts")]);
+    expect(JSON.parse(read("reports/summary.json")).campaigns[0].failures).toHaveLength(1);
+    expect((await merge("--baseline", "known.json")).status).toBe(0);
+    await shard(2, { problem: inconclusive });
+    expect(await merge("--baseline", "known.json")).toMatchObject({ status: 3, out: expect.stringContaining("shard 2: --time") });
+  });
+
+  it("fails for an extra row if another shard shows that the app changes its table", async () => {
+    const more = { severity: "extra-rows", tables: ["payments"], appendedTables: ["payments"] } as const;
+    expect((await shard(1, { findings: [findingOf(pay, more)] })).status).toBe(0);
+    await shard(2, { dataTables: ["payments"] });
+    expect((await merge()).status).toBe(1);
+  });
+
+  it("is no pass if too little was raced, or if a shard is missing, damaged or of another command", async () => {
+    const refusal = (hint: string) => ({ status: 2, err: expect.stringContaining(hint) });
+    await shard(1, { coverage: coverageOf() });
+    expect(await merge()).toMatchObject(refusal("part2: expected the race-shard.json"));
+    expect(await type({}, "merge", "part1", "part1")).toMatchObject(refusal("each of 2 shards once, found 1, 1"));
+    await shard(2, {}, "--skip", pay);
+    expect(await merge()).toMatchObject(refusal("the same command"));
+    await shard(2, { coverage: coverageOf() });
+    expect((await merge()).status).toBe(3);
+    writeFileSync("part2/race-shard.json", read("part2/race-shard.json").slice(0, 99));
+    expect(await merge()).toMatchObject(refusal("damaged"));
   });
 });
 

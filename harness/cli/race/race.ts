@@ -1,34 +1,27 @@
 /** seedquake race: finds races with the tests that a project already has, and writes the reports. */
 
 import { existsSync } from "node:fs";
-import { dirname } from "node:path";
 import { InvalidArgumentError, Option } from "commander";
-import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import type { BaselineEntry } from "../../report/baseline.ts";
-import { inFolder, noPaint, type Reporter, type Setting } from "../../report/index.ts";
+import { inFolder } from "../../report/index.ts";
 import { shellQuote } from "../../report/words/names.ts";
-import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
-import { bailKeysOf } from "../../test-suite-races/known-findings.ts";
-import type { SuiteOptions, SuiteResult } from "../../test-suite-races/result.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
 import { duration, outOption } from "../options.ts";
 import { folderToWrite } from "../reports-folder.ts";
-import { type BaselineFlags, BaselineGate } from "../run/baseline.ts";
-import { summarize } from "../run/ci.ts";
-import { destinations, reporterDoc } from "../run/destinations.ts";
-import { complain, out, write } from "../terminal.ts";
+import { reporterDoc } from "../run/destinations.ts";
+import { readShard } from "../run/shard.ts";
 import { UsageError } from "../usage.ts";
-import { campaignName, campaignOf, commandLineOf, fileNameOf, reportedFindings } from "./campaign.ts";
-import { consoleText } from "./console.ts";
+import { bailOf } from "./baseline.ts";
+import { commandLineOf } from "./campaign.ts";
 import { hostProblem, type Invocation, type LesserSeverity, lesserSeverities, variableProblem } from "./flags.ts";
 import { checkPlatform } from "./isolation.ts";
-import { exitStatusOf, raceSetting } from "./outcome.ts";
-import { readSavedRaces, saveRace } from "./race-file.ts";
+import { raceSetting } from "./outcome.ts";
+import { readSavedRaces } from "./race-file.ts";
+import { RaceReports, type ReportFlags, withMissedRaces } from "./reports.ts";
 import { runTests } from "./run-tests.ts";
-import { failingFindings, isRaced, summaryOf } from "./summary.ts";
+import { removeShardFile, writeShardFile } from "./shards.ts";
 
-interface RaceFlags extends BaselineFlags {
+interface RaceFlags extends ReportFlags {
   readonly setup?: string;
   readonly start?: string;
   readonly isolation: boolean;
@@ -38,10 +31,6 @@ interface RaceFlags extends BaselineFlags {
   readonly ignore?: readonly string[];
   readonly failOn?: readonly LesserSeverity[];
   readonly time?: number;
-  readonly reporter: readonly string[];
-  readonly save?: boolean;
-  readonly out: string;
-  readonly verbose?: boolean;
 }
 
 const emptyProblem = (text: string): string | undefined => (text.trim() === "" ? "expected a value, found none" : undefined);
@@ -79,6 +68,7 @@ export const add: Add = (cli, end) => {
     .addOption(repeatable("--ignore <name>", "a table or column that is not compared"))
     .addOption(repeatable("--fail-on <class>", `also fail on ${lesserSeverities.join(", ")}`, severityProblem))
     .addOption(new Option("--time <duration>", "stop after this long, e.g. 10m").argParser(duration))
+    .option("--shard <i/n>", "race only this share of the test files, e.g. 2/4, or auto; `merge` joins the results")
     .option("--bail", "stop at the first finding that fails")
     .addOption(new Option("--reporter <name...>", reporterDoc).default(["console"]))
     .option("--baseline <file>", "a file with known findings, which do not fail the run, e.g. scenarios/baseline.json")
@@ -120,73 +110,20 @@ function invocationOf(command: readonly string[], flags: RaceFlags): Invocation 
   return { command, setup, start, isolation, hosts, env, skip, ignore, failOn };
 }
 
-/** A known finding counts as fixed only if the run was complete and its route was raced. Nothing else can be known. */
-function baselineOf(gate: BaselineGate, campaign: Campaign, result: SuiteResult): Pick<Setting, "baseline"> {
-  const { baseline } = gate.setting([campaign]);
-  if (baseline === undefined) return {};
-  const isComplete = result.problem === undefined;
-  const fixed = baseline.fixed.filter(({ signature }) => isComplete && isRaced(result.coverage, signature));
-  return { baseline: { file: baseline.file, fixed, known: isComplete ? baseline.known : new Set() } };
-}
-
-/** An entry without a route accepts every finding of its check, so a run that stopped at one would pass with tests left out. */
-function bailOf(entries: readonly BaselineEntry[]): SuiteOptions["bail"] {
-  if (entries.some(({ signature }) => signature === undefined)) return undefined;
-  return { known: entries.flatMap(({ signature, cause }) => bailKeysOf(signature!, cause)) };
-}
-
 async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   checkPlatform();
-  const { terminal, beside, files } = destinations(flags.reporter, process.env);
-  const gate = new BaselineGate(flags);
+  const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
+  const reports = new RaceReports(flags);
   const saved = readSavedRaces();
-  const folder = folderToWrite(flags.out);
-  ensureWritable(folder);
-  for (const { file } of files) ensureWritable(dirname(file), `--reporter, for ${file}`);
-  const note = terminal.live === undefined ? complain : out;
-  const log = inFolder(raceSetting(folderToWrite(folder, ["logs"])).out, "tests.log");
-  note(`running ${commandLineOf(invocation)}, with its output in ${log}`);
-  const bail = flags.bail === true ? bailOf(gate.entriesOf(campaignName)) : undefined;
-  const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail };
-  const { result: found, wallMs } = await runTests(invocation, search, log);
-  const missed = saved.filter((one) => !isRaced(found.coverage, one.race.route));
-  const result = { ...found, notes: [...missed.map((one) => `${one.file}: ${one.race.route} was not raced`), ...found.notes] };
-
-  const campaign = campaignOf(invocation, result, wallMs);
-  const isComplete = !result.isInterrupted && result.problem === undefined;
-  const wasNotRaced = ({ scenario, signature }: BaselineEntry): boolean =>
-    scenario === campaignName && !isRaced(result.coverage, signature);
-  const changes = flags.updateBaseline === true && isComplete ? gate.update([campaign], wasNotRaced) : [];
-  const isKnown = (failure: Failure): boolean => gate.lets({ ...campaign, verdict: "violation", failures: [failure] });
-  const suite: Suite = { campaigns: [campaign], baseSeed: 1, interrupted: result.isInterrupted, wallMs: Math.round(wallMs) };
-  // The tests may have written a report of their own meanwhile.
-  const reports = folderToWrite(folder);
-  const setting = { ...raceSetting(reports), verbose: flags.verbose === true, ...baselineOf(gate, campaign, result) };
-  writeReports(reports, suite, setting);
-
-  const failing = reportedFindings(invocation, result, campaign).filter(({ reported }) => !isKnown(reported.failure!));
-  const report = {
-    result,
-    summary: summaryOf(invocation, result),
-    failing,
-    known: campaign.failures.filter(isKnown),
-    log,
-    wallMs,
-  };
-  // The reporters for people lay out scenarios and seeds, which a test suite does not have.
-  const render = (reporter: Reporter, how: Setting): string =>
-    reporter.live === undefined ? reporter.render(suite, how) : consoleText(report, how);
-  for (const { reporter, file } of files) writePage(file, render(reporter, { ...setting, paint: noPaint }));
-  if (terminal.beside === true) process.stdout.write(render(terminal, setting));
-  else write(render(terminal, setting));
-  for (const reporter of beside) process.stdout.write(reporter.render(suite, setting));
-  if (beside.length > 0) summarize(process.env, suite, { ...setting, paint: noPaint });
-  if (flags.save === true)
-    for (const one of failingFindings(invocation, result)) note(saveRace(fileNameOf(one), { ...invocation, race: one.race }));
-  for (const line of changes) note(line);
-  if (flags.updateBaseline === true && !isComplete) complain("the baseline was not updated, because the run was incomplete");
-  return exitStatusOf(
-    result,
-    failing.map(({ reported }) => reported.failure!),
-  );
+  const logs = folderToWrite(reports.folder, shard === undefined ? ["logs"] : ["logs", "raceShard"]);
+  const log = inFolder(raceSetting(logs).out, "tests.log");
+  removeShardFile(logs);
+  reports.note(`running ${commandLineOf(invocation)}, with its output in ${log}`);
+  const bail = flags.bail === true ? bailOf(reports.baselineEntries) : undefined;
+  const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail, shard };
+  const { result, wallMs } = await runTests(invocation, search, log);
+  if (shard === undefined) return reports.write(invocation, withMissedRaces(result, saved), wallMs, log);
+  writeShardFile(logs, { shard, invocation, result, wallMs });
+  const note = `this is shard ${shard.index} of ${shard.of}; \`seedquake merge\` gives the verdict of all shards`;
+  return reports.write(invocation, { ...result, notes: [note, ...result.notes] }, wallMs, log);
 }

@@ -31,7 +31,7 @@ function hasStartScript(): boolean {
 /** `log`: the file for the output of the tests, which is replaced. */
 export async function runTests(
   invocation: Invocation,
-  search: Pick<SuiteOptions, "saved" | "isReplay" | "timeMs" | "bail">,
+  search: Pick<SuiteOptions, "saved" | "isReplay" | "timeMs" | "bail" | "shard">,
   log: string,
 ): Promise<{ readonly result: SuiteResult; readonly wallMs: number }> {
   const isIsolated = await chooseIsolation(invocation);

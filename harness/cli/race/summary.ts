@@ -4,7 +4,7 @@ import { nameOf } from "../../races/call.ts";
 import { describeAccepted } from "../../races/checks/accepted.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import type { Test } from "../../test-suite-races/protocol.ts";
-import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
+import type { RouteEffect, SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Invocation } from "./flags.ts";
@@ -18,6 +18,8 @@ export interface Summary {
 }
 
 export const testName = ({ file, name }: Test): string => [file, name].filter(Boolean).join(" > ") || "an unnamed test";
+
+export const effectNamesOf = (effects: readonly RouteEffect[]): string[] => [...new Set(effects.map(({ name }) => name))];
 
 export function fails({ failOn }: Invocation, { severity }: SuiteFinding): boolean {
   return severity === "wrong-data" || failOn.includes(severity);

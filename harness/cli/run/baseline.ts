@@ -67,11 +67,15 @@ export class BaselineGate {
     return this.entries.filter((entry) => entry.scenario === scenario);
   }
 
-  /** Writes the baseline and returns the changes as lines. `isUntested`: the entries that stay although their scenario ran. */
-  update(campaigns: readonly Campaign[], isUntested: (entry: BaselineEntry) => boolean = () => false): string[] {
+  /** Writes the baseline and returns the changes as lines. `own`: entries that the caller has matched itself, for the scenario `race`. */
+  update(
+    campaigns: readonly Campaign[],
+    own?: { readonly scenario: string; readonly entries: readonly BaselineEntry[] },
+  ): string[] {
     const file = this.file!;
     const before = new Set(this.entries.map(describeBaselineEntry));
-    const entries = updateBaseline([...this.entries.filter(isUntested), ...updateBaseline(this.entries, campaigns)], []);
+    const others = this.entries.filter(({ scenario }) => scenario !== own?.scenario);
+    const entries = updateBaseline([...others, ...(own?.entries ?? [])], campaigns);
     const isSame = baselineText(entries) === baselineText(this.entries);
     const after = new Set(entries.map(describeBaselineEntry));
     writeText(file, baselineText(entries));

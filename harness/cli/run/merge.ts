@@ -38,14 +38,18 @@ can skip that (--shrink none).
 
 Examples:
   seedquake run scenarios --shard 1/2 --out part1     (and 2/2 --out part2, elsewhere)
+  seedquake race --shard 1/2 --out part1 -- npm test  (or the shards of race)
   seedquake merge part1 part2`,
     )
     .action(async (folders: string[], flags: MergeFlags) => end(await merge(folders, flags)));
 };
 
 async function merge(folders: string[], flags: MergeFlags): Promise<number> {
+  const { findShardFiles, mergeShards } = await import("../race/shards.ts");
+  const raceShards = findShardFiles(folders);
+  if (raceShards !== undefined) return mergeShards(raceShards, flags);
   const { run } = await import("./run.ts");
-  const merged = mergeJournals(folders.map(folderToRead).map(readJournal));
+  const merged = mergeJournals(folders.map((folder) => folderToRead(folder)).map(readJournal));
   const { asked } = merged;
   if (flags.reporter.includes("console")) out(countOf(folders.length, "journal"));
   return run([...asked.paths], {

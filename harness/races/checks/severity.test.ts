@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { inSimulation } from "../../check/checkers/instruments.ts";
 import type { Call } from "../call.ts";
 import type { Difference } from "../compare/generated-values.ts";
-import { archive, change, claim, invitation, type Model, race, step, transition } from "../testing/model-race.ts";
+import { archive, attempt, change, claim, invitation, type Model, race, step, transition } from "../testing/model-race.ts";
 import { describeAccepted } from "./accepted.ts";
 import { isSameCause, wrongWritesOf } from "./causes.ts";
-import { tableRolesOf } from "./table-roles.ts";
+import { severityOf } from "./severity.ts";
+import { type TableRoles, tableRolesOf } from "./table-roles.ts";
 
 describe("the severity of a race", () => {
   it("is lowest where only the statuses differ", () => {
@@ -98,7 +100,7 @@ describe("the role of a table", () => {
     const appends = [...appending("audit", 3), ...appending("orders", 3), ...appending("payments", 2)];
     const readBack = ["POST /d", { steps: [step("INSERT", [], ["audit"]), step("SELECT", ["audit"])] }] as const;
     const roles = tableRolesOf([...appends, readBack, reading("POST /e", "orders"), reading("GET /audit", "audit")]);
-    expect(roles).toEqual({ audit: "log", orders: "data" });
+    expect(roles).toEqual({ audit: "log", orders: "consulted" });
   });
 
   it.each([
@@ -133,4 +135,41 @@ it("names every route whose statuses differ in a warning of its own", () => {
   const routes = ["a", "b", "c", "d", "e"].map((name) => `POST /${name}`);
   const findings = routes.map((f) => ({ f, sentence: "", impact: { severity: "status-differences", tables: [] } as const }));
   expect(describeAccepted(findings)).toEqual(routes.map((f) => expect.stringMatching(new RegExp(`^warning: .*${f},`))));
+});
+
+describe("a race in a test suite", () => {
+  function judge(model: Model, roles: TableRoles = {}) {
+    const { impact, effects } = attempt(model, [], roles, inSimulation, true).findings.all[0]!;
+    return [severityOf(impact, roles), ...effects!.names, ...effects!.appendedTables];
+  }
+
+  it("is a warning for an appended row, unless that holds an amount, its table was read first, or a write changes that table", () => {
+    const checked = transition({});
+    checked.steps.unshift(step("SELECT", ["entries"]));
+    expect(judge(transition({}), { entries: "consulted" })).toEqual(["extra-rows", "entries"]);
+    expect(judge(transition({}), { entries: "data" })).toEqual(["wrong-data", "entries"]);
+    for (const model of [transition({ value: 40 }), checked])
+      expect(judge(model)).toEqual(["wrong-data", "duplicate in entries"]);
+  });
+
+  it("takes a table for data if a write updates it, but not if a cascade empties it", () => {
+    const steps = [step("UPDATE", [], ["tours"]), step("DELETE", [], ["timeline"]), step("DELETE", [], ["stops"])];
+    expect(tableRolesOf([["POST /a", { steps }]])).toMatchObject({ tours: "data", timeline: "consulted" });
+  });
+
+  it("has an effect for each lost column, and none for a log that quotes them", () => {
+    const model: Model = {
+      tables: { audit: [], cards: [{ id: 1, uses: 0, cents: 0 }] },
+      calls: [0, 1].map(() => ({ f: "POST /add", url: "/add" })),
+      steps: [step("SELECT", ["cards"]), step("UPDATE", [], ["cards"]), step("INSERT", [], ["audit"])],
+      check: () => undefined,
+      write({ audit, cards }, _, read) {
+        const { uses, cents } = read["cards"]![0] as { uses: number; cents: number };
+        Object.assign(cards![0]!, { uses: uses + 1, cents: cents + 500 });
+        audit!.push({ what: `use ${uses}` });
+      },
+    };
+    expect(judge(model)).toEqual(["wrong-data", "lost update in cards.cents", "lost update in cards.uses"]);
+    expect(judge(change(0, 1))).toEqual(["status-differences", "broken limit"]);
+  });
 });

@@ -2,6 +2,7 @@
 
 import type { RequestStep } from "../../check/checkers/instruments.ts";
 import { type Call, isSuccess } from "../call.ts";
+import type { Difference } from "../compare/generated-values.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { ranksFindings } from "../settings.ts";
@@ -52,8 +53,16 @@ export function severityOf({ severity, tables, shown }: Impact, roles: TableRole
   return tables.every((table) => isRecordOnly(table, shown?.[table], roles)) ? severity : "wrong-data";
 }
 
-/** The impact of an execution that none of these serial orderings explains. It may execute further sequences. */
-export function* impactOf(observed: Observed, attempts: readonly Attempt[], checker: SerialChecker): Experiment<Impact> {
+/**
+ * The impact of an execution that none of these serial orderings explains. It may execute further sequences. With `seesFewWrites`, the
+ * other writes of the app may be unknown, so an extra row needs no evidence from them to count as a record.
+ */
+export function* impactOf(
+  observed: Observed,
+  attempts: readonly Attempt[],
+  checker: SerialChecker,
+  seesFewWrites = false,
+): Experiment<Impact> {
   const { execution, requests, last } = observed;
   const { settings, rewinds } = checker.runner;
   // What is in memory cannot be compared, so there a status may be the only sign of wrong data.
@@ -114,16 +123,27 @@ export function* impactOf(observed: Observed, attempts: readonly Attempt[], chec
   const shown: Record<string, ShownRole> = {};
   for (const [table, role] of tables) {
     if (role !== undefined) shown[table] = role;
-    const appenders = accepted.filter(
-      ({ id }) => role === undefined && stepsOf(execution, id).some(({ writes }) => writes.includes(table)),
-    );
-    const alone: (Write | undefined)[] = [];
-    for (const request of appenders) alone.push(yield* writeOf(observed, request, checker));
+    const alone = role === undefined ? yield* writesTo(table, observed, checker) : [];
     if (alone.some((write) => write !== undefined && appendsAmount(write, table))) return wrongData;
-    if (alone.length > 0 && alone.every((write) => write !== undefined && appendsHistory(write, table, hasRefusal)))
-      shown[table] = "history";
+    if (alone.length === 0 || alone.includes(undefined)) continue;
+    const hasExtraRow = candidates.some(({ differences }) => differences.some((one) => one.source === table && isExtraRow(one)));
+    if (seesFewWrites && hasExtraRow) shown[table] = "appended";
+    else if (alone.every((write) => appendsHistory(write!, table, hasRefusal))) shown[table] = "history";
   }
   return { severity: tables.size > 0 ? "extra-rows" : "status-differences", tables: [...tables.keys()], shown };
+}
+
+export const isExtraRow = (one: Difference): boolean => one.kind === "length" && one.field === "" && one.found > one.expected;
+
+/** What each accepted request that writes to the table does by itself. Undefined where that could not be observed. */
+export function* writesTo(table: string, observed: Observed, checker: SerialChecker): Experiment<(Write | undefined)[]> {
+  const alone: (Write | undefined)[] = [];
+  for (const request of observed.requests) {
+    const isAccepted = request.category !== "read" && isSuccess(request.response);
+    if (isAccepted && stepsOf(observed.execution, request.id).some(({ writes }) => writes.includes(table)))
+      alone.push(yield* writeOf(observed, request, checker));
+  }
+  return alone;
 }
 
 const stepsOf = ({ activities }: Execution, id: string): readonly RequestStep[] => activities.get(id)?.steps ?? [];

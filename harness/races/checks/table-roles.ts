@@ -10,11 +10,14 @@ import { amountOf, cellsOf, fieldValuesOf, isText, rowChangesOf, storedFormsOf, 
 import { timeOf } from "../compare/rules.ts";
 import { rowsOf, rowsOnlyIn } from "../compare/tables.ts";
 
-/** What all the writes of an app show. A table without an entry is only appended to, but by too few operations to tell. */
-export type TableRoles = Readonly<Record<string, "log" | "data">>;
+/**
+ * What all the writes of an app show. "data": a write changes its rows. "consulted": writes read it, or delete its rows together with those
+ * of another table. A table without an entry is only appended to, but by too few operations to tell.
+ */
+export type TableRoles = Readonly<Record<string, "log" | "consulted" | "data">>;
 
-/** What a single race shows about a table in which it leaves an extra row. */
-export type ShownRole = "history" | "sessions" | "visits";
+/** What a single race shows about a table in which it leaves an extra row. "appended": no more than that its requests only append to it. */
+export type ShownRole = "history" | "sessions" | "visits" | "appended";
 
 const minAppenders = 3;
 /** A larger table, such as one of permissions, has almost every small number as a key. */
@@ -33,24 +36,34 @@ export function tableUsesOf(steps: readonly RequestStep[]): { readonly appended:
   return { appended, used };
 }
 
+/** The tables whose existing rows a request changes. A deletion from several tables is taken for a cascade, which also removes logs. */
+function changedTablesOf(steps: readonly RequestStep[]): string[] {
+  const changes = steps.filter((step) => step.verb !== "COMMIT" && step.verb !== "SELECT" && !isAppend(step));
+  const isCascade = new Set(changes.flatMap(({ verb, writes }) => (verb === "DELETE" ? writes : []))).size > 1;
+  return changes.flatMap(({ verb, writes }) => (verb === "DELETE" && isCascade ? [] : writes));
+}
+
 /** `activities`: pairs of an operation and what it did. Rule: log-table. */
 export function tableRolesOf(activities: Iterable<readonly [operation: string, Pick<Activity, "steps">]>): TableRoles {
   const appenders = new Map<string, Set<string>>();
-  const data = new Set<string>();
+  const [consulted, data] = [new Set<string>(), new Set<string>()];
   for (const [f, { steps }] of activities) {
     const { appended, used } = tableUsesOf(isRead({ f }) ? steps.filter(({ writes }) => writes.length > 0) : steps);
     for (const table of appended) appenders.set(table, (appenders.get(table) ?? new Set<string>()).add(f));
-    for (const table of used) data.add(table);
+    for (const table of used) consulted.add(table);
+    for (const table of changedTablesOf(steps)) data.add(table);
   }
   return Object.fromEntries([
     ...[...appenders].filter(([, { size }]) => size >= minAppenders).map(([table]) => [table, "log"] as const),
+    ...[...consulted].map((table) => [table, "consulted"] as const),
     ...[...data].map((table) => [table, "data"] as const),
   ]);
 }
 
 /** Whether an extra row in the table leaves the data right. */
 export function isRecordOnly(table: string, shown: ShownRole | undefined, roles: TableRoles): boolean {
-  if (shown === "history") return roles[table] !== "data";
+  if (shown === "appended") return roles[table] !== "data";
+  if (shown === "history") return (roles[table] ?? "log") === "log";
   return shown !== undefined || roles[table] === "log";
 }
 

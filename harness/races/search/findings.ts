@@ -3,7 +3,7 @@
 import type { Violation } from "../../check/checkers/checker.ts";
 import type { Activity } from "../../check/checkers/instruments.ts";
 import { type Call, describeCall, describeResponse, isServerError, isSuccess, referencesIn } from "../call.ts";
-import { bypassedCheckOf, type Cause, causeInSteps, isSameCause, wrongWritesOf } from "../checks/causes.ts";
+import { bypassedCheckOf, type Cause, causeInSteps, wrongWritesOf } from "../checks/causes.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
 import { type Attempt, SerialChecker } from "../checks/serial-checker.ts";
@@ -15,19 +15,22 @@ import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
 import { ranksFindings } from "../settings.ts";
 import type { RacePlan } from "./candidates.ts";
+import { allNamesOf, effectsOf, type RaceEffects } from "./race-effects.ts";
 
 /** From the most serious. */
 export const kinds = ["wrong-data", "no-response", "server-error", "serial-error"] as const;
 
 export interface Finding {
   readonly kind: (typeof kinds)[number];
-  /** The operation that is to blame. There is one finding of each kind for it, or one for each cause. */
+  /** The operation that is to blame. There is one finding of each kind for it, or one for each effect. */
   readonly f: string;
   readonly sentence: string;
   readonly plan: RacePlan;
   readonly impact: Impact;
   /** For wrong data. */
   readonly cause?: Cause | undefined;
+  /** For wrong data, with `judgesByEffect`. */
+  readonly effects?: RaceEffects | undefined;
   /** The table that is all its evidence, so that ignoring the table would hide it. */
   readonly onlyTable?: string | undefined;
 }
@@ -35,8 +38,10 @@ export interface Finding {
 export interface FindingsContext {
   /** As far as they are known. */
   readonly tableRoles: TableRoles;
-  /** Whether an operation gets a finding for each cause of wrong data. The search of a pair then goes on after a finding. */
-  readonly findsEachCause?: boolean;
+  /** Whether findings have `effects`, and an extra row in a table that is only appended to is no wrong data by itself. */
+  readonly judgesByEffect?: boolean;
+  /** Whether an operation gets a finding for each of these effects. The search of a pair then goes on after a finding. */
+  readonly findsEachEffect?: boolean;
   /** Called as soon as a finding that the user should see at once is confirmed. */
   announce?(violation: Violation, plan: RacePlan): void;
   /** False drops a failed attempt, which then counts as void. */
@@ -48,7 +53,7 @@ export interface FindingsContext {
 /** "unknown" has a reason. "void": the requests were not all sent, so the attempt shows nothing. */
 export type Result =
   | { readonly status: "held" | "server-error" | "void" }
-  /** `goesOn`: other schedules may show another cause, or more harm. */
+  /** `goesOn`: other schedules may show another effect. */
   | { readonly status: "failed"; readonly goesOn?: boolean }
   | { readonly status: "unknown"; readonly reason: string };
 
@@ -67,9 +72,9 @@ export class Findings {
   readonly alwaysFailing = new Map<string, string[]>();
   /** How many attempts have been checked. */
   attempts = 0;
-  /** With `findsEachCause`: the cost of confirming findings, which a budget leaves out so that one finding cannot crowd out the next. */
+  /** With `findsEachEffect`: the cost of confirming findings, which a budget leaves out so that one finding cannot crowd out the next. */
   exemptCost = 0;
-  /** The conflicts at the holds that have shown wrong data, by operation. */
+  /** The conflicts at the holds that have shown wrong data, by their requests. */
   private readonly settled = new Set<string>();
   private readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
@@ -100,8 +105,8 @@ export class Findings {
     return result;
   }
 
-  get findsEachCause(): boolean {
-    return this.context.findsEachCause === true;
+  get findsEachEffect(): boolean {
+    return this.context.findsEachEffect === true;
   }
 
   /** Whether a hold between the same conflicting steps has already shown wrong data. `activities`: in the order of the plan's group. */
@@ -116,7 +121,7 @@ export class Findings {
     const isDropped = isWorthConfirming !== undefined && !(yield* isWorthConfirming(found, plan));
     const result: Result = isDropped ? { status: "void" } : yield* this.confirm(found, plan, execution, checker);
     this.runner.isConfirming = false;
-    if (this.findsEachCause && this.has(found)) this.exemptCost += this.runner.cost - cost;
+    if (this.findsEachEffect && this.has(found)) this.exemptCost += this.runner.cost - cost;
     return result;
   }
 
@@ -124,7 +129,7 @@ export class Findings {
   private statusOf(one: Suspicion): Result {
     if (this.listOf(one) === this.accepted) return { status: "held" };
     if (one.kind === "server-error") return { status: "server-error" };
-    return { status: "failed", ...(this.findsEachCause && one.kind === "wrong-data" && { goesOn: true }) };
+    return { status: "failed", ...(this.findsEachEffect && one.kind === "wrong-data" && { goesOn: true }) };
   }
 
   /** Repeats a failed attempt from a fresh start, and keeps the finding if it fails again. */
@@ -143,8 +148,8 @@ export class Findings {
       // The shorter plan may lack the final read that shows the harm.
       const isAsSerious = this.listOf(again) === this.all || this.listOf(found) === this.accepted;
       if (one.length < plan.length && !isAsSerious) continue;
-      const { kind, sentence, impact, cause, onlyTable } = again;
-      const finding = { kind, f: found.f, sentence, plan: one, impact, cause, onlyTable };
+      const { kind, sentence, impact, cause, effects, onlyTable } = again;
+      const finding = { kind, f: found.f, sentence, plan: one, impact, cause, effects, onlyTable };
       if (!this.has(finding)) {
         this.listOf(finding).push(finding);
         if (isUrgent && this.listOf(finding) === this.all) this.context.announce?.(again.violation, one);
@@ -207,17 +212,17 @@ export class Findings {
     return severity !== "wrong-data" && this.runner.settings.allow?.includes(severity) === true ? this.accepted : this.all;
   }
 
-  private has(finding: Pick<Finding, "kind" | "f" | "impact" | "cause">): boolean {
-    const { cause: own } = finding;
-    // The roles of tables may still change, so only wrong data that does not depend on them stands for a weaker finding.
-    if (this.findsEachCause && own !== undefined)
-      return [...this.all, ...this.accepted].some(
-        ({ f, impact, cause }) =>
-          f === finding.f &&
-          cause !== undefined &&
-          isSameCause(cause, own) &&
-          (impact.severity === "wrong-data" || covers(impact, finding.impact)),
+  private has(finding: Pick<Finding, "kind" | "f" | "impact" | "cause" | "effects">): boolean {
+    if (this.findsEachEffect && finding.effects !== undefined) {
+      // The roles of tables may still change, so only wrong data that does not depend on them stands for a weaker finding.
+      const known = [...this.all, ...this.accepted].filter(
+        ({ f, impact }) => f === finding.f && (impact.severity === "wrong-data" || covers(impact, finding.impact)),
       );
+      const names = known.flatMap(({ effects }) => (effects === undefined ? [] : allNamesOf(effects)));
+      const check = finding.cause?.bypassedCheck;
+      const isKnownCheck = check === undefined || known.some(({ cause }) => cause?.bypassedCheck === check);
+      return isKnownCheck && allNamesOf(finding.effects).every((name) => names.includes(name));
+    }
     const list = this.listOf(finding);
     const isAlike = ({ kind, f, impact }: Finding): boolean =>
       kind === finding.kind && f === finding.f && (list === this.all || covers(impact, finding.impact));
@@ -248,9 +253,11 @@ export class Findings {
       return "its requests are now refused even one at a time, so something that they send has expired during the attempts";
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
     if (verdict.kind === "violated" && explanation !== undefined) {
-      const impact = yield* impactOf(observed, verdict.attempts, checker);
+      const { judgesByEffect = false } = this.context;
+      const impact = yield* impactOf(observed, verdict.attempts, checker, judgesByEffect);
       const { differences } = verdict.attempts[0]!;
       const serials = verdict.attempts.map(({ serial }) => serial);
+      const bypassedCheck = bypassedCheckOf(execution, serials);
       const tables = [...new Set(differences.flatMap(({ store, source }) => (store === undefined ? [] : [source])))];
       // Without its extra rows, a race in which a status differs too would only be a warning.
       const isInTables = impact.tables.length > 0 || differences.every(({ store }) => store === "sql" || store === "command");
@@ -263,9 +270,10 @@ export class Findings {
         impact,
         cause: {
           ...causeInSteps(activitiesIn(plan, execution), (members[0] && preemptionsOf(members[0])) ?? [], tables),
-          bypassedCheck: bypassedCheckOf(execution, serials),
+          bypassedCheck,
           wrongWrites: wrongWritesOf(activitiesIn(plan, execution)[0]?.steps ?? [], differences, activitiesIn(plan, serials[0]!)),
         },
+        effects: judgesByEffect ? yield* effectsOf(observed, differences, bypassedCheck !== undefined, checker) : undefined,
         onlyTable: isInTables && tables.length === 1 ? tables[0] : undefined,
       };
     }
@@ -312,11 +320,12 @@ function hasExpired(members: RacePlan, execution: Execution, attempts: readonly 
 const activitiesIn = (plan: RacePlan, { activities }: Execution): Pick<Activity, "steps">[] =>
   membersOf(plan).map(({ id }) => activities.get(id) ?? { steps: [] });
 
-/** Equal for holds of one operation that leave the same conflicts open. */
+/** Equal for holds that leave the same conflicts open between the same requests. With other values, the same hold may lose another column. */
 function holdOf(plan: RacePlan, activities: readonly Pick<Activity, "steps">[]): string {
   const held = membersOf(plan)[0]!;
   const { conflicts } = causeInSteps(activities, preemptionsOf(held)!, []);
-  return JSON.stringify([callOf(held).f, conflicts.length > 0 ? conflicts : preemptionsOf(held)]);
+  const calls = membersOf(plan).map(({ op }) => ({ ...op, preempt: undefined }));
+  return JSON.stringify([calls, conflicts.length > 0 ? conflicts : preemptionsOf(held)]);
 }
 
 /** The plan without the final reads other than `witness`, and without the users who take no part. */

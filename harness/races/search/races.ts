@@ -185,7 +185,7 @@ export function* searchRaces(
     for (const interleaving of work?.interleavings.splice(0, interleavingsPerVisit) ?? []) {
       const plan = scheduled(work!.plan, interleaving);
       const activities = interleaving.map(([member]) => work!.activities[member]!);
-      if (findings.findsEachCause && pair.status === "failed" && findings.isSettled(plan, activities)) continue;
+      if (findings.findsEachEffect && pair.status === "failed" && findings.isSettled(plan, activities)) continue;
       const result = yield* findings.attempt(plan, work!.checker);
       if (result.status === "void") continue;
       pair.interleavings++;
@@ -205,7 +205,7 @@ export function* searchRaces(
       for (const pair of inSearchOrder.filter(isOpen)) {
         if (costOf() >= maxCost) return "budget";
         if (findings.all.some(({ kind }) => kind === "wrong-data") || hasEarlierFinding) foundAtCost ??= runner.cost;
-        if (round > 0 && !findings.findsEachCause && runner.cost >= (foundAtCost ?? Number.POSITIVE_INFINITY) + costAfterFinding)
+        if (round > 0 && !findings.findsEachEffect && runner.cost >= (foundAtCost ?? Number.POSITIVE_INFINITY) + costAfterFinding)
           return "findings";
         yield* visit(pair);
       }

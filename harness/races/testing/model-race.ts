@@ -52,6 +52,7 @@ export function attempt(
   allow: string[],
   tableRoles: TableRoles,
   can = inSimulation,
+  judgesByEffect = false,
 ) {
   const execute = ({ actions }: RequestSequence) => {
     const state = structuredClone(tables);
@@ -76,7 +77,7 @@ export function attempt(
     return { attempts, activities, stateBeforeLastAction: snapshotOf(tables), ...ending } as Execution;
   };
   const runner = { settings: { allow }, can, rewinds: true } as AppRunner;
-  const findings = new Findings(runner, new GeneratedValues(), { tableRoles });
+  const findings = new Findings(runner, new GeneratedValues(), { tableRoles, judgesByEffect });
   const plan = calls.map((call, i) => ({
     id: `o${i + 1}`,
     client: `c${i + 1}`,

@@ -60,7 +60,7 @@ export interface FromTest {
   readonly raceFile: string;
   /** The statements that conflict, in order. */
   readonly conflict?: readonly { readonly client: string; readonly text: string; readonly site?: string | undefined }[];
-  /** What a baseline knows it by, beside its route. */
+  /** Its effects, which identify it together with its route. */
   readonly cause?: string[] | undefined;
   /** The table that is all the evidence. */
   readonly onlyTable?: string | undefined;

@@ -15,6 +15,7 @@ import type { CapturedRequest } from "./captured.ts";
 import { type Input, inputsOf } from "./inputs.ts";
 
 const maxPathsPerRoute = 16;
+const maxPathsInFirstPass = 4;
 /** A path whose requests cannot be repeated is given up after this many, since each try may disturb a test. */
 const maxFailures = 3;
 /** How many later requests of a path are sent twice, to see whether the app treats a repetition differently in their state. */
@@ -107,20 +108,30 @@ export class CodePaths {
   private readonly all = new Map<string, CodePath>();
   /** The paths beyond the budget of their route. */
   private readonly surplus = new Set<CodePath>();
+  private readonly isFirstPass: boolean;
+
+  /** In a first pass, a route has fewer paths, and each is raced in only one state. */
+  constructor(isFirstPass = false) {
+    this.isFirstPass = isFirstPass;
+  }
+
+  private get maxPaths(): number {
+    return this.isFirstPass ? maxPathsInFirstPass : maxPathsPerRoute;
+  }
 
   of(request: Pick<Request, "call" | "activity">): CodePath {
     const key = pathKeyOf(request);
     const known = this.all.get(key);
     if (known !== undefined) return known;
     const path = new CodePath(request.call.f);
-    if ([...this.all.values()].filter(({ route }) => route === path.route).length >= maxPathsPerRoute) this.surplus.add(path);
+    if ([...this.all.values()].filter(({ route }) => route === path.route).length >= this.maxPaths) this.surplus.add(path);
     this.all.set(key, path);
     return path;
   }
 
   admit(request: Request): boolean {
     const path = this.of(request);
-    return !this.surplus.has(path) && path.admit(request);
+    return !this.surplus.has(path) && !(this.isFirstPass && path.isRaced) && path.admit(request);
   }
 
   /** What was left out. `isRaced`: whether a route counts as raced; the summary lists the others by itself. */
@@ -135,10 +146,7 @@ export class CodePaths {
     };
     const all = [...this.all.values()];
     const lists = [
-      [
-        listOf(this.surplus, () => 1, "code path"),
-        `only ${maxPathsPerRoute} paths of a route are raced; run fewer tests at a time`,
-      ],
+      [listOf(this.surplus, () => 1, "code path"), `only ${this.maxPaths} paths of a route are raced; run fewer tests at a time`],
       [
         listOf(all, (path) => Number(!path.isRaced && !path.isReset && !this.surplus.has(path)), "code path"),
         "their requests could not be repeated, or gave no verdict",

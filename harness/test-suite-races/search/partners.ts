@@ -5,6 +5,7 @@ import { type Call, nameOf } from "../../races/call.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
 import { conflictingPoints } from "../../races/search/schedules.ts";
 import { notTested } from "../../text/notes.ts";
+import { keyOfPair } from "../joined-runs.ts";
 import { pathKeyOf } from "./code-paths.ts";
 import { isSameOperation } from "./inputs.ts";
 import { type KnownRequest, transplant } from "./references.ts";
@@ -57,8 +58,6 @@ const maxPartners = { ofOtherRoutes: 3, ofOwnRoute: 2 };
 const maxPartnersAtOnce = { ofOtherRoutes: 2, ofOwnRoute: 1 };
 
 export const noCommonRow = "their requests touched no common row";
-
-export const keyOfPair = (...names: [string, string]): string => names.sort().join("\n");
 
 /** The requests that have been raced, and which of them have met. */
 export class Partners {

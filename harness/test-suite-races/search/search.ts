@@ -15,15 +15,17 @@ import { type Finding, Findings } from "../../races/search/findings.ts";
 import { type OperationPair, type Races, scheduled, searchRaces } from "../../races/search/races.ts";
 import { databasesOfRaces } from "../../races/search/real-processes.ts";
 import { conflictingPoints } from "../../races/search/schedules.ts";
+import { addPair, keyOfPair } from "../joined-runs.ts";
+import type { Order } from "../order.ts";
 import type { Test } from "../protocol.ts";
-import type { SavedRace, SuiteOptions, TimedStatement } from "../result.ts";
+import type { SavedRace, TimedStatement } from "../result.ts";
 import { isSameTest } from "../unsealed-run.ts";
 import type { CapturedRequest } from "./captured.ts";
 import { type CodePath, CodePaths, outcomeIn, outcomeOf, shapeOf } from "./code-paths.ts";
 import { checkAlone, oppositeOrderOf } from "./hazards.ts";
 import { KnownRaces } from "./known-races.ts";
 import { isMainHold } from "./main-holds.ts";
-import { keyOfPair, noCommonRow, Partners } from "./partners.ts";
+import { noCommonRow, Partners } from "./partners.ts";
 import { keyOfPlan, planOf, serially, type Variation, whyNotRepeated } from "./plans.ts";
 import { burstVariation, sendBursts, untestedPool } from "./pools.ts";
 import { Reads } from "./reads.ts";
@@ -46,6 +48,7 @@ interface SuiteRunner extends AppRunner {
   readonly statements: WeakMap<Execution, readonly TimedStatement[]>;
 }
 
+type SearchOptions = Pick<Order, "saved" | "isReplay" | "isFirstPass">;
 type Source = Pick<SavedRace, "partner" | "variation">;
 
 /** A request of a test, without the state before it. */
@@ -80,8 +83,8 @@ export class SuiteSearch {
   readonly reads = new Reads();
   hasSentBursts = false;
   private readonly runner: SuiteRunner;
-  private readonly options: Pick<SuiteOptions, "saved" | "isReplay">;
-  private readonly paths = new CodePaths();
+  private readonly options: SearchOptions;
+  private readonly paths: CodePaths;
   private readonly partners = new Partners();
   private readonly refusals = new Refusals();
   /** The routes with all their statements, for `activities`. */
@@ -94,15 +97,17 @@ export class SuiteSearch {
   /** The state that is being searched. `sources`: where each of its plans came from, by their last request. */
   private current: { readonly request: Pick<KnownRequest, "call" | "test">; readonly sources: Map<unknown, Source> } | undefined;
 
-  constructor(runner: SuiteRunner, options: Pick<SuiteOptions, "saved" | "isReplay">, onRace: (race: ConfirmedRace) => void) {
+  constructor(runner: SuiteRunner, options: SearchOptions, onRace: (race: ConfirmedRace) => void) {
     this.runner = runner;
     this.options = options;
+    this.paths = new CodePaths(options.isFirstPass);
     const self = this;
     this.findings = new Findings(runner, this.generatedValues, {
       get tableRoles() {
         return self.tableRoles();
       },
-      findsEachCause: !options.isReplay,
+      judgesByEffect: true,
+      findsEachEffect: !options.isReplay,
       confirmed: (finding, violation, execution) => {
         const held = subjectOf(finding.plan);
         const activity = execution.activities.get(held.id);
@@ -112,9 +117,9 @@ export class SuiteSearch {
     });
   }
 
-  /** How many routes have written so far. */
-  get routeCount(): number {
-    return new Set(this.activities.map(([route]) => route)).size;
+  /** Whether only the saved races, and in a first pass the most productive attempts, are tried. */
+  private get isNarrow(): boolean {
+    return this.options.isReplay || this.options.isFirstPass === true;
   }
 
   /** As far as the writes so far show them. A replay has too few writes, and takes them from its saved races. */
@@ -157,7 +162,7 @@ export class SuiteSearch {
       const { isRaced, repetitions } = this.paths.of(write);
       const isCopy = JSON.stringify(write.call) === JSON.stringify(refused.call);
       const isKnown = isCopy && repetitions.has(outcomeOf(status, refused.activity));
-      return !this.options.isReplay && isRaced && !isKnown && this.refusals.isOpen(write, refused, status);
+      return !this.isNarrow && isRaced && !isKnown && this.refusals.isOpen(write, refused, status);
     };
     return this.refusals.candidatesFor(refused, earlier).filter((write) => isSaved(write) || isOpen(write));
   }
@@ -177,7 +182,7 @@ export class SuiteSearch {
   /** Whether a request that the app has refused should be raced, as a failed log-in that is counted should. */
   wantsRefused({ call, test, activity }: TestRequest): boolean {
     if (this.isRefusalSaved(call.f, test)) return true;
-    if (this.options.isReplay || conflictingPoints(activity, activity).length === 0) return false;
+    if (this.isNarrow || conflictingPoints(activity, activity).length === 0) return false;
     return !this.refusedWrites.has(writesOf(activity));
   }
 
@@ -188,7 +193,7 @@ export class SuiteSearch {
     this.refusedWrites.add(writesOf(request.activity));
     this.current = { request, sources: new Map([[keyOfPlan(plan), { variation: refusedVariation }]]) };
     const { pairs } = yield* searchRaces(this.runner, [this.pairOf(call.f, call.f, [plan])], this.findings, limits);
-    if (this.options.isReplay) this.add(pairs[0]!);
+    if (this.options.isReplay) addPair(this.pairs, pairs[0]!);
     return pairs[0]!.reason;
   }
 
@@ -231,7 +236,7 @@ export class SuiteSearch {
     const { pairs } = yield* this.search(request, [...own, ...(yield* this.partnerGroups(request, path, before, true))], path);
     path.isRaced ||= !isOnlyPartner && ["held", "failed"].includes(pairs[0]!.status);
     if (!path.isRaced) path.failures++;
-    if (isNewPath && !this.options.isReplay) yield* checkAlone(this.runner, this.findings, call, alone.state!);
+    if (isNewPath && !this.isNarrow) yield* checkAlone(this.runner, this.findings, call, alone.state!);
     return undefined;
   }
 
@@ -266,7 +271,9 @@ export class SuiteSearch {
     path.key = yield* maker.findKey(twice);
     const saved = this.savedFor(call.f, request.test);
     const isWanted = (kind: string): boolean =>
-      !this.options.isReplay || saved.some(({ variation }) => kind.startsWith(variation));
+      !this.isNarrow ||
+      (this.options.isFirstPass === true && kind === "other values") ||
+      saved.some(({ variation }) => kind.startsWith(variation));
     return [copy, ...(yield* maker.all(this.recentCalls(), isWanted))];
   }
 
@@ -283,7 +290,7 @@ export class SuiteSearch {
     const isSaved = (route: string): boolean => savedPairs.includes(keyOfPair(call.f, route));
     const chosen = [
       ...(savedPairs.length === 0 ? [] : this.partners.among(request, state, isSaved)),
-      ...(this.options.isReplay ? [] : this.partners.choose(request, state, isNewState).filter((one) => !isSaved(one.call.f))),
+      ...(this.isNarrow ? [] : this.partners.choose(request, state, isNewState).filter((one) => !isSaved(one.call.f))),
     ];
     this.partners.add(request);
     const groups: Group[] = [];
@@ -324,7 +331,8 @@ export class SuiteSearch {
       }
       pairs.push({
         ...this.pairOf(route, partner?.route ?? route, plans),
-        isWanted: (plan, hold, activities) => planned.get(plan)!.name === "copy" || isMainHold(hold, activities),
+        isWanted: (plan, hold, activities) =>
+          (planned.get(plan)!.name === "copy" && this.options.isFirstPass !== true) || isMainHold(hold, activities),
         isSymmetric: (plan, [one, other]) => planned.get(plan)!.isSymmetric === true && shapeOf(one!) === shapeOf(other!),
       });
     }
@@ -336,7 +344,7 @@ export class SuiteSearch {
         .filter(({ partner }) => (partner?.route ?? route) === pair.second)
         .every((one) => one.isUnrelated);
       if (isUnrelated && pair.status === "held") this.partners.missed(route, pair.second);
-      this.add(isUnrelated && pair.status === "held" ? { ...pair, status: "not-tried", reason: noCommonRow } : pair);
+      addPair(this.pairs, isUnrelated && pair.status === "held" ? { ...pair, status: "not-tried", reason: noCommonRow } : pair);
     }
     if (races.cutShortBy === "budget") this.cutShort.add(route);
     return races;
@@ -352,7 +360,7 @@ export class SuiteSearch {
     const { call, activity } = request;
     const pair = { first: call.f, second: call.f, interleavings: 1 };
     // The bug has been fixed, or a later request of this test takes the branch that has it.
-    if (activity.nestsConnections !== true) return void this.add({ ...pair, status: "held" });
+    if (activity.nestsConnections !== true) return void addPair(this.pairs, { ...pair, status: "held" });
     const sources = new Map<unknown, Source>();
     const burstOf = (copies: number): RacePlan => {
       const plan = [{ id: "o1", client: "c1", atUs: 0, op: { ...call, copies, group: 1, preempt: [] } }];
@@ -385,15 +393,6 @@ export class SuiteSearch {
     return this.options.saved.filter((saved) =>
       [saved, saved.partner].some((one) => one && one.route.split("#")[0] === route.split("#")[0] && isSameTest(one.test, test)),
     );
-  }
-
-  /** A pair counts by its most telling result in any state. */
-  private add(pair: PairCoverage): void {
-    const key = keyOfPair(pair.first, pair.second);
-    const known = this.pairs.get(key);
-    const rankOf = ({ status }: PairCoverage): number => ["not-tried", "unknown", "held", "failed"].indexOf(status);
-    const best = known !== undefined && rankOf(known) >= rankOf(pair) ? known : pair;
-    this.pairs.set(key, { ...best, interleavings: pair.interleavings + (known?.interleavings ?? 0) });
   }
 
   private raceOf(plan: RacePlan): ConfirmedRace["race"] {

@@ -6,17 +6,18 @@ import { FindingList } from "./finding-list.ts";
 import { sitesOutsideHelpers } from "./sites.ts";
 
 const route = "POST /notes";
-const extraRow: Impact = { severity: "extra-rows", tables: ["history"] };
+const extraRow: Impact = { severity: "extra-rows", tables: ["history"], shown: { history: "appended" } };
 
 /** Both requests read `table` at `line`, and then write it on the next line with `verb`. */
-function raceOf(sentence: string, impact: Impact, table: string, line: number, verb = "UPDATE") {
+function raceOf(sentence: string, impact: Impact, table: string, line: number, verb = "UPDATE", column = "text") {
   const statements = (["o1 read", "o2 read", "o2 write", "o1 write"] as const).map((name, atUs) => {
     const [operation, isRead] = [name.slice(0, 2), name.endsWith("read")];
     const statement = { operation, ...(isRead ? { verb: "SELECT", reads: [table] } : { verb, writes: [table] }) };
     return { atUs, statement, site: `notes.py:${line + Number(!isRead)}` };
   });
+  const effects = { names: impact === wrongData ? [`lost update in ${table}.${column}`] : [], appendedTables: ["history"] };
   const race = {
-    finding: { impact, cause: { conflicts: [], tables: impact === wrongData ? [table] : impact.tables } },
+    finding: { impact, effects, cause: { conflicts: [], tables: impact === wrongData ? [table] : impact.tables } },
     violation: {
       family: "checker",
       check: "as-if-serial",
@@ -31,7 +32,7 @@ function raceOf(sentence: string, impact: Impact, table: string, line: number, v
 }
 
 function listOf(...races: ReturnType<typeof raceOf>[]) {
-  const list = new FindingList({ routeCount: 1, tableRoles: () => ({}) }, {}, () => {});
+  const list = new FindingList({ tableRoles: () => ({}) }, {}, () => {});
   for (const race of races) list.add(...race);
   return list.all().map(({ violation }) => violation);
 }
@@ -39,7 +40,7 @@ function listOf(...races: ReturnType<typeof raceOf>[]) {
 describe("the findings of a route", () => {
   const [weak, strong] = [raceOf("extra row", extraRow, "notes", 5), raceOf("lost edit", wrongData, "notes", 5)];
 
-  it("keep the strongest evidence for a cause, in whichever order it was found", () => {
+  it("keep the strongest evidence for an effect, in whichever order it was found", () => {
     for (const races of [
       [weak, strong],
       [strong, weak],
@@ -47,8 +48,12 @@ describe("the findings of a route", () => {
       expect(listOf(...races)).toMatchObject([{ sentence: "lost edit" }]);
   });
 
-  it("have one entry for each pair of conflicting lines", () => {
-    const sentences = listOf(strong, raceOf("again", wrongData, "notes", 5), raceOf("other", wrongData, "notes", 20));
+  it("have one entry for each effect, whatever their lines are", () => {
+    const sentences = listOf(
+      strong,
+      raceOf("again", wrongData, "notes", 20),
+      raceOf("other", wrongData, "notes", 5, "UPDATE", "tag"),
+    );
     expect(sentences).toMatchObject([{ sentence: "lost edit" }, { sentence: "other" }]);
   });
 

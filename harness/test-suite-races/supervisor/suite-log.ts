@@ -27,6 +27,8 @@ export class SuiteLog {
   readonly agents = new Set<Agent>();
   readonly uses = new Set<string>();
   readonly failed = new Map<string, Test>();
+  /** The tests that have sent a request. */
+  readonly senders = new Map<string, Test>();
   /** What requests that changed none of our databases were connected to. */
   readonly otherStores = new Set<string>();
   /** What the first successful request of a route may have used. Empty if one of its successful requests used nothing else. */
@@ -57,6 +59,7 @@ export class SuiteLog {
       if (message.test.name !== "") this.testCount++;
       if (message.hasFailed) this.failed.set(keyOf(message.test), message.test);
     } else if (message.kind === "routes") for (const route of message.routes) this.declared.add(route);
+    else if (message.kind === "request") this.senders.set(keyOf(this.testOf(agent)), this.testOf(agent));
     else if (message.kind === "uses") this.uses.add(message.what);
   }
 

@@ -9,7 +9,7 @@ import type { Supervisor } from "../../live-runs/supervisor/supervisor.ts";
 import { notTested } from "../../text/notes.ts";
 import { fillPlaceholders, type Ports, readProjectVariables, usualVariables } from "../addresses.ts";
 import { errorIn, plainLine, quotedOutput } from "../error-line.ts";
-import { isNew } from "../known-findings.ts";
+import { isNew } from "../findings.ts";
 import type { Order, SupervisorEvent, TestRunOutcome } from "../order.ts";
 import { type AgentSettings, settingsVariable } from "../protocol.ts";
 import { databaseKinds } from "../result.ts";
@@ -192,7 +192,11 @@ export class SuiteRun {
         state: { tests: log.testCount, routes: operations.length, raced, ...(current && { current }) },
       });
     }, progressEveryMs);
-    const ended = this.start("the test command", order.command, withAgents({ socket, only: order.only }));
+    const ended = this.start(
+      "the test command",
+      order.command,
+      withAgents({ socket, only: order.only ?? (order.shard && { shard: order.shard }) }),
+    );
     this.pid = this.command!.pid;
     await ended;
     await interceptor.idle();
@@ -262,6 +266,8 @@ export class SuiteRun {
     const nothing = { hosts: [], unroutable: 0, closedPorts: 0 };
     return {
       findings,
+      dataTables: this.findings.dataTables,
+      testsWithRequests: [...log.senders].flatMap(([key, test]) => (log.failed.has(key) ? [] : [test])),
       coverage: { operations, pairs, faultPoints: 0, findings: findings.length },
       uncalled: log.uncalled(),
       notes: [
@@ -280,7 +286,8 @@ export class SuiteRun {
       otherStoresByRoute: Object.fromEntries([...log.otherStoresByRoute].filter(([, stores]) => stores.length > 0)),
       bursts: [...search.bursts.values()],
       attempts: runner.cost,
-      exitCode: command?.code,
+      // pytest and unittest exit with 5 if they have no test, which may be true of a shard.
+      exitCode: command?.code === 5 && this.order.shard !== undefined && log.testCount === 0 ? 0 : command?.code,
       stoppedBy,
       error: this.error,
       lastLines: (command?.printed ?? []).map(plainLine),

@@ -272,6 +272,15 @@ describe.each([
     expect(problem?.sentence).toContain("their own containers");
   });
 
+  it("runs each file in one shard", async () => {
+    const files: string[] = [];
+    for (const index of [1, 2, 3]) {
+      const { log } = await logged({ shard: { index, of: 3 } });
+      files.push([...new Set(log.map((line) => line[0]))].sort().join(""));
+    }
+    expect(files.sort()).toEqual(["", "a", "b"]);
+  });
+
   it("runs only the test of a saved race, and then only its file", async () => {
     const saved = [{ test: testOf("b", "passes"), route: "POST /", variation: "copy", schedule: [], logTables: [] }];
     const { log, output } = await logged({ saved, isReplay: true });

@@ -2,6 +2,7 @@
 
 import type { Test } from "../../../protocol.ts";
 import { forgetOpenedDatabases } from "../guards/sqlite.ts";
+import { loadBuiltin } from "../hooks.ts";
 import { send, settings } from "../link.ts";
 import { projectPathOf } from "../sites.ts";
 
@@ -14,7 +15,13 @@ export const testOf = (path: string | undefined, titles: readonly string[] = [])
   name: titles.join(separator),
 });
 
-export const isFileSelected = (path: string): boolean => settings.only?.files.includes(projectPathOf(path)) ?? true;
+function hasFile(file: string): boolean {
+  const { files, shard } = settings.only ?? {};
+  if (shard === undefined) return files?.includes(file) ?? true;
+  return loadBuiltin<{ crc32(text: string): number }>("node:zlib").crc32(file) % shard.of === shard.index - 1;
+}
+
+export const isFileSelected = (path: string): boolean => hasFile(projectPathOf(path));
 
 /** A test is also needed for a selected subtest, and needs its own subtests. */
 export function isSelected({ file, name }: Test): boolean {
@@ -22,7 +29,7 @@ export function isSelected({ file, name }: Test): boolean {
   if (only === undefined) return true;
   const isRelated = (other: string): boolean =>
     other === name || other.startsWith(name + separator) || name.startsWith(other + separator);
-  return only.files.includes(file) && (only.names?.some(isRelated) ?? true);
+  return hasFile(file) && (only.names?.some(isRelated) ?? true);
 }
 
 /** Called before a file is loaded, by runners that give each file its own modules. */

@@ -2,6 +2,7 @@
 
 import sys
 from functools import wraps
+from zlib import crc32
 
 from . import seal, sent
 from .channel import project_path, settings, supervisor
@@ -14,6 +15,8 @@ _running = None
 def _is_selected(test):
     if _only is None or _running is not None:
         return True
+    if "shard" in _only:
+        return crc32(test["file"].encode(errors="replace")) % _only["shard"]["of"] == _only["shard"]["index"] - 1
     return test["file"] in _only["files"] and test["name"] in _only.get("names", [test["name"]])
 
 
