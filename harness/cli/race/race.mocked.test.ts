@@ -390,10 +390,7 @@ describe("a second finding on a route", () => {
     await race({ findings: [first] }, ...baseline, "--update-baseline");
     expect([await statusOf({ ...other, effects: first.effects }), await statusOf(first, other)]).toEqual([0, 1]);
     const { status, out } = await race({ findings: [lostCents] }, ...baseline);
-    expect([status, out]).toEqual([
-      1,
-      expect.stringContaining("duplicate in payments (in the baseline); lost update in"),
-    ]);
+    expect([status, out]).toEqual([1, expect.stringContaining("duplicate in payments (in the baseline); lost update in")]);
     await race({}, ...baseline, "--bail");
     expect([alike, lostCents].map((one) => isNew(one, options().bail!.known))).toEqual([false, true]);
     await race({ findings: [first, other] }, ...baseline, "--update-baseline");

@@ -36,7 +36,7 @@ export function removeShardFile(folder: string): void {
   if (!isForeign(file)) rmSync(file, { force: true });
 }
 
-const refuse = (sentence: string): UsageError => new UsageError(sentence, "shards");
+const refuse = (sentence: string): UsageError => new UsageError(sentence, "merge");
 
 /**
  * The shard files that the arguments of `merge` name, themselves or by their folders. Undefined if they are shards of `run`.

@@ -1,6 +1,5 @@
 /** One connection from the app to a database. It passes the pieces of both directions on in order, each when the gate allows it. */
 
-import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { ClientPiece, Conversation, Outcome, ServerPiece } from "../databases/database.ts";
 
@@ -19,7 +18,7 @@ export interface ConnectionEvents {
 
 /** It is written and read like a socket to the server. */
 export class GatedConnection extends Duplex {
-  private readonly server: Socket;
+  private readonly server: Duplex;
   private readonly conversation: Conversation;
   private readonly events: ConnectionEvents;
   /** `null` is the end of the server's data. */
@@ -27,7 +26,7 @@ export class GatedConnection extends Duplex {
   private state: "idle" | "statement-held" | "running" | "response-held" = "idle";
   private hasClientEnded = false;
 
-  constructor(server: Socket, conversation: Conversation, events: ConnectionEvents) {
+  constructor(server: Duplex, conversation: Conversation, events: ConnectionEvents) {
     super({ allowHalfOpen: true });
     this.server = server;
     this.conversation = conversation;

@@ -119,10 +119,10 @@ export class DatabaseGate {
     this.site = site;
   }
 
-  /** Returns the function that opens a connection to this database through the gate. */
+  /** Returns the function that opens a connection to this database through the gate. `target`: its port, or a function that connects to it. */
   add(
     database: NodeId,
-    port: number,
+    target: number | (() => Duplex),
     inspector: GateInspector,
     onMissingTable: (message: string) => void = () => {},
   ): (from: NodeId) => Duplex {
@@ -140,7 +140,8 @@ export class DatabaseGate {
       lane.conversation.onMissingTable = onMissingTable;
       this.lanes.add(lane);
       this.connecting();
-      const server = dial(port, { allowHalfOpen: true }).on("data", () => {
+      const server: Duplex = typeof target === "number" ? dial(target, { allowHalfOpen: true }) : target();
+      server.on("data", () => {
         if (isLoggingIn(lane)) this.progress++;
         lane.awaitsServer = false;
       });

@@ -35,6 +35,8 @@ export interface OperationPair {
   isPostponed?(interleaving: Interleaving, activities: readonly Activity[]): boolean;
   /** Whether the interleaving is tried for this plan. If none is, the likeliest is tried anyway. */
   isWanted?(plan: RacePlan, interleaving: Interleaving, activities: readonly Activity[]): boolean;
+  /** What the plan's first request does when it runs first, if that is known. The other one must then succeed when it runs first too. */
+  knownActivity?(plan: RacePlan): Activity | undefined;
   /** Whether it is enough to hold the first request, although the two differ. */
   isSymmetric?(plan: RacePlan, activities: readonly Activity[]): boolean;
 }
@@ -131,7 +133,10 @@ export function* searchRaces(
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const last = plan.filter((one) => callOf(one).last === true);
     const activities: (Activity | undefined)[] = members.map(() => undefined);
-    for (const order of [members, [members[1]!, members[0]!, ...members.slice(2)]]) {
+    const known = pair.operations.knownActivity?.(plan);
+    const reversed = [members[1]!, members[0]!, ...members.slice(2)];
+    activities[0] = known;
+    for (const order of known === undefined ? [members, reversed] : [reversed]) {
       const serial = yield* checker.execution({
         actions: [...setUp, ...order].map(plannedRequestOf),
         last: last.map(plannedRequestOf),

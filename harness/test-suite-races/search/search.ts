@@ -333,6 +333,11 @@ export class SuiteSearch {
         ...this.pairOf(route, partner?.route ?? route, plans),
         isWanted: (plan, hold, activities) =>
           (planned.get(plan)!.name === "copy" && this.options.isFirstPass !== true) || isMainHold(hold, activities),
+        // A variation of the request needs no earlier request to succeed, so one ordering shows what both do. The checker adds the other on demand.
+        knownActivity: (plan) => {
+          const { pair, setUp } = planned.get(plan)!;
+          return partner === undefined && setUp === undefined && pair[0] === request.call ? request.activity : undefined;
+        },
         isSymmetric: (plan, [one, other]) => planned.get(plan)!.isSymmetric === true && shapeOf(one!) === shapeOf(other!),
       });
     }

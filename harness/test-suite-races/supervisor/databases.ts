@@ -6,6 +6,7 @@ import type { Contents } from "../../app-common/store.ts";
 import type { Inspector } from "../../live-runs/databases/database.ts";
 import { liveDatabases } from "../../live-runs/databases/index.ts";
 import { postgresClient } from "../../live-runs/databases/postgres/client.ts";
+import { SessionPool } from "../../live-runs/databases/postgres/session-pool.ts";
 import type { ServerStore } from "../../live-runs/databases/server-store.ts";
 import type { DatabaseGate } from "../../live-runs/gate/gate.ts";
 import { type OfferedDatabase, offerDatabase } from "../../live-runs/isolation/databases.ts";
@@ -25,6 +26,7 @@ export interface Database {
   readonly store: ServerStore<Contents>;
   readonly connect: (from: string) => Duplex;
   readonly clients: Set<ClientConnection>;
+  readonly sessions: SessionPool | undefined;
 }
 
 /** Undefined for a database that could not be read. */
@@ -166,8 +168,14 @@ export class Databases {
         .catch(() => {});
   }
 
-  /** Ends `watch` and `useCopyOf`. */
+  /** For attempts in forks, whose requests each open a connection. */
+  reuseSessions(): void {
+    for (const { sessions } of this.all.values()) sessions?.open();
+  }
+
+  /** Ends `watch`, `useCopyOf` and `reuseSessions`. */
   release(): void {
+    for (const { sessions } of this.all.values()) sessions?.close();
     this.watched = undefined;
     this.copies.clear();
     this.onlyDatabase = undefined;
@@ -240,14 +248,15 @@ export class Databases {
     const port = isCopy ? this.scratch.port : this.realPorts.get(kind)!;
     const inspector = liveDatabases[kind]!.inspect(port, name);
     const clients = new Set<ClientConnection>();
-    const connect = this.gate.add(id, port, {
+    const sessions = kind === "postgres" ? new SessionPool(port) : undefined;
+    const connect = this.gate.add(id, sessions === undefined ? port : () => sessions.connect(), {
       converse: () => inspector.converse(),
       query: (query) => inspector.query(query),
       blockedSessions: async () => (await inspector.blockedSessions?.()) ?? [],
       // The tests may have dropped it.
       refresh: async () => (clients.size > 0 ? inspector.refresh?.() : undefined),
     });
-    const database = { id, kind, name, inspector, store: inspector.store, connect, clients };
+    const database = { id, kind, name, inspector, store: inspector.store, connect, clients, sessions };
     this.all.set(id, database);
     return database;
   }

@@ -309,6 +309,7 @@ export class Interceptor {
     try {
       let isRestarted = false;
       for (const database of uncommitted) if (await databases.useCopyOf(database, appServer !== undefined)) isRestarted = true;
+      if (agent.forks) databases.reuseSessions();
       const own = await appServer?.resume(isRestarted, agent.env);
       if (typeof own === "string") return own;
       if (own !== undefined) await this.switchTo(own);

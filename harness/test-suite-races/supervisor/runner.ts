@@ -37,6 +37,7 @@ interface SentRequest {
   readonly client: string;
   readonly beganMs: number;
   endedMs?: number;
+  respondedMs?: number;
   result?: MessageOf<"result"> | undefined;
 }
 
@@ -72,6 +73,7 @@ export class TestRunner implements AppRunner {
   private readonly traffic: Traffic;
   private readonly databases: Databases;
   private readonly mustStop: () => boolean;
+  private serial = new SerialExecutions();
   private requests = 0;
   /** When the last execution without a variation may have read the clock. */
   private plainUntilMs = 0;
@@ -87,7 +89,7 @@ export class TestRunner implements AppRunner {
 
   /** @throws `stopped` if `mustStop` ends the experiment */
   async run<Result>(experiment: Experiment<Result>): Promise<Result> {
-    const serial = new SerialExecutions();
+    this.serial = new SerialExecutions();
     let next = experiment.next();
     while (next.done !== true) {
       if (this.mustStop()) throw stopped;
@@ -95,7 +97,7 @@ export class TestRunner implements AppRunner {
       next = experiment.next(
         typeof job === "function"
           ? job()
-          : await serial.get(job.sequence, job.options, () => this.execute(job.sequence, job.options)),
+          : await this.serial.get(job.sequence, job.options, () => this.execute(job.sequence, job.options)),
       );
     }
     return next.value;
@@ -162,6 +164,10 @@ export class TestRunner implements AppRunner {
     }
     for (const [table, why] of Object.entries(state?.omitted ?? {})) this.omitted.set(table, why);
     for (const overlap of overlapsIn(execution)) this.overlaps.add(overlap);
+    const isLate = ({ id, respondedMs = 0 }: SentRequest): boolean =>
+      traffic.statements.some(({ statement, atMs }) => statement.operation === id && atMs > respondedMs);
+    // Under Node.js, late work that only touches memory is usual, and no statement shows it.
+    if (agent.forks && !sent.some(isLate)) this.serial.withoutLateWork.add(execution);
     if (bootSeed !== undefined) this.statements.set(execution, this.statementsOf(sent, beganMs));
     return execution;
   }
@@ -192,7 +198,7 @@ export class TestRunner implements AppRunner {
         gate.responded(client, result?.response?.status ?? 0, () => {
           // Work after the response belongs to the request, and may be all that overlaps the other one.
           const lastMs = traffic.statements.findLast(({ statement }) => statement.operation === id)?.atMs ?? 0;
-          Object.assign(request, { result, endedMs: Math.max(respondedMs, lastMs) });
+          Object.assign(request, { result, respondedMs, endedMs: Math.max(respondedMs, lastMs) });
           schedule.ended(id);
           traffic.notify();
         });

@@ -4,6 +4,8 @@ import type { Execution, ExecutionOptions, RequestSequence } from "../../races/r
 import type { PlannedRequest } from "../../races/runner/session.ts";
 
 export class SerialExecutions {
+  /** Those in which no request went on after its response, so that not waiting for it would change nothing. */
+  readonly withoutLateWork = new WeakSet<Execution>();
   private readonly known = new Map<string, Execution>();
 
   /** An earlier execution of the same requests with the ids of this sequence, or else the result of `execute`. */
@@ -14,8 +16,9 @@ export class SerialExecutions {
     if (requests.length < actions.length || options.bootSeed !== undefined) return execute();
     const calls = requests.map(({ call }) => ({ ...call, group: undefined }));
     // Inside a test process, a long wait is the same as the usual one.
-    const key = JSON.stringify([calls, { pace: options.pace === "no-wait" }, { ...options, pace: undefined }]);
-    const known = this.known.get(key);
+    const keyOf = (isHurried: boolean): string => JSON.stringify([calls, isHurried, { ...options, pace: undefined }]);
+    const [key, usual] = [keyOf(options.pace === "no-wait"), this.known.get(keyOf(false))];
+    const known = usual !== undefined && this.withoutLateWork.has(usual) ? usual : this.known.get(key);
     if (known !== undefined) return withIdsOf(requests, known);
     const execution = await execute();
     if (execution.stop === undefined) this.known.set(key, execution);

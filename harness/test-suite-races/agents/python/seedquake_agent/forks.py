@@ -7,11 +7,12 @@ import gc
 import sys
 import threading
 import warnings
+from contextlib import suppress
 from os import _exit, fork, kill, waitpid
 from signal import SIG_DFL, SIG_IGN, SIGINT, SIGKILL, SIGPIPE, SIGTERM, signal
 from threading import Thread
 
-from . import descriptors, files, libraries, programs, sent, sites
+from . import descriptors, files, libraries, programs, sent, sites, warm_up
 from .channel import channel_pair, receive_any
 from .messages import decode_request, encode_response
 
@@ -44,15 +45,15 @@ class Fork:
             if was_collecting:
                 gc.enable()
 
-    def stop(self):
+    def stop(self, on_killed=lambda: None):
+        """The system takes a while to free a large process, and `on_killed` is called before that."""
         self.channel.close()
-        try:
-            with programs.own_fork():
-                kill(self._pid, SIGKILL)
+        with suppress(OSError), programs.own_fork():
+            kill(self._pid, SIGKILL)
+        on_killed()
+        # A handler of the test's may have collected it already.
+        with suppress(OSError):
             waitpid(self._pid, 0)
-        except OSError:
-            # A handler of the test's has already collected it.
-            pass
 
 
 def start_template(send):
@@ -69,11 +70,13 @@ def _serve_attempts(parent, send):
     is_prepared = False
     attempt = None
     unanswered = set()
+    loaded = []
     while True:
         source, message = receive_any(parent, attempt and attempt.channel)
         if source is not parent:
             if message is not None:
                 unanswered.discard(message["id"])
+                loaded.append(message.pop("loaded"))
                 parent.send(message)
         elif message is None:
             return
@@ -81,16 +84,16 @@ def _serve_attempts(parent, send):
             if not is_prepared:
                 libraries.prepare()
                 is_prepared = True
+            warm_up.load(loaded)
             attempt = Fork(lambda template: _run_attempt(template, send, message["withSites"]))
             parent.send({"kind": "done"})
         elif message["kind"] == "send":
             unanswered.add(message["id"])
             attempt.channel.send(message)
         else:
-            attempt.stop()
+            attempt.stop(lambda: parent.send({"kind": "done"}))
             attempt = None
             unanswered.clear()
-            parent.send({"kind": "done"})
         while unanswered and attempt.channel.is_closed:
             parent.send(no_result(unanswered.pop()))
 
@@ -118,5 +121,5 @@ def _run_request(template, send, message):
     try:
         libraries.end_request(request)
     finally:
-        effects = {"calls": request.calls, "refused": request.refused, "sites": request.sites}
+        effects = {"calls": request.calls, "refused": request.refused, "sites": request.sites, "loaded": warm_up.newly_loaded()}
         template.send({"kind": "result", "id": message["id"], "response": encode_response(*response), **effects})

@@ -256,6 +256,10 @@ def hook_psycopg(psycopg):
     @wraps(connect)
     def started(*args, **kwargs):
         await_database("postgres")
+        # Each request of an attempt opens a connection, and a TLS handshake on loopback would cost more than its statements.
+        is_optional = kwargs.get("sslmode", os.environ.get("PGSSLMODE", "prefer")) == "prefer"
+        if sent.is_fork and is_optional and "ssl" not in f"{args[1:]}{kwargs.get('conninfo')}":
+            kwargs["sslmode"] = "disable"
         return connect(*args, **kwargs)
 
     @wraps(connect_async)
