@@ -1,6 +1,6 @@
 /** What the simulation and live runs have in common for roles and clients that are Go packages. */
 
-import type { App, CommandNode, GoClient, GoRole } from "./define.ts";
+import type { App, CommandNode, CommandRole, GoClient, GoRole } from "./define.ts";
 
 export const goClientFields = ["go", "args", "env", "files"] as const satisfies (keyof GoClient)[];
 export const goRoleFields = [
@@ -11,6 +11,9 @@ export const goRoleFields = [
   "hosts",
   "envFile",
 ] as const satisfies (keyof GoRole)[];
+
+/** Whether a live run starts this role as an executable with `ports`, which no guard inside the process controls. */
+export const isExecutable = (role: App["roles"][string]): role is CommandRole | GoRole => "command" in role || "go" in role;
 
 /** What is wrong with the Go programs of an app, as a sentence without its full stop; undefined if nothing is. */
 export function findGoProblem(app: App): string | undefined {

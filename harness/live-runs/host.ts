@@ -3,12 +3,14 @@
 import { fileURLToPath } from "node:url";
 import { masked, maskOf, readEnvFile } from "../app-common/env-files.ts";
 import { selectorOf } from "../app-common/facts.ts";
+import type { Clients } from "../app-common/maelstrom/client.ts";
 import { scanProject } from "../nodejs-host/coverage/scan.ts";
 import { collectObservations, isObserving } from "../nodejs-host/diagnostics/observations.ts";
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
 import { appCapabilities, programsIn, type System, type World } from "../worlds/world.ts";
 import { ProxiedCluster } from "./cluster.ts";
 import { liveDatabases } from "./databases/index.ts";
+import { GoClientNode } from "./go-client.ts";
 import { ClientNode, ProcessNode, starts } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
 import { runLive } from "./run.ts";
@@ -21,7 +23,7 @@ export interface LiveApp extends Omit<AppFiles, "kept"> {
   readonly timeoutMs: number;
   readonly roles: System["roles"];
   readonly shapes: Readonly<Record<string, RoleShape>>;
-  /** Whether its file has `operate`. */
+  /** Whether its file has `operate` or `client`. */
   readonly operates: boolean;
   /** The name of the service of each role that is one. */
   readonly services: Readonly<Record<string, string>>;
@@ -56,6 +58,7 @@ const nearest: Readonly<Record<string, string>> = {
   "power-cut": "kill",
   "fail-over": "kill",
   slow: "pause",
+  "delay-goroutine": "pause",
   "half-open": "disconnect with heard: one",
 };
 
@@ -77,8 +80,18 @@ function whyNoScripts({ name, services }: LiveApp): string | undefined {
 
 /** `folder`: the URL of the folder that contains the app's bundles. */
 export function hostLive(app: LiveApp, folder: string): System {
-  const { name, description, timeoutMs, roles, bundle, from, root, entries, isolation } = app;
+  const { name, description, timeoutMs, roles, from, root, isolation, goClient } = app;
   const kept = fileURLToPath(new URL(".", folder));
+  const filesOf = ({ bundle, from, root, entries, goRoles, goClient }: LiveApp): AppFiles => ({
+    bundle,
+    from,
+    root,
+    kept,
+    entries,
+    goRoles,
+    goClient,
+    isolation,
+  });
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
@@ -88,7 +101,7 @@ export function hostLive(app: LiveApp, folder: string): System {
   const needsGuard =
     isolation === undefined &&
     Object.keys(app.services).length > 0 &&
-    Object.values(app.shapes).some(({ kind }) => kind === "command");
+    Object.values(app.shapes).some(({ kind }) => kind === "command" || kind === "go");
   const guarded = new Set<string>();
   const world: LiveWorld = {
     ...appCapabilities,
@@ -96,7 +109,8 @@ export function hostLive(app: LiveApp, folder: string): System {
     isLive: true,
     services: app.services,
     serviceRoles: Object.keys(app.services),
-    settleUs: 10_000_000,
+    // Go servers get as long as in the simulation.
+    settleUs: Object.keys(app.goRoles).length > 0 ? 20_000_000 : 10_000_000,
     secrets,
     refuses,
     app,
@@ -120,14 +134,18 @@ export function hostLive(app: LiveApp, folder: string): System {
       }
       const observations = isObserving() ? `${kept}observations.jsonl` : undefined;
       const old = (setup.old?.world as LiveWorld | undefined)?.app;
+      const clients: Clients = { workload: setup.workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
       const recording = runLive(setup, plan, seed, options, {
-        system: { bundle, from, root, kept, entries, isolation, observations },
-        old: old && { bundle: old.bundle, from: old.from, root: old.root, kept, entries: old.entries, isolation },
+        system: { ...filesOf(app), observations },
+        old: old && filesOf(old),
         migrationOf: (database) => liveMigrationOf(database, old!, app) as PendingMigration,
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, probe) => ({
           create: (ctx) => new ProcessNode(ctx, remote, facts, probe()),
-          createClient: (ctx, _options, _settings, policy) => new ClientNode(ctx, remote, facts, policy, probe()),
+          createClient: (ctx, _options, _settings, policy) =>
+            goClient === undefined
+              ? new ClientNode(ctx, remote, facts, policy, probe())
+              : new GoClientNode(ctx, remote, facts, { ...policy, role: policy.role ?? roles[0]!.name }, clients),
         }),
         cluster: (given, remote) => new ProxiedCluster(given, remote),
       });
@@ -140,7 +158,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     name,
     description,
     roles,
-    client: { target: "any", tryMs: timeoutMs, timeoutMs, retry: false },
+    client: { target: goClient === undefined ? "any" : "sticky", tryMs: timeoutMs, timeoutMs, retry: false },
     // Each run brings its own. This one tells scenarios that there are such.
     createClient: () => ({ onMessage() {} }),
     workloads: app.operates ? [] : ["api"],

@@ -87,6 +87,7 @@ export class ProcessNode implements MachineNode {
     for (const news of this.remote.take(this.ctx.id)) {
       if (news.kind === "exit") this.exited(news.code, news.isDone);
       else if (news.kind === "line") this.heard(news.text);
+      else if (news.kind === "init") this.init(news.addresses);
       else if (news.kind === "statement") (this.ctx as MachineContext).statement(news.statement);
       else this.print(news.text);
     }
@@ -98,6 +99,9 @@ export class ProcessNode implements MachineNode {
 
   /** A line that the process wrote for us. */
   protected heard(_line: string): void {}
+
+  /** Only a Go client gets this. */
+  protected init(_addresses: Readonly<Record<NodeId, string>>): void {}
 
   protected start(): void {
     this.ctx.cancelTimer("restart");

@@ -5,6 +5,7 @@ import type { App, AppRole, PostgresOptions } from "../app-common/define.ts";
 export interface RoleOutline
   extends Partial<Pick<AppRole, "entry" | "nodes" | "files" | "empty" | "modules" | "replace" | "setup" | "envFile">> {
   readonly command?: unknown;
+  readonly go?: unknown;
   readonly cwd?: unknown;
   readonly ports?: unknown;
   readonly service?: string;
@@ -13,15 +14,21 @@ export interface RoleOutline
 
 export interface Outline extends Pick<App, "description" | "timeoutMs"> {
   readonly roles?: Readonly<Record<string, RoleOutline>>;
+  readonly client?: RoleOutline;
   readonly operate?: unknown;
+  readonly ready?: unknown;
+  readonly setup?: unknown;
   readonly isolation?: unknown;
   readonly facts?: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
 }
 
 export function outlineText(app: Partial<App> | undefined): string {
-  const { description, timeoutMs, roles, operate, facts, isolation } = app ?? {};
-  return JSON.stringify({ description, timeoutMs, roles, operate, facts, isolation }, (_key, value: unknown) => {
-    if (value instanceof RegExp) return { source: value.source, flags: value.flags };
-    return typeof value === "function" ? true : value;
-  });
+  const { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation } = app ?? {};
+  return JSON.stringify(
+    { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation },
+    (_key, value: unknown) => {
+      if (value instanceof RegExp) return { source: value.source, flags: value.flags };
+      return typeof value === "function" ? true : value;
+    },
+  );
 }

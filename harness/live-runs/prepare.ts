@@ -19,9 +19,11 @@ import type { PreparedApp } from "../simulated-apps/prepare.ts";
 import { checkResponses } from "../simulated-apps/stubs/http-stub.ts";
 import { readMigrations } from "../simulated-databases/postgres/migrations.ts";
 import { standaloneOnly } from "./databases/mongodb/commands.ts";
+import { prepareGoPrograms } from "./go-programs.ts";
 import { helperFile } from "./helpers.ts";
 import type { LiveApp } from "./host.ts";
-import { ancestorsOf, isTooWide, isWithin } from "./isolation/visible.ts";
+import { isWithin } from "./isolation/paths.ts";
+import { ancestorsOf, isTooWide } from "./isolation/visible.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
 import { sourcePathOptions, withSourcePaths } from "./source-paths.ts";
@@ -35,10 +37,10 @@ const withRequire =
  * Bundles the app's file at `path`, checks its roles, and finds the entry file of each program and each setup.
  *
  * `name` is the app's name in messages, which is its path as the scenario gives it. Pass `definition` if the app's file has been
- * evaluated already.
+ * evaluated already. Without `compiles`, the app will not run.
  * @throws BundleError
  */
-export async function prepareLive(name: string, path: string, definition?: App): Promise<PreparedApp> {
+export async function prepareLive(name: string, path: string, definition?: App, compiles = true): Promise<PreparedApp> {
   const [from, root] = [dirname(path), rootOf(path)];
   const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": from, __dirname: from };
   const define = Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
@@ -73,9 +75,10 @@ export async function prepareLive(name: string, path: string, definition?: App):
     }
   }
   const isolation = isolationOf(name, app, path);
+  const { executables, ...goPrograms } = await prepareGoPrograms(name, path, app, compiles);
   if (
     app.isolation === undefined &&
-    roles.some(([, { command, options }]) => (command ?? Object(options?.setup).command) !== undefined)
+    roles.some(([, { command, go, options }]) => (command ?? go ?? Object(options?.setup).command) !== undefined)
   )
     notes.push(
       `${name} runs without isolation, so its commands can reach your own databases and files; add \`isolation: true\` to it`,
@@ -86,7 +89,7 @@ export async function prepareLive(name: string, path: string, definition?: App):
     timeoutMs: app.timeoutMs ?? defaultClientMs,
     roles: roles.map(([role, { nodes = 1, service }]) => ({ name: role, min: 1, default: nodes, ...(service && { max: 1 }) })),
     shapes: Object.fromEntries(roles.map(([role, fields]) => [role, shapeOf(fields)])),
-    operates: app.operate === true,
+    operates: app.operate === true || app.client !== undefined,
     services: Object.fromEntries(
       roles.flatMap(([role, { service }]) => (service === undefined || isStub(service) ? [] : [[role, service]])),
     ),
@@ -96,11 +99,14 @@ export async function prepareLive(name: string, path: string, definition?: App):
     from: relative(process.cwd(), from),
     root: relative(process.cwd(), root),
     entries,
+    ...goPrograms,
     isolation,
-    envFiles: roles.flatMap(([, fields]) => envFilesOf(fields, from)).map((file) => relative(process.cwd(), file)),
+    envFiles: [...roles.map(([, fields]) => fields), app.client ?? {}]
+      .flatMap((fields) => envFilesOf(fields, from))
+      .map((file) => relative(process.cwd(), file)),
   };
   const module = `import { hostLive } from "seedquake:live";\nexport const protocol = Object.assign(hostLive(${JSON.stringify(live)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
-  return { module, programs: [...programs.values()] };
+  return { module, programs: [...programs.values(), ...executables] };
 }
 
 /** @throws BundleError if the value is invalid */
@@ -129,12 +135,12 @@ function isolationOf(name: string, { isolation: value, roles = {} }: Outline, pa
   return { project: relative(from, project), readable: [...readable, ...folders.map((one) => relative(from, one))] };
 }
 
-function checkRole(whose: string, { entry, command, ports, service, options }: RoleOutline): void {
+function checkRole(whose: string, { entry, command, go, ports, service, options }: RoleOutline): void {
   if (service === "mongodb" && (options?.replicas || "replicaSet" in Object(options)))
     throw new BundleError(`${whose} asks for a replica set, but ${standaloneOnly}`);
   if (service !== undefined && options?.replicas)
     throw new BundleError(`${whose} has a replica, which is available only in the simulation; remove it, or run without --live`);
-  if (service === undefined && (entry === undefined) === (command === undefined))
+  if (service === undefined && go === undefined && (entry === undefined) === (command === undefined))
     throw new BundleError(
       `${whose} has ${entry === undefined ? "neither `entry` nor" : "both `entry` and"} \`command\`; write one`,
     );

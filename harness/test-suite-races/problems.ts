@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { type Coverage, defaultExercisedPpm, exercisedShare } from "../check/coverage.ts";
-import { isWithin } from "../live-runs/isolation/visible.ts";
+import { isWithin } from "../live-runs/isolation/paths.ts";
 import { countOf } from "../text/count.ts";
 import { quotedOutput } from "./error-line.ts";
 import type { TestRunOutcome } from "./order.ts";

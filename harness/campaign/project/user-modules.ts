@@ -217,7 +217,7 @@ async function prepareApps(files: ReadonlyMap<string, string>, mode: ProgramMode
     const upgrade = old || successors.includes(name) ? { later, isBorrowed: old?.isBorrowed === true } : undefined;
     const isProgram = path.startsWith(asProgram);
     if (!isProgram && !definesApp(path)) continue;
-    const live = async (app?: App) => (await import("../../live-runs/prepare.ts")).prepareLive(name, path, app);
+    const live = async (app?: App) => (await import("../../live-runs/prepare.ts")).prepareLive(name, path, app, mode.compiles);
     try {
       if (isProgram) {
         const { prepareProgram } = await import("../../maelstrom/prepare.ts");

@@ -4,13 +4,16 @@ import type { Fault, PlannedFault } from "../../faults/fault.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 
-/** Each fault at the time at which it struck in this simulated run. Those that only chose among ordinary delays are left out. */
-export function atTheirTimes(plan: Plan, trace: readonly TraceRecord[], faults: readonly Fault[]): Plan {
+/**
+ * Each fault at the time at which it struck in this simulated run. Those that only chose among ordinary delays are left out. `postponedUs`:
+ * how much later than planned that run began its plan.
+ */
+export function atTheirTimes(plan: Plan, trace: readonly TraceRecord[], faults: readonly Fault[], postponedUs = 0): Plan {
   const timed = plan.faults.flatMap(({ moment, ...fault }): PlannedFault[] => {
     if (faults.find(({ word }) => word === fault.fault)?.ordinary === true) return [];
     if (moment === undefined) return [fault];
     const begin = trace.find((record) => record.kind === "fault" && record.id === fault.id);
-    return begin === undefined ? [] : [{ ...fault, atUs: begin.atUs }];
+    return begin === undefined ? [] : [{ ...fault, atUs: begin.atUs - postponedUs }];
   });
   return { ...plan, faults: timed };
 }

@@ -51,10 +51,13 @@ export async function loadLive(what: string, chosen: string | undefined): Return
     const { file, catalogue, scenario } = await loadNamed(what, chosen);
     if (scenario.explicit === undefined) throw error;
     const { seed, plan } = scenario.explicit;
-    const { trace } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
+    const { trace, postponedUs } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
       executor.submit({ kind: "trace", scenario, seed }),
     );
-    const text = writeExplicit({ ...scenario, explicit: { seed, plan: atTheirTimes(plan, trace, catalogue.faults) } }, catalogue);
+    const text = writeExplicit(
+      { ...scenario, explicit: { seed, plan: atTheirTimes(plan, trace, catalogue.faults, postponedUs) } },
+      catalogue,
+    );
     const live = await catalogueFor(registry, [file], true);
     try {
       return { file, catalogue: live, scenario: loadScenario(text, file, live) };

@@ -9,6 +9,7 @@ import { operateApi } from "../../app-common/api-client/operate.ts";
 import { Permits } from "../../app-common/api-client/permits.ts";
 import { causes, explain } from "../../app-common/client-errors.ts";
 import type { App, Operation } from "../../app-common/define.ts";
+import { isExecutable } from "../../app-common/go-roles.ts";
 import type { ClientResponse, Question, RunSpec } from "../orders.ts";
 import { blamingStubs } from "../stubs.ts";
 import { handleDatabaseRequest } from "./database-requests.ts";
@@ -74,10 +75,10 @@ async function prepare(isFirst: boolean, first: unknown): Promise<unknown> {
   return app.setup?.({ ...common, first, signal: AbortSignal.timeout(readyMs) });
 }
 
-/** The first port of a `command` role, or the one on which a program under Node listens. */
+/** The first port of a role with `command` or `go`, or the one on which a program under Node listens. */
 function portOf(app: App, host: string): number | undefined {
   const role = app.roles[servers.find(({ id }) => id === host)?.role ?? ""];
-  if (role !== undefined && "command" in role) return Object.values(role.ports ?? {})[0];
+  if (role !== undefined && isExecutable(role)) return Object.values(role.ports ?? {})[0];
   return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
 }
 

@@ -5,8 +5,9 @@ import { existsSync, mkdtempSync, readlinkSync, realpathSync, rmSync, writeFileS
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { isolatedVariable, namespaceOptions } from "./availability.ts";
+import { isWithin } from "./paths.ts";
 import { copyOf, type Mount, overlayOf, readOnly, writable } from "./project-mounts.ts";
-import { ancestorsOf, isTooWide, isWithin, realPathOf, repositoryOf, socketsIn, systemFolders, toolchainsOf } from "./visible.ts";
+import { ancestorsOf, isTooWide, realPathOf, repositoryOf, socketsIn, systemFolders, toolchainsOf } from "./visible.ts";
 
 /** What a sandbox contains besides the system's folders and the toolchains. Each path is the same inside and outside. */
 export interface Sandbox {

@@ -5,6 +5,7 @@ import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, realpath
 import { homedir, tmpdir } from "node:os";
 import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
 import { helperFile } from "../helpers.ts";
+import { isWithin } from "./paths.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -45,9 +46,6 @@ const toolchainVariables = [
   "GEM_HOME",
   "DOTNET_ROOT",
 ];
-
-export const isWithin = (path: string, folder: string): boolean =>
-  path === folder || path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
 
 /** Undefined if nothing is there. */
 export function realPathOf(path: string): string | undefined {

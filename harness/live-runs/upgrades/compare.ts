@@ -6,7 +6,7 @@ import type { VersionComparison } from "../../worlds/world.ts";
 import type { AppFiles } from "../orders.ts";
 import type { RoleOutline } from "../outline.ts";
 
-/** What is compared of a role. `kind` is "entry", "command" or the name of its service. */
+/** What is compared of a role. `kind` is "entry", "command", "go" or the name of its service. */
 export interface RoleShape {
   readonly kind: string;
   readonly ports: unknown;
@@ -19,12 +19,12 @@ export interface LiveRelease extends Pick<AppFiles, "from" | "isolation"> {
   readonly shapes: Readonly<Record<string, RoleShape>>;
 }
 
-export function shapeOf({ service, command, ports, options, setup }: RoleOutline): RoleShape {
-  const kind = service ?? (command === undefined ? "entry" : "command");
+export function shapeOf({ service, command, go, ports, options, setup }: RoleOutline): RoleShape {
+  const kind = service ?? (go !== undefined ? "go" : command === undefined ? "entry" : "command");
   return { kind, ports, sql: options?.sql ?? [], hasSetup: (options?.setup ?? setup) !== undefined };
 }
 
-const isProgram = ({ kind }: RoleShape): boolean => kind === "entry" || kind === "command";
+const isProgram = ({ kind }: RoleShape): boolean => ["entry", "command", "go"].includes(kind);
 
 /** What a real setup reads is unknown, so it always runs again. */
 export function liveMigrationOf(role: string, old: LiveRelease, current: LiveRelease): PendingMigration | string {

@@ -16,7 +16,7 @@ const forApps: Readonly<Record<string, string>> = {
 
 /** Reports these keys where they do not apply. Returns the note that the program has changed, if it has. */
 export function readProgramKeys(file: ScenarioFile, { runs, programHash }: World, report: Report): readonly string[] {
-  if (runs !== "program" && file["program-hash"] !== undefined)
+  if (runs === "protocol" && file["program-hash"] !== undefined)
     report(["program-hash"], "does-not-go-together", "this key describes a program, and the scenario has none; remove it", "key");
   for (const [i, feature] of (file.supports ?? []).entries()) {
     const problem = runs === "protocol" ? forProtocols[feature] : runs === "app" ? forApps[feature] : undefined;

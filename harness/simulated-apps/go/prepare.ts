@@ -1,7 +1,8 @@
-/** Builds a Go role or client for the simulation. */
+/** Builds a Go role or client, by default for the simulation. */
 
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import type { GoTarget } from "../../go/build.ts";
 import type { GoProgram } from "../../go/native/process.ts";
 import { simulatedLinux, unsupportedPlatform } from "../../go/native/target.ts";
 import { buildNamed } from "../../go/programs.ts";
@@ -22,13 +23,20 @@ export interface PreparedGoProgram {
  * message. Without `compiles`, the program will not run.
  * @throws BundleError
  */
-export async function prepareGoProgram(whose: string, go: string, from: string, compiles: boolean): Promise<PreparedGoProgram> {
+export async function prepareGoProgram(
+  whose: string,
+  go: string,
+  from: string,
+  compiles: boolean,
+  target: GoTarget = simulatedLinux,
+): Promise<PreparedGoProgram> {
   // The other scenarios of a suite can run without this one.
   const unbuilt = (reason: string): PreparedGoProgram => ({ hosted: { unbuilt: `${whose}: ${reason}` }, notes: [] });
-  const obstacle = compiles ? unsupportedPlatform() : "it was not built";
+  if (!compiles) return unbuilt("it was not built");
+  const obstacle = target === simulatedLinux ? unsupportedPlatform() : undefined;
   if (obstacle !== undefined) return unbuilt(obstacle);
   try {
-    const { file, importPath, sourceRoots, notes } = await buildNamed(go, from, simulatedLinux);
+    const { file, importPath, sourceRoots, notes } = await buildNamed(go, from, target);
     const text = readFileSync(file);
     const hash = createHash("sha256").update(text).digest("hex").slice(0, 16);
     const name = `${hash}.exe`;

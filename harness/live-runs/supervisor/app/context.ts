@@ -19,12 +19,14 @@ export interface Release {
   readonly env: RunSpec["env"];
 }
 
+export type Ports = readonly (readonly [port: number, real: number])[];
+
 /** A server of the run. */
 export interface Member {
   readonly child: Child;
   readonly role: string;
   /** The port that programs dial and the real one, the first of which shows that it is ready. Unknown for a program under Node. */
-  readonly ports?: readonly (readonly [port: number, real: number])[];
+  readonly ports?: Ports;
   readonly service?: RealService;
   /** Leads to its first port through the gate. */
   readonly gated?: Destination | undefined;

@@ -1,19 +1,20 @@
-/** Creates the servers of an app's live run from their roles: programs under Node, commands, and database servers with their setup. */
+/** Creates the servers of an app's live run from their roles: programs under Node, commands, Go programs, and database servers with their setup. */
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { AppNode, AppRole, CommandNode, CommandRole, PostgresOptions } from "../../../app-common/define.ts";
+import type { AppNode, AppRole, CommandRole, GoRole, PostgresOptions } from "../../../app-common/define.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
-import { didYouMean } from "../../../text/suggest.ts";
 import { liveDatabases } from "../../databases/index.ts";
 import type { RunSpec } from "../../orders.ts";
-import type { Launch } from "../child.ts";
+import type { Child, Launch } from "../child.ts";
 import type { DatabaseUse } from "../database-use.ts";
 import { removeProgram } from "../folders.ts";
 import { findProgram } from "../programs.ts";
 import { realServices } from "../real-services.ts";
-import { type Member, nodesOf, type Release, type Role, type RunContext } from "./context.ts";
+import { commandNodeOf } from "./command-node.ts";
+import { type Member, nodesOf, type Ports, type Release, type Role, type RunContext } from "./context.ts";
+import { GoFolder } from "./go-launches.ts";
 import type { Launches } from "./launches.ts";
 import type { AppNetwork } from "./network.ts";
 import type { SetupProblems } from "./setup-problems.ts";
@@ -41,6 +42,7 @@ export class MemberFactory {
     const node: AppNode = { id, role, peers: nodesOf(this.run.spec, role), nodes: (name) => nodesOf(this.run.spec, name) };
     if ("service" in fields) return this.serviceOf(node, folder, fields.service, fields.options);
     if ("command" in fields) return this.commandOf(node, folder, fields);
+    if ("go" in fields) return this.goRoleOf(node, folder, fields);
     let installed = this.run.releases.old;
     const launch = (key: string): Launch =>
       this.launches.launchOf(installed, node, folder, key, installed.app.roles[role] as AppRole);
@@ -55,34 +57,42 @@ export class MemberFactory {
     return { child, role, ...("setup" in fields && fields.setup !== undefined && { before }) };
   }
 
-  private commandOf(base: AppNode, folder: string, fields: CommandRole): Member {
-    const { id, role } = base;
+  /** Adds the process of a client that is a Go program to the supervisor, without starting it. */
+  createGoClient(id: string): Child {
+    const { supervisor, spec, releases } = this.run;
+    const release = releases.new;
+    const folder = new GoFolder(supervisor.folderOf(id), this.launches);
+    const base: AppNode = { id, role: "client", peers: [], nodes: (name) => nodesOf(spec, name) };
+    const node = { ...commandNodeOf(this.run, this.network, base, folder.data, []), version: release.version, env: release.env };
+    const launch = folder.launchOf(release, release.files.goClient!, release.app.client!, node);
+    return supervisor.add(id, { ...launch, messageChannel: "stdio" });
+  }
+
+  private claimPorts(id: string, fields: CommandRole | GoRole): Ports {
     const ports = Object.values(fields.ports ?? {}).map((port) => [port, this.network.takePort()] as const);
     for (const [port] of ports) this.network.proxies.sharedPort(id, port);
-    const numberOf = (of: string, port: string | number | undefined): number => {
-      const other = this.run.app.roles[this.run.spec.servers.find((server) => server.id === of)!.role]!;
-      const named = ("command" in other ? other.ports : undefined) ?? {};
-      const found = typeof port === "number" ? port : port === undefined ? Object.values(named)[0] : named[port];
-      if (found !== undefined) return found;
-      const hint =
-        port === undefined || Object.keys(named).length === 0 ? "write its number" : didYouMean(String(port), Object.keys(named));
-      throw new Error(`${of} has no port ${port === undefined ? "under `ports`" : `"${port}"`}; ${hint}`);
+    return ports;
+  }
+
+  private goRoleOf(base: AppNode, path: string, fields: GoRole): Member {
+    const { id, role } = base;
+    const ports = this.claimPorts(id, fields);
+    const folder = new GoFolder(path, this.launches);
+    const place = commandNodeOf(this.run, this.network, base, folder.data, ports);
+    const launchOf = (version: Version): Launch => {
+      const release = this.run.releases[version];
+      const node = { ...place, version: release.version, env: release.env };
+      const own = release.app.roles[role] as GoRole;
+      return withVariables(release.env, () => folder.launchOf(release, release.files.goRoles[role]!, own, node));
     };
-    const place: Omit<CommandNode, "version" | "env"> = {
-      ...base,
-      folder,
-      host: "127.0.0.1",
-      port(name) {
-        const real = ports.find(([port]) => port === numberOf(id, name))?.[1];
-        if (real === undefined) throw new Error(`${id} has no port ${name}; list it under \`ports\``);
-        return real;
-      },
-      address: (name, port) => {
-        const of = nodesOf(this.run.spec).includes(name) ? name : nodesOf(this.run.spec, name)[0];
-        if (of === undefined) throw new Error(`there is no node "${name}"; ${didYouMean(name, nodesOf(this.run.spec))}`);
-        return `127.0.0.1:${this.network.proxies.sharedPort(of, numberOf(of, port))}`;
-      },
-    };
+    this.run.supervisor.launchers.set(id, launchOf);
+    return { child: this.run.supervisor.add(id, launchOf("old")), role, ports };
+  }
+
+  private commandOf(base: AppNode, folder: string, fields: CommandRole): Member {
+    const { id, role } = base;
+    const ports = this.claimPorts(id, fields);
+    const place = commandNodeOf(this.run, this.network, base, folder, ports);
     const describe = (release: Release, own: CommandRole): Pick<Launch, "command" | "env"> => {
       const node = { ...place, version: release.version, env: release.env };
       try {

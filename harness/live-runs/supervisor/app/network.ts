@@ -4,11 +4,14 @@ import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { PostgresOptions } from "../../../app-common/define.ts";
+import { isExecutable } from "../../../app-common/go-roles.ts";
 import { serve } from "../../inside/guard.ts";
 import { IsolatedNetwork, serviceNodesOf } from "../../isolation/network.ts";
 import { diallerAmong } from "../family.ts";
 import { claimPorts, Proxies } from "../proxies.ts";
 import { type Member, nodesOf, type Role, type RunContext } from "./context.ts";
+
+type Dialler = Pick<Member, "child" | "service">;
 
 export class AppNetwork {
   /** By node: the file from which a program under Node reads its routes. */
@@ -32,9 +35,12 @@ export class AppNetwork {
   /** Claims the ports and starts the proxies. `onListening` is called when a program under Node has begun to listen. */
   async open(onListening: (member: Member, port: number, real: number) => void): Promise<void> {
     const { servers, clients } = this.run.spec;
-    const { roles } = this.run.app;
-    const needs = (role: Role): number => ("command" in role ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
-    const underNode = [...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id), ...clients];
+    const { roles, client } = this.run.app;
+    const needs = (role: Role): number => (isExecutable(role) ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
+    const underNode = [
+      ...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id),
+      ...(client === undefined ? clients : []),
+    ];
     const setups = servers.filter(
       ({ role }) =>
         `${role} setup` in { ...this.run.releases.old.files.entries, ...this.run.files.entries } && "service" in roles[role]!,
@@ -85,7 +91,10 @@ export class AppNetwork {
   }
 
   private diallerOf({ remotePort = 0, localPort = 0 }: Socket): string | undefined {
-    const running = [...this.run.members.values()].filter(({ child, ports }) => child.pid !== undefined && ports !== undefined);
+    const { app, spec, members, supervisor } = this.run;
+    const goClients = app.client === undefined ? [] : spec.clients.map((id): Dialler => ({ child: supervisor.child(id) }));
+    const servers = [...members.values()].filter(({ ports }) => ports !== undefined);
+    const running = [...servers, ...goClients].filter(({ child }) => child.pid !== undefined);
     // Looking through /proc takes milliseconds, and many apps connect once for each request.
     const programs = running.filter(({ service }) => service === undefined);
     if (this.run.gate !== undefined && programs.length === 1) return programs[0]!.child.id;
@@ -99,7 +108,7 @@ export class AppNetwork {
   }
 
   /** Nothing tells which of several programs has connected to a Unix socket. */
-  private unattributed([first]: readonly Member[]): undefined {
+  private unattributed([first]: readonly Dialler[]): undefined {
     if (first === undefined || this.hasUnattributed) return;
     this.hasUnattributed = true;
     const text = "seedquake: a program has connected to a database's Unix socket, where network faults do not affect it; use TCP";

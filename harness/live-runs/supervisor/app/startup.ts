@@ -1,11 +1,13 @@
 /** Starts the processes of an app's live run in order, and waits until each is ready. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { readMessage } from "../../../app-common/maelstrom/messages.ts";
 import { dial } from "../../inside/guard.ts";
 import type { ClientResponse, NodeNews, Question } from "../../orders.ts";
 import type { Child } from "../child.ts";
 import type { DatabaseUse } from "../database-use.ts";
-import type { Member, RunContext } from "./context.ts";
+import { addressOf } from "./command-node.ts";
+import { type Member, nodesOf, type RunContext } from "./context.ts";
 import type { AppNetwork } from "./network.ts";
 
 /** How long a role may take to get ready. A program under Node that clients do not ask may never listen, and gets only a moment. */
@@ -28,9 +30,17 @@ export class Startup {
   /** Notices when the output of a client or of a database server says that it is ready. */
   observe(news: NodeNews): void {
     const member = this.run.members.get(news.node);
-    if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
-      this.sessions.set(news.node, JSON.parse(news.text) as ClientResponse);
+    const session = news.kind === "line" && !this.sessions.has(news.node) ? this.sessionIn(news.text) : undefined;
+    if (session !== undefined) this.sessions.set(news.node, session);
     if (news.kind === "log" && member?.service?.isReady.test(news.text)) this.open(member, ...member.ports![0]!);
+  }
+
+  private sessionIn(line: string): ClientResponse | undefined {
+    if (this.run.app.client === undefined)
+      return /^\{"(?:un)?prepared"/.test(line) ? (JSON.parse(line) as ClientResponse) : undefined;
+    // The client's node reports any other response.
+    const message = readMessage(line);
+    return typeof message !== "string" && message.body.type === "init_ok" ? { prepared: null } : undefined;
   }
 
   /** Starts the process of a node, for the first time or again. */
@@ -39,7 +49,8 @@ export class Startup {
     const member = this.run.members.get(id);
     void child.start();
     if (member === undefined) {
-      this.ask(child, false);
+      // The node of a Go client repeats `init` by itself.
+      if (this.run.app.client === undefined) this.ask(child, false);
       return;
     }
     const [first, ...others] = member.ports ?? [];
@@ -75,8 +86,7 @@ export class Startup {
       throw this.run.supervisor.failureOf(child, `exited with code ${child.code} while it was starting${hint}`);
     }
     if (mustListen && member.isReady !== true) {
-      const hint =
-        ports === undefined || member.service !== undefined ? "" : "; its command must listen on 127.0.0.1 and node.port()";
+      const hint = ports === undefined || member.service !== undefined ? "" : "; it must listen on 127.0.0.1 and node.port()";
       throw this.run.supervisor.failureOf(child, `did not listen within ${patienceMs.ready / 1000} s${hint}`);
     }
     await member.after?.();
@@ -111,14 +121,28 @@ export class Startup {
     client.write(JSON.stringify({ ask: "prepare", isFirst, first } satisfies Question));
   }
 
-  /** Waits until a client has imported the app's file and has run its `setup`. */
+  private init({ id }: Child): void {
+    const { spec, members, supervisor } = this.run;
+    const servers = nodesOf(spec, spec.asked).filter(
+      (server) => members.get(server)!.ports?.length && members.get(server)!.service === undefined,
+    );
+    const addresses = Object.fromEntries(servers.map((server) => [server, addressOf(this.run, this.network, server)]));
+    supervisor.tell({ kind: "init", node: id, addresses });
+  }
+
+  /** Waits until a client has imported the app's file and has run its `setup`, or as a Go program has responded to `init`. */
   async prepare(client: Child): Promise<void> {
-    this.ask(client, client.id === this.run.spec.clients[0]);
+    const isGo = this.run.app.client !== undefined;
+    if (isGo) this.init(client);
+    else this.ask(client, client.id === this.run.spec.clients[0]);
     const until = performance.now() + 2 * patienceMs.ready;
     while (!this.sessions.has(client.id) && client.code === undefined && performance.now() < until) await sleep(lookEveryMs);
     const response = this.sessions.get(client.id);
     if (response === undefined)
-      throw this.run.supervisor.failureOf(client, "did not finish the import of the app's file, or its `setup`");
+      throw this.run.supervisor.failureOf(
+        client,
+        isGo ? "did not respond to init" : "did not finish the import of the app's file, or its `setup`",
+      );
     if ("unprepared" in response) throw new Error(`${client.id} could not begin: ${response.unprepared}`);
   }
 }
