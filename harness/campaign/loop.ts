@@ -66,6 +66,8 @@ interface Seeds {
 }
 
 const unlimited = Number.MAX_SAFE_INTEGER;
+/** Of complete servers, at most one in this many seeds is run again to check that runs repeat. */
+const seedsPerRepetition = 20;
 /** With a time, shrinking may take as long again as the runs, and at least this long. */
 const minShrinkMs = 30_000;
 /** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
@@ -177,7 +179,7 @@ function* runBatches(
     recorded,
   );
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
-  const size = Math.max(batchSize(count, dispatch.workers), prepared.world.seedsPerRepetition ?? 0);
+  const size = Math.max(batchSize(count, dispatch.workers), prepared.world.hasCompleteServers ? seedsPerRepetition : 0);
   const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
     const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
     // Short batches repeat no more seeds than those of the full size would.

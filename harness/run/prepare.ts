@@ -97,6 +97,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     survivesWithout: clusterOf(scenario, catalogue).survivesWithout ?? {},
     usesTcp: world.usesTcp === true,
     hasProcesses: world.hasProcesses === true,
+    hasCompleteServers: world.hasCompleteServers === true,
     allowsReordering: protocol.transport === "datagram",
     ignoresWallClock: protocol.ignoresWallClock === true,
     orders: protocol.orders ?? {},
@@ -168,7 +169,7 @@ const firstDrySeed = -1_000;
 function takeProfile(prepared: Prepared, planOfSeed: (seed: number) => Plan): Profile {
   return keptOnDisk(prepared, "profile", () => {
     const census = new Census();
-    for (let i = 0; i < (prepared.world.dryRuns ?? dryRuns); i++) {
+    for (let i = 0; i < (prepared.world.hasCompleteServers ? dryRuns / 2 : dryRuns); i++) {
       const seed = firstDrySeed - i;
       record(prepared, seed, { plan: planOfSeed(seed), observer: census.begin() });
     }

@@ -43,10 +43,11 @@ export interface World {
   readonly loadsPackages?: true;
   /** A run costs far more than one of a protocol, so the analysis of a failure makes fewer of them. */
   readonly hasCostlyRuns?: true;
-  /** Fewer than the usual dry runs, from which strategies learn its handlers. */
-  readonly dryRuns?: number;
-  /** A campaign repeats at most one of this many seeds to check that runs repeat. Default: one of each batch. */
-  readonly seedsPerRepetition?: number;
+  /**
+   * Its nodes are complete servers, such as etcd. A run takes about a second, so a campaign makes fewer dry runs and repeats fewer seeds.
+   * And they recover slowly, so a run has fewer kinds of fault.
+   */
+  readonly hasCompleteServers?: true;
   /** Its runs are so slow that time ends the shrinking of a failure, unless a campaign has a time of its own. In ms. */
   readonly shrinkMs?: number;
   /** The SHA-256 hash of the compiled program that its nodes run. A counterexample records it. */

@@ -1,13 +1,13 @@
 /**
- * npm run bench:go: how many runs of etcd's raft a minute of CPU time makes, in the simulation and with --live. Both figures are of a
- * whole command with one worker and a warm build cache.
+ * npm run bench:go: what a run of Go code costs in the simulation and with --live. `-- server` measures etcd itself, on one core, and
+ * `-- library` etcd's raft as a Maelstrom program. All figures are of whole commands with one worker and a warm build cache.
  */
 
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { row } from "./common.ts";
+import { timePassingRun, timeRun } from "./timed-command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -25,31 +25,49 @@ faults:
 settle: 5s
 `;
 
-function argumentsFor(runs: number, flags: readonly string[]): string[] {
-  return [resolve("dist/harness/cli.js"), "run", "etcd.yaml", "--workers", "1", "--runs", String(runs), ...flags];
+function library(): void {
+  for (const [name, outage, runs, flags] of [
+    ["simulated", "power-cut", 200, []],
+    ["--live", "kill", 10, ["--live"]],
+  ] as const) {
+    writeFileSync(join(folder, "etcd.yaml"), scenarioWith(outage));
+    // Fills the build cache.
+    timeRun(folder, ["etcd.yaml", "--runs", "1", ...flags]);
+    const { cpuSeconds, elapsedSeconds } = timePassingRun(folder, ["etcd.yaml", "--runs", String(runs), ...flags]);
+    const perMinute = (seconds: number): number => Math.round((60 * runs) / seconds);
+    row(
+      `etcd's raft, ${name}, ${runs} runs`,
+      `${perMinute(cpuSeconds)}/CPU-minute`,
+      `${perMinute(elapsedSeconds)} for each minute of waiting`,
+    );
+  }
 }
 
-/** Returns the CPU time of the command and its children, and the elapsed time, in minutes. @throws Error unless all runs pass */
-function measure(runs: number, flags: readonly string[]): { readonly cpu: number; readonly elapsed: number } {
-  const args = argumentsFor(runs, flags);
-  const options = { cwd: folder, encoding: "utf8", env: { ...process.env, LC_ALL: "C", TIMEFORMAT: "%U %S %R" } } as const;
-  const { status, stdout, stderr } = spawnSync("bash", ["-c", 'time "$@"', "-", process.execPath, ...args], options);
-  if (status !== 0) throw new Error(`the runs ended with status ${status}:\n${stdout}${stderr}`);
-  const [user, system, elapsed] = stderr.trim().split("\n").at(-1)!.split(" ").map(Number);
-  return { cpu: (user! + system!) / 60, elapsed: elapsed! / 60 };
+/** A warm run is the difference between a command with several runs and one with a single run, divided by the runs that it adds. */
+function server(): void {
+  const scenario = [resolve("scenarios/go/etcd/etcd.yaml"), "--case", "calm"];
+  const [simulated, live] = (
+    [
+      ["simulated", 20, []],
+      ["--live", 4, ["--live"]],
+    ] as const
+  ).map(([name, runs, flags]) => {
+    const seconds = (count: number, prefix?: readonly string[]): number =>
+      timePassingRun(folder, [...scenario, "--runs", String(count), ...flags], prefix).elapsedSeconds;
+    // Fills the build cache.
+    seconds(1);
+    const oneCore = ["taskset", "--cpu-list", "0"];
+    const [one, all] = [seconds(1, oneCore), seconds(runs, oneCore)];
+    const warm = (all - one) / (runs - 1);
+    row(
+      `etcd, 250 operations, ${name}`,
+      `${warm.toFixed(2)} s a run`,
+      `the command takes ${one} s for 1 run, ${all} s for ${runs}`,
+    );
+    return warm;
+  });
+  row("--live takes", `${(live! / simulated!).toFixed(1)} times as long`);
 }
 
-for (const [name, outage, runs, flags] of [
-  ["simulated", "power-cut", 200, []],
-  ["--live", "kill", 10, ["--live"]],
-] as const) {
-  writeFileSync(join(folder, "etcd.yaml"), scenarioWith(outage));
-  // Fills the build cache.
-  spawnSync(process.execPath, argumentsFor(1, flags), { cwd: folder });
-  const { cpu, elapsed } = measure(runs, flags);
-  row(
-    `${name}, ${runs} runs`,
-    `${Math.round(runs / cpu)}/CPU-minute`,
-    `${Math.round(runs / elapsed)} for each minute of waiting`,
-  );
-}
+const wanted = process.argv.slice(2);
+for (const [name, measure] of Object.entries({ server, library })) if (wanted.length === 0 || wanted.includes(name)) measure();

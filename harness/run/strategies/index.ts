@@ -11,6 +11,8 @@ import { avoidIdleSpares } from "./membership/idle-spares.ts";
 import { mixture } from "./mixture.ts";
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
+import { serverMixture } from "./servers/mixture.ts";
+import { spreadDelays } from "./servers/untried-lines.ts";
 import type { Site, Strategy } from "./strategy.ts";
 import { swarm } from "./swarm.ts";
 
@@ -28,7 +30,7 @@ const transforms = {
   fates,
   pct,
   pos,
-  mixture,
+  mixture: (site) => (site.hasCompleteServers === true ? serverMixture : mixture)(site),
   "crash-points": crashPoints,
 } satisfies Readonly<Record<Exclude<StrategyName, "coverage" | "exhaustive">, Strategy>>;
 
@@ -41,7 +43,9 @@ export function planner(name: StrategyName, site: Site, generate: (seed: number)
     return { plan: (seed) => plan(planOfSeed(seed), new Chance(name, seed), seed), covered };
   }
   const transform = name === "coverage" ? coverage(site, planOfSeed, mixture(site)) : transforms[name](site);
-  return { plan: (seed) => transform(planOfSeed(seed), new Chance(name, seed), seed) };
+  return {
+    plan: (seed) => spreadDelays(site, transform(planOfSeed(seed), new Chance(name, seed), seed), strategyRoot(name, seed)),
+  };
 }
 
 /**

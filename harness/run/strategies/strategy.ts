@@ -29,6 +29,8 @@ export interface Site {
   readonly usesTcp?: boolean;
   /** Whether the nodes are processes, whose settings a strategy cannot vary. */
   readonly hasProcesses?: boolean;
+  /** See `World`. */
+  readonly hasCompleteServers?: boolean;
   /** Whether a message may overtake an earlier one on the same link. */
   readonly allowsReordering?: boolean;
   readonly ignoresWallClock: boolean;

@@ -5,7 +5,7 @@ import type { World } from "../../worlds/world.ts";
 import type { HostedGoProgram } from "./prepare.ts";
 
 /** With the analysis that follows, a failure is then reported within two minutes. */
-const shrinkMs = 70_000;
+const shrinkMs = 60_000;
 
 /** `goRoles`: the roles that are Go programs, and `isOnlyGo` whether no role has other code of the user's. */
 export function goCapabilities(
@@ -17,8 +17,7 @@ export function goCapabilities(
   return {
     goRoles,
     shrinkMs,
-    dryRuns: 2,
-    seedsPerRepetition: 20,
+    hasCompleteServers: true,
     programHash: `sha256:${createHash("sha256").update(hashes.join()).digest("hex").slice(0, 16)}`,
     // Servers wait for elections and leases of several seconds.
     settleUs: 20_000_000,

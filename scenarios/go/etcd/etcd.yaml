@@ -9,5 +9,20 @@ invariants:
   - { only-grows: seen.revision }
 runs: 20
 cases:
-  general: {}
-  calm: { faults: [] }
+  three-members: {}
+  one-member: { nodes: 1 }
+  calm: { faults: [], runs: 2 }
+  # A member that is cut off answers serializable reads from its own state.
+  serializable-reads:
+    env: { READS: serializable }
+    workload: { lin-kv: { operations: 60, within: 2s, keys: 2 } }
+    faults:
+      - { partition: any, clients: keep, at: 100ms..300ms, for: 2s }
+    expect: { violation: linearizable, within: 10 runs }
+  # Without fsync, a power cut loses acknowledged writes.
+  unsafe-no-fsync:
+    env: { ETCD_UNSAFE_NO_FSYNC: "true" }
+    workload: { lin-kv: { operations: 30, within: 1s, keys: 2 } }
+    faults:
+      - { power-cut: all, at: 500ms..1s, for: 100ms }
+    expect: { violation: any, within: 10 runs }

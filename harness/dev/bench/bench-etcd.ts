@@ -1,0 +1,72 @@
+/**
+ * npm run bench:etcd: searches old releases of etcd for bugs that etcd's robustness tests list, with the scenario in scenarios/go/etcd
+ * and without failpoints. `-- 3.5.4` takes one release, and `-- --minutes 5` sets the CPU time for each. A failure is shrunk afterwards,
+ * and its story printed, so that a reader can tell whether it is the listed bug.
+ */
+
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { countOf } from "../../text/count.ts";
+import { row } from "./common.ts";
+import { type TimedCommand, timeRun } from "./timed-command.ts";
+
+const bugs: Readonly<Record<string, string>> = {
+  "3.5.4": "#14370, a single member loses an acknowledged write in a crash",
+  "3.5.2": "#13766, revisions differ after a crash under load",
+  "3.5.5": "#14685, revisions differ after a crash during defragmentation",
+  "3.5.13": "#17780, the revision decreases after a crash during compaction",
+};
+
+/** The cases take turns, with so many seeds each, which costs about the same. */
+const turns = { "one-member": 50, "three-members": 20 };
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { minutes: { type: "string", default: "15" } } });
+
+/** A copy of the example that requires this release. It stays in reports/, so that its counterexample can be replayed. */
+function moduleFor(release: string): string {
+  const folder = resolve("reports/bench-etcd", release);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  for (const name of ["client", "etcd.app.ts", "etcd.yaml"])
+    cpSync(join("scenarios/go/etcd", name), join(folder, name), { recursive: true });
+  for (const command of ["mod init example.com/etcd-test", `get -tool go.etcd.io/etcd/server/v3@v${release}`, "mod tidy"])
+    execFileSync("go", command.split(" "), { cwd: folder, stdio: "pipe" });
+  return folder;
+}
+
+interface Summary {
+  readonly runs: number;
+  readonly failures: readonly { readonly seed: number; readonly signature: string }[];
+}
+
+/** Old releases have other bugs too, so the search goes on after a failure, and reports the first one of each signature. */
+function search(release: string): void {
+  const folder = moduleFor(release);
+  const run = (name: string, seed: number, runs: number, ...flags: string[]): TimedCommand =>
+    timeRun(folder, ["etcd.yaml", "--case", name, "--seed", String(seed), "--runs", String(runs), ...flags]);
+  // Builds it.
+  run("calm", 1, 1);
+  const known = new Set<string>();
+  let [cpuSeconds, runs] = [0, 0];
+  const spent = (): string => `${runs} runs, ${(cpuSeconds / 60).toFixed(1)} minutes of CPU`;
+  console.log(`etcd ${release}: ${bugs[release] ?? "no listed bug"}`);
+  for (let round = 0; cpuSeconds < 60 * Number(values.minutes); round++)
+    for (const [name, count] of Object.entries(turns)) {
+      const timed = run(name, 1 + round * count, count, "--shrink", "none");
+      if (timed.status === 2) throw new Error(timed.output);
+      const [summary] = JSON.parse(readFileSync(join(folder, "reports/summary.json"), "utf8")).campaigns as [Summary];
+      cpuSeconds += timed.cpuSeconds;
+      runs += summary.runs;
+      for (const { seed, signature } of summary.failures) {
+        if (known.has(`${name} ${signature}`)) continue;
+        known.add(`${name} ${signature}`);
+        row(signature, `${name}, seed ${seed}`, `within ${spent()}`);
+        console.log(run(name, seed, 1).output);
+      }
+    }
+  row(`etcd ${release}`, countOf(known.size, "signature"), spent());
+}
+
+for (const release of positionals.length > 0 ? positionals : Object.keys(bugs)) search(release);

@@ -1,0 +1,33 @@
+/** Times a whole command of seedquake, with the processes that it starts. */
+
+import { spawnSync } from "node:child_process";
+import { resolve } from "node:path";
+
+export interface TimedCommand {
+  readonly status: number | null;
+  readonly output: string;
+  readonly cpuSeconds: number;
+  readonly elapsedSeconds: number;
+}
+
+const cli = resolve("dist/harness/cli.js");
+
+/** Runs `seedquake run` with one worker in this folder. `prefix`: a command that starts it, such as taskset. */
+export function timeRun(folder: string, args: readonly string[], prefix: readonly string[] = []): TimedCommand {
+  const command = [...prefix, process.execPath, cli, "run", "--workers", "1", ...args];
+  const env = { ...process.env, LC_ALL: "C", TIMEFORMAT: "%U %S %R" };
+  const { status, stdout, stderr } = spawnSync("bash", ["-c", 'time "$@"', "-", ...command], {
+    cwd: folder,
+    encoding: "utf8",
+    env,
+  });
+  const [user, system, elapsed] = stderr.trim().split("\n").at(-1)!.split(" ").map(Number);
+  return { status, output: stdout + stderr, cpuSeconds: user! + system!, elapsedSeconds: elapsed! };
+}
+
+/** @throws Error unless all runs pass */
+export function timePassingRun(...args: Parameters<typeof timeRun>): TimedCommand {
+  const timed = timeRun(...args);
+  if (timed.status !== 0) throw new Error(`the runs ended with status ${timed.status}:\n${timed.output}`);
+  return timed;
+}

@@ -1,0 +1,26 @@
+/**
+ * The default strategy for complete servers. They need an election timeout or more to recover from a fault, so with all items of a
+ * scenario at once they would do little but start. Most runs therefore have only a few items, each of them often.
+ */
+
+import { fates } from "../fates.ts";
+import { groupFaults, withFaults } from "../groups.ts";
+import { mixture } from "../mixture.ts";
+import { places } from "../places.ts";
+import type { Strategy } from "../strategy.ts";
+import { crowds } from "../swarm.ts";
+
+const itemsPerRun = { min: 2, max: 5 };
+
+export const serverMixture: Strategy = (site) => {
+  const [usual, placed, fated] = [mixture(site), places(site), fates(site)];
+  return (plan, chance, seed) => {
+    const { groups, rest } = groupFaults(site, plan);
+    if (groups.length <= itemsPerRun.min || chance.odds(10)) return usual(plan, chance, seed);
+    const kept = chance.some(groups, Math.min(groups.length, chance.between(itemsPerRun.min, itemsPerRun.max)));
+    const few = withFaults(plan, [...rest, ...kept.flatMap(({ faults }) => faults)]);
+    let made = crowds(site, few, chance, { leftOut: 0, asGenerated: 20, short: chance.odds(75) });
+    if (chance.odds(25)) made = fated(made, chance, seed);
+    return chance.odds(40) ? placed(made, chance, seed) : made;
+  };
+};
