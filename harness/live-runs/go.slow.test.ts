@@ -11,7 +11,7 @@ cpSync(join(import.meta.dirname, "testing/go-store"), join(folder, "store"), { r
 write("store/greeting.txt", "hello");
 
 const role = `go: ".", files: ["greeting.txt"], args: (node) => ["-listen", node.host + ":" + node.port(), "-dir=/data"]`;
-function scenario(name, { fields = `${role}, ports: { http: 8080 }`, isolation = false }, ...lines) {
+function scenario(name: string, { fields = `${role}, ports: { http: 8080 }`, isolation = false }, ...lines: string[]) {
   write(
     `store/${name}.app.ts`,
     'import { defineApp } from "seedquake/app";',
@@ -22,7 +22,7 @@ function scenario(name, { fields = `${role}, ports: { http: 8080 }`, isolation =
   return write(`${name}.yaml`, `app: ./store/${name}.app.ts`, workload, "clients: 2", "runs: 1", "reach: [greeted]", ...lines);
 }
 /** A file that the only live run of a scenario has left. */
-function recorded(name, file) {
+function recorded(name: string, file: string) {
   const own = readdirSync(join(folder, "reports/live")).find((one) => one.startsWith(`${name}-`));
   return read(`reports/live/${own}/${file}`);
 }
