@@ -15,6 +15,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: ./.github/actions/prepare
+        with: { go-version: stable }
       - run: .ci/run --full
       - if: always()
         uses: actions/upload-artifact@v7

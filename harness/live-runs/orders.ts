@@ -55,6 +55,8 @@ export interface ProgramCommand {
   readonly command: readonly string[];
   /** Whether HOME and TMPDIR name the node's own folder. A program that also runs in the simulation relies on having those to itself. */
   readonly hasOwnHome?: boolean;
+  /** Files to copy into each node's folder, as paths from the folder `from`. */
+  readonly files?: { readonly from: string; readonly paths: readonly string[] } | undefined;
 }
 
 /** The first line that a supervisor reads. */

@@ -314,6 +314,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return this.current;
   }
 
+  /** Counterexamples of earlier formats may have the violation `too-many-effects`. */
+  get mayBeBusy(): boolean {
+    return this.ctx.format >= 4;
+  }
+
   get isFinished(): boolean {
     return this.finished !== undefined;
   }

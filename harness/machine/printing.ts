@@ -1,6 +1,8 @@
-/**
- * A hook that passes each line to the worker thread as soon as a hosted process prints it. A handler that never returns leaves no
- * trace of its lines.
- */
+/** Hooks through which a hosted process reports to its worker thread during a handler. */
 
-export const printing = { onLine(_line: string): void {} };
+export const printing = {
+  /** Called as soon as a line is printed, because a handler that never returns leaves no trace of its lines. */
+  onLine(_line: string): void {},
+  /** Tells the watchdog that the handler is not stuck. Only for a process whose work in one handler has limits of its own. */
+  onProgress(): void {},
+};

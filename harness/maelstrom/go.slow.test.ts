@@ -155,6 +155,39 @@ describe("a node in Go", () => {
     expect(said).toMatch(/n\d exited with code 3/);
   });
 
+  it("is named with its fatal error, also while it shuts down", { tags: "gate" }, async () => {
+    const stops = ["faults: [{ terminate: n0, at: 100ms, for: 10ms }]", "env: { MODE: signal, THEN: fatal }"];
+    for (const lines of [["env: { MODE: fatal }"], stops])
+      expect((await run(write("fatal.yaml", ...echo, "runs: 1", ...lines), "--shrink", "none")).said).toMatch(
+        /died of fatal error: sync: unlock of unlocked mutex \(node\/main.go:\d+\)/,
+      );
+  });
+
+  it("has its own host name, and the file names and devices of Linux", async () => {
+    const log = await logOf(write("names.yaml", ...echo, "env: { MODE: names }").replace(".yaml", ""), 1);
+    expect(new Set(log.match(/host \w+/g))).toEqual(new Set(["host n0", "host n1"]));
+  });
+
+  it.each([[[]], [["--live"]]])("finds the files beside it that it names, and no others: %j", async (flags) => {
+    cpSync(source, join(folder, "beside"), { recursive: true });
+    for (const name of ["settings.json", "other.json"]) write(`beside/${name}`, "{}");
+    const lines = ["program: ./beside", ...echo.slice(1), "runs: 1", "clients: { timeout: 30s }", "env: { MODE: settings }"];
+    expect((await run(write("beside.yaml", ...lines), ...flags)).said).toContain("1 as expected");
+  });
+
+  it("may write a large file, and gets no verdict beyond the limits on files and output", async () => {
+    const once = [...echo.slice(0, 2), "workload: { echo: { operations: 1, within: 10ms } }", "strategy: random", "runs: 1"];
+    const { said, status } = await run(
+      write("size.yaml", ...once, ...casesOf("large-file", "huge-file", "long-line", "flood", "burst")),
+    );
+    expect(said).toContain("writes more than 256 MiB");
+    expect(said).toContain("prints a line of more than 16 MiB");
+    expect(said).toContain("prints more than 50000 lines");
+    expect(said).toContain("more than 10000 times without waiting");
+    expect(said).toContain("1 as expected");
+    expect(status).toBe(3);
+  });
+
   it("gets no verdict at a limit of the simulation", async () => {
     const { said, status } = await run(
       write("limits.yaml", ...echo, "runs: 1", ...casesOf("spin", "yield", "listen", "memory", "pipe")),

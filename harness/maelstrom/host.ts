@@ -1,6 +1,7 @@
 /** A program that speaks Maelstrom's protocol as a system under test: in the simulation if it can be, or else as real processes. */
 
 import { talks } from "../app-common/maelstrom/requests.ts";
+import type { ProgramCommand } from "../live-runs/orders.ts";
 import { programsIn, type System } from "../worlds/world.ts";
 import { realWorld } from "./real-world.ts";
 import type { ProgramWorld } from "./run-parts.ts";
@@ -10,7 +11,7 @@ import { type BundledJavaScript, type BundledModule, javaScriptWorld, unbuiltWor
 export type ProgramForm =
   | ({ readonly kind: "javascript" } & BundledJavaScript)
   | ({ readonly kind: "wasi" } & BundledModule)
-  | { readonly kind: "executable"; readonly path: string; readonly hasOwnHome: boolean }
+  | { readonly kind: "executable"; readonly path: string; readonly hasOwnHome: boolean; readonly files?: ProgramCommand["files"] }
   /** A Go package that was not built. `sentence` says why. */
   | { readonly kind: "unbuilt"; readonly sentence: string };
 
@@ -29,7 +30,7 @@ function worldFor(form: ProgramForm, folder: string): ProgramWorld {
     case "wasi":
       return wasiWorld(form, folder);
     case "executable":
-      return realWorld(form.path, form.hasOwnHome);
+      return realWorld(form.path, form.hasOwnHome, form.files);
     case "unbuilt":
       return unbuiltWorld(form.sentence);
   }

@@ -21,6 +21,8 @@ write(
   '  if (body.type === "init") {',
   "    merge({ added: body.node_ids });",
   '    const peers = () => (MODE === "forgets-spares" ? body.node_ids : state.added).filter((peer) => peer !== id);',
+  '    if (MODE === "exits") setInterval(() => state.removed.includes(id) && setTimeout(() => process.exit(0), 200), 50);',
+  '    if (MODE === "quits" && id === "n0") setTimeout(() => process.exit(0), 100);',
   '    setInterval(() => peers().forEach((peer) => send(peer, { type: "gossip", state })), 100);',
   "    reply();",
   '  } else if (body.type === "gossip") merge(body.state);',
@@ -52,6 +54,8 @@ describe("a program that supports membership", () => {
     ["right", "tolerated", 0, /membership changes: [1-9]\d* accepted/],
     ["refuses", replace, 0, /not tested: membership, because no change was accepted \(1 refused, 0 without/],
     ["times-out", "{ remove-server: n0, at: 300ms }", 0, /\(0 refused, 1 without/],
+    ["exits", replace, 0, /2 accepted/],
+    ["quits", replace, 1, /n0 exited with code 0/],
     ["wrong-type", replace, 1, /expected the type add_server_ok/],
   ])("in the mode %s", { tags: "gate" }, async (mode, faults, status, message) => {
     const result = await run(scenario(mode, faults), "--shrink", "none");
@@ -67,7 +71,36 @@ describe("a program that supports membership", () => {
   });
 });
 
-it("replaces a real process", async () => {
-  const { status, said } = await run(scenario("right", replace), "--live");
+// Every node forwards to n0, which stays in use after its removal.
+write(
+  "central.js",
+  'import { createInterface } from "node:readline";',
+  "const elements = [];",
+  "for await (const line of createInterface({ input: process.stdin })) {",
+  "  const { src, dest: id, body } = JSON.parse(line);",
+  "  const send = (dest, body) => console.log(JSON.stringify({ src: id, dest, body }));",
+  "  // Messages between nodes have no type.",
+  "  const { client = src, request = body, response } = body;",
+  '  const ok = { type: request.type + "_ok", in_reply_to: request.msg_id };',
+  "  if (response !== undefined) send(client, response);",
+  '  else if (!["add", "read"].includes(request.type)) send(src, ok);',
+  '  else if (id !== "n0") send("n0", { client, request });',
+  "  else {",
+  '    if (request.type === "add") elements.push(request.element);',
+  "    send(src === client ? id : src, { client, response: { ...ok, value: elements } });",
+  "  }",
+  "}",
+);
+
+it("shuts a removed server down in some runs, which shows a removal that does nothing", async () => {
+  const lines = ["program: ./central.js", "supports: [membership]", "workload: { g-set: { operations: 20, within: 4s } }"];
+  const removing = (node: string) =>
+    run(write("central.yaml", ...lines, `faults: [{ remove-server: ${node}, at: 100ms }]`, "runs: 8"), "--shrink", "none");
+  expect(await removing("n1")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });
+  expect(await removing("n0")).toEqual({ status: 1, said: expect.stringMatching(/\b[1-7] of 8/) });
+});
+
+it.each(["right", "exits"])("replaces a real process in the mode %s", async (mode) => {
+  const { status, said } = await run(scenario(mode, replace), "--live");
   expect({ status, said }).toEqual({ status: 0, said: expect.stringContaining("2 accepted") });
 });

@@ -18,7 +18,9 @@ describe("a message", () => {
   });
 
   it("that is none says why", () => {
-    expect(["hello", "{}{}", "[]", '{"src":"n1","body":{}}', '{"src":"n1","dest":"c1","body":{}}'].map(readMessage)).toEqual([
+    expect(
+      ["hello", "{}{}", "[]", '{"src":"n1","body":{}}', '{"src":"n1","dest":"c1","body":{}}'].map((line) => readMessage(line)),
+    ).toEqual([
       "is not JSON; print logs to stderr",
       "is not JSON; end each message with a line break",
       "is not an object with src, dest and body",

@@ -2,14 +2,16 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 import { type BuiltPackage, buildPackage, thisComputer } from "../go/build.ts";
 import { GoBuildError, GoMissingError } from "../go/toolchain.ts";
+import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
 import { BundleError, rootOf } from "../nodejs-host/modules/bundle.ts";
 import { bundleRole, type PreparedApp } from "../simulated-apps/prepare.ts";
+import { shortened } from "../text/data.ts";
 import { wasip1 } from "../wasi/go/target.ts";
 import { findModuleProblem } from "../wasi/module.ts";
-import { filesBeside } from "./files-beside.ts";
+import { filesBeside, filesOfPackage } from "./files-beside.ts";
 import type { HostedProgram } from "./host.ts";
 
 export interface ProgramMode {
@@ -58,9 +60,15 @@ async function prepareJavaScript(name: string, path: string): Promise<PreparedAp
 async function preparePackage(name: string, directory: string, { isLive, compiles }: ProgramMode): Promise<PreparedApp> {
   if (!compiles) return unbuilt(name, "it was not built");
   try {
-    if (!isLive) return prepareModule(name, await buildPackage(directory, wasip1));
+    const paths = filesOfPackage(directory);
+    if (!isLive)
+      return prepareModule(
+        name,
+        await buildPackage(directory, wasip1),
+        paths.map((path) => [path, readFileSync(join(directory, path))]),
+      );
     const { file } = await buildPackage(directory, thisComputer);
-    return prepared({ name, form: { kind: "executable", path: file, hasOwnHome: true } });
+    return prepared({ name, form: { kind: "executable", path: file, hasOwnHome: true, files: { from: directory, paths } } });
   } catch (error) {
     // The other scenarios of a suite can run without Go.
     if (error instanceof GoMissingError) return unbuilt(name, error.message);
@@ -69,13 +77,21 @@ async function preparePackage(name: string, directory: string, { isLive, compile
 }
 
 /** The module is copied beside the bundle, so that building the program again does not change a campaign that is running. */
-function prepareModule(name: string, { file, notes, ...rest }: BuiltPackage & { readonly isRestartable: boolean }): PreparedApp {
+function prepareModule(
+  name: string,
+  { file, notes, ...rest }: BuiltPackage & { readonly isRestartable: boolean },
+  files: StartFiles = [],
+): PreparedApp {
   const bytes = readFileSync(file);
   const problem = findModuleProblem(bytes);
   if (problem !== undefined) throw new BundleError(`${name}: ${problem}`);
   const digest = createHash("sha256").update(bytes).digest("hex").slice(0, 16);
-  const form = { kind: "wasi", file: `${digest}.wasm`, hash: `sha256:${digest}`, ...rest } as const;
-  return prepared({ name, form, notes }, [{ name: form.file, text: bytes }]);
+  const packed = encodeFiles(files);
+  const disk = { name: `${createHash("sha256").update(packed).digest("hex").slice(0, 16)}.files`, text: packed };
+  const form = { kind: "wasi", file: `${digest}.wasm`, files: disk.name, hash: `sha256:${digest}`, ...rest } as const;
+  const copied = shortened(files.map(([path]) => path).join(", "), 200);
+  const filesNote = files.length === 0 ? [] : [`each node starts with a copy of the files that the program names: ${copied}`];
+  return prepared({ name, form, notes: [...notes, ...filesNote] }, [{ name: form.file, text: bytes }, disk]);
 }
 
 const unbuilt = (name: string, reason: string): PreparedApp =>

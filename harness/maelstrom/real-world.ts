@@ -30,10 +30,10 @@ interface RealWorld extends ProgramWorld {
 
 const programOf = ({ world }: System): ProgramCommand => (world as Partial<RealWorld>).program!;
 
-/** `path`: that of an executable file, or of JavaScript. `hasOwnHome`: see `ProgramCommand`. */
-export function realWorld(path: string, hasOwnHome: boolean): RealWorld {
+/** `path`: that of an executable file, or of JavaScript. `hasOwnHome` and `files`: see `ProgramCommand`. */
+export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramCommand["files"]): RealWorld {
   const command = /\.[cm]?js$/.test(path) ? [process.execPath, resolve(path)] : [path];
-  const program = { command, hasOwnHome };
+  const program = { command, hasOwnHome, files };
   return {
     program,
     repeats: false,
@@ -56,7 +56,7 @@ export function realWorld(path: string, hasOwnHome: boolean): RealWorld {
         old: setup.old && programOf(setup.old),
         takesRequests: (node) => nodes[setup.scenario.servers.findIndex(({ id }) => id === node)]?.wire.isReady !== false,
         nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
-        cluster: (given, remote) => new LiveCluster(given, remote, isReady),
+        cluster: (given, remote) => shared.removals.attach(new LiveCluster(given, remote, isReady), { isLive: true }),
       });
       return named({ ...recording, trace: withCauses(recording.trace) });
     },

@@ -34,6 +34,10 @@ export class SimulatedNode<P extends Process> implements MachineNode {
     this.remainsOf = this.machine.remainsOf;
   }
 
+  get mayBeBusy(): boolean {
+    return this.machine.mayBeBusy;
+  }
+
   onStart(): void {
     this.machine.onStart();
   }

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { decodeFiles, makeImage } from "../machine/disk/image.ts";
-import { overlayOf } from "../machine/disk/overlay.ts";
+import { type Overlay, overlayOf } from "../machine/disk/overlay.ts";
 import { usualFolders } from "../machine/machine.ts";
 import { withHostLimit } from "../nodejs-host/diagnostics/limits.ts";
 import { warnOfMissed } from "../nodejs-host/diagnostics/missed.ts";
@@ -17,7 +17,7 @@ import { findSitesWith } from "../sim/contract/sites.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
 import type { Cluster } from "../sim/index.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
-import type { WasiProgram } from "../wasi/process.ts";
+import { diskWith, type WasiProgram } from "../wasi/process.ts";
 import { simulate } from "../worlds/simulated.ts";
 import type { System } from "../worlds/world.ts";
 import { javaScriptNode } from "./javascript-node.ts";
@@ -39,6 +39,8 @@ export interface BundledModule extends Pick<WasiProgram, "sourceRoots" | "isRest
   /** The name of a file beside the bundle of the user's own files. */
   readonly file: string;
   readonly hash: string;
+  /** The name of another such file, with the files for its working directory. */
+  readonly files: string;
 }
 
 /** What a node runs now. `other`: the code of the other version, in a scenario with `old`. */
@@ -82,6 +84,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
       let versions: Cluster["versions"];
       const begin = (cluster: Cluster): void => {
         ({ versions } = cluster);
+        shared.removals.attach(cluster, { isLive: false });
         cluster.takesRequests = (node) => wires.get(node)?.isReady !== false;
       };
       const create: Protocol["create"] = (ctx, env) => {
@@ -136,21 +139,24 @@ export function javaScriptWorld({ program, files, entry, root }: BundledJavaScri
 const wasiShrinkMs = 30_000;
 
 /** `folder`: the URL of the bundle of the user's own files. */
-export function wasiWorld({ file, hash, sourceRoots, isRestartable }: BundledModule, folder: string): ProgramWorld {
-  const runtime: Runtime<Omit<BundledModule, "hash">> = {
+export function wasiWorld({ file, files, hash, sourceRoots, isRestartable }: BundledModule, folder: string): ProgramWorld {
+  const image = diskWith(decodeFiles(readFileSync(new URL(files, folder))));
+  const runtime: Runtime<Omit<WasiProgram, "env">> = {
     language: "WebAssembly",
-    code: { file: fileURLToPath(new URL(file, folder)), sourceRoots, isRestartable },
+    code: { file: fileURLToPath(new URL(file, folder)), sourceRoots, isRestartable, image },
     surround() {
       // The simulator cannot see which line of a module has caused an effect.
       findSitesWith(() => undefined);
       return () => findSitesWith(undefined);
     },
-    createNode: (ctx, version, shared, index) =>
-      new SimulatedNode(
-        ctx,
-        shared,
-        wasiNode(index, () => ({ ...version().code, env: version().env })),
-      ),
+    createNode(ctx, version, shared, index) {
+      const program = (): WasiProgram => ({ ...version().code, env: version().env });
+      const overlay = (): Overlay | undefined => {
+        const { code, other } = version();
+        return other && overlayOf(code.image, other.image);
+      };
+      return new SimulatedNode(ctx, shared, wasiNode(index, program, overlay));
+    },
   };
   const world = simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks]);
   return { ...world, hasCostlyRuns: true, shrinkMs: wasiShrinkMs, programHash: hash };

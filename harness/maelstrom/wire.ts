@@ -5,6 +5,7 @@ import type { MembershipChange, NodeId, Request } from "../protocol.ts";
 import type { MachineContext } from "../sim/contract/machine.ts";
 import { operatorName as operator } from "../sim/model/membership.ts";
 import { shortened } from "../text/data.ts";
+import type { Removals } from "./removals.ts";
 import type { Service } from "./services.ts";
 
 /** What all nodes of a run share. */
@@ -13,6 +14,7 @@ export interface Shared {
   readonly clients: readonly NodeId[];
   /** The operator's membership changes, by their `msg_id`. Any node may respond to one. */
   readonly changes: Map<unknown, Request<MembershipChange>>;
+  readonly removals: Removals;
   /** Whether nodes are told their neighbours. */
   readonly hasTopology: boolean;
   /** How many messages nodes and services have sent to each other. */
@@ -78,7 +80,9 @@ export class Wire {
     this.ctx.cancelTimer("greeting");
   }
 
+  /** The process has exited, although no fault made it. Only a server that is being removed may do that. */
   exited(code: number): void {
+    if (code === 0 && this.shared.removals.exited(this.ctx.id)) return;
     this.reportViolation("error-exit", `exited with code ${code}, although a node must keep reading its input`);
   }
 
@@ -102,7 +106,8 @@ export class Wire {
   heard(line: string): void {
     if (line.trim() === "" || this.greetings === undefined) return;
     const { ctx, shared } = this;
-    const message = readMessage(line);
+    const isNode = (id: string): boolean => ctx.nodes().includes(id) || ctx.spares.includes(id);
+    const message = readMessage(line, isNode);
     if (typeof message === "string") {
       this.reportViolation("not-a-message", `printed \`${shortened(line, 200)}\`, which ${message}`);
       return;
@@ -112,7 +117,7 @@ export class Wire {
     if (change !== undefined) this.changeAnswered(change, body);
     else if (dest === operator) this.greeted(body);
     else if (shared.services.has(dest)) this.later("request", dest, body);
-    else if (ctx.nodes().includes(dest) || ctx.spares.includes(dest) || shared.clients.includes(dest)) {
+    else if (isNode(dest) || shared.clients.includes(dest)) {
       if (!shared.clients.includes(dest)) {
         shared.serverMessages++;
         this.hasSentToPeer = true;
@@ -202,8 +207,10 @@ export class Wire {
   private changeAnswered(request: Request<MembershipChange>, response: Body): void {
     const { type, code, text } = response;
     const asked = `${request.op.f}_server`;
-    if (type === `${asked}_ok`) this.ctx.reply(request, null);
-    else if (type !== "error")
+    if (type === `${asked}_ok`) {
+      this.ctx.reply(request, null);
+      if (request.op.f === "remove") this.shared.removals.accepted(request.op.server);
+    } else if (type !== "error")
       this.reportViolation(
         "not-a-message",
         `answered ${asked} with ${shortened(JSON.stringify(response), 200)}; expected the type ${asked}_ok`,

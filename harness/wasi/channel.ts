@@ -1,6 +1,7 @@
 /**
  * A blocking channel between two threads that take turns. Neither thread needs its event loop, so a synchronous run can use it.
  * Messages travel as JSON in shared memory, which costs a fraction of `postMessage`. Only those that do not fit use the port.
+ * The field `bytes` of a message travels beside the JSON, as it is.
  */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
@@ -12,10 +13,12 @@ export interface ChannelEnd {
   readonly side: 0 | 1;
 }
 
-/** The header holds, for each side, the number of messages that were sent to it, and then the length of the current message. */
+/** The header holds, for each side, the number of messages that were sent to it, and then the lengths of the current JSON and bytes. */
 const headerBytes = 16;
 const lengthIndex = 2;
+const bytesLengthIndex = 3;
 const onPort = -1;
+const noBytes = -1;
 const capacityBytes = 256 * 1024;
 
 export function createChannelEnds(): readonly [ChannelEnd, ChannelEnd] {
@@ -42,23 +45,39 @@ export class Channel<Sent, Received> {
 
   send(message: Sent): void {
     const { header, end } = this;
-    const text = JSON.stringify(message);
+    const { bytes } = message as { readonly bytes?: Buffer };
+    const text = JSON.stringify(bytes === undefined ? message : { ...message, bytes: undefined });
     // A UTF-16 code unit takes at most three bytes.
-    const fits = 3 * text.length <= capacityBytes;
-    if (!fits) end.port.postMessage(text);
-    header[lengthIndex] = fits ? this.body.write(text) : onPort;
+    if (3 * text.length + (bytes?.length ?? 0) <= capacityBytes) {
+      header[lengthIndex] = this.body.write(text);
+      header[bytesLengthIndex] = bytes?.copy(this.body, header[lengthIndex]) ?? noBytes;
+    } else {
+      // A copy, since a view would be sent with all the memory behind it.
+      const copy = bytes && new Uint8Array(bytes);
+      end.port.postMessage([text, copy], copy && [copy.buffer]);
+      header[lengthIndex] = onPort;
+    }
     Atomics.add(header, 1 - end.side, 1);
     Atomics.notify(header, 1 - end.side);
   }
 
-  /** Blocks until the next message arrives. Returns undefined if none has arrived after `timeoutMs`. */
+  /** Blocks until the next message arrives. Returns undefined if none has arrived after `timeoutMs`. Its `bytes` are valid until the next `send`. */
   receive(timeoutMs = Number.POSITIVE_INFINITY): Received | undefined {
     const { header, end } = this;
     // A notification may belong to a message that was already taken, so the count decides.
     while (Atomics.load(header, end.side) === this.received)
       if (Atomics.wait(header, end.side, this.received, timeoutMs) === "timed-out") return undefined;
     this.received = (this.received + 1) | 0;
-    const length = header[lengthIndex]!;
-    return JSON.parse(length === onPort ? receiveMessageOnPort(end.port)!.message : this.body.toString("utf8", 0, length));
+    const [text, bytes] = this.take();
+    const message = JSON.parse(text);
+    if (bytes !== undefined) message.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    return message;
+  }
+
+  private take(): readonly [text: string, bytes: Uint8Array | undefined] {
+    const { header, body } = this;
+    const [length, bytesLength] = [header[lengthIndex]!, header[bytesLengthIndex]!];
+    if (length === onPort) return receiveMessageOnPort(this.end.port)!.message;
+    return [body.toString("utf8", 0, length), bytesLength === noBytes ? undefined : body.subarray(length, length + bytesLength)];
   }
 }

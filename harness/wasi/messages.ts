@@ -1,6 +1,6 @@
 /**
  * The messages between the simulator's thread and a guest thread, which runs one WebAssembly process. The threads take turns: the
- * simulator sends one message, and waits for the guest's report. Messages must survive JSON.
+ * simulator sends one message, and waits for the guest's report. Messages must survive JSON, except for their `bytes`.
  */
 
 import type { FileCall } from "../machine/disk/file-system.ts";
@@ -39,6 +39,8 @@ export interface FileResult {
   readonly kind: "result";
   readonly value?: unknown;
   readonly error?: string;
+  /** What `read` returns. */
+  readonly bytes?: Buffer;
 }
 
 export type ToGuest = Start | Resume | FileResult;
@@ -68,4 +70,6 @@ export interface Report {
   /** What the process has printed since its last report. */
   readonly lines: readonly Line[];
   readonly state: Wait | Ending | ({ readonly kind: "file" } & FileCall);
+  /** The data of a `write`, in the place of its argument. */
+  readonly bytes?: Buffer;
 }

@@ -4,8 +4,9 @@ import type { SourceRoots } from "../go/panic.ts";
 import type { Crash } from "../machine/crash.ts";
 import { type FileCall, FileSystem, nullDevice } from "../machine/disk/file-system.ts";
 import { FileError } from "../machine/disk/files.ts";
-import { makeImage } from "../machine/disk/image.ts";
+import { type Image, makeImage, type StartFiles } from "../machine/disk/image.ts";
 import { epochMs } from "../machine/machine.ts";
+import { printing } from "../machine/printing.ts";
 import type { Process, ProcessHost } from "../machine/process.ts";
 import { DiskError } from "../protocol.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
@@ -13,6 +14,7 @@ import { crashIn, limitIn } from "./crash.ts";
 import { reasons, repeatedWatchdogMs, watchdogMs } from "./limits.ts";
 import type { Clocks, Ending, FileResult, ToGuest } from "./messages.ts";
 import { exchangeWith } from "./thread.ts";
+import { Usage } from "./usage.ts";
 
 /** What a machine runs. */
 export interface WasiProgram {
@@ -22,21 +24,31 @@ export interface WasiProgram {
   readonly isRestartable: boolean;
   readonly env: Readonly<Record<string, unknown>>;
   readonly sourceRoots: SourceRoots;
+  /** From `diskWith`. */
+  readonly image: Image;
 }
 
 const workingDirectory = "/data";
-/** The disk that a WebAssembly process expects. */
-export const emptyDisk = makeImage([workingDirectory, "/tmp"], [[nullDevice, Buffer.alloc(0)]]);
+/** The guest serves the reads and writes of all but the first. */
+const devices = [nullDevice, "/dev/stdout", "/dev/stderr", "/dev/random", "/dev/urandom"];
 const sigterm = 15;
 /** A process may still write for this long after a disk error, while it shuts down. */
 const shutdownMs = 10;
 /** How many lines of the standard error are kept to explain a crash. A fatal error of Go lists every goroutine. */
 const maxErrorLines = 5_000;
+/** How many lines the message of a fatal error has at most. */
+const maxFatalLines = 3;
 /** Programs use timeouts of centuries to mean "never", which the simulator's timers cannot hold. */
 const maxSleepUs = 86_400e6;
 
 /** The files of the modules that the watchdog has ended in this thread. */
 const hungModules = new Set<string>();
+
+/** The first disk of a WebAssembly process, with these files in its working directory. */
+export function diskWith(files: StartFiles): Image {
+  const own = files.map(([path, bytes]) => [`${workingDirectory}/${path}`, bytes] as const);
+  return makeImage([workingDirectory, "/tmp"], [...devices.map((path) => [path, Buffer.alloc(0)] as const), ...own]);
+}
 
 export interface WasiOptions {
   /** It must differ from that of every other machine in the run. */
@@ -56,6 +68,7 @@ export class WasiProcess implements Process {
   private readonly program: WasiProgram;
   private readonly options: WasiOptions;
   private readonly fileSystem: FileSystem;
+  private readonly usage: Usage;
   /** What it has written to the standard error since it was last idle. */
   private readonly errorLines: string[] = [];
   /** Text for its standard input that it has not been given yet. */
@@ -70,6 +83,7 @@ export class WasiProcess implements Process {
     this.program = program;
     this.options = options;
     this.fileSystem = new FileSystem(host.files);
+    this.usage = new Usage(host.id);
     const variables = { PWD: workingDirectory, HOME: workingDirectory, HOSTNAME: host.id, ...program.env };
     this.env = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, `${value}`]));
   }
@@ -121,22 +135,30 @@ export class WasiProcess implements Process {
   private run(first: ToGuest): void {
     const timeoutMs = hungModules.has(this.program.file) ? repeatedWatchdogMs : watchdogMs;
     for (let message = first; ; ) {
-      const { lines, state } = exchangeWith(this.options.threadIndex, message, timeoutMs);
+      const { lines, state, bytes } = exchangeWith(this.options.threadIndex, message, timeoutMs);
+      printing.onProgress();
       for (const [descriptor, line] of lines) {
+        this.usage.printed(descriptor, line);
         if (descriptor === 1) this.options.onLine(line);
         else this.logError(line);
       }
       if (state.kind === "wait") {
         this.wakeAtUs = state.untilUs;
-        if (state.isIdle) this.errorLines.length = 0;
+        if (state.isIdle) this.becameIdle();
         return;
       }
       if (state.kind !== "file") {
         this.ended(state);
         return;
       }
-      message = this.callFileSystem(state);
+      message = this.callFileSystem(state, bytes);
     }
+  }
+
+  private becameIdle(): void {
+    this.usage.becameIdle();
+    // Go's runtime sleeps between the message of a fatal error and its stack trace.
+    if (!this.errorLines.slice(-maxFatalLines).some((line) => line.startsWith("fatal error: "))) this.errorLines.length = 0;
   }
 
   private logError(line: string): void {
@@ -145,9 +167,11 @@ export class WasiProcess implements Process {
     this.host.log(line.replaceAll("\t", "  "));
   }
 
-  private callFileSystem({ method, args }: FileCall): FileResult {
+  private callFileSystem({ method, args }: FileCall, bytes: Buffer | undefined): FileResult {
     try {
-      const value: unknown = Reflect.apply(this.fileSystem[method], this.fileSystem, args);
+      if (bytes !== undefined) this.usage.wrote(bytes.length);
+      const all = bytes === undefined ? args : args.with(1, bytes.toString("latin1"));
+      const value: unknown = Reflect.apply(this.fileSystem[method], this.fileSystem, all);
       const { diskErrorAtMs } = this;
       // A process that writes again at a later time has chosen to continue after the error.
       if (
@@ -156,7 +180,9 @@ export class WasiProcess implements Process {
         this.host.elapsed() > diskErrorAtMs + shutdownMs
       )
         this.diskErrorAtMs = undefined;
-      return { kind: "result", value };
+      if (method !== "read") return { kind: "result", value };
+      this.usage.read((value as string).length);
+      return { kind: "result", bytes: Buffer.from(value as string, "latin1") };
     } catch (error) {
       if (!(error instanceof FileError || error instanceof DiskError)) throw error;
       const code = error instanceof FileError ? error.code : error.kind === "full" ? "ENOSPC" : "EIO";

@@ -1,5 +1,9 @@
 name: Prepare the runner
 description: Installs Node.js, Go and micromamba for .ci/run, which installs everything else itself.
+inputs:
+  go-version:
+    description: Pinned for the gate, because the overlay edits Go's source and a new release may need new patterns.
+    default: "1.26"
 runs:
   using: composite
   steps:
@@ -7,7 +11,7 @@ runs:
     - uses: actions/setup-node@v7
       with: { node-version: 20, package-manager-cache: false }
     - uses: actions/setup-go@v6
-      with: { go-version: stable, cache: false }
+      with: { go-version: "${{ inputs.go-version }}", cache: false }
     - uses: mamba-org/setup-micromamba@v2
       with: { init-shell: none }
     # Isolation uses bubblewrap, whose namespaces Ubuntu restricts by default.

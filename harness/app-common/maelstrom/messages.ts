@@ -1,4 +1,4 @@
-/** Maelstrom's messages: one line of JSON each, with `src`, `dest` and a `body` that has a `type`. */
+/** Maelstrom's messages: one line of JSON each, with `src`, `dest` and a `body`. Only between nodes may a body lack its `type`. */
 
 export interface Body {
   readonly type: string;
@@ -39,8 +39,8 @@ function keepingDigits(line: string): string {
   );
 }
 
-/** The message in a line, or what is wrong with it. */
-export function readMessage(line: string): Envelope | string {
+/** The message in a line, or what is wrong with it. `isNode`: whether a destination is another node. */
+export function readMessage(line: string, isNode?: (dest: string) => boolean): Envelope | string {
   let data: unknown;
   try {
     data = JSON.parse(keepingDigits(line));
@@ -50,7 +50,7 @@ export function readMessage(line: string): Envelope | string {
   if (!isMap(data)) return "is not an object with src, dest and body";
   const missing = ["src", "dest"].find((field) => typeof data[field] !== "string");
   if (missing !== undefined) return `has no string as "${missing}"`;
-  return isMap(data["body"]) && typeof data["body"]["type"] === "string"
+  return isMap(data["body"]) && (typeof data["body"]["type"] === "string" || isNode?.(data["dest"] as string) === true)
     ? (data as unknown as Envelope)
     : 'has no "body" with a "type"';
 }

@@ -51,6 +51,7 @@ writeStacks();
 const heart = heartOf(workerData as SharedArrayBuffer);
 const { beats, wide } = heart;
 printing.onLine = (line) => keepLine(heart, line);
+printing.onProgress = () => void beats[beatAt.pulse]!++;
 
 async function load({ registry, own }: WorkerSetting): Promise<ThisThread> {
   // The host of apps keeps the real clock and timers, so it comes before the traps.

@@ -5,7 +5,7 @@
  * If it is given the bundle of an app as an argument, it only writes the outline of that app and exits.
  */
 
-import { rmSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -30,7 +30,10 @@ function programLaunch({ system, env }: Pick<RunSpec, "system" | "env">, cwd: st
   const {
     command: [name, ...args],
     hasOwnHome,
+    files,
   } = system as ProgramCommand;
+  // A file that the node has changed stays as it is.
+  for (const path of files?.paths ?? []) cpSync(join(files!.from, path), join(cwd, path), { force: false, dereference: true });
   const folders = { PWD: cwd, ...(hasOwnHome && { HOME: cwd, TMPDIR: cwd }) };
   const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))}`;
   const command = [findProgram("this scenario", name!, process.cwd()), ...args];

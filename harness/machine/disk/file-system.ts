@@ -7,6 +7,9 @@ import type { Entry } from "./image.ts";
 export const rootDescriptor = 3;
 /** An empty file that discards what is written to it. */
 export const nullDevice = "/dev/null";
+const maxNameBytes = 255;
+/** A lone surrogate stands for one byte that is not UTF-8. */
+const byteLengthOf = (name: string): number => Buffer.byteLength(name.replace(/\p{Surrogate}/gu, "?"));
 const maxOpenFiles = 4_096;
 /** A file is held in memory, so a write at a huge offset must fail instead of filling it. */
 const maxFileBytes = 1024 * 1024 * 1024;
@@ -241,7 +244,11 @@ export class FileSystem {
     const base = this.opened(directory);
     if (base.entry.kind !== "directory") throw new FileError("ENOTDIR");
     if (path === "") throw new FileError("ENOENT");
-    return `${base.path}/${path}`;
+    if (path.split("/").some((name) => name.length > maxNameBytes / 3 && byteLengthOf(name) > maxNameBytes))
+      throw new FileError("ENAMETOOLONG");
+    const resolved = `${base.path}/${path}`;
+    if (path.endsWith("/") && this.files.find(this.files.split(resolved))?.kind === "file") throw new FileError("ENOTDIR");
+    return resolved;
   }
 
   /** Like `resolve`, for a name whose directory must exist. */
@@ -292,9 +299,3 @@ export interface FileCall {
   readonly method: keyof FileSystem;
   readonly args: readonly unknown[];
 }
-
-/** Calls a method of a FileSystem, which may belong to another thread. @throws an error whose `code` is a name such as ENOENT */
-export type CallFileSystem = <Method extends keyof FileSystem>(
-  method: Method,
-  ...args: Parameters<FileSystem[Method]>
-) => ReturnType<FileSystem[Method]>;

@@ -61,8 +61,10 @@ export class UdpStack {
     return this.sockets.size;
   }
 
-  /** Port 0 selects a free one. "unsupported": Linux would let this socket share the port with another, which is not simulated. */
-  bind({ address, port: asked }: Endpoint, options: BindOptions): UdpSocket | "EADDRINUSE" | "unsupported" {
+  /** Port 0 selects a free one. EADDRNOTAVAIL: the address is another machine's. "unsupported": Linux would let this socket share the port with another, which is not simulated. */
+  bind({ address, port: asked }: Endpoint, options: BindOptions): UdpSocket | "EADDRINUSE" | "EADDRNOTAVAIL" | "unsupported" {
+    const owner = isLoopbackAddress(address) || address === anyAddress ? undefined : this.network.resolve(address);
+    if (owner !== undefined && owner !== this.network.id && this.network.address(owner) === address) return "EADDRNOTAVAIL";
     const other = this.sockets.get(asked);
     if (other !== undefined) {
       const mayShare = other.worker !== options.worker || (other.isShared === true && options.isShared === true);

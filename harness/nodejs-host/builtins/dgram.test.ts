@@ -45,6 +45,12 @@ const probes: Record<string, Probe> = {
     }
     return results;
   }),
+  "a connected socket that is closed right after a send": withPair(async (from, to, port) => {
+    await new Promise<void>((resolve) => from.connect(port, loopback, resolve));
+    from.send("last");
+    from.close();
+    return String((await once(to, "message"))[0]);
+  }),
   "a connected socket, which hears only its peer": withPair(async (from, to, port, around) => {
     const other = await bound(around);
     await new Promise<void>((resolve) => from.connect(port, loopback, resolve));

@@ -152,13 +152,19 @@ export function makeDgram(proc: AppProcess): Record<string, unknown> {
       const [port, name] = args.slice(hasRange ? 2 : 0);
       if (remote !== undefined && (port || name)) throw failure("ERR_SOCKET_DGRAM_IS_CONNECTED", "Already connected");
       const to = remote?.port ?? checkPort(port);
-      this.#resolve(remote?.address ?? name, (error, address) => {
-        if (error !== null) return this.#fail(error, done);
+      const transmit = (address: string): void => {
         const code = host.udp.send(this.#bound!, bytes, { address, port: to });
         if (code === "unsupported") refuseGroups();
         const problem = code === undefined ? null : socketError(code, "send", address, to);
         if (done !== undefined) process.nextTick(done, problem, problem === null ? bytes.length : undefined);
-      });
+      };
+      if (remote === undefined)
+        this.#resolve(name, (error, address) => (error === null ? transmit(address) : this.#fail(error, done)));
+      else {
+        // A connected socket needs no lookup, so its datagram leaves before a `close` that follows.
+        this.#checkOpen();
+        transmit(remote.address);
+      }
     }
 
     sendto(data: unknown, ...rest: unknown[]): void {

@@ -39,6 +39,8 @@ export interface MachineNode extends Node {
    * acts on it now. The usual handler is still called for it later.
    */
   onKernel?(applied: number, arrival?: { readonly from: NodeId; readonly message: unknown }): void;
+  /** Whether too many effects in one handler are a limit of the simulation. In a protocol they are a violation. */
+  readonly mayBeBusy?: boolean;
   /** Whether its process has done its work for good, so that there is none to stop. */
   readonly isFinished?: boolean;
   readonly diskCrash?: DiskCrash | undefined;

@@ -54,6 +54,8 @@ interface Dependencies {
 }
 
 export class Operator implements MembershipTarget {
+  /** When a disruptive fault last had an effect. */
+  lastDisruptionUs = 0;
   private roster: Roster;
   private readonly deps: Dependencies;
   private readonly changes: Change[] = [];
@@ -126,12 +128,18 @@ export class Operator implements MembershipTarget {
 
   private onFaultEffect(id: FaultId): void {
     if (!this.deps.isDisruptive(id)) return;
+    this.lastDisruptionUs = this.deps.loop.nowUs;
     for (const change of this.changes) if (change.outcome === "open") change.overlapsFault = true;
   }
 
   /** See `MembershipLimits.tryToLose`. */
   tryToLose(server: NodeId, beyond: boolean): boolean {
     return this.deps.limits.tryToLose(server, this.roster, beyond);
+  }
+
+  /** The fault whose removal of this server is open or accepted. */
+  removalOf(server: NodeId): FaultId | undefined {
+    return this.changes.find(({ op, outcome }) => op.f === "remove" && op.server === server && outcome !== "refused")?.by;
   }
 
   /** The change that the request of this id asks for. */

@@ -89,6 +89,12 @@ export class ActiveHandler {
     return this.reportViolation({ sentence, code, data });
   }
 
+  /** Ends the run without a verdict, and returns the error to throw. */
+  reachLimit(sentence: string): CannotHostError {
+    this.deps.recorder.halt("budget", "cannot-host", sentence);
+    return new CannotHostError(sentence);
+  }
+
   /** Ends the run, and returns the error to throw. */
   reportViolation(violation: ContractViolation): ContractError {
     const { sentence, ...details } = violation;

@@ -37,6 +37,10 @@ export class ContextChecks {
       );
     }
     if (handler.effects.count >= handler.maxEffects) {
+      if (node.code?.mayBeBusy === true)
+        throw handler.reachLimit(
+          `${this.id} printed, sent or wrote more than ${handler.maxEffects} times without waiting, which is the limit for a simulated process; look for a loop without an exit, or do less at once`,
+        );
       throw handler.breakContract(
         `${this.id} recorded more than ${handler.maxEffects} effects in one handler (${handler.label()}); it is probably in an infinite loop`,
         "too-many-effects",

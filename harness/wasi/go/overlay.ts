@@ -136,6 +136,16 @@ export const changes: readonly Change[] = [
     },
   },
   {
+    loss: "all nodes have the same host name",
+    edits: {
+      "syscall/syscall_wasip1.go": replacing(
+        [[/(key == "kern\.hostname" \{\n\t\treturn) "wasip1"/, "$1 seedquakeHostname"]],
+        // Read at the start, since the program may change its environment.
+        '\nvar seedquakeHostname string\n\nfunc init() { seedquakeHostname, _ = Getenv("HOSTNAME") }\n',
+      ),
+    },
+  },
+  {
     loss: "all nodes have the same process id",
     edits: {
       "syscall/syscall_wasip1.go": replacing(

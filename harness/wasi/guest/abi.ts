@@ -1,6 +1,7 @@
 /** The numbers and the memory layout of WASI preview 1 that several calls share. */
 
 import type { LinearMemory } from "../webassembly.ts";
+import { decodeName } from "./names.ts";
 
 export const errno = {
   EAGAIN: 6,
@@ -13,6 +14,7 @@ export const errno = {
   EISDIR: 31,
   ELOOP: 32,
   EMFILE: 33,
+  ENAMETOOLONG: 37,
   ENOENT: 44,
   ENOSPC: 51,
   ENOTDIR: 54,
@@ -68,8 +70,9 @@ export class Memory {
     }
   }
 
+  /** A path. */
   text(address: number, length: number): string {
-    return this.bytes.toString("utf8", address, address + length);
+    return decodeName(this.bytes.subarray(address, address + length));
   }
 
   /** The buffers of an array of `count` iovec structures. They share the memory of the process. */

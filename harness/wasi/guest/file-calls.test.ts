@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { WASI } from "node:wasi";
 import seedrandom from "seedrandom";
 import { expect, test } from "vitest";
-import { type CallFileSystem, FileSystem } from "../../machine/disk/file-system.ts";
+import { FileSystem } from "../../machine/disk/file-system.ts";
 import { Files } from "../../machine/disk/files.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import type { Disk } from "../../protocol.ts";
 import type { LinearMemory } from "../webassembly.ts";
 import { Memory } from "./abi.ts";
-import { fileCalls } from "./file-calls.ts";
+import { type CallFileSystem, fileCalls } from "./file-calls.ts";
 
 type Calls = Record<string, (...args: (number | bigint)[]) => number>;
 const { Memory: WasmMemory } = Reflect.get(globalThis, "WebAssembly") as { Memory: new (size: object) => LinearMemory };
@@ -29,9 +29,12 @@ function diskInMemory(): Disk {
 
 function simulated(memory: LinearMemory): Calls {
   const fileSystem = new FileSystem(new Files(diskInMemory(), "/", () => 0, makeImage([])));
-  // Through JSON, as between the threads.
-  const call = ((method, ...args) =>
-    Reflect.apply(fileSystem[method], fileSystem, JSON.parse(JSON.stringify(args)))) as CallFileSystem;
+  const call = ((method: keyof FileSystem, ...args: unknown[]) => {
+    const texts = args.map((arg) => (Buffer.isBuffer(arg) ? arg.toString("latin1") : arg));
+    // Through JSON, as between the threads.
+    const value = Reflect.apply(fileSystem[method], fileSystem, JSON.parse(JSON.stringify(texts)));
+    return method === "read" ? Buffer.from(value, "latin1") : value;
+  }) as CallFileSystem;
   return fileCalls(new Memory(() => memory), call, () => 0) as Calls;
 }
 

@@ -1,14 +1,27 @@
 /** The file calls of WASI preview 1. Each decodes its arguments, calls the file system, and writes the result to the memory of the process. */
 
-import type { CallFileSystem, FileStatus, Location } from "../../machine/disk/file-system.ts";
+import type { FileStatus, FileSystem, Location } from "../../machine/disk/file-system.ts";
 import { descriptorFlag, errno, lengthOf, type Memory, type SystemCall, scatter } from "./abi.ts";
+import { encodeName } from "./names.ts";
 
-const rootDescriptor = 3;
+export const rootDescriptor = 3;
 const fileTypes = { directory: 3, file: 4, link: 7 } as const;
 const openFlag = { create: 1, directory: 2, exclusive: 4, truncate: 8 } as const;
 const right = { read: 1n << 1n, write: 1n << 6n, all: (1n << 30n) - 1n } as const;
 const timeFlag = { modified: 4, modifiedNow: 8 } as const;
 const origins = ["start", "position", "end"] as const;
+
+/** The methods of FileSystem, with data as buffers. */
+interface FileMethods extends Omit<FileSystem, "read" | "write"> {
+  read(descriptor: number, length: number, offset: number | null): Buffer;
+  write(descriptor: number, bytes: Buffer, offset: number | null): number;
+}
+
+/** Calls a method of the FileSystem in the simulator's thread. @throws an error whose `code` is a name such as ENOENT */
+export type CallFileSystem = <Method extends keyof FileMethods>(
+  method: Method,
+  ...args: Parameters<FileMethods[Method]>
+) => ReturnType<FileMethods[Method]>;
 
 /** `nowMs`: the wall clock of the process. */
 export function fileCalls(memory: Memory, call: CallFileSystem, nowMs: () => number): Readonly<Record<string, SystemCall>> {
@@ -17,11 +30,10 @@ export function fileCalls(memory: Memory, call: CallFileSystem, nowMs: () => num
 
   const read = (fd: number, vectors: number, count: number, offset: number | null, result: number): void => {
     const buffers = memory.vectors(vectors, count);
-    memory.setU32(result, scatter(Buffer.from(call("read", fd, lengthOf(buffers), offset), "latin1"), buffers));
+    memory.setU32(result, scatter(call("read", fd, lengthOf(buffers), offset), buffers));
   };
   const write = (fd: number, vectors: number, count: number, offset: number | null, result: number): void => {
-    const bytes = Buffer.concat(memory.vectors(vectors, count)).toString("latin1");
-    memory.setU32(result, call("write", fd, bytes, offset));
+    memory.setU32(result, call("write", fd, Buffer.concat(memory.vectors(vectors, count)), offset));
   };
   const storeStatus = (address: number, { kind, inode, links, size, changedMs }: FileStatus): void => {
     memory.bytes.fill(0, address, address + 64);
@@ -96,7 +108,7 @@ export function fileCalls(memory: Memory, call: CallFileSystem, nowMs: () => num
       setTimes(locate(fd, path, length), follows(lookup), times[1], times[2]),
     fd_readdir(fd: number, buffer: number, length: number, cookie: bigint, result: number) {
       const records = call("list", fd, Number(cookie)).map(({ name, kind, inode }, i) => {
-        const record = Buffer.concat([Buffer.alloc(24), Buffer.from(name)]);
+        const record = Buffer.concat([Buffer.alloc(24), encodeName(name)]);
         record.writeBigUInt64LE(cookie + BigInt(i + 1), 0);
         record.writeBigUInt64LE(BigInt(inode), 8);
         record.writeUInt32LE(record.length - 24, 16);
@@ -116,7 +128,7 @@ export function fileCalls(memory: Memory, call: CallFileSystem, nowMs: () => num
     path_symlink: (target: number, length: number, ...link: [number, number, number]) =>
       call("symlink", memory.text(target, length), locate(...link)),
     path_readlink(fd: number, path: number, length: number, buffer: number, size: number, result: number) {
-      const target = Buffer.from(call("readLink", locate(fd, path, length)));
+      const target = encodeName(call("readLink", locate(fd, path, length)));
       memory.setU32(result, scatter(target, [memory.bytes.subarray(buffer, buffer + size)]));
     },
   };

@@ -1,13 +1,12 @@
 /** One WebAssembly process in a guest thread. Everything that it can observe comes from the simulator, so its run repeats. */
 
-import type { CallFileSystem } from "../../machine/disk/file-system.ts";
 import { maxBusyUs, maxMemoryBytes, maxStarvedUs, reasons } from "../limits.ts";
 import type { Ending, FileResult, Report, Resume, Start } from "../messages.ts";
 import { functionIn } from "../stack.ts";
 import type { Instance, LinearMemory } from "../webassembly.ts";
 import { Memory, type SystemCall } from "./abi.ts";
 import { ProcessClock } from "./clock.ts";
-import { failure, fileCalls } from "./file-calls.ts";
+import { type CallFileSystem, failure, fileCalls, rootDescriptor } from "./file-calls.ts";
 import type { LoadedModule } from "./loaded-module.ts";
 import { pollCall } from "./poll.ts";
 import { RandomBytes } from "./random.ts";
@@ -36,7 +35,7 @@ export class GuestProcess {
   private readonly start: Start;
   private readonly exchange: Exchange;
   private readonly clock = new ProcessClock();
-  private readonly streams = new Streams();
+  private readonly streams = new Streams((bytes) => this.random.fill(bytes), refuse);
   private readonly random: RandomBytes;
   private readonly memory = new Memory(() => this.checkedMemory());
   private readonly handledSignals = new Set<number>();
@@ -95,16 +94,24 @@ export class GuestProcess {
   /** The calls that take a descriptor, which may be a stream or a file. */
   private descriptorCalls(): Record<string, SystemCall> {
     const { memory, streams, clock } = this;
-    const callFileSystem = ((method, ...args) => {
-      const { value, error } = this.report({ kind: "file", method, args }) as FileResult;
+    const callFileSystem = ((method, ...args: unknown[]) => {
+      const data = method === "write" ? (args.splice(1, 1, null)[0] as Buffer) : undefined;
+      const { value, bytes, error } = this.report({ kind: "file", method, args }, data) as FileResult;
       if (error !== undefined) throw failure(error);
-      return value;
+      return bytes ?? value;
     }) as CallFileSystem;
     const calls = { ...fileCalls(memory, callFileSystem, () => Number(clock.read(0) / 1_000n) / 1_000) };
     for (const [name, onStream] of Object.entries(streams.calls(memory, () => this.wait(Number.POSITIVE_INFINITY)))) {
       const onFile = calls[name]!;
       calls[name] = (...args) => (streams.has(args[0]!) ? onStream(...args) : onFile(...args));
     }
+    const openFile = calls["path_open"]!;
+    calls["path_open"] = (...args) => {
+      const device = streams.open(args[0] === rootDescriptor ? memory.text(args[2]!, args[3]!) : "");
+      if (device === undefined) return openFile(...args);
+      memory.setU32(args[8]!, device);
+      return 0;
+    };
     return calls;
   }
 
@@ -139,7 +146,7 @@ export class GuestProcess {
     };
   }
 
-  /** What the overlay of Go's standard library calls: see go/overlay.ts. */
+  /** What the overlay of Go's standard library calls: see ../go/overlay.ts. */
   private overlayCalls(): Record<string, SystemCall> {
     const processId = 100 + this.random.below(4_000_000);
     return {
@@ -187,8 +194,8 @@ export class GuestProcess {
     this.streams.push(signalDescriptor, Buffer.of(signal));
   }
 
-  private report(state: Report["state"]): Resume | FileResult {
-    return this.exchange({ lines: this.streams.takeLines(false), state });
+  private report(state: Report["state"], bytes?: Buffer): Resume | FileResult {
+    return this.exchange({ lines: this.streams.takeLines(false), state, ...(bytes && { bytes }) });
   }
 }
 

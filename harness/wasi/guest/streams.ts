@@ -1,13 +1,24 @@
-/** The descriptors of a process that are not files: its standard streams, and the stream of its signals. */
+/** The descriptors of a process that are not files: its standard streams, the stream of its signals, and devices. */
 
 import { StringDecoder } from "node:string_decoder";
+import { maxBurst, maxLineLength, maxLogged, reasons } from "../limits.ts";
 import type { Line } from "../messages.ts";
 import { descriptorFlag, errno, lengthOf, type Memory, type SystemCall, scatter } from "./abi.ts";
 
 /** Delivers one byte for each signal. Only the Go overlay knows this descriptor. */
 export const signalDescriptor = 1 << 20;
 
+/** By path from the root directory. */
+const devices = new Map<string, Stream["kind"]>([
+  ["dev/stdout", 1],
+  ["dev/stderr", 2],
+  ["dev/random", "random"],
+  ["dev/urandom", "random"],
+]);
+
 interface Stream {
+  /** A number is that of the standard stream to which it writes. */
+  readonly kind: "input" | "random" | 1 | 2;
   isBlocking: boolean;
   unread: Buffer;
   /** The printed text after the last line break. */
@@ -15,15 +26,33 @@ interface Stream {
   readonly decoder: StringDecoder;
 }
 
+function newStream(kind: Stream["kind"]): Stream {
+  return { kind, isBlocking: true, unread: Buffer.alloc(0), partialLine: "", decoder: new StringDecoder() };
+}
+
 export class Streams {
   private readonly streams = new Map<number, Stream>();
   private lines: Line[] = [];
+  /** How many bytes were printed since the last `takeLines`. */
+  private printedBytes = 0;
+  private readonly outputs = { 1: newStream(1), 2: newStream(2) } as const;
+  private nextDevice = signalDescriptor + 1;
+  private readonly fillRandom: (bytes: Buffer) => void;
+  private readonly refuse: (reason: string) => never;
 
-  constructor() {
-    for (const fd of [0, 1, 2, signalDescriptor]) {
-      const isBlocking = fd !== signalDescriptor;
-      this.streams.set(fd, { isBlocking, unread: Buffer.alloc(0), partialLine: "", decoder: new StringDecoder() });
-    }
+  constructor(fillRandom: (bytes: Buffer) => void, refuse: (reason: string) => never) {
+    this.fillRandom = fillRandom;
+    this.refuse = refuse;
+    this.streams.set(0, newStream("input")).set(1, this.outputs[1]).set(2, this.outputs[2]);
+    this.streams.set(signalDescriptor, { ...newStream("input"), isBlocking: false });
+  }
+
+  /** Returns a new descriptor if the path is that of a device. */
+  open(path: string): number | undefined {
+    const kind = devices.get(path);
+    if (kind === undefined) return undefined;
+    this.streams.set(this.nextDevice, typeof kind === "number" ? this.outputs[kind] : newStream(kind));
+    return this.nextDevice++;
   }
 
   has(fd: number): boolean {
@@ -36,17 +65,19 @@ export class Streams {
     if (stream !== undefined) stream.unread = stream.unread.length === 0 ? bytes : Buffer.concat([stream.unread, bytes]);
   }
 
-  /** Undefined if the descriptor is not a stream. */
+  /** Undefined if the descriptor is a file, or never has to be waited for. */
   unreadBytes(fd: number): number | undefined {
-    return this.streams.get(fd)?.unread.length;
+    const stream = this.streams.get(fd);
+    return stream?.kind === "random" ? undefined : stream?.unread.length;
   }
 
   /** Returns the lines that were printed since the last call. `isLast`: with an unfinished line of the standard error. */
   takeLines(isLast: boolean): Line[] {
     const { lines } = this;
-    const rest = this.streams.get(2)?.partialLine;
+    const rest = this.outputs[2].partialLine;
     if (isLast && rest) lines.push([2, rest]);
     this.lines = [];
+    this.printedBytes = 0;
     return lines;
   }
 
@@ -57,9 +88,13 @@ export class Streams {
     const notAFile = (): number => errno.EINVAL;
     return {
       fd_read: (fd: number, vectors: number, count: number, result: number) => {
-        if (fd === 1 || fd === 2) return errno.EBADF;
         const input = stream(fd);
-        while (input.unread.length === 0 && input.isBlocking) wait();
+        if (typeof input.kind === "number") return errno.EBADF;
+        if (input.kind === "random") {
+          input.unread = Buffer.alloc(lengthOf(memory.vectors(vectors, count)));
+          this.fillRandom(input.unread);
+        }
+        while (input.unread.length === 0 && input.isBlocking && input.kind === "input") wait();
         if (input.unread.length === 0) return errno.EAGAIN;
         const length = scatter(input.unread, memory.vectors(vectors, count));
         input.unread = input.unread.subarray(length);
@@ -67,9 +102,10 @@ export class Streams {
         return 0;
       },
       fd_write: (fd: number, vectors: number, count: number, result: number) => {
-        if (fd !== 1 && fd !== 2) return errno.EBADF;
+        const { kind } = stream(fd);
+        if (typeof kind !== "number") return errno.EBADF;
         const buffers = memory.vectors(vectors, count);
-        for (const buffer of buffers) this.print(fd, stream(fd), buffer);
+        for (const buffer of buffers) this.print(kind, stream(fd), buffer);
         memory.setU32(result, lengthOf(buffers));
         return 0;
       },
@@ -100,9 +136,21 @@ export class Streams {
     };
   }
 
+  /** Drops the output, which would otherwise be reported with the end of the process. */
+  private overflow(reason: string): never {
+    this.lines = [];
+    this.outputs[2].partialLine = "";
+    return this.refuse(reason);
+  }
+
   private print(fd: 1 | 2, stream: Stream, bytes: Buffer): void {
+    // The simulator applies the same limits, but only after it has got the lines.
+    this.printedBytes += bytes.length;
+    if (this.printedBytes > maxLogged.characters) this.overflow(reasons.log);
     const parts = stream.decoder.write(bytes).split("\n");
     parts[0] = stream.partialLine + parts[0];
+    if (parts.some(({ length }) => length > maxLineLength)) this.overflow(reasons.line);
+    if (this.lines.length + parts.length - 1 > maxBurst.lines) this.overflow(reasons.flood);
     stream.partialLine = parts.pop()!;
     for (const line of parts) this.lines.push([fd, line]);
   }

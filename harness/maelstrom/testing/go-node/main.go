@@ -3,13 +3,16 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"os"
 	"os/signal"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -103,12 +106,66 @@ func poll(never chan int, ticks <-chan time.Time) {
 	}
 }
 
+// checkNames panics where file names and devices differ from those of Linux.
+func checkNames() {
+	check(os.MkdirAll("names", 0o755))
+	for _, name := range []string{"k\xfe", "k\xff"} {
+		check(os.WriteFile("names/"+name, nil, 0o644))
+	}
+	entries, _ := os.ReadDir("names")
+	_, asFolder := os.Open("names/k\xff/")
+	tooLong := os.WriteFile(strings.Repeat("n", 256), nil, 0o644)
+	if len(entries) != 2 || entries[1].Name() != "k\xff" || !errors.Is(asFolder, syscall.ENOTDIR) || !errors.Is(tooLong, syscall.ENAMETOOLONG) {
+		panic(fmt.Sprint(entries, asFolder, tooLong))
+	}
+	device, err := os.Open("/dev/urandom")
+	check(err)
+	random := make([]byte, 16)
+	if n, _ := device.Read(random); n != 16 || bytes.Equal(random, make([]byte, 16)) {
+		panic("no random bytes")
+	}
+	host, _ := os.Hostname()
+	check(os.WriteFile("/dev/stderr", []byte("host "+host+"\n"), 0))
+}
+
 func misbehave() {
 	var flag atomic.Bool
 	switch began := time.Now(); mode {
 	case "panic":
 		var missing map[string]int
 		missing["key"] = 1 // The test expects this line.
+	case "fatal":
+		new(sync.Mutex).Unlock()
+	case "settings":
+		data, err := os.ReadFile("settings.json")
+		check(err)
+		entries, _ := os.ReadDir(".")
+		if string(data) != "{}\n" || len(entries) != 1 {
+			panic(fmt.Sprint("unexpected files: ", entries))
+		}
+	case "names":
+		checkNames()
+	case "large-file", "huge-file":
+		file, err := os.Create("segment")
+		check(err)
+		block := bytes.Repeat([]byte{0, 0xff}, 1<<19)
+		for i := 0; i < 8 || mode == "huge-file"; i++ {
+			file.Write(block)
+		}
+		read := make([]byte, len(block))
+		if file.ReadAt(read, 7<<20); !bytes.Equal(read, block) {
+			panic("the file has other contents")
+		}
+	case "long-line":
+		for block := bytes.Repeat([]byte("x"), 1<<20); ; {
+			os.Stdout.Write(block)
+		}
+	case "flood":
+		for {
+			println("again")
+		}
+	case "burst":
+		os.Stderr.Write(bytes.Repeat([]byte("again\n"), 20000))
 	case "exit":
 		os.Exit(3)
 	case "spin":
@@ -184,6 +241,9 @@ func main() {
 		go func() {
 			fmt.Fprintln(os.Stderr, "got signal", int((<-signals).(syscall.Signal)))
 			signal.Stop(signals)
+			if os.Getenv("THEN") == "fatal" {
+				new(sync.Mutex).Unlock()
+			}
 			os.Exit(0)
 		}()
 	}
