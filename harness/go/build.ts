@@ -1,11 +1,12 @@
 /** Builds a Go `main` package for a target. Everything is written to seedquake's cache, and nothing to the project. */
 
 import { createHash, randomUUID } from "node:crypto";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { ourCacheFolder } from "../app-common/cache.ts";
 import { countOf } from "../text/count.ts";
 import type { Overlay } from "./overlay.ts";
+import { type Replacements, usersReplacements, writeOverlay } from "./overlay-file.ts";
 import type { SourceRoots } from "./panic.ts";
 import { CommandError, type Go, GoBuildError, type GoSettings, openToolchain, type ToolchainOptions } from "./toolchain.ts";
 
@@ -91,8 +92,10 @@ export async function buildPackage<Details>(
     );
   const input = hasModule ? [dependency ?? "."] : sources;
   const file = join(cache, target.fileName(settings));
+  const replaced = usersReplacements(settings, directory);
   const progress = showProgress(dependency ?? (relative(process.cwd(), directory) || "."));
-  const build: Build = (overlay, flags = []) => buildInto(file, go.with({}, progress.count), [...flags, ...input], overlay);
+  const build: Build = (overlay, flags = []) =>
+    buildInto(file, go.with({}, progress.count), [...flags, ...input], overlay, replaced);
   const list: List = (args, variables = {}) => go.with(variables)(...args, ...input);
   try {
     const format = "{{.Name}} {{.ImportPath}} {{with .Module}}{{.Path}} {{.Main}}{{end}}";
@@ -134,13 +137,19 @@ function showProgress(name: string): { count(stderr: string): void; end(): void 
 }
 
 /** Several commands may build at once, so each works in a folder of its own. It begins with the last result, which `go` keeps if it is up to date. */
-async function buildInto(file: string, go: Go, input: readonly string[], overlay: Overlay | undefined): Promise<void> {
+async function buildInto(
+  file: string,
+  go: Go,
+  input: readonly string[],
+  overlay: Overlay | undefined,
+  replaced: Replacements,
+): Promise<void> {
   const folder = `${file}.${randomUUID()}`;
   const draft = join(folder, "output");
   mkdirSync(folder);
   try {
     if (existsSync(file)) copyFileSync(file, draft);
-    const flags = overlay === undefined ? [] : ["-overlay", writeOverlay(overlay, folder)];
+    const flags = overlay === undefined ? [] : ["-overlay", writeOverlay(overlay, replaced, folder)];
     await go("build", "-v", ...flags, "-o", draft, ...input);
     renameSync(draft, file);
   } catch (error) {
@@ -148,15 +157,4 @@ async function buildInto(file: string, go: Go, input: readonly string[], overlay
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-/** Returns the path of the file that `-overlay` takes. */
-function writeOverlay({ files }: Overlay, folder: string): string {
-  const replacements = [...files].map(([original, text], i) => {
-    writeFileSync(join(folder, `${i}.go`), text);
-    return [original, join(folder, `${i}.go`)];
-  });
-  const path = join(folder, "overlay.json");
-  writeFileSync(path, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
-  return path;
 }

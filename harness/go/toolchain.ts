@@ -65,8 +65,9 @@ export async function openToolchain(
   const settings = JSON.parse(await plain("env", "-json", ...keys)) as GoSettings;
   const variables: Record<string, string> = {
     ...options.variables,
-    // With -mod=mod, `go` would update go.mod. Without paths and version control data, a module is the same in every checkout.
-    GOFLAGS: `${settings.GOFLAGS.replace(/-?-mod=mod\b/g, "")} -trimpath -buildvcs=false`,
+    // With -mod=mod, `go` would update go.mod, and without any -mod it would prefer a vendor folder.
+    // Without paths and version control data, a module is the same in every checkout.
+    GOFLAGS: `${settings.GOFLAGS.replace(/-?-mod=mod\b/g, "-mod=readonly")} -trimpath -buildvcs=false`,
   };
   if (existsSync(settings.GOWORK)) variables["GOWORK"] = await copyWorkspace(plain, settings.GOWORK, cache);
   if (!options.hasOverlay || !settings.GOROOT.startsWith(settings.GOMODCACHE + sep))

@@ -172,7 +172,7 @@ describe("a node in Go", () => {
     cpSync(source, join(folder, "beside"), { recursive: true });
     for (const name of ["settings.json", "other.json"]) write(`beside/${name}`, "{}");
     const lines = ["program: ./beside", ...echo.slice(1), "runs: 1", "clients: { timeout: 30s }", "env: { MODE: settings }"];
-    expect((await run(write("beside.yaml", ...lines), ...flags)).said).toContain("1 as expected");
+    expect((await run(write("beside.yaml", ...lines), "--shrink", "none", ...flags)).said).toContain("1 as expected");
   });
 
   it("may write a large file, and gets no verdict beyond the limits on files and output", async () => {

@@ -93,7 +93,12 @@ write(
 );
 
 it("shuts a removed server down in some runs, which shows a removal that does nothing", async () => {
-  const lines = ["program: ./central.js", "supports: [membership]", "workload: { g-set: { operations: 20, within: 4s } }"];
+  const lines = [
+    "program: ./central.js",
+    "nodes: [n0, n1, n2]",
+    "supports: [membership]",
+    "workload: { g-set: { operations: 20, within: 4s } }",
+  ];
   const removing = (node: string) =>
     run(write("central.yaml", ...lines, `faults: [{ remove-server: ${node}, at: 100ms }]`, "runs: 8"), "--shrink", "none");
   expect(await removing("n1")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });

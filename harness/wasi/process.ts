@@ -170,7 +170,7 @@ export class WasiProcess implements Process {
   private callFileSystem({ method, args }: FileCall, bytes: Buffer | undefined): FileResult {
     try {
       if (bytes !== undefined) this.usage.wrote(bytes.length);
-      const all = bytes === undefined ? args : args.with(1, bytes.toString("latin1"));
+      const all = bytes === undefined ? args : args.with(1, bytes);
       const value: unknown = Reflect.apply(this.fileSystem[method], this.fileSystem, all);
       const { diskErrorAtMs } = this;
       // A process that writes again at a later time has chosen to continue after the error.
@@ -180,9 +180,9 @@ export class WasiProcess implements Process {
         this.host.elapsed() > diskErrorAtMs + shutdownMs
       )
         this.diskErrorAtMs = undefined;
-      if (method !== "read") return { kind: "result", value };
-      this.usage.read((value as string).length);
-      return { kind: "result", bytes: Buffer.from(value as string, "latin1") };
+      if (!Buffer.isBuffer(value)) return { kind: "result", value };
+      this.usage.read(value.length);
+      return { kind: "result", bytes: value };
     } catch (error) {
       if (!(error instanceof FileError || error instanceof DiskError)) throw error;
       const code = error instanceof FileError ? error.code : error.kind === "full" ? "ENOSPC" : "EIO";

@@ -43,9 +43,6 @@ export interface DirectoryEntry extends Pick<FileStatus, "kind" | "inode"> {
   readonly name: string;
 }
 
-/** Binary data as Latin-1 text, because calls and results travel as JSON. */
-type Bytes = string;
-
 /** A path, and the descriptor of the directory that it is relative to. */
 export type Location = readonly [directory: number, path: string];
 
@@ -111,27 +108,27 @@ export class FileSystem {
     this.opened(descriptor).appends = appends;
   }
 
-  /** Without `offset`, reads at the file's position and advances it. */
-  read(descriptor: number, length: number, offset: number | null): Bytes {
+  /** Without `offset`, reads at the file's position and advances it. Returns a view, which the next write may change. */
+  read(descriptor: number, length: number, offset: number | null): Buffer {
     const file = this.opened(descriptor);
     if (file.entry.kind === "directory") throw new FileError("EISDIR");
     if (!file.reads) throw new FileError("EBADF");
     const from = offset ?? file.position;
     if (from < 0) throw new FileError("EINVAL");
-    const bytes = this.files.readAt(file.entry, from, length).toString("latin1");
+    const bytes = this.files.readAt(file.entry, from, length);
     if (offset === null) file.position += bytes.length;
     return bytes;
   }
 
   /** Returns the number of bytes written, which may be too few on a full disk. */
-  write(descriptor: number, bytes: Bytes, offset: number | null): number {
+  write(descriptor: number, bytes: Buffer, offset: number | null): number {
     const { files } = this;
     const file = this.writable(descriptor, "EBADF");
     if (bytes.length === 0 || file.entry.id === nullDevice) return bytes.length;
     // As on Linux, a file in append mode ignores the offset.
     const at = file.appends ? files.size(file.entry) : (offset ?? file.position);
     this.checkSize(at + bytes.length, at);
-    const count = files.writeSome(file.entry, at, Buffer.from(bytes, "latin1"));
+    const count = files.writeSome(file.entry, at, bytes);
     if (offset === null) file.position = at + count;
     if (file.syncs) files.sync(file.entry);
     return count;

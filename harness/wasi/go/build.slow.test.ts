@@ -64,6 +64,47 @@ test("go.mod is not updated, even where the user's flags ask for that", async ()
   expect(readFileSync(join(folder, "go.mod"), "utf8")).toBe(needsUpdate);
 });
 
+const calling = 'package main\n\nimport "example.com/lib"\n\nfunc main() { println(lib.Text) }\n';
+const libWith = (text: string) => `package lib\n\nconst Text = "${text}"\n`;
+
+test("-mod=mod ignores the vendor folder, as it does for go build", async () => {
+  const folder = folderWith({
+    "go.mod": `${goMod}\nrequire example.com/lib v0.0.0\n\nreplace example.com/lib => ./lib\n`,
+    "lib/go.mod": goMod.replace("node", "lib"),
+    "lib/lib.go": libWith("vendored text"),
+    "main.go": calling,
+  });
+  execFileSync("go", ["mod", "vendor"], { cwd: folder });
+  writeFileSync(join(folder, "lib/lib.go"), libWith("edited text"));
+  vi.stubEnv("GOFLAGS", "-mod=mod");
+  expect((await moduleOf(folder)).includes("edited text")).toBe(true);
+});
+
+test("the user's overlay is applied together with seedquake's", async () => {
+  const folder = folderWith({
+    "go.mod": goMod,
+    "main.go": main,
+    "other.txt": main.replace("1", '"replaced text"'),
+    "overlay.json": '{ "Replace": { "main.go": "other.txt" } }',
+  });
+  vi.stubEnv("GOFLAGS", "-overlay=overlay.json");
+  const { file, notes } = await buildPackage(folder, wasip1);
+  expect([readFileSync(file).includes("replaced text"), notes]).toEqual([true, []]);
+  vi.stubEnv("GOFLAGS", "-overlay=none.json");
+  await expect(buildPackage(folder, wasip1)).rejects.toThrow("none.json");
+});
+
+test("a note names the files that only a build for Linux compiles", async () => {
+  const folder = folderWith({
+    "go.mod": goMod,
+    "main.go": main,
+    "sync_linux.go": "package main\n",
+    "sync_other.go": "//go:build !linux\n\npackage main\n",
+    "hash_amd64.go": "package main\n",
+  });
+  expect((await buildPackage(folder, wasip1)).notes).toEqual([expect.stringContaining(": example.com/node/sync_linux.go. ")]);
+});
+
 test.each([
   [{ "main.go": main.replace("1", "missing") }, /main\.go:3:23: undefined: missing$/],
   [
@@ -84,6 +125,7 @@ test("an old logrus is built with its fallback for systems without terminals", a
   execFileSync("go", ["mod", "tidy"], { cwd: folder, stdio: "ignore" });
   expect((await buildPackage(folder, wasip1)).notes).toEqual([
     expect.stringContaining("go get github.com/sirupsen/logrus@latest"),
+    expect.stringContaining("logrus/terminal_check_unix.go"),
   ]);
 });
 

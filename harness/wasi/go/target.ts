@@ -3,6 +3,7 @@
 import type { Build, GoTarget } from "../../go/build.ts";
 import { type Overlay, overlayFor } from "../../go/overlay.ts";
 import type { GoSettings } from "../../go/toolchain.ts";
+import { noteOnLinuxFiles } from "./linux-files.ts";
 import { buildsRestartableModules, changes } from "./overlay.ts";
 import { oldLogrus, remedyFor } from "./remedies.ts";
 
@@ -13,8 +14,8 @@ export const wasip1: GoTarget<{ readonly isRestartable: boolean }> = {
   variables: { GOOS: "wasip1", GOARCH: "wasm", CGO_ENABLED: "0" },
   hasOverlay: true,
   fileName: () => "node.wasm",
-  compile: async (build, settings) => ({
-    notes: await buildModule(build, settings),
+  compile: async (build, settings, list) => ({
+    notes: [...(await buildModule(build, settings)), ...(await noteOnLinuxFiles(list))],
     isRestartable: buildsRestartableModules(settings.GOROOT),
   }),
   remedyFor,

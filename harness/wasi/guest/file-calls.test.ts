@@ -30,10 +30,9 @@ function diskInMemory(): Disk {
 function simulated(memory: LinearMemory): Calls {
   const fileSystem = new FileSystem(new Files(diskInMemory(), "/", () => 0, makeImage([])));
   const call = ((method: keyof FileSystem, ...args: unknown[]) => {
-    const texts = args.map((arg) => (Buffer.isBuffer(arg) ? arg.toString("latin1") : arg));
     // Through JSON, as between the threads.
-    const value = Reflect.apply(fileSystem[method], fileSystem, JSON.parse(JSON.stringify(texts)));
-    return method === "read" ? Buffer.from(value, "latin1") : value;
+    const copies = args.map((arg) => (Buffer.isBuffer(arg) ? arg : JSON.parse(JSON.stringify(arg))));
+    return Reflect.apply(fileSystem[method], fileSystem, copies);
   }) as CallFileSystem;
   return fileCalls(new Memory(() => memory), call, () => 0) as Calls;
 }

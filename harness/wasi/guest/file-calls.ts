@@ -11,17 +11,11 @@ const right = { read: 1n << 1n, write: 1n << 6n, all: (1n << 30n) - 1n } as cons
 const timeFlag = { modified: 4, modifiedNow: 8 } as const;
 const origins = ["start", "position", "end"] as const;
 
-/** The methods of FileSystem, with data as buffers. */
-interface FileMethods extends Omit<FileSystem, "read" | "write"> {
-  read(descriptor: number, length: number, offset: number | null): Buffer;
-  write(descriptor: number, bytes: Buffer, offset: number | null): number;
-}
-
 /** Calls a method of the FileSystem in the simulator's thread. @throws an error whose `code` is a name such as ENOENT */
-export type CallFileSystem = <Method extends keyof FileMethods>(
+export type CallFileSystem = <Method extends keyof FileSystem>(
   method: Method,
-  ...args: Parameters<FileMethods[Method]>
-) => ReturnType<FileMethods[Method]>;
+  ...args: Parameters<FileSystem[Method]>
+) => ReturnType<FileSystem[Method]>;
 
 /** `nowMs`: the wall clock of the process. */
 export function fileCalls(memory: Memory, call: CallFileSystem, nowMs: () => number): Readonly<Record<string, SystemCall>> {

@@ -139,9 +139,8 @@ func misbehave() {
 	case "settings":
 		data, err := os.ReadFile("settings.json")
 		check(err)
-		entries, _ := os.ReadDir(".")
-		if string(data) != "{}\n" || len(entries) != 1 {
-			panic(fmt.Sprint("unexpected files: ", entries))
+		if _, err := os.Stat("other" + ".json"); string(data) != "{}\n" || err == nil {
+			panic("unexpected files")
 		}
 	case "names":
 		checkNames()

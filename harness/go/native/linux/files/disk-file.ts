@@ -50,7 +50,7 @@ export class DiskFile extends OpenFile {
 
   /** Without `offset`, at the file's position. */
   override read(length: number, offset: number | null = null): Buffer {
-    return Buffer.from(this.disk.fileSystem.read(this.handle, length, offset), "latin1");
+    return Buffer.from(this.disk.fileSystem.read(this.handle, length, offset));
   }
 
   override write(bytes: Buffer, offset: number | null = null): number {
@@ -58,7 +58,7 @@ export class DiskFile extends OpenFile {
     const isMapped = mappings.has(this.entry);
     const appends = isMapped && fileSystem.describe(this.handle).appends;
     const at = !isMapped ? 0 : appends ? this.status().size! : (offset ?? fileSystem.seek(this.handle, 0, "position"));
-    const count = fileSystem.write(this.handle, bytes.toString("latin1"), offset);
+    const count = fileSystem.write(this.handle, bytes, offset);
     if (isMapped) mappings.update(this.entry, at, bytes.subarray(0, count));
     return count;
   }
