@@ -7,6 +7,7 @@ import type { Failure } from "../run/failure/failure.ts";
 import type { CampaignMetrics } from "../run/metrics/metrics.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Distinct } from "./distinct.ts";
+import type { Evidence } from "./findings/evidence.ts";
 
 export type { Failure };
 
@@ -40,6 +41,8 @@ export interface Campaign {
   /** With `observe`: how each alert fared, and when clients suffered although none fired. */
   readonly alerts?: Scores;
   readonly failures: readonly Failure[];
+  /** With a baseline: how the failures compare with its known bugs, by their seeds. Absent for those that were not compared. */
+  readonly evidence?: ReadonlyMap<number, Evidence>;
   /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */

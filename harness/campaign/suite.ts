@@ -19,6 +19,8 @@ export interface SuiteOptions {
   readonly onAnalysing?: (() => void) | undefined;
   /** For those analyses: see `ShrinkOptions`. */
   readonly futures?: number | undefined;
+  /** Adds to a finished campaign what needs further runs, before any other callback gets it. */
+  readonly examine?: ((campaign: Campaign) => Promise<Campaign>) | undefined;
   /** Whether the suite ends with this campaign. */
   readonly endsWith?: ((campaign: Campaign) => boolean) | undefined;
   readonly interrupted: () => boolean;
@@ -37,7 +39,7 @@ export async function runSuite(
   executor: Executor,
   scenarios: readonly Scenario[],
   catalogue: Catalogue,
-  { baseSeed, timeMs, optionsOf, endsWith, interrupted, onProgress, onCampaign, onAnalysing, futures }: SuiteOptions,
+  { baseSeed, timeMs, optionsOf, examine, endsWith, interrupted, onProgress, onCampaign, onAnalysing, futures }: SuiteOptions,
 ): Promise<Suite | StaleJournal> {
   const startedAt = performance.now();
   const campaigns: Campaign[] = [];
@@ -49,7 +51,7 @@ export async function runSuite(
     if (stale !== undefined) return stale;
     const begunAt = performance.now();
     const remainingMs = timeMs === undefined ? undefined : Math.max(1, startedAt + timeMs - begunAt);
-    return runCampaign(executor, scenario, catalogue, {
+    const campaign = await runCampaign(executor, scenario, catalogue, {
       timeMs: remainingMs && Math.max(1, remainingMs / (scenarios.length - turn)),
       // With an even share, every search of a suite might end before it has tested anything.
       searchMs: remainingMs,
@@ -62,6 +64,7 @@ export async function runSuite(
       },
       ...own,
     });
+    return examine === undefined || interrupted() ? campaign : examine(campaign);
   };
   // Where a campaign may end the suite, or leaves its time to the others, it must finish before the next one starts.
   const ahead = endsWith !== undefined || timeMs !== undefined ? 0 : executor.workers;

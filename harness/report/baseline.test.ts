@@ -105,6 +105,7 @@ describe("a suite against its baseline", () => {
       known: new Set([violated]),
       fixed: [gone],
       uncompared: "no counts",
+      remarks: [expect.stringContaining("only the check and the signature could be compared")],
     });
   });
 

@@ -1,11 +1,9 @@
-/**
- * The baseline lists known failures, identified by what they violate and never by seed. Only other failures fail the
- * gate, and known ones that have become much more frequent.
- */
+/** The baseline lists known failures. Only other failures fail the gate, and known ones that have become much more frequent. */
 
 import { z } from "zod";
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
+import { type Evidence, exampleSchema, type Match, matches } from "../campaign/findings/evidence.ts";
 import { isExpected } from "../campaign/verdict.ts";
 import { CodedError } from "../codes.ts";
 import { kindOf } from "../run/failure/violation-shape.ts";
@@ -38,6 +36,8 @@ const known = z.strictObject({
   runs: z.int().min(1).optional(),
   /** The user's reason for the entry. It is kept when the file is rewritten. */
   note: z.string().optional(),
+  /** The shrunk failure. Without it, only the signature is compared. */
+  example: exampleSchema.optional(),
 });
 const counted = known.refine(({ failed, runs }) => (failed === undefined ? runs === undefined : failed <= (runs ?? 0)), {
   error: 'expected both "failed" and "runs", with "failed" at most "runs", or neither',
@@ -66,6 +66,8 @@ export interface BaselineComparison {
   readonly worse?: readonly WorseFailure[];
   /** Why the rate of a known failure was not compared although its runs are independent. */
   readonly uncompared?: "no counts" | "bail";
+  /** Why failures of a listed check are new, and what was compared where the evidence is weak. Absent if there is nothing to say. */
+  readonly remarks?: readonly string[];
 }
 
 /** A baseline that cannot be read; the message is a whole sentence. */
@@ -94,6 +96,13 @@ export function readBaseline(text: string, file: string): readonly BaselineEntry
 
 /** The baseline entries that this campaign needs to pass the gate. Empty if it is as expected or was interrupted. */
 export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
+  return findingsOf(campaign).map(({ seed: _seed, evidence: _evidence, ...entry }) => entry);
+}
+
+/** What a campaign found, as an entry. A violation also has its seed, and the evidence on it. */
+type Finding = BaselineEntry & { readonly seed?: number; readonly evidence?: Evidence | undefined };
+
+function findingsOf(campaign: Campaign): readonly Finding[] {
   const { scenario, verdict, failures, figures } = campaign;
   const own = { scenario: fullName(scenario) };
   switch (verdict) {
@@ -103,7 +112,14 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
     case "violation": {
       const found = failures
         .filter(({ violation }) => !isExpected(scenario, violation))
-        .map((failure) => ({ ...own, verdict, check: kindOf(failure.violation), ...signatureField(failure) }));
+        .map((failure) => ({
+          ...own,
+          verdict,
+          check: kindOf(failure.violation),
+          ...signatureField(failure),
+          seed: failure.seed,
+          evidence: campaign.evidence?.get(failure.seed),
+        }));
       const limits = scenario.limits
         .filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most)
         .map((limit) => ({ ...own, verdict, check: `limit ${limitName(limit)}` }));
@@ -128,15 +144,49 @@ function coversCause(known: readonly string[] | undefined, found: readonly strin
   return known === undefined || found.every((conflict) => countIn(known, conflict) >= countIn(found, conflict));
 }
 
-function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
-  return (
-    entry.scenario === found.scenario &&
-    entry.verdict === found.verdict &&
-    entry.check === found.check &&
-    (entry.signature === undefined ||
-      found.signature === undefined ||
-      (entry.signature === found.signature && coversCause(entry.cause, found.cause)))
+function hasSameCheck(entry: BaselineEntry, found: Finding): boolean {
+  return entry.scenario === found.scenario && entry.verdict === found.verdict && entry.check === found.check;
+}
+
+function matchOf({ example }: BaselineEntry, { evidence }: Finding): Match | undefined {
+  return example && evidence?.matches.get(example);
+}
+
+function covers(entry: BaselineEntry, found: Finding): boolean {
+  if (!hasSameCheck(entry, found)) return false;
+  if (entry.signature === undefined) return true;
+  const match = matchOf(entry, found);
+  if (match !== undefined) return matches[match].isKnown;
+  return found.signature === undefined || (entry.signature === found.signature && coversCause(entry.cause, found.cause));
+}
+
+/** Why a violation of a listed check is new, or what was compared if that does not show that it is the known bug. */
+function remarkOn(found: Finding, campaign: Campaign, entries: readonly BaselineEntry[], file: string): string | undefined {
+  // The findings of a search are identified by their routes and causes.
+  if (found.seed === undefined || campaign.coverage !== undefined || campaign.scenario.testCommand !== undefined)
+    return undefined;
+  const covering = entries.filter((entry) => covers(entry, found));
+  const compared = (covering.length > 0 ? covering : entries.filter((entry) => hasSameCheck(entry, found))).flatMap(
+    (entry) => matchOf(entry, found) ?? [],
   );
+  const subject = `${found.scenario}: ${found.check} at seed ${found.seed}`;
+  const best = (Object.keys(matches) as Match[]).find((match) => compared.includes(match));
+  if (best !== undefined) {
+    const { isKnown, remark } = matches[best];
+    return remark === undefined ? undefined : `${subject} ${isKnown ? "counts as known" : "is new"}: ${remark}`;
+  }
+  const [entry] = covering;
+  if (entry === undefined) return undefined;
+  const what = entry.signature === undefined || found.signature === undefined ? "the check" : "the check and the signature";
+  const why =
+    campaign.scenario.live === true
+      ? "runs on real processes cannot be replayed exactly"
+      : entry.example === undefined
+        ? `${file} has no counterexample for it; record one with --update-baseline, and without --shrink none`
+        : entry.signature === undefined
+          ? `its entry in ${file} has no signature`
+          : `the counterexample in ${file} could not be run; record it again with --update-baseline`;
+  return `${subject} counts as known, but may be another bug: only ${what} could be compared, because ${why}`;
 }
 
 /** A search that --time has ended says nothing about the findings that it did not reach. */
@@ -144,7 +194,7 @@ const isComplete = ({ verdict, coverage }: Campaign): boolean => verdict !== "in
 
 /** Whether the campaign is complete and failed, and the baseline lists all its failures, however frequent they are. */
 export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
-  const found = failuresOf(campaign);
+  const found = findingsOf(campaign);
   return isComplete(campaign) && found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
 
@@ -197,7 +247,8 @@ export function compareWithBaseline(
         (campaign) =>
           isComplete(campaign) &&
           !(bailed && campaign.verdict === "violation") &&
-          !failuresOf(campaign).some((found) => covers(entry, found)),
+          // Beside an added bug, the known one still occurs.
+          !findingsOf(campaign).some((found) => covers(entry, found) || matchOf(entry, found) === "added"),
       )
     );
   });
@@ -214,20 +265,31 @@ export function compareWithBaseline(
       }
     }
   }
-  return { file, known, fixed, ...(worse.length > 0 && { worse }), ...(uncompared !== undefined && { uncompared }) };
+  const remarks = campaigns.flatMap((campaign) =>
+    findingsOf(campaign).flatMap((found) => remarkOn(found, campaign, entries, file) ?? []),
+  );
+  return {
+    file,
+    known,
+    fixed: fixed.map(({ example: _example, ...entry }) => entry),
+    ...(worse.length > 0 && { worse }),
+    ...(uncompared !== undefined && { uncompared }),
+    ...(remarks.length > 0 && { remarks }),
+  };
 }
 
 /** The baseline after this suite: what was found now, and what is known of scenarios that did not run to their end. Notes stay. */
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
   const ended = campaigns.filter(isComplete);
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
-  const found = ended.flatMap((campaign) =>
-    failuresOf(campaign).map((failure) => ({ ...failure, ...rateOf(campaign, failure) })),
+  const noted = ended.flatMap((campaign) =>
+    findingsOf(campaign).map((found): BaselineEntry => {
+      const { seed: _seed, evidence, ...own } = found;
+      const note = entries.find((entry) => covers(entry, found) && entry.note !== undefined)?.note;
+      const example = evidence?.example;
+      return { ...own, ...rateOf(campaign, own), ...(note !== undefined && { note }), ...(example && { example }) };
+    }),
   );
-  const noted = found.map((failure) => {
-    const note = entries.find((entry) => covers(entry, failure) && entry.note !== undefined)?.note;
-    return note === undefined ? failure : { ...failure, note };
-  });
   const all = [...entries.filter(({ scenario }) => !names.has(scenario)), ...noted];
   const byKey = new Map(all.map((entry) => [keyOf(entry), entry]));
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
@@ -239,8 +301,8 @@ function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effe
 
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
 export function baselineText(entries: readonly BaselineEntry[]): string {
-  const lines = entries.map(({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note }) => {
-    const fields = Object.entries({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note }).filter(
+  const lines = entries.map(({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note, example }) => {
+    const fields = Object.entries({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note, example }).filter(
       ([, value]) => value !== undefined,
     );
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;

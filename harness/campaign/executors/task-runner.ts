@@ -8,6 +8,14 @@ import {
   tracedForReport,
   why,
 } from "../../run/failure/failure.ts";
+import {
+  type Fingerprint,
+  type FingerprintTask,
+  fingerprint,
+  type Recurrence,
+  type RecurrenceTask,
+  recurrence,
+} from "../../run/failure/fingerprint.ts";
 import { checkRepetition } from "../../run/failure/forensics.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../run/failure/mutation.ts";
 import type { Watch } from "../../run/failure/shrink/search.ts";
@@ -116,6 +124,8 @@ export type Task =
   | FindTask
   | SearchTask
   | WhyTask
+  | FingerprintTask
+  | RecurrenceTask
   | BatchTask
   | FailureTask
   | UnfinishedTask
@@ -135,6 +145,8 @@ interface Results {
   readonly failure: FoundFailure;
   readonly unfinished: FoundFailure;
   readonly why: FailureAnalysis;
+  readonly fingerprint: Fingerprint | undefined;
+  readonly recurrence: Recurrence | undefined;
   readonly survey: SurveyResult;
   readonly trial: Trial;
 }
@@ -184,6 +196,10 @@ export class TaskRunner {
         return unfinishedFailure(prepare(task.scenario, this.catalogue), this.catalogue, task);
       case "why":
         return stoppable(outside.interrupted, () => this.why(task, outside)) ?? {};
+      case "fingerprint":
+        return stoppable(outside.interrupted, () => fingerprint(this.prepared(task.scenario)));
+      case "recurrence":
+        return stoppable(outside.interrupted, () => recurrence(this.prepared(task.scenario), task));
       case "plan":
         return this.prepared(task.scenario).plan(task.seed);
       case "find":

@@ -2,6 +2,8 @@
 
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
+import type { Executor } from "../../campaign/executors/executor.ts";
+import { withEvidence } from "../../campaign/findings/known-bugs.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import {
   type BaselineEntry,
@@ -12,7 +14,7 @@ import {
   readBaseline,
   updateBaseline,
 } from "../../report/baseline.ts";
-import { fullName } from "../../scenario/index.ts";
+import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
 
@@ -26,12 +28,14 @@ export interface BaselineFlags {
 export class BaselineGate {
   private readonly file: string | undefined;
   private readonly bail: boolean;
+  private readonly updates: boolean;
   private entries: readonly BaselineEntry[] = [];
 
   /** Reads it. @throws UsageError, BaselineError */
   constructor({ baseline, updateBaseline, bail, shard }: BaselineFlags) {
     this.file = baseline?.replaceAll("\\", "/");
     this.bail = bail === true;
+    this.updates = updateBaseline === true;
     if (updateBaseline === true && this.file === undefined)
       throw new UsageError(
         "--update-baseline: expected --baseline <file> as well, found none; add for example --baseline scenarios/baseline.json",
@@ -46,6 +50,12 @@ export class BaselineGate {
     if (existsSync(this.file)) this.entries = readBaseline(readText(this.file), this.file);
     else if (updateBaseline !== true)
       throw new UsageError(`--baseline ${this.file}: there is no such file; add --update-baseline to create it`, "baseline-file");
+  }
+
+  /** The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. */
+  async examine(campaign: Campaign, executor: Executor, catalogue: Catalogue): Promise<Campaign> {
+    if (this.file === undefined) return campaign;
+    return withEvidence(executor, catalogue, campaign, this.entriesOf(fullName(campaign.scenario)), this.updates);
   }
 
   /** The comparison with the baseline, for reports. */
@@ -82,7 +92,7 @@ export class BaselineGate {
     this.entries = entries;
     const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);
     const gone = [...before].filter((line) => !after.has(line)).map((line) => `  - ${line}`);
-    const same = isSame ? "unchanged" : "counts updated";
+    const same = isSame ? "unchanged" : "counts or counterexamples updated";
     const how = added.length + gone.length === 0 ? same : `${added.length} added, ${gone.length} removed`;
     const skipped = campaigns
       .filter(({ coverage }) => coverage?.cutShort === true)

@@ -270,6 +270,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       ...journals.of(scenario),
       onRun: scenario.live && ((one) => keep(scenario, one)),
     }),
+    examine: (campaign) => gate.examine(campaign, executor, catalogue),
     // A shard runs everything, as `merge` needs the results of all shards.
     endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
     interrupted: stopped,

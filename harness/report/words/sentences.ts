@@ -37,6 +37,7 @@ export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[]
   const { file, known, fixed } = baseline;
   return [
     ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
+    ...(baseline.remarks ?? []).map(visible),
     ...describeRates(baseline).map(visible),
     ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(describeBaselineEntry(entry))}`),
     ...(fixed.length === 0 ? [] : [`run with --update-baseline to remove ${fixed.length === 1 ? "it" : "them"} from ${file}`]),

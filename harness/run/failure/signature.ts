@@ -25,6 +25,11 @@ export function signature({ servers, clients }: Pick<Scenario, "servers" | "clie
   return [violationShape(violation), crash, ...(causes.length === 0 ? [] : [`led to by ${causes.join(" < ")}`])].join("; ");
 }
 
+/** The `violationShape` with which a signature begins. */
+export function shapeIn(signature: string): string {
+  return signature.replace(/; (?:after|without) a crash(?:; led to by .*)?$/s, "");
+}
+
 /** What led to the violation, nearest first. A history is judged after its run: there it is what led to the wrong response. */
 function causesOf(trace: readonly TraceRecord[], { atUs }: Violation): TraceRecord[] {
   const violation = trace.find(({ kind }) => kind === "violation");

@@ -1,0 +1,258 @@
+/**
+ * Decides whether the failures of a campaign are the bugs that a baseline knows.
+ *
+ * Stories alone cannot tell: one bug shows in several ways, and two bugs of one check often look alike. So the known counterexample is run on
+ * the current code. While it fails in the same way, the known bug is still there and explains the failure. Once it passes, that bug is fixed,
+ * and a failure of the same check is another one. Stories decide only where a change of timing may have hidden the known bug.
+ */
+
+import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
+import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
+import { shapeIn } from "../../run/failure/signature.ts";
+import { kindOf, violationShape } from "../../run/failure/violation-shape.ts";
+import type { Run } from "../../run/run.ts";
+import { type Catalogue, loadScenario, type Scenario, ScenarioError, writeExplicit } from "../../scenario/index.ts";
+import { readYaml } from "../../scenario/text/yaml.ts";
+import type { Campaign, Failure } from "../campaign.ts";
+import type { Executor } from "../executors/executor.ts";
+import { hasFailureRates } from "../failure-rates.ts";
+import { isUnfinished, runBatch, shrinkFailure, unlessHung } from "../unfinished-runs.ts";
+import { isExpected } from "../verdict.ts";
+import type { Evidence, Example, Match } from "./evidence.ts";
+
+/** The fields of a baseline's entry that are compared. */
+export interface KnownBug {
+  readonly check?: string | undefined;
+  readonly signature?: string | undefined;
+  readonly example?: Example | undefined;
+}
+
+type Recorded = { readonly signature: string; readonly example: Example };
+
+const runKeys = ["format", "supports", "nodes", "spare", "clients", "network", "seed", "heal", "faults", "plan"];
+/** A story resembles the known one if it lacks at most this share of its steps. */
+const maxMissingShare = 0.3;
+/** How many seeds that fail only now are shrunk, in the search for a second bug. */
+const maxAddedSeeds = 3;
+/** A longer list would make the baseline hard to read. */
+const maxFailingSeeds = 200;
+
+/**
+ * Adds `evidence` to a campaign, and a failure if one that was not shrunk turns out to be new. With `records`, the evidence includes an
+ * example of each failure. Live runs and the findings of a search get no evidence.
+ */
+export async function withEvidence(
+  executor: Executor,
+  catalogue: Catalogue,
+  campaign: Campaign,
+  known: readonly KnownBug[],
+  records: boolean,
+): Promise<Campaign> {
+  if (campaign.verdict !== "violation" || campaign.scenario.live === true || campaign.coverage !== undefined) return campaign;
+  const comparer = new Comparer(executor, catalogue, campaign, known);
+  const evidence = new Map<number, Evidence>();
+  const failures = campaign.failures.filter(({ violation }) => !isExpected(campaign.scenario, violation));
+  for (const failure of failures) {
+    const matches = await comparer.compare(failure);
+    // A baseline has one entry for each signature.
+    const first = failures.find(({ signature }) => signature === failure.signature)!;
+    const example = records ? (evidence.get(first.seed)?.example ?? (await comparer.exampleOf(failure))) : undefined;
+    if (example !== undefined) matches.set(example, "same");
+    evidence.set(failure.seed, { matches, example });
+  }
+  const added = records ? undefined : await comparer.findAdded(failures);
+  if (added === undefined) return { ...campaign, evidence };
+  evidence.set(added.failure.seed, { matches: added.matches });
+  const others = campaign.failures.filter(({ seed }) => seed !== added.failure.seed);
+  return { ...campaign, evidence, failures: [...others, added.failure].sort((a, b) => a.seed - b.seed) };
+}
+
+class Comparer {
+  private readonly executor: Executor;
+  private readonly catalogue: Catalogue;
+  private readonly campaign: Campaign;
+  private readonly known: readonly KnownBug[];
+  private readonly recurrences = new Map<Example, Recurrence | undefined>();
+  private readonly fingerprints = new Map<Failure, Fingerprint | undefined>();
+
+  constructor(executor: Executor, catalogue: Catalogue, campaign: Campaign, known: readonly KnownBug[]) {
+    this.executor = executor;
+    this.catalogue = catalogue;
+    this.campaign = campaign;
+    this.known = known;
+  }
+
+  async compare(failure: Failure): Promise<Map<Example, Match>> {
+    const matches = new Map<Example, Match>();
+    for (const known of this.candidatesFor(failure)) {
+      const found = await this.fingerprintOf(failure);
+      const hasSameShape = shapeIn(known.signature) === violationShape(failure.violation);
+      if (!hasSameShape && !mayBeOtherSymptom(known.example, failure, found)) continue;
+      const recurrence = await this.recurrenceOf(known, failure);
+      if (recurrence !== undefined && (hasSameShape || recurrence === "recurs"))
+        matches.set(known.example, matchOf(recurrence, known, failure, found));
+    }
+    return matches;
+  }
+
+  async exampleOf(failure: Failure): Promise<Example | undefined> {
+    const fingerprint = await this.fingerprintOf(failure);
+    if (fingerprint === undefined) return undefined;
+    const { scenario, baseSeed, runs, failures } = this.campaign;
+    const keys = keysOf(failure.scenario, this.catalogue);
+    const generated = Object.entries(failure.scenario.options).filter(
+      ([name, value]) => JSON.stringify(scenario.options[name]) !== JSON.stringify(value),
+    );
+    const failing = failingSeeds(this.campaign);
+    const digest = failures.find(({ seed }) => seed === failing?.[0])?.foundDigest;
+    return {
+      run: Object.fromEntries(Object.entries(keys).filter(([key]) => runKeys.includes(key))),
+      ...(generated.length > 0 && { options: Object.fromEntries(generated) }),
+      fingerprint,
+      ...(failing !== undefined &&
+        digest !== undefined &&
+        failing.length <= maxFailingSeeds && { seeds: { first: baseSeed, last: baseSeed + runs - 1, failing, digest } }),
+    };
+  }
+
+  /**
+   * A second bug beside a known one. Most edits change which seeds fail, so a seed that fails only now counts if every known failing seed
+   * still fails, the first of them in exactly the same way, and its own story is unlike the known ones.
+   */
+  async findAdded(failures: readonly Failure[]): Promise<{ failure: Failure; matches: Map<Example, Match> } | undefined> {
+    const { baseSeed, runs } = this.campaign;
+    const now = failingSeeds(this.campaign);
+    const before = this.known.find(({ example }) => example?.seeds !== undefined)?.example?.seeds;
+    if (now === undefined || before === undefined) return undefined;
+    const isInBoth = (seed: number): boolean =>
+      seed >= Math.max(baseSeed, before.first) && seed <= Math.min(baseSeed + runs - 1, before.last);
+    const seeds = now.filter((one) => isInBoth(one) && !before.failing.includes(one));
+    if (seeds.length === 0 || before.failing.some((one) => isInBoth(one) && !now.includes(one))) return undefined;
+    if ((await this.runOf(before.failing[0]!))?.digest !== before.digest) return undefined;
+    // Shrinking may end at the known bug, so several seeds are tried.
+    for (const seed of seeds.slice(0, maxAddedSeeds)) {
+      const failure = await this.shrunkFailureOf(seed, failures);
+      const found = failure && (await this.fingerprintOf(failure));
+      if (failure === undefined || found === undefined) continue;
+      const candidates = this.candidatesFor(failure);
+      const isLike = ({ signature, example: { fingerprint } }: Recorded): boolean =>
+        signature === failure.signature && fingerprint.needsFaults === found.needsFaults && resembles(fingerprint, found);
+      if (candidates.length > 0 && !candidates.some(isLike))
+        return { failure, matches: new Map(candidates.map(({ example }) => [example, "added"])) };
+    }
+    return undefined;
+  }
+
+  private async runOf(firstSeed: number): Promise<Run | undefined> {
+    const { scenario } = this.campaign;
+    return (await runBatch(this.executor, { kind: "batch", scenario, firstSeed, count: 1, once: true }))?.[0];
+  }
+
+  /** Undefined if the campaign shrinks nothing, or the seed has an expected violation. */
+  private async shrunkFailureOf(seed: number, failures: readonly Failure[]): Promise<Failure | undefined> {
+    const group = failures.find((one) => one.seed === seed) ?? failures.find(({ otherSeeds }) => otherSeeds.includes(seed));
+    if (group === undefined || group.shrinkRuns === 0) return undefined;
+    if (group.seed === seed) return group;
+    const run = await this.runOf(seed);
+    if (run?.violation === undefined) return undefined;
+    const task = {
+      kind: "failure",
+      scenario: this.campaign.scenario,
+      run,
+      budget: shrinkBudget(false),
+      analyses: false,
+    } as const;
+    return { ...(await shrinkFailure(this.executor, task, this.catalogue)), otherSeeds: [] };
+  }
+
+  private candidatesFor({ violation }: Failure): Recorded[] {
+    return this.known.flatMap(({ check, signature, example }) =>
+      check === kindOf(violation) && example !== undefined && signature !== undefined ? { signature, example } : [],
+    );
+  }
+
+  /** Undefined if the example does not fit the scenario any more, or its run does not end. */
+  private async recurrenceOf({ signature, example }: Recorded, failure: Failure): Promise<Recurrence | undefined> {
+    if (!this.recurrences.has(example)) {
+      const scenario = isUnfinished(failure.run) ? undefined : this.scenarioOf(example, failure);
+      const task = scenario && ({ kind: "recurrence", scenario, shape: shapeIn(signature), known: example.fingerprint } as const);
+      this.recurrences.set(example, task && (await unlessHung(this.executor.submit(task))));
+    }
+    return this.recurrences.get(example);
+  }
+
+  /** The counterexample of `failure`, with the run of `example` in place of its own. */
+  private scenarioOf(example: Example, failure: Failure): Scenario | undefined {
+    const own = Object.entries(keysOf(failure.scenario, this.catalogue)).filter(([key]) => !runKeys.includes(key));
+    const run = Object.entries(example.run).filter(([key]) => runKeys.includes(key));
+    const { options } = this.campaign.scenario;
+    const generated = Object.entries(example.options ?? {}).filter(([name]) => Object.hasOwn(options, name));
+    try {
+      const loaded = loadScenario(JSON.stringify(Object.fromEntries([...own, ...run])), "counterexample.yaml", this.catalogue);
+      return loaded.explicit && { ...loaded, options: { ...options, ...Object.fromEntries(generated) } };
+    } catch (error) {
+      if (error instanceof ScenarioError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Undefined for a failure that was not shrunk, because its story has nearly every step. */
+  private async fingerprintOf(failure: Failure): Promise<Fingerprint | undefined> {
+    if (failure.shrinkRuns > 0 && !this.fingerprints.has(failure))
+      this.fingerprints.set(failure, await unlessHung(this.executor.submit({ kind: "fingerprint", scenario: failure.scenario })));
+    return this.fingerprints.get(failure);
+  }
+}
+
+function matchOf(
+  recurrence: Recurrence,
+  { signature, example }: Recorded,
+  failure: Failure,
+  found: Fingerprint | undefined,
+): Match {
+  const known = example.fingerprint;
+  const hasSameSignature = failure.signature === signature;
+  switch (recurrence) {
+    case "recurs":
+      return found === undefined || hasSameSignature ? "same" : "other-story";
+    case "retimed":
+      if (found === undefined) return "not-shrunk";
+      return hasSameSignature || resembles(known, found) ? "similar-story" : "gone";
+    case "gone":
+      return found !== undefined && hasSameSignature && hasSameSteps(known, found) ? "same" : "gone";
+  }
+}
+
+/**
+ * One bug can break an invariant in several ways, and a baseline lists those that its own seeds showed. So another way may be the known bug
+ * if its seed is new and its story has the known steps. Other checks name a cause, such as an error's type, so theirs must be equal.
+ */
+function mayBeOtherSymptom(
+  { seeds, fingerprint }: Example,
+  { seed, violation }: Failure,
+  found: Fingerprint | undefined,
+): boolean {
+  const isNewSeed = seeds !== undefined && (seed < seeds.first || seed > seeds.last);
+  return violation.family === "invariant" && isNewSeed && found !== undefined && resembles(fingerprint, found);
+}
+
+function resembles(known: Fingerprint, found: Fingerprint): boolean {
+  return missingShare(known.steps, found.steps) <= maxMissingShare;
+}
+
+function hasSameSteps(one: Fingerprint, other: Fingerprint): boolean {
+  return one.steps === other.steps && one.needsFaults === other.needsFaults;
+}
+
+/** The keys of a counterexample's file. Empty if that is too large to be read. */
+function keysOf(explicit: Scenario, catalogue: Catalogue): Readonly<Record<string, unknown>> {
+  const read = readYaml(writeExplicit(explicit, catalogue));
+  return "data" in read ? (read.data as Record<string, unknown>) : {};
+}
+
+/** In ascending order. Undefined unless the runs are independent, all have a verdict, and the campaign has kept every failing seed. */
+function failingSeeds(campaign: Campaign): number[] | undefined {
+  const { failures, unknown } = campaign;
+  if (!hasFailureRates(campaign) || unknown > 0 || failures.some(({ moreSeeds }) => moreSeeds !== undefined)) return undefined;
+  return [...new Set(failures.flatMap(({ seed, otherSeeds }) => [seed, ...otherSeeds]))].sort((a, b) => a - b);
+}

@@ -1,0 +1,194 @@
+/**
+ * The fingerprint of a counterexample, and whether changed code still has its bug. A fingerprint has no source lines, so moving code does not
+ * change it. Baselines store it, so the texts that are hashed here are data and are never reworded.
+ */
+
+import { finish, hashText } from "../../sim/index.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Prepared } from "../prepared.ts";
+import type { TracedRun, Violation } from "../run.ts";
+import { runOnce, runTraced } from "../simulate.ts";
+import { preparedFor } from "./shrink/search.ts";
+import { violationShape } from "./violation-shape.ts";
+
+export interface Fingerprint {
+  /** A hash of what the clients saw, and of when the check was violated. */
+  readonly outcome: string;
+  /** Hashes of the distinct steps of the run, separated by spaces. A step is a kind of event with its handler's kinds of effect, in order. */
+  readonly steps: string;
+  /** The delays of the first timers in microseconds, by node, name and the time at which they were set. */
+  readonly timers: Readonly<Record<string, number>>;
+  /** Whether the violation disappears without the faults. */
+  readonly needsFaults: boolean;
+}
+
+/** The fingerprint of the run of an explicit scenario. Its result is undefined if that run has no violation. */
+export interface FingerprintTask {
+  readonly kind: "fingerprint";
+  readonly scenario: Scenario;
+}
+
+/** Runs a known counterexample, and variations of it, on the current code. */
+export interface RecurrenceTask {
+  readonly kind: "recurrence";
+  readonly scenario: Scenario;
+  /** See `violationShape`. */
+  readonly shape: string;
+  readonly known: Fingerprint;
+}
+
+/**
+ * "recurs": the counterexample, or a variation of its timing, fails in the same way. "gone": none does. "retimed": none does, but timers
+ * have other delays now, which may be the only reason.
+ */
+export type Recurrence = "recurs" | "gone" | "retimed";
+
+const maxTimers = 8;
+const maxVariations = { usual: 96, costly: 12 };
+/** No further variation is run after this many events. */
+const maxEvents = 300_000;
+/** A variation may lack this share of the known steps, as it meets other timeouts and retries. */
+const maxMissingShare = 0.2;
+
+/** `prepared` is an explicit scenario. */
+export function fingerprint(prepared: Prepared): Fingerprint | undefined {
+  const run = traceOf(prepared);
+  if (run.violation === undefined) return undefined;
+  return {
+    outcome: outcomeOf(run),
+    steps: stepsOf(prepared.scenario, run.trace),
+    timers: timersOf(run.trace),
+    needsFaults: !failsWithoutFaults(prepared, violationShape(run.violation)),
+  };
+}
+
+export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask): Recurrence {
+  const exact = traceOf(prepared);
+  const takesKnownSteps = ({ trace }: TracedRun): boolean =>
+    missingShare(known.steps, stepsOf(prepared.scenario, trace)) <= maxMissingShare;
+  if (hasShape(exact.violation, shape) && (outcomeOf(exact) === known.outcome || takesKnownSteps(exact))) {
+    // A cruder bug, such as one that loses every write, also fails the counterexample of a subtle one.
+    if (!known.needsFaults || !failsWithoutFaults(prepared, shape)) return "recurs";
+    return isRetimed(known, exact) ? "retimed" : "gone";
+  }
+  const count = prepared.world.hasCostlyRuns ? maxVariations.costly : maxVariations.usual;
+  for (let i = 1, events = 0; i <= count && events < maxEvents; i++) {
+    const varied = variation(prepared, i);
+    const run = runOnce(varied, varied.scenario.explicit!.seed);
+    events += run.events;
+    if (hasShape(run.violation, shape) && takesKnownSteps(traceOf(varied))) return "recurs";
+  }
+  return isRetimed(known, exact) ? "retimed" : "gone";
+}
+
+/** The share of the `known` steps that `found` lacks, from 0 to 1. */
+export function missingShare(known: Fingerprint["steps"], found: Fingerprint["steps"]): number {
+  const [all, present] = [known.split(" "), new Set(found.split(" "))];
+  return all.filter((step) => !present.has(step)).length / all.length;
+}
+
+function hasShape(violation: Violation | undefined, shape: string): boolean {
+  return violation !== undefined && violationShape(violation) === shape;
+}
+
+function traceOf(prepared: Prepared): TracedRun {
+  return runTraced(prepared, prepared.scenario.explicit!.seed, { sites: false, states: false });
+}
+
+function withPlan(prepared: Prepared, plan: Plan, networkSeed: number): Prepared {
+  return preparedFor(prepared, { scenario: prepared.scenario, plan, networkSeed });
+}
+
+function failsWithoutFaults(prepared: Prepared, shape: string): boolean {
+  const { plan, seed } = prepared.scenario.explicit!;
+  return hasShape(runOnce(withPlan(prepared, { ...plan, faults: [] }, seed), seed).violation, shape);
+}
+
+/** In turn: other random numbers, all times stretched by a factor from 0.5 to 2, and both. */
+function variation(prepared: Prepared, index: number): Prepared {
+  const { plan, seed } = prepared.scenario.explicit!;
+  // Successive factors spread evenly, and most are near 1.
+  const offset = ((index * 618) % 1_000) / 500 - 1;
+  const change = offset * Math.abs(offset);
+  const factor = index % 3 === 1 ? 1 : change < 0 ? 1 / (1 - change) : 1 + change;
+  const stretch = (us: number): number => Math.round(us * factor);
+  const stretched: Plan = {
+    ...plan,
+    operations: plan.operations.map((operation) => ({ ...operation, atUs: stretch(operation.atUs) })),
+    faults: plan.faults.map((fault) => ({
+      ...fault,
+      atUs: stretch(fault.atUs),
+      ...(fault.forUs !== undefined && { forUs: stretch(fault.forUs) }),
+    })),
+    healAtUs: stretch(plan.healAtUs),
+  };
+  return withPlan(prepared, stretched, index % 3 === 2 ? seed : seed + index);
+}
+
+function hash(text: string, digits: number): string {
+  return finish(hashText(text)).toString(16).padStart(8, "0").slice(0, digits);
+}
+
+function outcomeOf({ trace, violation }: TracedRun): string {
+  const responses = trace.flatMap((record) =>
+    record.kind === "return" ? [[record.op, record.outcome, record.output, record.atUs]] : [],
+  );
+  return hash(JSON.stringify([violation?.atUs, responses]), 8);
+}
+
+const effectKinds: ReadonlySet<TraceRecord["kind"]> = new Set(["send", "write", "append", "truncate", "sync", "fact"]);
+
+/** One step reads "server deliver Store: write, sync, send Stored" before it is hashed. */
+function stepsOf({ servers }: Scenario, trace: readonly TraceRecord[]): string {
+  const effects = new Map<number, Set<string>>();
+  for (const record of trace)
+    if (effectKinds.has(record.kind) && record.cause > 0)
+      effects.set(record.cause, (effects.get(record.cause) ?? new Set<string>()).add(labelOf(record)));
+  const steps = [...effects].map(([n, labels]) => {
+    const event = trace[n - 1]!;
+    const role = servers.find(({ id }) => id === event.node)?.role ?? "client";
+    return hash(`${role} ${labelOf(event)}: ${[...labels].join(", ")}`, 4);
+  });
+  return [...new Set(steps)].sort().join(" ");
+}
+
+/** Without numbers, which differ from run to run. */
+function labelOf(record: TraceRecord): string {
+  switch (record.kind) {
+    case "send":
+    case "deliver": {
+      const { type, op, kind } = Object(record.message) as Readonly<Record<string, unknown>>;
+      return `${record.kind} ${[type, Object(op).f, kind].find((name) => typeof name === "string") ?? ""}`;
+    }
+    case "timer":
+    case "fact":
+      return `${record.kind} ${record.name.replace(/\d+/g, "#")}`;
+    default:
+      return record.kind;
+  }
+}
+
+function timerDelays(trace: readonly TraceRecord[]): readonly { name: string; key: string; delayUs: number }[] {
+  return trace.flatMap((record) => {
+    if (record.kind !== "timer" || record.cause === 0) return [];
+    const setAtUs = trace[record.cause - 1]!.atUs;
+    return { name: record.name, key: `${record.node} ${record.name} ${setAtUs}`, delayUs: record.atUs - setAtUs };
+  });
+}
+
+/** The first timer of each name. */
+function timersOf(trace: readonly TraceRecord[]): Fingerprint["timers"] {
+  const firsts = new Map<string, readonly [string, number]>();
+  for (const { name, key, delayUs } of timerDelays(trace))
+    if (!firsts.has(name) && firsts.size < maxTimers) firsts.set(name, [key, delayUs]);
+  return Object.fromEntries(firsts.values());
+}
+
+function isRetimed({ timers }: Fingerprint, { trace }: TracedRun): boolean {
+  const now = timerDelays(trace);
+  return Object.entries(timers).some(([key, knownUs]) => {
+    const same = now.filter((timer) => timer.key === key);
+    return same.length > 0 && same.every(({ delayUs }) => delayUs !== knownUs);
+  });
+}
