@@ -20,7 +20,7 @@ interface Options {
   readonly pace?: string | undefined;
   readonly grace?: string | undefined;
   readonly batch?: number | undefined;
-  readonly rollback?: boolean | number | "halfway" | "any" | undefined;
+  readonly rollback?: boolean | number | "halfway" | "unfinished" | "any" | undefined;
   readonly again?: boolean | undefined;
 }
 
@@ -35,11 +35,11 @@ type Params = Sequel & {
 };
 
 const rollback = z
-  .union([z.boolean(), z.int().min(1), z.enum(["halfway", "any"])], {
-    error: "expected true, false, a number of servers, halfway or any",
+  .union([z.boolean(), z.int().min(1), z.enum(["halfway", "unfinished", "any"])], {
+    error: "expected true, false, a number of servers, halfway, unfinished or any",
   })
   .describe(
-    "true: the nodes are downgraded afterwards, in reverse order; a number: the rollback stops after that many; halfway: only in some of the runs that stop early; any: some runs roll back, some of those stop halfway, and some upgrade again (default: false)",
+    "true: the nodes are downgraded afterwards, in reverse order; a number: the rollback stops after that many; halfway: only in some of the runs that stop early; any: some runs roll back, some of those stop halfway, and some upgrade again; unfinished: the same, but only in runs that stop early (default: false)",
   )
   .optional();
 
@@ -132,7 +132,8 @@ function generateSequel({ rollback, again }: Options, servers: number, isPartial
   const sequel = (back: boolean | number, isRepeated = again === true): Sequel =>
     back === false ? {} : { rollback: back, ...(isRepeated && { again: true }) };
   if (rollback === "halfway") return isPartial ? fc.boolean().map((back) => sequel(back)) : fc.constant({});
-  if (rollback !== "any") return fc.constant(sequel(rollback ?? false));
+  if (rollback === "unfinished" && !isPartial) return fc.constant({});
+  if (rollback !== "any" && rollback !== "unfinished") return fc.constant(sequel(rollback ?? false));
   // After a complete upgrade, the rollback always leaves a server with the new version.
   const max = isPartial ? servers : servers - 1;
   if (max < 1) return fc.constant({});

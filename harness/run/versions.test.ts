@@ -92,12 +92,25 @@ test.each([
   expect(upgradeNotes(scenario.scenario, totals)).toEqual(missed.map((text) => notTested(`the new version on ${text}`)));
 });
 
-test("the implied upgrade varies its order, stops early, rolls back all or some servers, and upgrades again", () => {
-  const runs = Array.from({ length: 60 }, (_, seed) => restartsOf("", seed + 1));
-  expect(new Set(runs.map(([first]) => first)).size).toBe(3);
-  const courses = runs.map((restarts) => restarts.map((one) => (one.endsWith("1>2") ? "+" : "-")).join(""));
-  expect(courses).toEqual(expect.arrayContaining(["+++", "+", "+-", "+++-", "+++--", "+++--++"]));
-  expect(courses).not.toContain("+++---");
+test("the implied upgrade varies its order, stops early and rolls back, but rolls back a complete upgrade only on request", () => {
+  const runsOf = (lines: string) => Array.from({ length: 60 }, (_, seed) => restartsOf(lines, seed + 1));
+  const courseOf = (restarts: string[]) => restarts.map((one) => (one.endsWith("1>2") ? "+" : "-")).join("");
+  const implied = runsOf("");
+  expect(new Set(implied.map(([first]) => first)).size).toBe(3);
+  expect(implied.map(courseOf)).toEqual(expect.arrayContaining(["+++", "+", "+-", "++-"]));
+  expect(implied.map(courseOf).filter((course) => course.startsWith("+++-"))).toEqual([]);
+  const requested = runsOf("faults: [{ upgrade: all, at: 100ms, pace: 50ms, rollback: any }]").map(courseOf);
+  expect(requested).toEqual(expect.arrayContaining(["+++-", "+++--"]));
+  expect(requested).not.toContain("+++---");
+});
+
+test("a pass of the implied upgrade says that no complete upgrade was rolled back", () => {
+  const scenario = prepared("");
+  const totals = new CampaignTotals([], ["upgrade-1"], []);
+  totals.add(runTraced(scenario, 1));
+  const notes = upgradeNotes(scenario.scenario, totals).join("\n");
+  expect(notes).toContain("not tested: a rollback after a complete upgrade; add `{ upgrade: all, rollback: any }`");
+  expect(notes).not.toContain("2 of 3 server nodes after a rollback");
 });
 
 test("a run has tested the upgrade only if an operation succeeded between its first and its last step", () => {

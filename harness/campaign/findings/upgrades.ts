@@ -5,7 +5,7 @@ import { countOf } from "../../text/count.ts";
 import { notTested, warning } from "../../text/notes.ts";
 import { formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { possibleMixtures } from "../../worlds/upgrades/mixtures.ts";
+import { possibleMixtures, versionedServers } from "../../worlds/upgrades/mixtures.ts";
 import type { CampaignTotals } from "../totals.ts";
 
 /** Why the runs say nothing about the upgrade, if that is so. */
@@ -36,8 +36,21 @@ const maxListed = 6;
 
 /** No note for a scenario that only migrates a database. */
 function missedMixtures(scenario: Scenario, ran: ReadonlySet<string>): string[] {
-  const missed = ran.size === 0 ? [] : possibleMixtures(scenario).filter((mixture) => !ran.has(mixture));
-  if (missed.length === 0) return [];
+  if (ran.size === 0) return [];
+  const upgrades = scenario.faults.filter(({ fault }) => fault === "upgrade" || fault === "downgrade");
+  const sparesComplete = upgrades.every(({ item }) => Object(item).rollback === "unfinished");
+  const missed = possibleMixtures(scenario, !sparesComplete).filter((mixture) => !ran.has(mixture));
   const more = missed.length > maxListed ? [`and ${missed.length - maxListed} more`] : [];
-  return [notTested(`the new version on ${[...missed.slice(0, maxListed), ...more].join("; ")}`)];
+  // `any` always leaves one server upgraded, so a single server needs `true`.
+  const rollback = versionedServers(scenario).length > 1 ? "any" : "true";
+  return [
+    ...(sparesComplete
+      ? [
+          notTested(
+            `a rollback after a complete upgrade; add \`{ upgrade: all, rollback: ${rollback} }\` to \`faults\` if your system allows it`,
+          ),
+        ]
+      : []),
+    ...(missed.length === 0 ? [] : [notTested(`the new version on ${[...missed.slice(0, maxListed), ...more].join("; ")}`)]),
+  ];
 }

@@ -31,7 +31,10 @@ export const old = doc(
   { git: "origin/main" },
 );
 
-/** The upgrade of a scenario that lists none. It is spread over the time in which clients work. */
+/**
+ * The upgrade of a scenario that lists none. It is spread over the time in which clients work.
+ * It rolls back no complete upgrade, because many systems turn on a new format once every server has the new version.
+ */
 export function impliedUpgrade(withinUs: number, servers: number, hasDowngrade: boolean): object {
   const range = (from: number, to: number): string =>
     [from, to].map((share) => formatUs(Math.max(1, Math.round(withinUs * share)))).join("..");
@@ -39,7 +42,7 @@ export function impliedUpgrade(withinUs: number, servers: number, hasDowngrade: 
     upgrade: "all",
     at: range(0.1, 0.3),
     pace: range(0.1 / servers, 0.5 / servers),
-    ...(!hasDowngrade && { rollback: "any" }),
+    ...(!hasDowngrade && { rollback: "unfinished" }),
   };
 }
 

@@ -40,15 +40,18 @@ export function mixturesOf(scenario: Scenario, changes: readonly VersionChange[]
   return [...names];
 }
 
-/** Every mixture that an upgrade or a rollback can lead to. */
-export function possibleMixtures(scenario: Scenario): string[] {
+/** Every mixture that an upgrade or a rollback can lead to. `rollsBackComplete`: whether a rollback may follow a complete upgrade. */
+export function possibleMixtures(scenario: Scenario, rollsBackComplete: boolean): string[] {
   const roles = rolesOf(scenario);
   let all: number[][] = [[]];
   for (const [, nodes] of roles)
     all = all.flatMap((counts) => Array.from({ length: nodes.length + 1 }, (_, count) => [...counts, count]));
-  // The first has no new server, which no upgrade leads to, and the last no old one, which no rollback leads to.
+  // A rollback leaves at least one old server, and an upgrade that stopped early has left another.
+  const maxAfterRollback = versionedServers(scenario).length - (rollsBackComplete ? 1 : 2);
+  const afterRollback = all.filter((counts) => counts.reduce((sum, count) => sum + count, 0) <= maxAfterRollback);
+  // The first has no new server, which no upgrade leads to.
   return [
     ...all.slice(1).map((counts) => nameOf(roles, counts, false)),
-    ...all.slice(0, -1).map((counts) => nameOf(roles, counts, true)),
+    ...afterRollback.map((counts) => nameOf(roles, counts, true)),
   ];
 }
