@@ -82,7 +82,8 @@
  * If a role says `membership: true`, `faults: [tolerated]` adds and removes servers of that role. A member gets each request in
  * `onMembershipChange`, and responds as to a client: with ctx.reply once the change is committed (also if it was already in effect), with
  * ctx.fail if this request will never take effect, or with ctx.redirect. Without a response the outcome is open, and the operator asks
- * again. A removed server keeps running, and is never added again. On a server, ctx.peers and ctx.nodes() stay the initial members.
+ * again. A removed server is never added again. It keeps running, but some runs shut it down before the final checks.
+ * On a server, ctx.peers and ctx.nodes() stay the initial members.
  *
  * ## Spares
  * Spares are the servers that can be added. A role with `membership` gets them by itself; `spare: 2` in a scenario sets their number. They
@@ -532,8 +533,12 @@ export interface Role {
   readonly default: number;
   readonly min: number;
   readonly max?: number;
-  /** Whether servers can be added and removed, within `min` and `max`: see Membership changes above. At most one role has it. */
-  readonly membership?: boolean;
+  /**
+   * Whether servers can be added and removed, within `min` and `max`: see Membership changes above. At most one role has it.
+   * `{ impliedFor: "raft" }` is for a role that others reuse: only scenarios of that protocol without invariants of their own get changes
+   * from `tolerated` unasked. The others need `supports: [membership]`.
+   */
+  readonly membership?: boolean | { readonly impliedFor: string };
   /** Whether a scenario may add spares, for a role without `membership`: see Spares above. */
   readonly spares?: boolean;
 }

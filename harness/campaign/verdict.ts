@@ -12,7 +12,7 @@ import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
 import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
-import type { Scenario, When } from "../worlds/scenario.ts";
+import type { FaultItem, Scenario, When } from "../worlds/scenario.ts";
 import type { Campaign, Failure } from "./campaign.ts";
 import { upgradeNotes, whyUpgradeUntested } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
@@ -230,10 +230,16 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   const optional = new Set(scenario.faults.flatMap(({ id, isOptional }) => (isOptional === true ? id : [])));
   if (optional.size > 0 && [...optional].every((id) => totals.effects.get(id)?.effective === 0))
     return { code: "no-effect", reason: "none of the tolerated faults had an effect: the campaign shows nothing about them" };
+  const { accepted, refused = 0 } = totals.metrics.metrics().membership ?? {};
+  if (optional.size > 0 && accepted === 0 && refused >= manyRefusals) {
+    const reason = `all ${refused} membership changes were refused: the campaign shows nothing about them; if the members are fixed, write \`supports\` without membership`;
+    return { code: "no-effect", reason };
+  }
   for (const [id, { planned, effective }] of totals.effects) {
     if (optional.has(id)) continue;
     if (effective > 0 || (replaced && scenario.faults.some((item) => item.id === id && "every" in item.when))) continue;
-    const hint = missedMoment(scenario.faults.find((item) => item.id === id)?.when);
+    const item = scenario.faults.find((one) => one.id === id);
+    const hint = missedMoment(item?.when) || (planned > 0 && item !== undefined ? whyNoEffect(prepared, item, totals) : "");
     const why =
       planned === 0 ? "was never planned" : `was planned ${planned === 1 ? "once" : `${planned} times`}, but never had an effect`;
     const more = planned === 0 && totals.runs < fewRuns ? "; try more runs, as each run generates different times" : "";
@@ -244,6 +250,22 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
 
 /** In so few runs a repeated fault may not have had its turn. */
 const fewRuns = 10;
+
+/** A few refusals may be chance, as a new leader often refuses for a moment. */
+const manyRefusals = 20;
+
+/** What the runs lacked for a fault to have an effect, if that is known. */
+function whyNoEffect({ faults }: Prepared, { fault }: FaultItem, totals: CampaignTotals): string {
+  const { changesMembers, isolatesNode } = faults.get(fault)?.traits ?? {};
+  const { membership, traffic } = totals.metrics.metrics();
+  if (changesMembers === true && membership !== undefined && membership.refused + membership.open > 0)
+    return `; none of its changes was accepted (of all changes, ${membership.refused} were refused, and ${membership.open} had no known outcome)`;
+  if (traffic?.serverMessages === 0)
+    return "; the nodes sent each other no messages, so no fault of the network between them can have one";
+  return isolatesNode === true && traffic !== undefined
+    ? "; the nodes that it separated sent each other no messages meanwhile"
+    : "";
+}
 
 /** The moment that a fault waits for, as it may never have come. */
 function missedMoment(when: When | undefined): string {
@@ -265,6 +287,9 @@ export function uncheckedWarning({ scenario, invariants, checkers, workload }: P
 /** That nothing was checked, or that a check which the scenario names observed nothing. */
 function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undefined {
   const { scenario, invariants, checkers, workload } = prepared;
+  const unmet = checkers.find(({ name, needs }) => needs !== undefined && totals.silent.some(({ check }) => check === name));
+  if (unmet !== undefined)
+    return `the check "${unmet.name}" needs ${unmet.needs!.what}, and there was none in ${countOf(totals.runs, "run")}; a system that stores nothing would pass`;
   const facts = [...totals.facts].sort();
   const silent = totals.silent.filter((check) => !holdsBySilence(prepared, check, facts));
   const named = silent.filter(({ check }) => isPromised(scenario, check) || scenario.check.includes(check));

@@ -12,6 +12,8 @@ export interface Operation<In = unknown, Out = unknown> {
   readonly process: number;
   /** What the history calls the process, when that is not its number. */
   readonly client?: string;
+  /** The server that handled it, if that is known. */
+  readonly server?: string | undefined;
   /** What the history calls the operation, when the model has another name for it. */
   readonly name?: string;
   readonly input: In;

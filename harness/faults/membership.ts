@@ -19,9 +19,10 @@ import {
 interface Options {
   readonly "wait-for"?: Occasion | undefined;
   readonly min?: number | undefined;
+  readonly "shut-down"?: boolean | undefined;
 }
 
-type Own = { readonly waitFor?: Occasion; readonly min?: number };
+type Own = { readonly waitFor?: Occasion; readonly min?: number; readonly shutsDown?: boolean };
 type Kind = ChangeOrder["kind"];
 
 const waitFor = z
@@ -35,6 +36,11 @@ const min = z
   .describe("the request is skipped if fewer members would remain (default: the `min` of the role)")
   .optional();
 
+const shutDown = z
+  .boolean()
+  .describe("true: once removed, the server is shut down before the final checks (default: in some runs of the default strategy)")
+  .optional();
+
 function membershipFault<const K extends Kind>(
   kind: K,
   described: { readonly doc: string; readonly whose: string; readonly examples: readonly string[] },
@@ -43,21 +49,30 @@ function membershipFault<const K extends Kind>(
   const fault = nodeFault<`${K}-server`, Options, Own>({
     word,
     ...described,
-    effect: "a server received the request",
+    effect: "the change was accepted; in a run that fails, a server received the request",
     lasts: "moment",
     traits: { changesMembers: true },
-    options: { "wait-for": waitFor, ...(kind === "remove" && { min }) },
+    options: { "wait-for": waitFor, ...(kind === "remove" && { min }), ...(kind !== "add" && { "shut-down": shutDown }) },
     checkTarget: (value, cluster) => checkChange(kind, value, cluster),
     generateTarget: (value, cluster) => generateChoice(choiceFor(kind, value, cluster)),
     draw: (item) =>
-      fc.constant({ ...(item["wait-for"] && { waitFor: item["wait-for"] }), ...(item.min !== undefined && { min: item.min }) }),
-    explicit: (own) => ({ ...(own.waitFor && { "wait-for": own.waitFor }), ...(own.min !== undefined && { min: own.min }) }),
-    milder: ({ waitFor, min }) => [
-      ...(waitFor === undefined ? [] : [min === undefined ? {} : { min }]),
-      ...(min === undefined ? [] : [waitFor === undefined ? {} : { waitFor }]),
-    ],
+      fc.constant({
+        ...(item["wait-for"] && { waitFor: item["wait-for"] }),
+        ...(item.min !== undefined && { min: item.min }),
+        ...(item["shut-down"] !== undefined && { shutsDown: item["shut-down"] }),
+      }),
+    explicit: (own) => ({
+      ...(own.waitFor && { "wait-for": own.waitFor }),
+      ...(own.min !== undefined && { min: own.min }),
+      ...(own.shutsDown !== undefined && { "shut-down": own.shutsDown }),
+    }),
+    milder: (params) =>
+      (["waitFor", "min", "shutsDown"] as const)
+        .filter((key) => params[key] !== undefined)
+        .map((key) => Object.fromEntries(Object.entries(params).filter(([other]) => other !== key))),
     waitUs: () => patienceUs,
-    begin: (world, id, nodes, { min }) => applyToEach(nodes, (server) => world.operator?.request(id, { kind, server, min })),
+    begin: (world, id, nodes, { min, shutsDown }) =>
+      applyToEach(nodes, (server) => world.operator?.request(id, { kind, server, min, shutsDown })),
   });
   return {
     ...fault,
@@ -77,7 +92,7 @@ export const addServer = membershipFault("add", {
 });
 
 export const removeServer = membershipFault("remove", {
-  doc: "The operator asks the cluster to remove a member, which keeps running. Nothing happens if that server is not a member.",
+  doc: "The operator asks the cluster to remove a member, which keeps running while there are faults. Nothing happens if that server is not a member.",
   whose: "the member to remove",
   examples: ["any", "leader", "n1"],
 });

@@ -113,6 +113,10 @@ export class LiveCluster extends Cluster {
     return super.crash(id, node, "process");
   }
 
+  protected override stopForGood(id: FaultId, node: NodeId): void {
+    this.crash(id, node);
+  }
+
   override restart(id: FaultId, node: NodeId): boolean {
     return super.restart(id, node, "process");
   }

@@ -52,8 +52,8 @@ const replace = "{ replace-server: n0, at: 300ms }";
 describe("a program that supports membership", () => {
   it.each([
     ["right", "tolerated", 0, /membership changes: [1-9]\d* accepted/],
-    ["refuses", replace, 0, /not tested: membership, because no change was accepted \(1 refused, 0 without/],
-    ["times-out", "{ remove-server: n0, at: 300ms }", 0, /\(0 refused, 1 without/],
+    ["refuses", replace, 3, /not tested: membership, because no change was accepted \(1 refused, 0 without/],
+    ["times-out", "{ remove-server: n0, at: 300ms }", 3, /\(0 refused, 1 without/],
     ["exits", replace, 0, /2 accepted/],
     ["quits", replace, 1, /n0 exited with code 0/],
     ["wrong-type", replace, 1, /expected the type add_server_ok/],
@@ -106,6 +106,6 @@ it("shuts a removed server down in some runs, which shows a removal that does no
 });
 
 it.each(["right", "exits"])("replaces a real process in the mode %s", async (mode) => {
-  const { status, said } = await run(scenario(mode, replace), "--live");
+  const { status, said } = await run(scenario(mode, "{ replace-server: n0, at: 300ms, shut-down: true }"), "--live");
   expect({ status, said }).toEqual({ status: 0, said: expect.stringContaining("2 accepted") });
 });

@@ -17,6 +17,7 @@ import type { Plan } from "../worlds/scenario.ts";
 import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
+import { enumerates } from "./seeds.ts";
 import { givesOrders } from "./strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "./strategies/rare-events.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
@@ -32,7 +33,9 @@ export function judgeRun(
   reruns: Reruns,
   findingOf = (checker: Checker): Finding => checker.judge(recording, reruns),
 ): Run {
-  const { history, exceeded, settled, endUs, messages = noMessages, silent = [], goals = [], facts = [] } = recording;
+  const { history, exceeded, settled, endUs, messages = noMessages, goals = [], facts = [] } = recording;
+  const unmet = prepared.checkers.filter(({ needs }) => needs?.isIn(recording) === false);
+  const silent = [...(recording.silent ?? []), ...unmet.map(({ name }) => ({ check: name, waitsFor: [] }))];
   const staleness: number[] = [];
   const notes: string[] = [];
   let coverage: Finding["coverage"];
@@ -55,6 +58,9 @@ export function judgeRun(
   const alerts = prepared.assess?.(recording)?.scoresOf(seed);
   const effects: Record<string, number> = {};
   for (const { id } of plan.faults) effects[id] = recording.effects.get(id) ?? 0;
+  // A request that was not accepted can cause a failure, but a pass says nothing about its change. An enumeration ends at a fault without effect.
+  if (finding.verdict === "valid" && !enumerates(prepared.scenario))
+    for (const id of recording.unacceptedFaults ?? []) effects[id] = 0;
   return {
     seed,
     digest: recording.digest,

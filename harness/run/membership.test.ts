@@ -71,15 +71,57 @@ describe("faults: [tolerated]", () => {
     expect(notes?.[0]).toContain(`${accepted} accepted, of which ${overlapped} overlapped a fault`);
   });
 
-  it("says that membership was not tested if every change is refused", () => {
+  it("says that membership was not tested if every change is refused, and is inconclusive if many are", () => {
     class Refuses extends Counter {
       override onMembershipChange(request: Request<MembershipChange>): void {
         this.ctx.fail(request, "no");
       }
     }
-    const { verdict, notes } = campaign(textOf("tolerated"), 5, using(Refuses));
+    const { verdict, notes } = campaign(textOf("tolerated"), 3, using(Refuses));
     expect(verdict).toBe("as expected");
     expect(notes?.[0]).toMatch(/^not tested: membership, because no change was accepted \([1-9]\d* refused/);
+    expect(campaign(textOf("tolerated"), 15, using(Refuses))).toMatchObject({
+      verdict: "inconclusive",
+      reason: expect.stringMatching(/^all \d+ membership changes were refused/),
+    });
+    expect(campaign(textOf("{ add-server: any, at: 1s }"), 2, using(Refuses))).toMatchObject({
+      verdict: "inconclusive",
+      reason: expect.stringMatching(/add-server-1 .* none of its changes was accepted/),
+    });
+  });
+
+  it("shuts removed servers down in some runs, which finds a removal that does nothing", () => {
+    class IgnoresChanges extends Counter {
+      override onMembershipChange(request: Request<MembershipChange>): void {
+        this.ctx.reply(request, null);
+      }
+    }
+    const run = (item: string, changes?: Partial<Protocol>) =>
+      campaign(textOf(`{ remove-server: n1, at: 1s${item} }`), 12, changes);
+    const { failures } = run("", using(IgnoresChanges));
+    expect(failures[0]?.violation.check).toBe("liveness");
+    expect(writeExplicit(failures[0]!.scenario, catalogueOf())).toContain("shut-down: true");
+    expect(run(", shut-down: false", using(IgnoresChanges)).verdict).toBe("as expected");
+    expect(run(", shut-down: true").verdict).toBe("as expected");
+  });
+
+  it("gives the included Raft spares, but not a protocol with its roles or a scenario with its own invariants, unless they ask", () => {
+    const raft = protocols.find(({ name }) => name === "raft")!;
+    const mine = { ...raft, name: "mine" };
+    const asking = { ...raft, name: "asking", roles: [{ ...raft.roles[0]!, membership: true }] };
+    const own = { ...raft.invariants[0]!, name: "./own.ts" };
+    const catalogue = { protocols: [raft, mine, asking], workloads, faults, invariants: [own] };
+    const sparesOf = (name: string, more = "") =>
+      loadScenario(
+        `protocol: ${name}\nworkload: { register: { operations: 5, within: 1s } }\nfaults: [tolerated]\n${more}`,
+        "a.yaml",
+        catalogue,
+      ).servers.filter(({ spare }) => spare).length;
+    const [oneLiner, asks] = ["invariants: [{ never: leader }]\n", "supports: [membership]"];
+    expect([sparesOf("mine"), sparesOf("raft", oneLiner), sparesOf("raft", "check: [./own.ts]")]).toEqual([0, 0, 0]);
+    expect([sparesOf("raft"), sparesOf("asking"), sparesOf("mine", asks), sparesOf("raft", oneLiner + asks)]).toEqual([
+      3, 3, 3, 3,
+    ]);
   });
 
   it("warns of a change without an outcome, unless its server is lost", () => {

@@ -159,7 +159,7 @@ export function compileSpares(
   const { name, roles } = protocol;
   const asked = sparesAsked(file, protocol, changing);
   if (asked === undefined) return [];
-  const taking = roles.filter((role) => role.spares === true || role.membership === true || role === changing);
+  const taking = roles.filter((role) => role.spares === true || Boolean(role.membership) || role === changing);
   const [first] = taking;
   if (first === undefined) {
     report(["spare"], "cluster", `${name} has a fixed membership and takes no spares; remove the key`, "key");

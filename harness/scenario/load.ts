@@ -266,7 +266,7 @@ function compile(
   for (const problem of workload.check(settings))
     report(["workload", serving, ...problem.path], problem.code ?? "wrong-value", problem.message);
   const members = compileServers(file, protocol, report);
-  const changing = changingRole(file, items, protocol, report);
+  const changing = changingRole(file, items, protocol, catalogue, report);
   const cluster = {
     protocol: protocol.name,
     servers: [...members, ...compileSpares(file, protocol, members, changing, report)],

@@ -234,6 +234,13 @@ export class Cluster extends FaultableCluster {
     this.operator?.retire();
   }
 
+  /** Shuts down the removed servers whose faults ask for that. They first get `graceUs` to hand over what only they know. */
+  shutDownRemoved(graceUs: number): void {
+    const removed = [...(this.operator?.toShutDown ?? [])];
+    if (removed.length > 0) this.runUntil(this.nowUs + graceUs);
+    if (this.loop.stop === undefined) for (const [server, by] of removed) this.stopForGood(by, server);
+  }
+
   /** When the last grace period after a SIGTERM is over; now, if none is running. */
   get graceEndsUs(): number {
     return Math.max(this.nowUs, ...this.parts.membership.nodes.map(({ terminating }) => terminating?.untilUs ?? 0));

@@ -147,8 +147,12 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   abandon(id: FaultId, node: NodeId, how: "down" | "cut-off", beyond = false): void {
     if (this.abandoned.has(node) || this.operator?.tryToLose(node, beyond) === false) return;
     this.abandoned.set(node, { by: id, how });
-    if (how === "down") this.parts.lifecycle.stopForGood(id, this.find(node));
+    if (how === "down") this.stopForGood(id, node);
     else this.isolate(id, node);
+  }
+
+  protected stopForGood(id: FaultId, node: NodeId): void {
+    this.parts.lifecycle.stopForGood(id, this.find(node));
   }
 
   protected isolate(id: FaultId, node: NodeId): void {

@@ -14,7 +14,7 @@ import { type Direction, playScript } from "./scripted-run.ts";
 import { settle } from "./settle.ts";
 import type { Deployment } from "./upgrades/rollouts.ts";
 import { attachRollouts, finishRollouts, pacing, withVersions } from "./upgrades/versioned-run.ts";
-import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
+import { memberCount, type Setup, type System, toleranceDuring, type World, type WorldOptions } from "./world.ts";
 
 /** The faults of apps, and what a protocol has in their place. */
 const insteadOf: Readonly<Record<string, string>> = {
@@ -122,6 +122,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         heal();
         cluster.dropBacklog();
         cluster.settleChanges(setup.scenario.settleUs);
+        cluster.shutDownRemoved(setup.scenario.settleUs);
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
         settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused });
       }
@@ -144,6 +145,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
 function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: ReturnType<typeof settle> | undefined): Recording {
   return {
     history: cluster.operations.map(recordedOperation),
+    ...(hasOneRole(setup) && { servers: cluster.operations.map(({ heardFrom }) => heardFrom ?? undefined) }),
     trace: cluster.trace,
     samples: cluster.samples,
     states: cluster.nodeStates,
@@ -157,14 +159,20 @@ function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Return
     settled,
     stop: cluster.stop,
     exceeded: exceededTolerance(setup, plan, cluster),
-    ...(cluster.operator && { membership: cluster.operator.counts }),
     ...(cluster.delayCoverage && { delayCoverage: cluster.delayCoverage }),
+    ...(cluster.operator && { membership: cluster.operator.counts, unacceptedFaults: cluster.operator.unacceptedFaults }),
     destroyed: cluster.destroyed,
     goals: cluster.goals,
     facts: cluster.statedFacts,
     silent: cluster.silentChecks,
     mutationSeen: cluster.mutationSeen,
   };
+}
+
+/** With several roles, the server that responds may be a proxy. Services, such as databases, do not count. */
+function hasOneRole({ protocol }: Setup): boolean {
+  const { serviceRoles = [] } = (protocol as System).world ?? {};
+  return protocol.roles.filter(({ name }) => !serviceRoles.includes(name)).length === 1;
 }
 
 /** An operation without a known outcome may still take effect at any time, so it never returns. */

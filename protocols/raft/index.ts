@@ -65,7 +65,7 @@ export const raft: Protocol = {
   leavesOut:
     "Learners that stay without a vote, snapshots in several chunks, and the expiry of client sessions. A server that returns with an empty disk is not repaired while the same leader lasts, because a leader never lowers a match index.",
   transport: "datagram",
-  roles: [{ name: "server", default: 5, min: 1, membership: true, spares: true }],
+  roles: [{ name: "server", default: 5, min: 1, membership: { impliedFor: "raft" }, spares: true }],
   workloads: ["key-value", "register"],
   client: { target: "leader", tryMs: 300, timeoutMs: 1500, retry: true },
   options: { ...raftOptions, "snapshot-every": snapshotOption, batch: batchOption },

@@ -53,6 +53,17 @@ export function anomalyEvidence(anomalies: readonly Anomaly[]): Evidence {
   return { core: anomalies[0]?.operations ?? [], anomalies };
 }
 
+/** Without it, transactions have no dependencies, and the weaker levels allow every read to return the initial value. */
+const readOfOtherTransaction: Checker["needs"] = {
+  what: "a read that returns a value of another transaction",
+  isIn: ({ history }) =>
+    history.some(({ outcome, output }) => {
+      const steps = outcome === "ok" && Array.isArray(output) ? (output as unknown[]).filter((step) => Array.isArray(step)) : [];
+      const own = steps.flatMap(([f, , value]) => (f === "r" ? [] : [value]));
+      return steps.some(([f, , value]) => f === "r" && [value ?? []].flat().some((read) => !own.includes(read)));
+    }),
+};
+
 /** One checker for each isolation level. A scenario that names none is judged by the strongest. */
 export function isolationCheckers(model: TransactionModel, describe: Describe): readonly Checker[] {
   return isolationLevels.map((level) =>
@@ -60,6 +71,7 @@ export function isolationCheckers(model: TransactionModel, describe: Describe): 
       {
         name: level,
         demands: `The transactions show none of these anomalies: ${anomalyNames.filter((name) => forbids(level, name)).join(", ")}.`,
+        needs: readOfOtherTransaction,
         ...(level !== "strict-serializable" && { onRequest: true }),
       },
       describe,

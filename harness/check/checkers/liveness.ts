@@ -2,7 +2,7 @@
 
 import { formatUs } from "../../text/units.ts";
 import { type Checker, valid } from "./checker.ts";
-import type { Settled } from "./recording.ts";
+import type { RecordedOperation, Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
@@ -22,9 +22,10 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
   return {
     name: "liveness",
     demands: "After all faults have ended, every client gets a response within the settle time.",
-    judge({ settled, exceeded, healAtUs, endUs }) {
+    judge({ history, settled, exceeded, healAtUs, endUs }) {
       if (settled === undefined || settled.unanswered.length === 0) return valid;
-      const sentence = describe(settled, healAtUs);
+      const advice = adviceOnRefusals(settled, history);
+      const sentence = `${describe(settled, healAtUs)}${advice === undefined ? "" : `. ${advice}`}`;
       const node = settled.unanswered[0]!.server;
       if (exceeded === undefined)
         return {
@@ -35,7 +36,7 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
             sentence,
             code: "liveness",
             atUs: endUs,
-            ...(node && { data: { node } }),
+            ...(node && { data: { node, ...(advice !== undefined && { advice }) } }),
           },
         };
       return {
@@ -45,4 +46,19 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       };
     },
   };
+}
+
+/** Only a client that stays with one server has `server`. A follower that refuses its requests looks correct, so the rule is worth stating. */
+function adviceOnRefusals({ unanswered }: Settled, history: readonly RecordedOperation[]): string | undefined {
+  for (const { client, server } of unanswered) {
+    // The last probe may still be open.
+    const ended = history.filter((one) => one.client === client && one.id.startsWith("probe-") && one.reason !== undefined);
+    if (
+      server !== undefined &&
+      ended.length > 0 &&
+      ended.every(({ outcome, input }) => outcome === "fail" && input["replica"] === undefined)
+    )
+      return `${server} refused every request of ${client}. A node that is not the leader must forward requests to it, unless clients try other nodes with \`clients: { target: any }\``;
+  }
+  return undefined;
 }

@@ -150,6 +150,10 @@ export interface Recording {
   readonly traffic?: Traffic;
   /** Only in a scenario whose members change. */
   readonly membership?: ChangeCounts;
+  /** For each operation of the history, the server that handled it, where that is known. */
+  readonly servers?: readonly (NodeId | undefined)[];
+  /** The ids of the planned faults that requested membership changes, of which none was accepted. */
+  readonly unacceptedFaults?: readonly string[];
   /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
   readonly readyAtUs?: number;
   /** The system was ready so late that everything in the plan happened this much later. */

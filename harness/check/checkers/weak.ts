@@ -15,7 +15,10 @@ export function converges(
 ): Checker {
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
   const checker = anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
-    const result = checkConvergence(recording.history, kind);
+    const result = checkConvergence(
+      recording.history.map((operation, i) => ({ ...operation, server: recording.servers?.[i] })),
+      kind,
+    );
     if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
     // Earlier reads may lag. A missing response to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
@@ -53,13 +56,22 @@ export function staleness(model: Model, describe: Describe, maxUs = Infinity): C
   );
 }
 
+/** These models allow a read to be stale for ever. */
+const readValue: Checker["needs"] = {
+  what: "a read that returns a written value",
+  isIn: ({ history }) =>
+    history.some(({ input, outcome, output }) => input.f === "read" && outcome === "ok" && (output ?? null) !== null),
+};
+
 /** All on request. */
 export function registerCheckers(model: Model, describe: Describe, lastReads?: Checker["lastReads"]): readonly Checker[] {
   const order = "A single ordering of all operations, which preserves each client's own order, explains every result.";
   return [
-    anomalyChecker({ name: "sequential", demands: order }, describe, ({ history }) => checkSequential(history, model)),
+    anomalyChecker({ name: "sequential", demands: order, needs: readValue }, describe, ({ history }) =>
+      checkSequential(history, model),
+    ),
     ...sessionGuarantees.map((name) =>
-      anomalyChecker({ name, demands: demands[name] }, describe, ({ history }) => checkSessions(history, name)),
+      anomalyChecker({ name, demands: demands[name], needs: readValue }, describe, ({ history }) => checkSessions(history, name)),
     ),
     converges("register", describe, lastReads),
     staleness(model, describe),

@@ -131,8 +131,8 @@ function setConverges(operations: readonly Placed[], last: readonly Placed[], fo
 }
 
 /**
- * Demands only what observed-remove and last-write-wins sets both guarantee. An element is present if it was added after all its removals had
- * ended. It is absent if it was added once, and then removed by a server that had it.
+ * Demands only what observed-remove and last-write-wins sets both guarantee, also on logical clocks. An element is present if one server made
+ * all its removals and then added it: another server may not have heard of a removal, and give its addition an earlier timestamp. It is absent if it was added once, and then removed by a server that had it.
  */
 function addRemoveSetConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
   setConverges(operations, last, found);
@@ -144,7 +144,10 @@ function addRemoveSetConverges(operations: readonly Placed[], last: readonly Pla
     if (adds.length === 0 || removes.length === 0) continue;
     const value = show(adds[0]!.input.value);
     const kept = adds.find(
-      (add) => add.outcome === "ok" && removes.every((one) => one.outcome === "ok" && one.returned < add.invoked),
+      (add) =>
+        add.outcome === "ok" &&
+        add.server !== undefined &&
+        removes.every((one) => one.outcome === "ok" && one.returned < add.invoked && one.server === add.server),
     );
     const [only] = adds.length === 1 && adds[0]!.outcome === "ok" ? adds : [];
     const removal = removes.find(

@@ -193,8 +193,9 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
   const before = tried === undefined ? "" : `; the request before it failed with: ${tried}`;
   const waited = formatRoughDuration(run.violation!.atUs - sinceUs);
   const missing = tried === undefined ? "no response" : "no successful response";
+  const advice = run.violation!.data?.["advice"];
   return {
-    sentence: `${clients.join(", ")} got ${missing} for ${waited}, although ${calm}; ${asked}${before}.`,
+    sentence: `${clients.join(", ")} got ${missing} for ${waited}, although ${calm}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
     operations: open,
   };
 }

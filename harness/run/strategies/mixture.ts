@@ -6,6 +6,7 @@ import { addClockJumps, driftAtBounds } from "./clocks.ts";
 import { findRepeatingItems } from "./deviations.ts";
 import { fates } from "./fates.ts";
 import { loseChange } from "./membership/lost-change.ts";
+import { shutDownRemoved } from "./membership/shut-down.ts";
 import { varyOptions } from "./options.ts";
 import { addOrders } from "./orders.ts";
 import { extendOutage, keepServersAway, loneOutage, outageAlone } from "./outages.ts";
@@ -25,6 +26,13 @@ const long: Crowd = { leftOut: 0, asGenerated: 30, short: false };
 const sparse: Crowd = { leftOut: 70, asGenerated: 30, short: false };
 
 export const mixture: Strategy = (site) => {
+  const combine = combination(site);
+  // The host of a program shuts its removed servers down by itself.
+  if (site.scenario.membership === undefined || site.hasProcesses === true) return combine;
+  return (plan, chance, seed) => shutDownRemoved(combine(plan, chance, seed), new Chance("shut down", seed));
+};
+
+const combination: Strategy = (site) => {
   const [placed, fated, chains, races] = [places(site), fates(site), pct(site), pos(site)];
   return (plan, chance, seed) => {
     // Some runs keep the scenario's plan unchanged, because its author chose those faults for a reason.

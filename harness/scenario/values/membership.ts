@@ -2,7 +2,7 @@
 
 import type { Role } from "../../protocol.ts";
 import type { System } from "../../worlds/world.ts";
-import { worldOf } from "../catalogue.ts";
+import { type Catalogue, worldOf } from "../catalogue.ts";
 import type { ReadItem } from "../items.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
@@ -12,9 +12,15 @@ import { toleratedWord } from "../tolerated.ts";
 const defaultSpares = { protocol: 3, program: 1 };
 
 /** The role whose members the operator changes in this scenario. Undefined if there is none. */
-export function changingRole(file: ScenarioFile, items: readonly ReadItem[], protocol: System, report: Report): Role | undefined {
+export function changingRole(
+  file: ScenarioFile,
+  items: readonly ReadItem[],
+  protocol: System,
+  catalogue: Catalogue,
+  report: Report,
+): Role | undefined {
   if (worldOf(protocol).runs === "program") return file.supports?.includes("membership") ? protocol.roles[0] : undefined;
-  const roles = protocol.roles.filter(({ membership }) => membership === true);
+  const roles = protocol.roles.filter(({ membership }) => membership);
   if (roles.length > 1) {
     const found = roles.map(({ name }) => name).join(" and ");
     report(["protocol"], "cluster", `expected at most one role with \`membership\`, found ${found}; remove it from the others`);
@@ -32,8 +38,15 @@ export function changingRole(file: ScenarioFile, items: readonly ReadItem[], pro
     const message = `${change?.fault.word ?? "the operator"} must know the members, but this scenario also gives orders that change them; remove one of the two`;
     report(change?.path ?? ["supports"], "does-not-go-together", message);
   }
-  const isImplied = leavesItToTheRole(file) && file.old === undefined && !hasOrders;
+  const isImplied = leavesItToTheRole(file) && asksForChanges(roles[0], file, catalogue) && file.old === undefined && !hasOrders;
   return change !== undefined || isDeclared || isImplied ? roles[0] : undefined;
+}
+
+/** Code and invariants that were written on top of a protocol may assume fixed members, although its role does not. */
+function asksForChanges(role: Role | undefined, file: ScenarioFile, { invariants = [] }: Catalogue): boolean {
+  if (typeof role?.membership !== "object") return role?.membership === true;
+  const hasOwnInvariants = file.invariants !== undefined || invariants.some(({ name }) => [file.check].flat().includes(name));
+  return role.membership.impliedFor === file.protocol && !hasOwnInvariants;
 }
 
 function leavesItToTheRole({ faults, supports }: ScenarioFile): boolean {

@@ -204,7 +204,7 @@ function membershipKind(
     { name: "shrink", "remove-server": "leader", every: percent(55, 95) },
   ];
   if (membership) return { items };
-  const needsRole = worldOf(system).runs === "protocol" && !system.roles.some((one) => one.membership === true);
+  const needsRole = worldOf(system).runs === "protocol" && !system.roles.some((one) => one.membership);
   return {
     items,
     undeclared: { name: "membership changes", declaration: needsRole ? "membership: true" : "supports: [membership]" },

@@ -27,6 +27,8 @@ export interface ClientOperation {
   reason: string | undefined;
   /** The client gave up because no response came in time. */
   timedOut: boolean;
+  /** The node that the client heard from meanwhile: undefined if none, null if several. */
+  heardFrom: NodeId | null | undefined;
 }
 
 interface ClientState {
@@ -107,6 +109,7 @@ export class Operations implements OperationHooks {
       output: undefined,
       reason: undefined,
       timedOut: false,
+      heardFrom: undefined,
     };
     const channel = channelNumber.request;
     this.deps.deliver({ kind: eventKind.deliver, node: client, from: client, channel, subject: request, hash, cause: 0 });
@@ -122,6 +125,12 @@ export class Operations implements OperationHooks {
     if (!recorder.tracing) return 0;
     const { id, process, op } = operation;
     return recorder.record(client.id, 0, { kind: "invoke", op: id, process, input: op });
+  }
+
+  recordSender(client: NodeIdentity, { id }: NodeIdentity): void {
+    const operation = this.states.get(client)?.open;
+    if (operation !== undefined)
+      operation.heardFrom = operation.heardFrom === undefined || operation.heardFrom === id ? id : null;
   }
 
   recordCompletion(client: NodeIdentity, { outcome, detail, timedOut, hash, cause, site }: Completion): void {

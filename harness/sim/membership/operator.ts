@@ -63,6 +63,8 @@ export class Operator implements MembershipTarget {
   private readonly waiting: Record<Occasion, (() => void)[]> = { election: [], change: [] };
   /** Removed servers that clients still ask. Like real clients, they learn of a removal late. */
   private readonly stillListed = new Set<NodeId>();
+  /** The servers to shut down after their removal, each with the fault that removed it. */
+  readonly toShutDown = new Map<NodeId, FaultId>();
   private leader: NodeId | undefined;
   private isHealed = false;
   private isRetired = false;
@@ -101,9 +103,16 @@ export class Operator implements MembershipTarget {
     };
   }
 
-  request(by: FaultId, { kind, server, min = 0 }: ChangeOrder): void {
+  /** The faults that requested changes, of which none was accepted. */
+  get unacceptedFaults(): readonly FaultId[] {
+    const accepted = new Set(this.changes.flatMap(({ by, outcome }) => (outcome === "accepted" ? by : [])));
+    return this.changes.flatMap(({ by }) => (accepted.has(by) ? [] : by));
+  }
+
+  request(by: FaultId, { kind, server, min = 0, shutsDown = false }: ChangeOrder): void {
     const remove = (): void => {
-      if (this.mayRemove(server, min)) this.begin(by, { f: "remove", server });
+      if (this.mayRemove(server, min))
+        this.begin(by, { f: "remove", server }, shutsDown ? () => this.toShutDown.set(server, by) : undefined);
     };
     if (kind === "remove") remove();
     else if (kind === "add") {

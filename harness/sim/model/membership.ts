@@ -13,6 +13,8 @@ export interface ChangeOrder {
   readonly kind: "add" | "remove" | "replace";
   readonly server: NodeId;
   readonly min?: number | undefined;
+  /** The removed server is shut down before the final checks. */
+  readonly shutsDown?: boolean | undefined;
 }
 
 /** "election": the selector `leader` names another server. "change": the operator begins another change. */

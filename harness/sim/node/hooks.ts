@@ -21,6 +21,8 @@ export interface Completion {
 export interface OperationHooks {
   /** A client's handler receives its next operation. Returns the record in the trace. */
   recordInvocation(client: NodeIdentity, hash: number): number;
+  /** A client receives something from another node. */
+  recordSender(client: NodeIdentity, sender: NodeIdentity): void;
   /** A client's handler has stated an outcome. */
   recordCompletion(client: NodeIdentity, completion: Completion): void;
   onClientStarted(node: NodeIdentity): void;

@@ -24,9 +24,20 @@ export function findSuspect(
 ): Suspect | undefined {
   const { violation } = activity.run;
   if (violation!.check === "liveness") return findSilent(activity, withoutResponse);
+  if (violation!.family !== "invariant" && agree(activity, operations)) return undefined;
   const node = violation!.family === "invariant" ? namedServer(activity) : staleReplica(activity, operations);
   const lacksUpdates = violation!.family === "invariant" || ["lost", "too-low"].includes(violation!.code ?? "");
   return node === undefined ? undefined : { node, finding: lacksUpdates ? "is behind" : "has diverged" };
+}
+
+/** Whether every replica returned the same as the last reads that the violation names. An update is then lost everywhere. */
+function agree({ run: { history } }: Activity, operations: readonly RecordedOperation[]): boolean {
+  const isLastRead = ({ input, outcome }: RecordedOperation): boolean => input["replica"] !== undefined && outcome === "ok";
+  const keys = operations.filter(isLastRead).map(({ input }) => input["key"]);
+  const states = history
+    .filter((read) => isLastRead(read) && keys.includes(read.input["key"]))
+    .map(({ output }) => JSON.stringify(Array.isArray(output) ? output.map((one) => JSON.stringify(one)).sort() : output));
+  return new Set(states).size === 1;
 }
 
 /** The server that an overdue invariant names first. */
