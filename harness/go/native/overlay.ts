@@ -132,12 +132,10 @@ const simulatedCalls: Change = {
       ],
       `\nfunc simulatedSyscall6(${sixArguments} uintptr) (r1, r2 uintptr, err Errno)\n`,
     ),
-    "syscall/exec_unix.go": replacing([instead("forkExec", "return 0, ENOSYS")]),
+    // The simulator refuses execve, which gives it the name of the child process. os/exec fails before that if it finds no such file.
+    "syscall/exec_unix.go": replacing([instead("forkExec", "return 0, Exec(argv0, nil, nil)")]),
+    "os/exec/exec.go": replacing([atStart("\\(c \\*Cmd\\) Start", "syscall.Exec(c.Path, nil, nil)")]),
     "os/pidfd_linux.go": replacing([instead("checkPidfd", "return syscall.ENOSYS")]),
-    "os/exec/exec.go": replacing(
-      [[/\npackage exec/, '$&; import _ "unsafe"'], atStart("\\(c \\*Cmd\\) Start", "refuseChild(c.Path)")],
-      "\n//go:linkname refuseChild\nfunc refuseChild(name string)\n",
-    ),
   },
 };
 

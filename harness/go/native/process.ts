@@ -15,7 +15,7 @@ import { shortened } from "../../text/data.ts";
 import { DelaySites, type GoSources } from "../delays/sites.ts";
 import { panicIn } from "../panic.ts";
 import { type Call, Channel, ChannelClosed } from "./channel.ts";
-import { limitOf, reasons, type Unsupported } from "./limits.ts";
+import { limitOf, maxCallsPerTurn, reasons, type Unsupported } from "./limits.ts";
 import { linuxCalls } from "./linux/calls.ts";
 import { Descriptors } from "./linux/descriptors.ts";
 import { Device } from "./linux/files/system-files.ts";
@@ -141,7 +141,11 @@ export class GoProcess implements Process, Kernel {
 
   start(): void {
     const { program, options } = this;
-    this.channel = new Channel(program.file, [this.executable, ...options.args], this.env);
+    try {
+      this.channel = new Channel(program.file, [this.executable, ...options.args], this.env);
+    } catch (error) {
+      this.refuse(`cannot be started: ${(error as Error).message}`);
+    }
     this.nowMs = this.host.elapsed();
     this.run(undefined);
   }
@@ -214,7 +218,7 @@ export class GoProcess implements Process, Kernel {
       wait: (deadlineNs) => this.wait(deadlineNs),
       site: (id, line, operation) => this.sites.add(id, this.data.toString(), line, operation),
       delay: (id, passes) => this.sites.delayAt(id, passes),
-      child: (at, length) => this.unsupported(`a child process (${textAt(at, length)})`),
+      outOfMemory: () => this.refuse(reasons.memory),
       stuck: (at, length) => this.refuse(reasons.stuck(textAt(at, length))),
       exit_group: (code) => this.exit(code & 0xff),
     };
@@ -284,6 +288,7 @@ export class GoProcess implements Process, Kernel {
     this.sendSurroundings();
     try {
       let call = resumed?.call ?? channel.receive();
+      let responses = 0;
       for (let blocked = resumed?.blocked; ; call = channel.receive(), blocked = this.takeParked(call)) {
         const result = this.handle(call, blocked?.finish ?? blocked?.resume);
         if (this.isDead) return;
@@ -293,6 +298,7 @@ export class GoProcess implements Process, Kernel {
           else if (goroutine !== 0) this.wake(goroutine, result);
           continue;
         }
+        if (++responses > maxCallsPerTurn) this.refuse(reasons.busy(callNames.get(call.number)));
         if (this.parkedCalls.size > 0) this.wakeGoroutines();
         if (typeof result !== "number" && call.caller === callers.blocks) {
           this.pending = { call: call.data.length === 0 ? call : { ...call, data: Buffer.from(call.data) }, blocked: result };

@@ -31,8 +31,8 @@ const ownCalls = [
   "site",
   // (id, passes) The result is how long the goroutine sleeps, in µs, or one of `noDelay`.
   "delay",
-  // (address, length) The program tries to start this command.
-  "child",
+  // The process needs more than `maxMemoryBytes` or `maxMappings`.
+  "outOfMemory",
   // (address, length) The process has not yielded for `maxBusySeconds`, and is in this function.
   "stuck",
 ] as const;

@@ -283,6 +283,14 @@ export class Files {
     return this.linked.has(entry.id) ? this.idsBelow(root).filter((id) => id === entry.id).length : 1;
   }
 
+  /** All the paths of a file or a directory, without symbolic links. This searches the whole disk. */
+  pathsOf(entry: Entry, directory = root, prefix = ""): string[] {
+    return Object.entries(this.names(directory)).flatMap(([name, one]) => {
+      if (one.id === entry.id && one.kind === entry.kind) return `${prefix}/${name}`;
+      return one.kind === "directory" ? this.pathsOf(entry, one, `${prefix}/${name}`) : [];
+    });
+  }
+
   /** Creates a hard link. */
   link(from: string, to: string): void {
     const entry = this.must(from, false);
@@ -435,16 +443,32 @@ export class Files {
     return { finish: this.startSync(entry).finish, ms: this.disk.syncMs() };
   }
 
+  /** Like `beginSync`, for every file and directory that has changed. The others become durable even if a fault fails some. */
+  beginSyncOfAll(): SlowSync & { readonly hasFailed: boolean } {
+    const syncs = [...this.changes.keys()].flatMap((name) => this.trySync(name) ?? []);
+    const finish = (): void => {
+      for (const sync of syncs) sync.finish();
+    };
+    return { finish, ms: this.disk.syncMs(), hasFailed: syncs.length < this.changes.size };
+  }
+
   private startSync(entry: Entry): Pick<SlowSync, "finish"> & { readonly name: string } {
     const name = entry.kind === "directory" ? recordOf(entry) : entry.id;
+    const sync = this.trySync(name);
+    if (sync === undefined) throw new FileError("EIO");
+    return { name, ...sync };
+  }
+
+  /** Undefined if a fault fails the sync. */
+  private trySync(name: string): Pick<SlowSync, "finish"> | undefined {
     const changes = this.changesOf(name);
     const { made, synced } = changes;
     changes.synced = made;
     if (made > synced && this.disk.failsSync(name, (change) => "bytes" in (change as Change))) {
       this.unwritten.add(name);
-      throw new FileError("EIO");
+      return undefined;
     }
-    return { name, finish: () => this.disk.finishSync(name, changes.made - made) };
+    return { finish: () => this.disk.finishSync(name, changes.made - made) };
   }
 
   /** Makes a call of the thread pool. If it syncs a slow disk, the process goes on, and the caller must wait for `slow` and finish it. */

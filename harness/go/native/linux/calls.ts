@@ -25,7 +25,7 @@ export interface CallOptions {
 
 export function linuxCalls(kernel: Kernel, { pid, executable, tcp, syncMs, signal }: CallOptions): Handlers {
   const { files } = kernel.host;
-  const disk = { fileSystem: new FileSystem(files), mappings: new Mappings(files, kernel.memory), locks: new Locks() };
+  const disk = { files, fileSystem: new FileSystem(files), mappings: new Mappings(files, kernel.memory), locks: new Locks() };
   const paths = pathCalls(kernel, disk, executable);
   return {
     ...paths.calls,

@@ -16,6 +16,15 @@ export interface Status {
 
 export const fileTypes = { pipe: 0o10000, device: 0o20000, directory: 0o40000, file: 0o100000, link: 0o120000, socket: 0o140000 };
 
+/** `peerEnded`: the other end will send no more. `hangUp`: nothing more can pass in any direction. */
+export const pollEvents = { readable: 0x1, writable: 0x4, error: 0x8, hangUp: 0x10, invalid: 0x20, peerEnded: 0x2000 } as const;
+
+export function eventsWhere(conditions: Partial<Record<keyof typeof pollEvents, boolean>>): number {
+  let events = 0;
+  for (const [name, holds] of Object.entries(conditions)) if (holds) events |= pollEvents[name as keyof typeof pollEvents];
+  return events;
+}
+
 /** An open file description, which several descriptors may share. Its methods never block: they fail with EAGAIN. */
 export abstract class OpenFile {
   /** The descriptors that refer to it. It is closed with the last. */
@@ -35,9 +44,9 @@ export abstract class OpenFile {
   get isWritable(): boolean {
     return true;
   }
-  /** Whether the other end will send no more. */
-  get hasEnded(): boolean {
-    return false;
+  /** What `poll` and epoll report. */
+  get events(): number {
+    return eventsWhere({ readable: this.isReadable, writable: this.isWritable });
   }
   /** How many bytes a write is certain to accept. Only where a write changes nothing else that the process can see. */
   get credit(): number {
@@ -63,6 +72,8 @@ export abstract class OpenFile {
   close(): void {}
   abstract status(): Status;
 }
+
+const writeOnly = 1;
 
 type Class<T> = abstract new (...args: never[]) => T;
 
@@ -134,9 +145,9 @@ export class Descriptors {
       const { pollable, empty, readable, writable } = descriptorFlags;
       const mayPreview = file.isNonBlocking && file.numbers.size === 1 && fd < previews.descriptors;
       const preview = mayPreview ? file.preview(previews.bytes) : undefined;
-      const isEmpty = file.isNonBlocking && (!file.isReadable || preview !== undefined);
+      const isEmpty = file.isNonBlocking && file.flags !== writeOnly && (!file.isReadable || preview !== undefined);
       const events = isNews ? (file.isReadable ? readable : 0) | (file.isWritable ? writable : 0) : 0;
-      describe(fd, pollable | (isEmpty ? empty : 0) | events, file.credit, preview);
+      describe(fd, pollable | (isEmpty ? empty : 0) | events, Math.floor(file.credit / file.numbers.size), preview);
     }
     this.outdated.clear();
     this.hasNews = false;

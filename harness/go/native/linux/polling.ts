@@ -1,16 +1,14 @@
 /** The calls with which a program waits for descriptors by itself: epoll, poll and eventfd. Go's own poller needs none of them. */
 
 import { epollEventLayout, openFlags } from "./amd64.ts";
-import { type Descriptors, OpenFile, type Status } from "./descriptors.ts";
+import { type Descriptors, OpenFile, pollEvents, type Status } from "./descriptors.ts";
 import { each, fail, type Handler, type Handlers } from "./handlers.ts";
 import type { Kernel } from "./kernel.ts";
 import { integers, msOfTimespec, wordIn, words } from "./structures.ts";
 
-const events = { readable: 0x1, writable: 0x4, invalid: 0x20, peerEnded: 0x2000, oneShot: 1 << 30, edge: 1 << 31 } as const;
-
-function eventsOf({ isReadable, isWritable, hasEnded }: OpenFile): number {
-  return (isReadable ? events.readable : 0) | (isWritable ? events.writable : 0) | (hasEnded ? events.peerEnded : 0);
-}
+const epollFlags = { oneShot: 1 << 30, edge: 1 << 31 } as const;
+/** These are reported even if the program has not asked for them. */
+const alwaysWanted = pollEvents.error | pollEvents.hangUp;
 
 interface Interest {
   readonly file: OpenFile;
@@ -23,10 +21,10 @@ interface Interest {
 class Epoll extends OpenFile {
   readonly interests = new Map<number, Interest>();
 
-  get ready(): Interest[] {
-    return [...this.interests.values()].filter(
-      ({ file, wanted, reported }) =>
-        file.numbers.size > 0 && (eventsOf(file) & wanted) !== 0 && ((wanted & events.edge) === 0 || reported !== file.changes),
+  get ready(): [fd: number, Interest][] {
+    return [...this.interests].filter(
+      ([, { file, wanted, reported }]) =>
+        file.numbers.size > 0 && (file.events & wanted) !== 0 && ((wanted & epollFlags.edge) === 0 || reported !== file.changes),
     );
   }
   override get isReadable(): boolean {
@@ -90,11 +88,14 @@ export function pollingCalls(kernel: Kernel): Handlers {
   const epollWait: Handler = (...args) => {
     const epoll = descriptors.as(args[0], Epoll, "EINVAL");
     const report: Handler = (_fd, at, max) => {
-      const records = epoll.ready.slice(0, max).map((interest) => {
-        const record = Buffer.concat([integers(eventsOf(interest.file) & interest.wanted)], epollEventLayout.bytes);
+      const records = epoll.ready.slice(0, max).map(([fd, interest]) => {
+        // Moves it to the end, so that the others get their turn if more are ready than the program takes.
+        epoll.interests.delete(fd);
+        epoll.interests.set(fd, interest);
+        const record = Buffer.concat([integers(interest.file.events & interest.wanted)], epollEventLayout.bytes);
         record.set(interest.data, epollEventLayout.data);
         interest.reported = interest.file.changes;
-        if ((interest.wanted & events.oneShot) !== 0) interest.wanted = 0;
+        if ((interest.wanted & epollFlags.oneShot) !== 0) interest.wanted = 0;
         return record;
       });
       memory.write(at, Buffer.concat(records));
@@ -111,7 +112,8 @@ export function pollingCalls(kernel: Kernel): Handlers {
       for (let at = 0; at < list.length; at += 8) {
         const fd = list.readInt32LE(at);
         const file = descriptors.find(fd);
-        const happened = file === undefined ? events.invalid * Number(fd >= 0) : eventsOf(file) & list.readUInt16LE(at + 4);
+        const wanted = list.readUInt16LE(at + 4) | alwaysWanted;
+        const happened = file === undefined ? pollEvents.invalid * Number(fd >= 0) : file.events & wanted;
         list.writeUInt16LE(happened, at + 6);
         count += Number(happened !== 0);
       }
@@ -138,7 +140,12 @@ export function pollingCalls(kernel: Kernel): Handlers {
         return;
       }
       const event = memory.read(at, epollEventLayout.bytes);
-      interests.set(fd, { file, data: event.subarray(epollEventLayout.data), wanted: event.readInt32LE(), reported: -1 });
+      interests.set(fd, {
+        file,
+        data: event.subarray(epollEventLayout.data),
+        wanted: event.readInt32LE() | alwaysWanted,
+        reported: -1,
+      });
     },
     ...each("epoll_wait epoll_pwait", epollWait),
     poll: (...args) => poll(args[2] | 0, args),

@@ -37,6 +37,9 @@ export function processCalls(kernel: Kernel, pid: number, signal: (number: numbe
     ...each("setuid setgid setreuid setregid setresuid setresgid setgroups chroot mount unshare setns", () => fail("EPERM")),
     ...each("prctl timer_create", () => fail("EINVAL")),
     ...each("wait4 waitid", () => fail("ECHILD")),
+    execve: (at) => kernel.unsupported(`a child process (${memory.readText(at)})`),
+    // The runtime decides what a signal does, by what os/signal has asked for.
+    ...each("rt_sigaction rt_sigprocmask", () => 0),
     kill,
     tkill: kill,
     tgkill: (target, _thread, number) => kill(target, number),

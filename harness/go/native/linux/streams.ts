@@ -2,7 +2,7 @@
 
 import { StringDecoder } from "node:string_decoder";
 import { maxDataBytes } from "../protocol.ts";
-import { type Descriptors, fileTypes, OpenFile, type Status } from "./descriptors.ts";
+import { type Descriptors, eventsWhere, fileTypes, OpenFile, type Status } from "./descriptors.ts";
 import { fail } from "./handlers.ts";
 
 /** Bytes that wait to be read. */
@@ -105,8 +105,11 @@ export class PipeEnd extends OpenFile {
   override get isWritable(): boolean {
     return this.end === "writer" && this.pipe.isWritable;
   }
-  override get hasEnded(): boolean {
-    return this.pipe.writer === undefined;
+  override get events(): number {
+    const { unread, reader, writer } = this.pipe;
+    return this.end === "reader"
+      ? eventsWhere({ readable: unread.length > 0, hangUp: writer === undefined })
+      : eventsWhere({ writable: this.isWritable, error: reader === undefined });
   }
   override get flags(): number {
     return this.end === "reader" ? 0 : 1;

@@ -17,6 +17,8 @@ export function readBuffers(memory: Memory, at: number, count: number): readonly
   return Array.from({ length: count }, (_, i) => ({ address: wordIn(list, 16 * i), length: wordIn(list, 16 * i + 8) }));
 }
 
+export const lengthOf = (buffers: readonly Extent[]): number => buffers.reduce((sum, { length }) => sum + length, 0);
+
 /** Fills the buffers in turn, and returns the number of bytes. */
 export function scatter(memory: Memory, buffers: readonly Extent[], bytes: Buffer): number {
   let done = 0;

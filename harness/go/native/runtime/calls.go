@@ -97,7 +97,7 @@ func seedquakeServe() {
 	case seedquakeSys_writev, seedquakeSys_pwritev:
 		seedquakeResult = seedquakeSendBytes(call, (*[1024]seedquakeBuffer)(unsafe.Pointer(args[1]))[:min(args[2], 1024)])
 		return
-	case seedquakeSys_mmap, seedquakeSys_munmap, seedquakeSys_madvise, seedquakeSys_mprotect:
+	case seedquakeSys_mmap, seedquakeSys_mremap, seedquakeSys_munmap, seedquakeSys_madvise, seedquakeSys_mprotect:
 		seedquakeResult = seedquakeServeMemory(call)
 		return
 	case seedquakeSys_site:
@@ -164,14 +164,6 @@ func exit(code int32) {
 //
 //go:nosplit
 func usleep(usec uint32) {}
-
-// Tells the simulator that the program has started a child process, which it cannot host.
-//
-//go:linkname seedquakeRefuseChild os/exec.refuseChild
-func seedquakeRefuseChild(name string) {
-	seedquakeAsk(seedquakeSys_child, uintptr(unsafe.Pointer(unsafe.StringData(name))), uintptr(len(name)), 0)
-	KeepAlive(name)
-}
 
 func seedquakeReportSite(id uint32, file string, line, operation uint32) {
 	args := [6]uintptr{uintptr(id), uintptr(line), uintptr(operation), uintptr(unsafe.Pointer(unsafe.StringData(file))), uintptr(len(file))}

@@ -9,6 +9,7 @@ const (
 	seedquakePageBytes    = 4096
 	seedquakeMapShared    = 0x1
 	seedquakeMapNoReserve = 0x4000
+	seedquakeRemapMayMove = 0x1
 )
 
 var (
@@ -30,13 +31,20 @@ func seedquakeMap(address, length, protection, flags uintptr) uintptr {
 	return seedquakeReal(seedquakeSys_mmap, address, length, protection, flags&_MAP_FIXED|_MAP_ANON|_MAP_PRIVATE|seedquakeMapNoReserve, ^uintptr(0), 0)
 }
 
+// Ends the run. An error would look like a failure of the program.
+//
+//go:nosplit
+func seedquakeExceedMemory() {
+	seedquakeAsk(seedquakeSys_outOfMemory, 0, 0, 0)
+}
+
 // Like seedquakeMap, within the limit on memory.
 //
 //go:nosplit
 func seedquakeAllocate(address, length, protection, flags uintptr) uintptr {
 	if protection&_PROT_WRITE != 0 {
-		if seedquakeMemoryBytes+length > seedquakeMaxMemoryBytes {
-			return seedquakeError(_ENOMEM)
+		if length > seedquakeMaxMemoryBytes-seedquakeMemoryBytes {
+			seedquakeExceedMemory()
 		}
 		seedquakeMemoryBytes += length
 	}
@@ -78,16 +86,27 @@ func seedquakeFileMappingAt(address uintptr) *seedquakeFileMapping {
 	return nil
 }
 
-// The program's own mmap, munmap, madvise and mprotect.
+// The program's own mmap, mremap, munmap, madvise and mprotect.
 func seedquakeServeMemory(call *seedquakeCallHeader) uintptr {
 	address, length := call.args[0], call.args[1]
 	if call.number == seedquakeSys_mmap {
-		if flags := call.args[3]; flags&_MAP_ANON != 0 {
-			return seedquakeAllocate(address, length, call.args[2], flags)
+		protection, flags := call.args[2], call.args[3]
+		if flags&_MAP_ANON != 0 {
+			return seedquakeAllocate(address, length, protection, flags)
 		}
-		return seedquakeMapFile(call)
+		isTracked := protection&_PROT_WRITE != 0 && flags&seedquakeMapShared != 0
+		if isTracked {
+			protection = _PROT_READ
+		}
+		if flags&_MAP_FIXED == 0 {
+			call.args[0] = 0
+		}
+		return seedquakeMapFile(call, &call.args[0], length, protection, isTracked)
 	}
 	mapping := seedquakeFileMappingAt(address)
+	if call.number == seedquakeSys_mremap {
+		return seedquakeRemap(call, mapping)
+	}
 	if mapping == nil {
 		if call.number == seedquakeSys_munmap {
 			seedquakeMemoryBytes -= min(length, seedquakeMemoryBytes)
@@ -106,26 +125,37 @@ func seedquakeServeMemory(call *seedquakeCallHeader) uintptr {
 	return result
 }
 
-func seedquakeMapFile(call *seedquakeCallHeader) uintptr {
+// Moves the mapping of a file to a new address. The simulator refuses every other use of mremap, for which that address is 0.
+func seedquakeRemap(call *seedquakeCallHeader, mapping *seedquakeFileMapping) uintptr {
+	call.args[4] = 0
+	if mapping == nil || call.args[3] != seedquakeRemapMayMove {
+		seedquakeBegin(call)
+		return seedquakeAwaitResult()
+	}
+	result := seedquakeMapFile(call, &call.args[4], call.args[2], mapping.protection, mapping.isTracked)
+	if int(result) > 0 {
+		seedquakeUnmapFile(mapping)
+	}
+	return result
+}
+
+// Reserves memory and sends the call, for which the simulator fills it. `at` is the argument that gets its address, unless it has one.
+func seedquakeMapFile(call *seedquakeCallHeader, at *uintptr, length, protection uintptr, isTracked bool) uintptr {
 	if seedquakeFileMappingCount == len(seedquakeFileMappings) {
-		return seedquakeError(_ENOMEM)
+		seedquakeExceedMemory()
 	}
-	length, protection, flags := call.args[1], call.args[2], call.args[3]
-	isTracked := protection&_PROT_WRITE != 0 && flags&seedquakeMapShared != 0
-	if isTracked {
-		protection = _PROT_READ
+	flags := uintptr(0)
+	if *at != 0 {
+		flags = _MAP_FIXED
 	}
-	address := uintptr(0)
-	if flags&_MAP_FIXED != 0 {
-		address = call.args[0]
-	}
-	if address = seedquakeMap(address, length, protection, flags); int(address) < 0 {
+	address := seedquakeMap(*at, length, protection, flags)
+	if int(address) < 0 {
 		return address
 	}
 	mapping := &seedquakeFileMappings[seedquakeFileMappingCount]
 	seedquakeFileMappingCount++
 	*mapping = seedquakeFileMapping{address, address + alignUp(length, seedquakePageBytes), protection, isTracked}
-	call.args[0] = address
+	*at = address
 	seedquakeBegin(call)
 	result := seedquakeAwaitResult()
 	if result != address {
@@ -142,7 +172,11 @@ func seedquakeUnmapFile(mapping *seedquakeFileMapping) {
 
 func seedquakeProtect(address, length, protection uintptr) {
 	start := alignDown(address, seedquakePageBytes)
-	seedquakeReal(seedquakeSys_mprotect, start, address+length-start, protection, 0, 0, 0)
+	// Linux limits the number of ranges that differ in their protection.
+	if -seedquakeReal(seedquakeSys_mprotect, start, address+length-start, protection, 0, 0, 0) == _ENOMEM {
+		seedquakeChangedPageCount = 0
+		seedquakeExceedMemory()
+	}
 }
 
 // Copies new contents of a file from the channel into its mapping.

@@ -1,17 +1,18 @@
 /** The system calls that take a descriptor of any kind, or one of a file on the disk. */
 
+import type { SlowSync } from "../../../../machine/disk/files.ts";
 import type { Entry } from "../../../../machine/disk/image.ts";
-import { maxDataBytes } from "../../protocol.ts";
+import { maxDataBytes, maxDescriptors } from "../../protocol.ts";
 import { openFlags } from "../amd64.ts";
 import type { OpenFile } from "../descriptors.ts";
-import { type Blocked, each, fail, type Handler, type Handlers } from "../handlers.ts";
+import { type Blocked, each, errorNumber, fail, type Handler, type Handlers } from "../handlers.ts";
 import type { Kernel } from "../kernel.ts";
 import { Pipe, PipeEnd } from "../streams.ts";
 import { integers, wordIn, words } from "../structures.ts";
-import { readBuffers, scatter } from "../vectors.ts";
+import { lengthOf, readBuffers, scatter } from "../vectors.ts";
 import { type Disk, DiskFile } from "./disk-file.ts";
 import type { FileLock } from "./locks.ts";
-import { pageBytes } from "./mappings.ts";
+import { type Mapping, pageBytes } from "./mappings.ts";
 
 const commands = {
   duplicate: 0,
@@ -32,17 +33,25 @@ const lockModes = ["shared", "exclusive", "none"] as const;
 const origins = ["start", "position", "end"] as const;
 const entryTypes = { directory: 4, file: 8, link: 10 } as const;
 
+const inPages = (length: number): number => Math.ceil(length / pageBytes) * pageBytes;
+const isWhole = (mapping: Mapping, address: number, length: number): boolean =>
+  address === mapping.address && inPages(length) >= mapping.length;
+
 /** `syncMs`: how long the next sync of a sound disk takes. */
 export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number): Handlers {
   const { descriptors, memory } = kernel;
   const { files } = kernel.host;
   const { fileSystem, mappings, locks } = disk;
   const seekable = (fd: number): DiskFile => descriptors.as(fd, DiskFile, "ESPIPE");
+  const positioned = (fd: number, offset: number): DiskFile => (offset < 0 ? fail("EINVAL") : seekable(fd));
   const onDisk = (fd: number): DiskFile => descriptors.as(fd, DiskFile, "EINVAL");
 
   /** Only the caller waits, and only what was written before now becomes durable. */
   function sync(entry: Entry, result = 0): Blocked {
-    const begun = files.beginSync(entry);
+    return awaitSync(files.beginSync(entry), result);
+  }
+
+  function awaitSync(begun: SlowSync, result: number): Blocked {
     const finish = (): number => {
       begun.finish();
       return result;
@@ -55,7 +64,9 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
 
   function reading(fd: number, length: number, give: (bytes: Buffer) => number): ReturnType<Handler> {
     const file = descriptors.get(fd);
-    return descriptors.attempt(file, "isReadable", () => give(file.read(Math.min(length, maxDataBytes))));
+    return descriptors.attempt(file, "isReadable", () =>
+      give(file.read(file instanceof DiskFile ? length : Math.min(length, maxDataBytes))),
+    );
   }
 
   function takeLock(lock: FileLock, waits: boolean): Blocked | undefined {
@@ -73,11 +84,14 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
       end: length === 0 ? Number.POSITIVE_INFINITY : from + Math.max(0, length),
     };
     const mode = lockModes[request.readInt16LE()] ?? fail("EINVAL");
+    const isTest = command === commands.testLock || command === commands.testProcessLock;
+    const accessMode = file.flags & openFlags.accessMode;
+    if (range.start < 0) fail("EINVAL");
+    if (!isTest && ((mode === "shared" && accessMode === 1) || (mode === "exclusive" && accessMode === 0))) fail("EBADF");
     // The locks of a process conflict with those of its open files, but not with each other.
     const owner = command >= commands.testLock ? file : kernel;
     const lock: FileLock = { kind: "range", file: file.entry.id, owner, mode, ...range };
-    if (command !== commands.testLock && command !== commands.testProcessLock)
-      return takeLock(lock, command === commands.awaitLock || command === commands.awaitProcessLock);
+    if (!isTest) return takeLock(lock, command === commands.awaitLock || command === commands.awaitProcessLock);
     const other = locks.conflictWith(lock);
     if (other === undefined) memory.write(at, Buffer.of(lockModes.indexOf("none"), 0));
     else
@@ -88,10 +102,19 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
     return undefined;
   }
 
+  function close(fd: number): void {
+    const file = descriptors.get(fd);
+    // Closing any descriptor of a file releases the locks that the process has on it.
+    if (file instanceof DiskFile)
+      locks.set({ kind: "range", file: file.entry.id, owner: kernel, mode: "none", start: 0, end: Number.POSITIVE_INFINITY });
+    descriptors.close(fd);
+  }
+
   function duplicateTo(fd: number, target: number): number {
     const file = descriptors.get(fd);
     if (target === fd) return fd;
-    if (descriptors.find(target) !== undefined) descriptors.close(target);
+    if (target < 0 || target >= maxDescriptors) fail("EBADF");
+    if (descriptors.find(target) !== undefined) close(target);
     return descriptors.add(file, target);
   }
 
@@ -105,7 +128,7 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
   };
 
   function resize(file: DiskFile, size: number): void {
-    if (size >= 0 && (file.flags & openFlags.accessMode) !== 0) mappings.beforeTruncation(file.entry, size);
+    if ((file.flags & openFlags.accessMode) !== 0) mappings.beforeTruncation(file.entry, size);
     fileSystem.resize(file.handle, size);
   }
 
@@ -114,22 +137,23 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
     consumed: (fd, count) => void descriptors.get(fd).read(count),
     readv(fd, at, count) {
       const buffers = readBuffers(memory, at, count);
-      const length = buffers.reduce((sum, buffer) => sum + buffer.length, 0);
-      return reading(fd, length, (bytes) => scatter(memory, buffers, bytes));
+      return reading(fd, lengthOf(buffers), (bytes) => scatter(memory, buffers, bytes));
     },
-    pread64: (fd, at, length, offset) => memory.write(at, seekable(fd).read(length, offset)),
+    pread64: (fd, at, length, offset) => memory.write(at, positioned(fd, offset).read(length, offset)),
+    preadv(fd, at, count, offset) {
+      const file = positioned(fd, offset);
+      const buffers = readBuffers(memory, at, count);
+      return scatter(memory, buffers, file.read(lengthOf(buffers), offset));
+    },
     ...each("write writev", (fd) => {
       const file = descriptors.get(fd);
       return descriptors.attempt(file, "isWritable", () => written(file, file.write(kernel.data)));
     }),
-    ...each("pwrite64 pwritev", (fd, _at, _length, offset) => written(seekable(fd), seekable(fd).write(kernel.data, offset))),
-    close(fd) {
-      const file = descriptors.get(fd);
-      // Closing any descriptor of a file releases the locks that the process has on it.
-      if (file instanceof DiskFile)
-        locks.set({ kind: "range", file: file.entry.id, owner: kernel, mode: "none", start: 0, end: Number.POSITIVE_INFINITY });
-      descriptors.close(fd);
-    },
+    ...each("pwrite64 pwritev", (fd, _at, _length, offset) => {
+      const file = positioned(fd, offset);
+      return written(file, file.write(kernel.data, offset));
+    }),
+    close,
     lseek(fd, offset, origin) {
       const file = seekable(fd);
       const position = fileSystem.seek(file.handle, offset, origins[origin] ?? fail("EINVAL"));
@@ -137,9 +161,16 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
       return position;
     },
     ...each("fsync fdatasync", (fd) => sync(onDisk(fd).entry)),
+    // Unlike syncfs, sync reports no error.
+    sync: () => awaitSync(files.beginSyncOfAll(), 0),
+    syncfs(fd) {
+      if (!(descriptors.get(fd) instanceof DiskFile)) return 0;
+      const begun = files.beginSyncOfAll();
+      return awaitSync(begun, begun.hasFailed ? -errorNumber("EIO") : 0);
+    },
     // Neither promises that anything is durable.
     ...each("sync_file_range fadvise64 readahead", (fd) => void seekable(fd)),
-    ftruncate: (fd, size) => resize(onDisk(fd), size),
+    ftruncate: (fd, size) => (size < 0 ? fail("EINVAL") : resize(onDisk(fd), size)),
     fallocate(fd, mode, offset, length) {
       const keepsSize = 1;
       const { handle } = seekable(fd);
@@ -168,17 +199,17 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
       const [shared, exclusive, doesNotWait] = [1, 2, 4];
       const file = onDisk(fd);
       const mode = (operation & exclusive) !== 0 ? "exclusive" : (operation & shared) !== 0 ? "shared" : "none";
-      return takeLock(
-        { kind: "flock", file: file.entry.id, owner: file, start: 0, end: 1, mode },
-        (operation & doesNotWait) === 0,
-      );
+      const lock: FileLock = { kind: "flock", file: file.entry.id, owner: file, start: 0, end: 1, mode };
+      // Linux releases the old lock even if the new one is refused.
+      locks.set({ ...lock, mode: "none" });
+      return takeLock(lock, (operation & doesNotWait) === 0);
     },
     fcntl(fd, command, argument) {
       const file = descriptors.get(fd);
       switch (command) {
         case commands.duplicate:
         case commands.duplicateAndClose:
-          return descriptors.add(file, argument);
+          return argument < 0 ? fail("EINVAL") : descriptors.add(file, argument);
         // No other program is ever executed, so close-on-exec means nothing.
         case commands.getDescriptorFlags:
         case commands.setDescriptorFlags:
@@ -212,13 +243,21 @@ export function descriptorCalls(kernel: Kernel, disk: Disk, syncMs: () => number
       if (offset % pageBytes !== 0) fail("EINVAL");
       if (accessMode === 1 || (accessMode === 0 && isShared && (protection & writable) !== 0)) fail("EACCES");
       if (file.entry.kind !== "file") fail("ENODEV");
-      mappings.add({ address, length: Math.ceil(length / pageBytes) * pageBytes, entry: file.entry, offset, isShared });
+      const followsFile = isShared || (protection & writable) === 0;
+      mappings.add({ address, length: inPages(length), entry: file.entry, offset, followsFile });
       return address;
+    },
+    mremap(address, length, newLength, _flags, newAddress) {
+      const old = mappings.at(address);
+      if (newAddress === 0 || old?.followsFile !== true || !isWhole(old, address, length))
+        return kernel.unsupported("mremap of anything but a whole, shared or read-only mapping of a file");
+      mappings.remove(old);
+      mappings.add({ ...old, address: newAddress, length: inPages(newLength) });
+      return newAddress;
     },
     munmap(address, length) {
       const mapping = mappings.at(address)!;
-      if (address !== mapping.address || length <= mapping.length - pageBytes)
-        kernel.unsupported("munmap of a part of a mapped file");
+      if (!isWhole(mapping, address, length)) kernel.unsupported("munmap of a part of a mapped file");
       mappings.remove(mapping);
     },
     mprotect: () => kernel.unsupported("mprotect of a mapped file"),

@@ -13,8 +13,8 @@ export interface Mapping {
   readonly entry: Entry;
   /** Where in the file it begins. */
   readonly offset: number;
-  /** A private mapping keeps the contents that the file had when it was mapped. */
-  readonly isShared: boolean;
+  /** False for a private, writable mapping, which keeps the contents that the file had when it was mapped. */
+  readonly followsFile: boolean;
 }
 
 export class Mappings {
@@ -50,9 +50,9 @@ export class Mappings {
   /** The file has new contents from `at` on. */
   update({ id }: Entry, at: number, bytes: Buffer, except?: Mapping): void {
     for (const mapping of this.all) {
-      const { entry, offset, length, address, isShared } = mapping;
+      const { entry, offset, length, address, followsFile } = mapping;
       const [from, to] = [Math.max(at, offset), Math.min(at + bytes.length, offset + length)];
-      if (entry.id === id && isShared && mapping !== except && from < to)
+      if (entry.id === id && followsFile && mapping !== except && from < to)
         this.memory.fill(address + from - offset, bytes.subarray(from - at, to - at));
     }
   }

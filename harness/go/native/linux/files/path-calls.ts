@@ -52,7 +52,11 @@ export function pathCalls(
     const path = name.toString();
     if (path === "") fail("ENOENT");
     if (path.startsWith("/")) return path;
-    return `${(directory | 0) === workingDirectory ? files.home : descriptors.as(directory, DiskFile, "ENOTDIR").path}/${path}`;
+    return `${(directory | 0) === workingDirectory ? files.home : pathOfDirectory(directory)}/${path}`;
+  }
+  function pathOfDirectory(fd: number): string {
+    const directory = descriptors.as(fd, DiskFile, "ENOTDIR");
+    return directory.entry.kind === "directory" ? (directory.path ?? fail("ENOENT")) : fail("ENOTDIR");
   }
   const pathAt = (directory: number, at: number): string => absolute(directory, memory.readText(at));
   const located = (path: string): Location => [rootDescriptor, path];
@@ -97,8 +101,11 @@ export function pathCalls(
     );
   }
 
+  /** The mode is kept with each name. */
   function changeMode(path: string, mode: number): void {
-    if (files.must(path).mode !== (mode & 0o7777)) files.chmod(files.realPath(path), mode);
+    const entry = files.must(path);
+    if (entry.mode === (mode & 0o7777)) return;
+    for (const name of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [files.realPath(path)]) files.chmod(name, mode);
   }
 
   const renameat2: Handler = (fromDirectory, fromAt, toDirectory, toAt, flags) => {
@@ -165,11 +172,11 @@ export function pathCalls(
     fstat: (fd, at) => void memory.write(at, encodeStatus(descriptors.get(fd).status())),
     fchmod(fd, mode) {
       const file = descriptors.get(fd);
-      // The mode is kept with the name, which the file may have lost.
-      if (file instanceof DiskFile && files.find(files.split(file.path))?.id === file.entry.id) changeMode(file.path, mode);
+      if (file instanceof DiskFile && file.path !== undefined) changeMode(file.path, mode);
     },
     fchown: (fd) => void descriptors.get(fd),
     truncate(at, size) {
+      if (size < 0) fail("EINVAL");
       const file = open(pathAt(here, at), 1, 0) as DiskFile;
       try {
         mappings.beforeTruncation(file.entry, size);
@@ -189,7 +196,7 @@ export function pathCalls(
     getcwd: (at, length) =>
       Buffer.byteLength(files.home) < length ? memory.write(at, Buffer.from(`${files.home}\0`)) : fail("ERANGE"),
     chdir: (at) => enter(pathAt(here, at)),
-    fchdir: (fd) => enter(descriptors.as(fd, DiskFile, "ENOTDIR").path),
+    fchdir: (fd) => enter(pathOfDirectory(fd)),
     umask(mask) {
       const old = umask;
       umask = mask & 0o777;

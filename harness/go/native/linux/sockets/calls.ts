@@ -5,7 +5,7 @@ import { openFlags } from "../amd64.ts";
 import { errorNumber, Failure, fail, type Handler, type Handlers } from "../handlers.ts";
 import type { Kernel } from "../kernel.ts";
 import { integers, wordIn } from "../structures.ts";
-import { readBuffers, scatter } from "../vectors.ts";
+import { lengthOf, readBuffers, scatter } from "../vectors.ts";
 import { NetlinkSocket } from "./netlink.ts";
 import { families, type Received, Socket, socketTypes } from "./socket.ts";
 import { TcpSocket, type TcpSockets } from "./tcp.ts";
@@ -59,14 +59,7 @@ export function socketCalls(kernel: Kernel, tcp: TcpSockets, paths: SocketPaths)
     const listener = socketOf(fd);
     return descriptors.attempt(listener, "isReadable", () => {
       const socket = listener.accept();
-      try {
-        giveAddress(at, lengthAt, socket.peerAddress);
-      } catch (error) {
-        // The connection has broken while it waited.
-        if (!(error instanceof Failure)) throw error;
-        socket.close();
-        fail("ECONNABORTED");
-      }
+      giveAddress(at, lengthAt, socket.peerAddress!);
       return add(socket, flags);
     });
   };
@@ -96,7 +89,7 @@ export function socketCalls(kernel: Kernel, tcp: TcpSockets, paths: SocketPaths)
   function receiveMessage(receive: (length: number) => Received, at: number): number {
     const header = memory.read(at, messageHeader.bytes);
     const buffers = readBuffers(memory, wordIn(header, messageHeader.vectors), wordIn(header, messageHeader.count));
-    const { bytes, from = Buffer.alloc(0), isTruncated } = receive(buffers.reduce((sum, { length }) => sum + length, 0));
+    const { bytes, from = Buffer.alloc(0), isTruncated } = receive(lengthOf(buffers));
     giveAddress(wordIn(header, messageHeader.name), at + messageHeader.nameLength, from);
     memory.write(at + messageHeader.controlLength, integers(0, 0, isTruncated === true ? messageFlags.truncated : 0));
     return scatter(memory, buffers, bytes);
@@ -121,8 +114,7 @@ export function socketCalls(kernel: Kernel, tcp: TcpSockets, paths: SocketPaths)
     if (own === socketOptions.type) return integers(socket.type);
     if (own === socketOptions.family) return integers(socket.family);
     if (own === socketOptions.error) {
-      const { error } = socket;
-      socket.error = undefined;
+      const error = socket.takeError();
       return integers(error === undefined ? 0 : errorNumber(error));
     }
     const isBuffer = own === socketOptions.sendBuffer || own === socketOptions.receiveBuffer;
@@ -152,11 +144,12 @@ export function socketCalls(kernel: Kernel, tcp: TcpSockets, paths: SocketPaths)
         return socket.connect(addressAt(at, length));
       } catch (error) {
         if (socket.isNonBlocking || !(error instanceof Failure) || error.code !== "EINPROGRESS") throw error;
-        return { isOver: () => socket.isWritable, resume: () => (socket.error === undefined ? 0 : fail(socket.error)) };
+        return { isOver: () => socket.isWritable, resume: () => socket.reportError() };
       }
     },
     getsockname: (fd, at, lengthAt) => giveAddress(at, lengthAt, socketOf(fd).localAddress),
-    getpeername: (fd, at, lengthAt) => giveAddress(at, lengthAt, socketOf(fd).peerAddress),
+    getpeername: (fd, at, lengthAt) =>
+      socketOf(fd).isConnected ? giveAddress(at, lengthAt, socketOf(fd).peerAddress!) : fail("ENOTCONN"),
     shutdown: (fd, how) => (how > 2 ? fail("EINVAL") : socketOf(fd).shutdown(how !== 1, how !== 0)),
     setsockopt(fd, level, name, at, length) {
       const socket = socketOf(fd);

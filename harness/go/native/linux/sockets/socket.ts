@@ -23,8 +23,8 @@ export abstract class Socket extends OpenFile {
   readonly type: number;
   /** The values that the program has set, by level and name. */
   readonly options = new Map<string, Buffer>();
-  /** The error that SO_ERROR reports and clears. */
-  error: ErrorName | undefined;
+  /** An error that the next call reports. */
+  protected error: ErrorName | undefined;
   protected readonly kernel: Kernel;
 
   constructor(kernel: Kernel, family: number, type: number) {
@@ -39,8 +39,23 @@ export abstract class Socket extends OpenFile {
   abstract send(bytes: Buffer, to?: Buffer): number;
   abstract receive(length: number, peeks: boolean): Received;
 
-  get peerAddress(): Buffer {
-    return fail("ENOTCONN");
+  /** Undefined if it has never had a peer. */
+  get peerAddress(): Buffer | undefined {
+    return undefined;
+  }
+  get isConnected(): boolean {
+    return this.peerAddress !== undefined;
+  }
+  /** Returns the pending error, and clears it. */
+  takeError(): ErrorName | undefined {
+    const { error } = this;
+    this.error = undefined;
+    return error;
+  }
+  /** Fails with the pending error, if there is one. */
+  reportError(): void {
+    const error = this.takeError();
+    if (error !== undefined) fail(error);
   }
   connect(_address: Buffer): void {
     fail("EOPNOTSUPP");

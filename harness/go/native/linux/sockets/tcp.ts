@@ -2,7 +2,8 @@
 
 import type { Connection, SocketEnd } from "../../../../machine/network/tcp.ts";
 import { anyAddress, type Endpoint, loopback } from "../../../../machine/network/udp.ts";
-import { fail } from "../handlers.ts";
+import { eventsWhere } from "../descriptors.ts";
+import { type ErrorName, fail } from "../handlers.ts";
 import type { Kernel } from "../kernel.ts";
 import { ByteQueue } from "../streams.ts";
 import {
@@ -48,6 +49,7 @@ export class TcpSocket extends Socket implements SocketEnd {
   private peer: Endpoint | undefined;
   private connection: Connection | undefined;
   private readonly unaccepted: TcpSocket[] = [];
+  private hasPeerEnded = false;
   private isReadShut = false;
   private isWriteShut = false;
 
@@ -64,11 +66,28 @@ export class TcpSocket extends Socket implements SocketEnd {
     if (this.state !== "connected") return this.state === "failed" || this.state === "new";
     return this.connection!.state === "closed" || this.connection!.room >= minRoomBytes;
   }
-  override get hasEnded(): boolean {
+  private get hasEnded(): boolean {
     return this.isReadShut || this.state === "failed";
   }
+  override get isConnected(): boolean {
+    this.noticeReset();
+    return this.state === "connected" && !(this.hasPeerEnded && this.isWriteShut);
+  }
+  override get events(): number {
+    const hangUp = !this.isConnected && this.state !== "listening" && this.state !== "connecting";
+    const readable = this.isReadable && this.state !== "new";
+    return eventsWhere({
+      readable,
+      writable: this.isWritable,
+      error: this.error !== undefined,
+      hangUp,
+      peerEnded: this.hasEnded,
+    });
+  }
   override get credit(): number {
-    return this.state === "connected" && !this.isWriteShut && this.connection!.state === "open" ? this.connection!.room : 0;
+    // Once the peer has ended, a reset comes without news.
+    const isOpen = this.state === "connected" && !this.isWriteShut && !this.hasPeerEnded && this.connection!.state === "open";
+    return isOpen ? this.connection!.room : 0;
   }
   override preview(max: number): Buffer | undefined {
     const { length } = this.unread;
@@ -77,8 +96,8 @@ export class TcpSocket extends Socket implements SocketEnd {
   get localAddress(): Buffer {
     return encodeEndpoint(this.local, this.family);
   }
-  override get peerAddress(): Buffer {
-    return this.state === "connected" ? encodeEndpoint(this.peer!, this.family) : fail("ENOTCONN");
+  override get peerAddress(): Buffer | undefined {
+    return this.peer && encodeEndpoint(this.peer, this.family);
   }
 
   bind(encoded: Buffer): void {
@@ -166,7 +185,7 @@ export class TcpSocket extends Socket implements SocketEnd {
 
   receive(length: number, peeks: boolean): Received {
     if (this.state === "new" || this.state === "listening") fail("ENOTCONN");
-    if (this.unread.length === 0) {
+    if (this.unread.length === 0 && !this.hasPeerEnded) {
       this.reportError();
       if (!this.hasEnded) fail("EAGAIN");
     }
@@ -175,14 +194,21 @@ export class TcpSocket extends Socket implements SocketEnd {
     return { bytes };
   }
 
-  private reportError(): void {
-    const { error } = this;
-    this.error = undefined;
-    if (error !== undefined) fail(error);
+  override takeError(): ErrorName | undefined {
+    this.noticeReset();
+    return super.takeError();
+  }
+
+  /** A connection reports no failure after the end of its stream. */
+  private noticeReset(): void {
+    const failure = this.connection?.failure;
+    if (this.state !== "connected" || !this.hasPeerEnded || failure === undefined) return;
+    this.state = "failed";
+    if (!this.isWriteShut) this.error = failure;
   }
 
   override shutdown(reading: boolean, writing: boolean): void {
-    if (this.state !== "connected") fail("ENOTCONN");
+    if (!this.isConnected) fail("ENOTCONN");
     this.isReadShut ||= reading;
     this.isWriteShut ||= writing;
     if (writing) this.connection!.finish();
@@ -223,6 +249,7 @@ export class TcpSocket extends Socket implements SocketEnd {
   }
 
   ended(): void {
+    this.hasPeerEnded = true;
     this.isReadShut = true;
     this.notify();
   }

@@ -41,8 +41,8 @@ export class UdpSocket extends MessageSocket {
     return encodeEndpoint({ address, port: local.port }, this.family);
   }
 
-  override get peerAddress(): Buffer {
-    return encodeEndpoint(this.binding?.remote ?? fail("ENOTCONN"), this.family);
+  override get peerAddress(): Buffer | undefined {
+    return this.binding?.remote && encodeEndpoint(this.binding.remote, this.family);
   }
 
   bind(encoded: Buffer): void {

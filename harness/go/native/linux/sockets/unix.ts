@@ -1,5 +1,6 @@
 /** Unix stream sockets. A machine has one process, so both ends are in it. */
 
+import { eventsWhere } from "../descriptors.ts";
 import { fail } from "../handlers.ts";
 import type { Kernel } from "../kernel.ts";
 import { Pipe } from "../streams.ts";
@@ -54,14 +55,19 @@ export class UnixSocket extends Socket {
   override get isWritable(): boolean {
     return this.outgoing?.isWritable === true;
   }
-  override get hasEnded(): boolean {
-    return this.incoming !== undefined && this.incoming.writer === undefined;
+  override get events(): number {
+    const { incoming, outgoing, isReadable: readable } = this;
+    if (this.unaccepted !== undefined) return eventsWhere({ readable });
+    if (incoming === undefined || outgoing === undefined) return eventsWhere({ writable: true, hangUp: true });
+    const peerEnded = incoming.writer === undefined;
+    const hangUp = peerEnded && (outgoing.writer === undefined || outgoing.reader === undefined);
+    return eventsWhere({ readable, writable: this.isWritable, error: this.error !== undefined, hangUp, peerEnded });
   }
   get localAddress(): Buffer {
     return this.local;
   }
-  override get peerAddress(): Buffer {
-    return this.peer ?? fail("ENOTCONN");
+  override get peerAddress(): Buffer | undefined {
+    return this.peer;
   }
 
   /** A name that begins with a zero is abstract: it is not in the file system. */
@@ -107,6 +113,7 @@ export class UnixSocket extends Socket {
 
   receive(length: number, peeks: boolean): Received {
     const pipe = this.incoming ?? fail("EINVAL");
+    if (pipe.unread.length === 0) this.reportError();
     return { bytes: peeks && pipe.isReadable ? pipe.unread.peek(length) : pipe.read(length) };
   }
 
@@ -118,6 +125,8 @@ export class UnixSocket extends Socket {
   override close(): void {
     if (this.key !== undefined) this.all.bound.delete(this.key);
     for (const socket of this.unaccepted ?? []) socket.close();
+    const peer = this.outgoing?.reader;
+    if (peer instanceof UnixSocket && this.incoming!.unread.length > 0) peer.error = "ECONNRESET";
     this.incoming?.closeEnd("reader");
     this.outgoing?.closeEnd("writer");
   }
