@@ -45,7 +45,8 @@ export async function runBatch(executor: Executor, task: BatchTask, isRetry = fa
 function unfinishedRun({ scenario, firstSeed }: BatchTask, { code, how, at }: UnfinishedRunError): Run {
   const { event, atUs, printed } = at;
   const seed = firstSeed + at.run;
-  const node = [...scenarioOfSeed(scenario, seed).servers.map(({ id }) => id), ...scenario.clients][at.node] ?? "a node";
+  const { servers, clients } = scenarioOfSeed(scenario, seed);
+  const node = [...servers.map(({ id }) => id), ...clients][at.node] ?? "a node";
   const where = `event ${event} of seed ${seed}, at ${formatUs(atUs)},`;
   const advice = { endless: "; look for a loop without an exit", "out-of-memory": "; look for data that grows without limit" };
   const what =

@@ -20,9 +20,10 @@ interface Options {
   readonly "wait-for"?: Occasion | undefined;
   readonly min?: number | undefined;
   readonly "shut-down"?: boolean | undefined;
+  readonly retry?: boolean | undefined;
 }
 
-type Own = { readonly waitFor?: Occasion; readonly min?: number; readonly shutsDown?: boolean };
+type Own = { readonly waitFor?: Occasion; readonly min?: number; readonly shutsDown?: boolean; readonly retry?: false };
 type Kind = ChangeOrder["kind"];
 
 const waitFor = z
@@ -41,6 +42,11 @@ const shutDown = z
   .describe("true: once removed, the server is shut down before the final checks (default: in some runs of the default strategy)")
   .optional();
 
+const retry = z
+  .boolean({ error: "expected true or false" })
+  .describe("false: a request that gets no response is repeated only when the faults have ended (default: true)")
+  .optional();
+
 function membershipFault<const K extends Kind>(
   kind: K,
   described: { readonly doc: string; readonly whose: string; readonly examples: readonly string[] },
@@ -52,7 +58,7 @@ function membershipFault<const K extends Kind>(
     effect: "the change was accepted; in a run that fails, a server received the request",
     lasts: "moment",
     traits: { changesMembers: true },
-    options: { "wait-for": waitFor, ...(kind === "remove" && { min }), ...(kind !== "add" && { "shut-down": shutDown }) },
+    options: { "wait-for": waitFor, ...(kind === "remove" && { min }), ...(kind !== "add" && { "shut-down": shutDown }), retry },
     checkTarget: (value, cluster) => checkChange(kind, value, cluster),
     generateTarget: (value, cluster) => generateChoice(choiceFor(kind, value, cluster)),
     draw: (item) =>
@@ -60,19 +66,21 @@ function membershipFault<const K extends Kind>(
         ...(item["wait-for"] && { waitFor: item["wait-for"] }),
         ...(item.min !== undefined && { min: item.min }),
         ...(item["shut-down"] !== undefined && { shutsDown: item["shut-down"] }),
+        ...(item.retry === false && { retry: false as const }),
       }),
     explicit: (own) => ({
       ...(own.waitFor && { "wait-for": own.waitFor }),
       ...(own.min !== undefined && { min: own.min }),
       ...(own.shutsDown !== undefined && { "shut-down": own.shutsDown }),
+      ...(own.retry === false && { retry: false }),
     }),
     milder: (params) =>
-      (["waitFor", "min", "shutsDown"] as const)
+      (["waitFor", "min", "shutsDown", "retry"] as const)
         .filter((key) => params[key] !== undefined)
         .map((key) => Object.fromEntries(Object.entries(params).filter(([other]) => other !== key))),
     waitUs: () => patienceUs,
-    begin: (world, id, nodes, { min, shutsDown }) =>
-      applyToEach(nodes, (server) => world.operator?.request(id, { kind, server, min, shutsDown })),
+    begin: (world, id, nodes, { min, shutsDown, retry }) =>
+      applyToEach(nodes, (server) => world.operator?.request(id, { kind, server, min, shutsDown, retry })),
   });
   return {
     ...fault,

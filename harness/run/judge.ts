@@ -187,7 +187,9 @@ function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {
   const longUs = (scenario.longestOutageUs ?? Infinity) / 2;
   return (
     scenario.explicit === undefined &&
-    (plan.options !== undefined || plan.faults.some(({ fault, forUs = 0 }) => isExtra(fault) || forUs > longUs))
+    (plan.options !== undefined ||
+      plan.operations.some(({ client }) => scenario.extraClients?.includes(client)) ||
+      plan.faults.some(({ fault, forUs = 0 }) => isExtra(fault) || forUs > longUs))
   );
 }
 

@@ -90,6 +90,14 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     return { ...prepared, plan: plansBySize(scenario, catalogue, shared), covered: () => undefined };
   const reruns = rerunsOf(withoutPlantedBug(prepared), record);
   const generate = planGenerator(scenario, catalogue, reruns);
+  const dryRunOf =
+    (system: Prepared): Site["dry"] =>
+    (seed, plan, observer) => {
+      const byUs = leadUs();
+      const earlier: typeof observer = (node, handler, effects, handled) =>
+        observer(node, handler, effects, { ...handled, atUs: Math.max(0, handled.atUs - byUs) });
+      record(withoutLemmas(system), seed, { plan: postponed(plan, byUs), observer: byUs === 0 ? observer : earlier });
+    };
   const site: Site = {
     scenario,
     source: planSource(scenario, catalogue, reruns),
@@ -106,12 +114,8 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
       shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), (seed) => postponed(planOfSeed(seed), leadUs()));
       return shared.profile;
     },
-    dry(seed, plan, observer) {
-      const byUs = leadUs();
-      const earlier: typeof observer = (node, handler, effects, handled) =>
-        observer(node, handler, effects, { ...handled, atUs: Math.max(0, handled.atUs - byUs) });
-      record(withoutLemmas(prepared), seed, { plan: postponed(plan, byUs), observer: byUs === 0 ? observer : earlier });
-    },
+    dry: dryRunOf(prepared),
+    dryWithoutBug: dryRunOf(withoutPlantedBug(prepared)),
   };
   // The other strategies plan by dry runs, which say nothing about a run that will go differently.
   const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, planOfSeed);
@@ -125,7 +129,7 @@ function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns):
   const prepared = new Map<string, Prepared>();
   return (seed) => {
     const generated = scenarioOfSeed(scenario, seed);
-    const size = generated.servers.map(({ id }) => id).join();
+    const size = [...generated.servers.map(({ id }) => id), ...generated.clients].join();
     if (!bySize.has(size)) bySize.set(size, {});
     if (!prepared.has(size)) prepared.set(size, prepareSharing(generated, catalogue, bySize.get(size)!));
     return prepared.get(size)!.plan(seed);

@@ -15,6 +15,8 @@ type Servers = Scenario["servers"];
 /** More than any test needs, so that a typo does not start a million nodes. */
 const upper = 100;
 const defaultClients = 3;
+/** How many clients a run with extra clients has in all. */
+const manyClients = 12;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
 export function compileServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
@@ -107,6 +109,17 @@ export function compileClients(file: ScenarioFile, report: Report): readonly Nod
   const count = asked.count ?? defaultClients;
   if (count > upper) report(["clients"], "cluster", `expected at most ${upper} clients, found ${count}`);
   return Array.from({ length: Math.min(count, upper) }, (_, i) => `c${i + 1}`);
+}
+
+/**
+ * The clients that some runs have in addition, if the scenario leaves their number open. A few clients soon all wait for a server that is cut
+ * off, or all follow the new leader, and then none is left to notice that two servers disagree.
+ */
+export function compileExtraClients({ clients }: ScenarioFile, servers: Servers): readonly NodeId[] | undefined {
+  const isOpen =
+    clients === undefined || (typeof clients === "object" && clients.count === undefined && clients.names === undefined);
+  const extra = Array.from({ length: manyClients - defaultClients }, (_, i) => `c${defaultClients + i + 1}`);
+  return isOpen && !servers.some(({ id }) => extra.includes(id)) ? extra : undefined;
 }
 
 /** The zones as written. Each must have an unused name and contain existing nodes, and no node may be in two of them. */

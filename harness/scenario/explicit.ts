@@ -162,6 +162,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     openOptions: _open,
     openWithSteadyTimers: _steady,
     longestOutageUs: _longest,
+    hasExtraClients: _extra,
     ...own
   } = sized(scenario, seed);
   const { options = scenario.options, ...planned } = plan;
@@ -169,7 +170,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     ...own,
     options,
     faults,
-    expect: expect.kind === "valid" ? expect : { ...expect, within: 1 },
+    expect: expect.kind === "valid" ? { kind: "valid" } : { ...expect, within: 1 },
     require: { answeredPpm: 0 },
     reach: [],
     limits: scenario.limits.filter(isBound),

@@ -73,7 +73,7 @@ export const clients = doc(
   z.union([count, clientKeys], {
     error: "expected a number of clients such as 4, or a map such as { count: 4, timeout: 1500ms }",
   }),
-  "The number of clients (default: 3), or a map that also says how they behave (default: the protocol's choice).",
+  "The number of clients (default: 3, and 12 in some runs with tolerated faults), or a map that also says how they behave (default: the protocol's choice).",
   4,
   { count: 4, timeout: "1500ms" },
 );

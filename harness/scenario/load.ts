@@ -13,6 +13,7 @@ import { type Catalogue, clusterOf, protocolOf, workloadOf, worldOf } from "./ca
 import {
   checkNames,
   compileClients,
+  compileExtraClients,
   compileFewest,
   compilePolicy,
   compileServers,
@@ -308,6 +309,13 @@ function compile(
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
+  // Own clients may depend on their number, and limits and alerts are about the load that the scenario states.
+  const isLoadOpen =
+    faults.some(({ isOptional }) => isOptional === true) &&
+    protocol.createClient === undefined &&
+    workload.script === undefined &&
+    [file.strategy, file.limits, observe, old, zoned].every((key) => key === undefined);
+  const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
   const name = scenarioName(path);
   const notes = [...(numberingOf(file, protocol).notes ?? []), ...readProgramKeys(file, world, report)];
   const notesOnPass = tolerated?.notes ?? [];
@@ -323,6 +331,7 @@ function compile(
     ...placed,
     ...(worldOf(protocol).isLive && { live: true }),
     ...(fewest === undefined ? {} : { fewest }),
+    ...(extraClients && { fewest: fewest ?? {}, extraClients }),
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
     options,

@@ -154,6 +154,10 @@ export interface Scenario {
   readonly membership?: string;
   /** For the roles whose size is generated: the fewest members. `servers` has the most. */
   readonly fewest?: Readonly<Record<string, number>>;
+  /** Further clients, which only some runs have. `fewest` is then present too, even if it is empty. */
+  readonly extraClients?: readonly NodeId[] | undefined;
+  /** Set in the scenario of a run that has those clients. */
+  readonly hasExtraClients?: true;
   readonly clients: readonly NodeId[];
   /** Groups of nodes that can fail together, as targets of faults. */
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;

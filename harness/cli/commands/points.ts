@@ -29,7 +29,7 @@ async function pointsOf(what: string, flags: PointsFlags): Promise<number> {
   const seed = scenario.explicit?.seed ?? flags.seed;
   // The faults are left out, as the list helps to place them.
   const { trace } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
-    executor.submit({ kind: "trace", scenario: { ...scenario, faults: [] }, seed }),
+    executor.submit({ kind: "trace", scenario: { ...scenario, faults: [], extraClients: undefined }, seed }),
   );
   for (const line of pointLines(points(trace), [...scenario.servers.map(({ id }) => id), ...scenario.clients])) out(line);
   return exit.asExpected;

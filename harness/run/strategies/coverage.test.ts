@@ -32,6 +32,7 @@ function news(those: readonly Step[], these: readonly Step[]): number {
       survivesWithout: {},
       ignoresWallClock: false,
       orders: {},
+      dryWithoutBug() {},
       profile: () => {
         throw new Error("nobody asks for a profile");
       },

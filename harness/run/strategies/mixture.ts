@@ -4,6 +4,8 @@ import { hindersNode } from "../../faults/fault.ts";
 import { Chance } from "./chance.ts";
 import { addClockJumps, driftAtBounds } from "./clocks.ts";
 import { findRepeatingItems } from "./deviations.ts";
+import { burstAfterRareEvent } from "./extra-clients/bursts.ts";
+import { fewFaults } from "./extra-clients/few-faults.ts";
 import { fates } from "./fates.ts";
 import { loseChange } from "./membership/lost-change.ts";
 import { shutDownRemoved } from "./membership/shut-down.ts";
@@ -33,7 +35,18 @@ export const mixture: Strategy = (site) => {
 };
 
 const combination: Strategy = (site) => {
+  const mixFaults = faultMixture(site);
+  if (site.scenario.hasExtraClients !== true) return mixFaults;
+  return (plan, chance, seed) => {
+    const mixed = mixFaults(plan, chance, seed);
+    const burst = new Chance("burst", seed);
+    return burst.odds(75) ? burstAfterRareEvent(site, mixed, burst, seed) : mixed;
+  };
+};
+
+const faultMixture: Strategy = (site) => {
   const [placed, fated, chains, races] = [places(site), fates(site), pct(site), pos(site)];
+  const hasExtraClients = site.scenario.hasExtraClients === true;
   return (plan, chance, seed) => {
     // Some runs keep the scenario's plan unchanged, because its author chose those faults for a reason.
     if (chance.odds(5)) return plan;
@@ -42,8 +55,14 @@ const combination: Strategy = (site) => {
     const calm = site.hasProcesses === true && lone.odds(15) ? loneOutage(site, plan, lone) : undefined;
     if (calm !== undefined) return calm;
     const losing = new Chance("lost change", seed);
-    const lost = site.scenario.membership !== undefined && losing.odds(15) ? loseChange(site, plan, losing) : undefined;
+    const lost =
+      site.scenario.membership !== undefined && losing.odds(hasExtraClients ? 40 : 15)
+        ? loseChange(site, plan, losing)
+        : undefined;
     if (lost !== undefined) return losing.odds(25) ? lost : varyOptions(site, lost, losing);
+    const sparing = new Chance("few faults", seed);
+    const few = hasExtraClients && sparing.odds(70) ? fewFaults(site, plan, sparing) : undefined;
+    if (few !== undefined) return sparing.odds(25) ? few : varyOptions(site, few, sparing);
     const aim = new Chance("rare events", seed);
     // On TCP, further faults could add up to a timeout that the scenario's own faults cannot cause.
     const isAimed = site.usesTcp !== true && findRepeatingItems(site, hindersNode).length > 0 && aim.odds(33);

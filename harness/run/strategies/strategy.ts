@@ -40,6 +40,8 @@ export interface Site {
   profile(): Profile;
   /** Runs a plan under a seed's network, with the code that is under test. */
   dry(seed: number, plan: Plan, observer: Observer): void;
+  /** Like `dry`, but without a planted bug, so that runs with and without it get the same plan and can be compared. */
+  dryWithoutBug(seed: number, plan: Plan, observer: Observer): void;
 }
 
 /** Transforms the plan that the scenario generates for this seed. */

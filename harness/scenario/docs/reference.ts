@@ -222,7 +222,7 @@ In a third of its runs, \`mixture\` adds the scenario's repeating faults in the 
 or a message, fact or write that a node has not had for a while, such as the first message of a new leader. A hold may then apply to one type of message.
 This needs no facts or invariants, so it also works for simulated programs. Apps, which use TCP, do not get these faults.
 
-With \`faults: [tolerated]\`, some runs [lose a membership change](protocols.md#lost-changes) instead of having independent faults.
+With \`faults: [tolerated]\`, some runs [lose a membership change](protocols.md#lost-changes) instead of having independent faults, and some have [more clients](protocols.md#more-clients).
 
 Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
 

@@ -47,9 +47,10 @@ function describeZones({ zones }: Scenario): string[] {
 }
 
 function describeWorkload(scenario: Scenario, catalogue: Catalogue): string {
-  const { clients, explicit } = scenario;
+  const { clients, extraClients, explicit } = scenario;
   const { name, settings } = scenario.workload;
-  const many = countOf(clients.length, "client");
+  const more = extraClients === undefined ? "" : ` (${clients.length + extraClients.length} in some runs)`;
+  const many = `${countOf(clients.length, "client")}${more}`;
   if (explicit !== undefined) {
     return `${capitalize(many)} ${clients.length === 1 ? "does" : "do"} exactly the ${countOf(explicit.plan.operations.length, "operation")} of its plan; seed ${explicit.seed} decides message delays and losses.`;
   }

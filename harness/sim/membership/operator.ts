@@ -27,6 +27,8 @@ interface Change {
   readonly by: FaultId;
   readonly op: MembershipChange;
   readonly onAccepted: (() => void) | undefined;
+  /** Whether a request is repeated after a timeout before the heal. */
+  readonly retriesOnTimeout: boolean;
   /** The ids of requests without a definite response. The change may still happen through each of them. */
   readonly unanswered: Set<string>;
   outcome: "open" | "accepted" | "refused";
@@ -109,17 +111,17 @@ export class Operator implements MembershipTarget {
     return this.changes.flatMap(({ by }) => (accepted.has(by) ? [] : by));
   }
 
-  request(by: FaultId, { kind, server, min = 0, shutsDown = false }: ChangeOrder): void {
+  request(by: FaultId, { kind, server, min = 0, shutsDown = false, retry = true }: ChangeOrder): void {
     const remove = (): void => {
       if (this.mayRemove(server, min))
-        this.begin(by, { f: "remove", server }, shutsDown ? () => this.toShutDown.set(server, by) : undefined);
+        this.begin(by, { f: "remove", server }, retry, shutsDown ? () => this.toShutDown.set(server, by) : undefined);
     };
     if (kind === "remove") remove();
     else if (kind === "add") {
-      if (this.mayAdd(server)) this.begin(by, { f: "add", server });
+      if (this.mayAdd(server)) this.begin(by, { f: "add", server }, retry);
     } else if (this.roster.standingOf(server) === "member") {
       const spare = this.roster.all("spare").find((one) => this.mayAdd(one));
-      if (spare !== undefined) this.begin(by, { f: "add", server: spare }, () => this.later(0, remove));
+      if (spare !== undefined) this.begin(by, { f: "add", server: spare }, retry, () => this.later(0, remove));
     }
   }
 
@@ -204,13 +206,14 @@ export class Operator implements MembershipTarget {
     );
   }
 
-  private begin(by: FaultId, op: MembershipChange, onAccepted?: () => void): void {
+  private begin(by: FaultId, op: MembershipChange, retriesOnTimeout: boolean, onAccepted?: () => void): void {
     const counters = { requests: 0, refusals: 0, hops: 0, retry: 0 };
     const overlapsFault = this.roster.members.some((member) => !this.isUp(member) || this.node(member).paused);
     const change: Change = {
       by,
       op: Object.freeze(op),
       onAccepted,
+      retriesOnTimeout,
       unanswered: new Set(),
       outcome: "open",
       overlapsFault,
@@ -240,7 +243,7 @@ export class Operator implements MembershipTarget {
     this.byRequest.set(request.id, change);
     change.unanswered.add(request.id);
     this.deps.deliver(this.node(to), { order: `${op.f}-server ${op.server}`, change: request, by });
-    this.startOver(this.deps.timeoutUs, change);
+    if (change.retriesOnTimeout || this.isHealed) this.startOver(this.deps.timeoutUs, change);
   }
 
   /** Mostly the leader. The selector may be wrong, so every other retry goes to a random server that may be a member. */

@@ -15,6 +15,8 @@ export interface ChangeOrder {
   readonly min?: number | undefined;
   /** The removed server is shut down before the final checks. */
   readonly shutsDown?: boolean | undefined;
+  /** If false, a request that gets no response is not repeated until the heal. */
+  readonly retry?: boolean | undefined;
 }
 
 /** "election": the selector `leader` names another server. "change": the operator begins another change. */
