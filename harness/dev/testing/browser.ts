@@ -402,6 +402,48 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await release(page);
   });
 
+  it("gives the sentences of the index the whole width of a phone", async () => {
+    const { page } = await open("suite", { phone: true });
+    const failure = (await page.locator(".suite .failure").first().boundingBox())!;
+    expect(failure.width).toBeGreaterThan(340);
+    expect(failure.x + failure.width).toBeLessThanOrEqual(390);
+    await page.screenshot({ path: join(shots, "phone-index.png") });
+    await release(page);
+  });
+
+  it.each(["stale", figure8])("keeps the state of the nodes in view beside each step at 1440 by 800: %s", async (name) => {
+    const { page } = await open(name);
+    await page.setViewportSize({ width: 1440, height: 800 });
+    const steps = await page.locator(".steps button").all();
+    for (const step of [steps[0]!, steps.at(-1)!]) {
+      await step.click();
+      await settled(page);
+      const [states, story] = [(await page.locator("#states table").boundingBox())!, (await step.boundingBox())!];
+      expect(states.y).toBeGreaterThan(0);
+      expect(states.y + states.height).toBeLessThanOrEqual(800);
+      expect(states.x).toBeGreaterThan(story.x + story.width);
+    }
+    await page.screenshot({ path: join(shots, `states-${name}.png`) });
+    await release(page);
+  });
+
+  it("takes the arrow keys after a click on a step", async () => {
+    const { page } = await open(figure8);
+    const current = () => page.locator(".steps [aria-current] .number").allInnerTexts();
+    const said = () => page.locator("#event .said").innerText();
+    await page.locator(".steps button").nth(1).click();
+    await page.keyboard.press("ArrowDown");
+    await expect.poll(current).toEqual(["3"]);
+    await page.keyboard.press("ArrowUp");
+    await expect.poll(current).toEqual(["2"]);
+    for (const key of ["ArrowRight", "ArrowLeft"]) {
+      const before = await said();
+      await page.keyboard.press(key);
+      await expect.poll(said).not.toBe(before);
+    }
+    await release(page);
+  });
+
   it.each([late, "suite"])("has a name for everything that can be pressed or chosen: %s", async (name) => {
     const { page } = await open(name);
     const nameless = await page.evaluate(`[...document.querySelectorAll("button, select, input, textarea, a, canvas")]
