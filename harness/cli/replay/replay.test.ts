@@ -48,7 +48,7 @@ describe("the replay of a failing seed", () => {
     const command = /^shrink +npx seedquake (.*)$/m.exec(replay.out)![1]!.split(" ");
     const { out } = await type(folder, ...command, "--workers", "1");
     expect(out).toMatch(/60 operations -> 2,/);
-    const steps = (text: string): string[] => text.match(/\d+\.\d{3} ms {2}\S* +\S+ \S+/g) ?? [];
+    const steps = (text: string): string[] => text.replaceAll("&quot;", '"').match(/\d+\.\d{3} ms {2}\S* +\S+ \S+/g) ?? [];
     expect(steps(out).join("\n")).toMatch(/fault +cut begins:\n.*fault +cut ends\n.*c\d +read/s);
     for (const file of ["stale-1/story.txt", "junit.xml", "summary.md"])
       expect(steps(readFileSync(join(folder, "reports", file), "utf8")), file).toEqual(steps(out));

@@ -36,7 +36,7 @@ describe("the cause of a violation", () => {
     const crash = cause.steps.find(({ weight }) => weight === "fault")!;
     expect(crash.who).toBe("redis");
     expect(crash.changes.join()).toMatch(/holder c\d#\d\.\d -> null/);
-    const granted = cause.steps.filter(({ text }) => text.startsWith("granted"));
+    const granted = cause.steps.filter(({ text }) => text.includes("records granted"));
     expect(granted.length).toBeGreaterThanOrEqual(2);
     expect(cause.steps.at(-1)!.text).toBe("mutual-exclusion is violated");
   });
@@ -106,6 +106,10 @@ describe("changes of state", () => {
       lost: false,
     };
     expect(describeChange(change)).toBe("accounts.a7 100 -> 99");
+    const log = (last: number) => `${"one entry after another ".repeat(5)}up to ${last} and ${"so on ".repeat(9)}`;
+    expect(describeChange({ ...change, before: log(18), after: log(19) })).toMatch(
+      /^accounts ~.* up to 18 and .*~ -> ~.* up to 19 and .*~$/,
+    );
     const [before, after] = [1, 2].map((mark) => `follows in epoch 1 of the partition, log end 4, high watermark ${mark}`);
     expect(describeChange({ ...change, field: "orders", before, after })).toBe("orders high watermark 1 -> high watermark 2");
   });

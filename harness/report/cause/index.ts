@@ -23,7 +23,7 @@ export function causeFor({ scenario, run, folder, failure }: ReportedRun, settin
     const words = setting.words(scenario.workload.name);
     known.set(
       run,
-      partOf(setting, `${folder}, cause`, () => alertCause(run) ?? causeOf(run, words, run.correct)),
+      partOf(setting, `${folder}, cause`, () => alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal)),
     );
   }
   return known.get(run);

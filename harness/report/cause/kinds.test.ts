@@ -70,7 +70,9 @@ describe("the cause", () => {
   });
 
   it("names a node that took over, where only its facts say so", () => {
-    expect(explainCause("claims-asynchronous-backup-loses-nothing-6").text).toMatch(/n2 +primary, on its heartbeat timer/);
+    expect(explainCause("claims-asynchronous-backup-loses-nothing-6").text).toMatch(
+      /n2 +acts on its heartbeat timer; records primary/,
+    );
   });
 });
 

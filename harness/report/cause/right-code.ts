@@ -6,6 +6,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { eventWords, occasionText } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import { cut, formatData, json, ms, visible } from "../words/text.ts";
+import { shortenPair } from "./state-changes.ts";
 
 export interface Departure {
   /** The record of the wrong run whose handler does something else. */
@@ -192,10 +193,14 @@ function describeFieldDifferences(
   if (right === undefined || wrong === undefined || right.kind !== wrong.kind || nameEffect(right) !== nameEffect(wrong))
     return undefined;
   const all = places(right, wrong).filter(({ path }) => !/^(?:atUs|cause|fate|by)\b/.test(path));
-  if (all.length === 0 || all.length > max) return undefined;
+  if (all.length === 0) return undefined;
   const side = (of: "left" | "right"): string =>
-    `${nameEffect(right)} with ${all.map((place) => `${place.path.replace(/^(?:value|data|message)\.?/, "") || "value"} ${formatValue(place[of])}`).join(", ")}`;
-  return { right: cut(side("left"), longest), wrong: cut(side("right"), longest) };
+    `${nameEffect(right)} with ${all
+      .slice(0, max)
+      .map((place) => `${place.path.replace(/^(?:value|data|message)\.?/, "") || "value"} ${formatValue(place[of])}`)
+      .join(", ")}${all.length > max ? ", ..." : ""}`;
+  const [ofRight, ofWrong] = shortenPair(side("left"), side("right"), longest);
+  return { right: ofRight, wrong: ofWrong };
 }
 
 function formatValue(value: unknown): string {

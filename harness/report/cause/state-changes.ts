@@ -70,16 +70,19 @@ export function isSignificant({ before, after }: StateChange): boolean {
   return [before, after].some((some) => typeof some === "string" || typeof some === "boolean");
 }
 
-/** The events that had last set each telling field of a node by then. */
-export function lastChangesOf(
-  changes: ReadonlyMap<number, readonly StateChange[]>,
-  node: string,
-  until: number,
-): readonly number[] {
-  const last = new Map<string, number>();
-  for (const [n, all] of changes)
-    if (n <= until) for (const change of all) if (change.node === node && isSignificant(change)) last.set(change.field, n);
-  return [...new Set(last.values())];
+const maxDepth = 3;
+
+/** Splits the change of an object into those of its fields, such as "progress.n3.paused". */
+export function splitChange(change: StateChange, depth = 1): StateChange[] {
+  const { field, before, after } = change;
+  if (depth === maxDepth || !isRecord(before) || !isRecord(after)) return [change];
+  return Object.keys({ ...before, ...after })
+    .filter((key) => formatData(before[key]) !== formatData(after[key]))
+    .flatMap((key) => splitChange({ ...change, field: `${field}.${key}`, before: before[key], after: after[key] }, depth + 1));
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return isObject(value) && !Array.isArray(value);
 }
 
 const longestValue = 44;
@@ -101,7 +104,7 @@ export function describeChange({ field, before, after }: StateChange): string {
     .join(", ");
 }
 
-function isObject(some: unknown): boolean {
+function isObject(some: unknown): some is object {
   return typeof some === "object" && some !== null;
 }
 
@@ -109,17 +112,33 @@ function formatValue(some: unknown): string {
   return some === undefined ? "none" : formatData(some);
 }
 
-/**
- * Formats a change. For comma-separated texts it shows only the parts that differ: "high watermark 1 -> high watermark
- * 2".
- */
+/** "1 -> 2". Of long values, and of texts with commas, only the parts that differ are shown. */
 function describePair(was: string, is: string): string {
   const [before, after] = [partsOf(was), partsOf(is)];
   const others = before.flatMap((_, i) => (before[i] === after[i] ? [] : [i]));
-  const partly = before.length > 1 && before.length === after.length && others.length < before.length;
-  const part = (text: string, parts: readonly string[]): string =>
-    cut(partly ? others.map((i) => parts[i]).join(", ") : text, longestValue);
-  return `${part(was, before)} -> ${part(is, after)}`;
+  const isPartial = before.length > 1 && before.length === after.length && others.length < before.length;
+  const [one, other] = isPartial ? [before, after].map((parts) => others.map((i) => parts[i]).join(", ")) : [was, is];
+  return shortenPair(one!, other!, longestValue).join(" -> ");
+}
+
+/** How many equal characters are kept before and after a difference. */
+const context = 12;
+const longestDifference = 100;
+
+/** Shortens two texts to about `width` by leaving out their common beginning and end, so that neither is cut where it differs. */
+export function shortenPair(one: string, other: string, width: number): [string, string] {
+  const shortest = Math.min(one.length, other.length);
+  if (Math.max(one.length, other.length) <= width) return [one, other];
+  let [head, tail] = [0, 0];
+  while (head < shortest && one[head] === other[head]) head++;
+  while (head + tail < shortest && one.at(-1 - tail) === other.at(-1 - tail)) tail++;
+  const start = head < width / 2 ? 0 : Math.max(head - 2 * context, one.lastIndexOf(" ", head - context) + 1);
+  const shorten = (text: string): string => {
+    // If they have nothing in common, the beginning shows that.
+    const needed = head + tail === 0 ? 0 : text.length - tail + context - start;
+    return `${start === 0 ? "" : "~"}${cut(text.slice(start), Math.max(width, Math.min(needed, longestDifference)))}`;
+  };
+  return [shorten(one), shorten(other)];
 }
 
 /** The parts of a text with commas. Lists and maps are compared place by place, not here. */

@@ -1,6 +1,7 @@
 /** What a node printed last before it failed or got stuck. A server that exits often logs the reason only there. */
 
 import type { TracedRun } from "../../run/run.ts";
+import { repeatsMessage } from "../cause/repeated-logs.ts";
 import { cut, visible } from "../words/text.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
 
@@ -40,7 +41,9 @@ export function lastLinesOf(run: TracedRun): string[] {
 
 /** A line that is repeated is shown once, so that a retry loop does not hide what came before it. */
 function printedLines({ violation, trace }: TracedRun, node: string): string[] {
-  const lines = trace.flatMap((record) => (record.kind === "log" && record.node === node ? [String(record.message)] : []));
+  const lines = trace.flatMap((record) =>
+    record.kind === "log" && record.node === node && !repeatsMessage(trace, record) ? [String(record.message)] : [],
+  );
   const printed = violation?.data?.["printed"];
   // The lines of the handler that ended the run are not in the trace.
   if (typeof printed === "string") lines.push(...printed.split("\n"));

@@ -4,7 +4,7 @@ import type { Need } from "../../run/failure/necessity.ts";
 import type { NoReturn, Share } from "../../run/failure/no-return.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { hiddenFaultIds, withoutFaultIds } from "../cause/apps/unnamed.ts";
+import { isHiddenId, withoutFaultIds, withRoundedShares } from "../cause/unnamed.ts";
 import { messageName } from "../words/messages.ts";
 import { count, cut, ms, visible } from "../words/text.ts";
 
@@ -26,8 +26,8 @@ export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun)
       ? `No event was decisive: with different random choices from the start, ${formatFailedRuns(first)} failed too.`
       : `No single event was decisive: with different random choices from the start, ${formatFailedRuns(first)} failed.`;
   }
-  const record = withoutFaultIds(run)[jump.n - 1];
-  const event = record === undefined ? "an event" : nameEvent(record);
+  const record = run.trace[jump.n - 1];
+  const event = record === undefined ? "an event" : nameEvent(withoutFaultIds(run, record));
   const how = isLost(jump.after) ? "Point of no return" : "Turning point";
   return `${how}: ${event} at ${ms(jump.atUs)} ms. With different random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
 }
@@ -67,16 +67,16 @@ function nameEvent(record: TraceRecord): string {
   }
 }
 
-/** The parts of a story with what happens without each, a line each. An app's generated ids are omitted. */
+/** The parts of a story with what happens without each, a line each. Generated ids are omitted. */
 export function needLines(needs: readonly Need[], run: TracedRun): string[] {
   const nameOf = ({ part, kind, id = "" }: Need): string => {
     if (kind === "operation" && run.world === "app" && /^o\d+$/.test(id)) return "operation";
-    if (!hiddenFaultIds(run).includes(id)) return part;
+    if (!isHiddenId(run, id)) return part;
     return kind === "duration" ? "its duration" : "fault";
   };
   const rows = needs.map(({ what, without }, i) => ({
     part: cut(visible(nameOf(needs[i]!)), longest.part),
-    what: cut(visible(what), longest.what),
+    what: cut(visible(withRoundedShares(what)), longest.what),
     without: visible(without),
   }));
   const width = (of: (row: (typeof rows)[number]) => string): number => Math.max(0, ...rows.map((row) => of(row).length));
@@ -85,8 +85,10 @@ export function needLines(needs: readonly Need[], run: TracedRun): string[] {
 }
 
 /** "9 of 10 parts: fault nap, operation o3, ...; not needed: length of nap". */
-export function needsInShort(needs: readonly Need[]): string {
-  const named = (list: readonly Need[]): string => list.map(({ part }) => visible(part)).join(", ");
+export function needsInShort(needs: readonly Need[], run: TracedRun): string {
+  const nameOf = ({ part, id = "" }: Need): string =>
+    isHiddenId(run, id) ? part.replace(id, run.plan.faults.find((fault) => fault.id === id)?.fault ?? "fault") : part;
+  const named = (list: readonly Need[]): string => list.map((need) => visible(nameOf(need))).join(", ");
   const needed = needs.filter((need) => need.needed);
   const idle = needs.filter((need) => !need.needed);
   const whole = `${needed.length} of ${count(needs.length, "part")}: ${named(needed)}`;

@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isSearchFault, withoutFaultIds } from "../cause/apps/unnamed.ts";
+import { isSearchFault, withoutFaultIds } from "../cause/unnamed.ts";
 import { judgedTrace } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
@@ -18,7 +18,7 @@ export interface Outline {
 export function outlineOf(run: TracedRun, words: Words, maxSteps: number): Outline {
   const trace = judgedTrace(run);
   const end = trace.findIndex(({ kind }) => kind === "violation");
-  const records = withoutFaultIds(run, end < 0 ? trace : trace.slice(0, end + 1));
+  const records = (end < 0 ? trace : trace.slice(0, end + 1)).map((record) => withoutFaultIds(run, record));
   const operations = operationWords(run, words);
   const causes = causesIn(run.trace);
   const returned = new Set(records.flatMap((record) => (record.kind === "return" ? [record.op] : [])));

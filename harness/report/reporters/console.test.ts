@@ -11,7 +11,7 @@ describe("the console", () => {
   it("shows a line for each scenario, and each failure with its story and the command that repeats it", () => {
     expect(`\n${consoleReporter.render(suite, setting)}`).toMatchInlineSnapshot(`
       "
-      ✓ as expected   abd                         500 runs  1.0 s
+      ✓ as expected   abd                         500 runs, the mutant local-reads was not found  1.0 s
       ✗ violation     mutants/raft-local-reads    500 runs, 3 invalid  3.2 s
         at least 1 distinct failure in 3 failing seeds
 
@@ -19,12 +19,24 @@ describe("the console", () => {
           c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been
           told so.
 
+           12.000 ms  n1     acts on its election timer; writes term; sends Heartbeat
+                             to n3, which is duplicated; sends Heartbeat to n2
+           13.500 ms  n2     receives Heartbeat {term: 1} from n1, with no visible
+                             effect
+           13.700 ms  n3     receives Heartbeat {term: 1} from n1, with no visible
+                             effect
+           13.700 ms  n1     records leader {term: 1}
+           21.000 ms  n1     receives "write x = 1" from c1; writes log; responds to
+                             c1
            23.250 ms  c1     write x = 1 -> ok, from n1, after 3.25 ms
-          100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3
+          100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3, for 200 ms;
+                             cuts off 2 messages (Heartbeat); holds back Heartbeat
+                             from n1 to n3
           130.000 ms  n3     crashes in its handler of message Append, after 1 of 3
                              effects; 1 unsynced write lost (crash-1), restarts after
                              20 ms
           160.000 ms  n2     is paused for 5 ms
+          170.000 ms  n2     records leader {term: 2}
           180.000 ms  c2     write x = 2 -> ok, after 40 ms
           203.000 ms  c1     read x -> 1, after 3 ms
           203.000 ms         linearizable is violated
@@ -45,7 +57,7 @@ describe("the console", () => {
     expect(`\n${shown(expected, valid)}`).toMatchInlineSnapshot(`
       "
       ✓ as expected   mutants/raft-local-reads  linearizable violated at seed 408, after 8 runs  3.2 s
-      ✓ as expected   abd                         500 runs  1.0 s
+      ✓ as expected   abd                         500 runs, the mutant local-reads was not found  1.0 s
 
       2 scenarios: 2 as expected; 508 runs; base seed 401; 4.2 s; reports in reports/
       "
@@ -111,7 +123,8 @@ describe("the console", () => {
     const line = (own: Partial<Campaign>) => campaignLine({ ...valid, ...own }, 3, { ...setting, verbose: true });
     expect(line({ operations: { asked: 10_000, ok: 9_998, fail: 1, info: 1 } })).toContain("answered 99.9%");
     expect(line({ operations: { asked: 0, ok: 0, fail: 0, info: 0 } })).toContain("no faults, no operations");
-    const searched = { ...valid.scenario, strategy: "exhaustive" as const };
+    const { mutant: _mutant, ...correct } = valid.scenario;
+    const searched = { ...correct, strategy: "exhaustive" as const };
     expect(line({ scenario: searched })).toContain("500 runs, no faults, ");
     expect(line({ scenario: { ...searched, faults: [{} as never] } })).toContain("500 runs, faults only as deviations, ");
     expect(line({ goals: { a: 0, b: 3 } })).toContain("goals 1/2");

@@ -119,7 +119,7 @@ function otherSeeds({ otherSeeds: seeds, moreSeeds = 0 }: Failure): string[] {
 export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun): string[] {
   const lost = noReturnSentence(noReturn, run);
   return [
-    ...(necessity.length === 0 ? [] : [`needs     ${needsInShort(necessity)}`]),
+    ...(necessity.length === 0 ? [] : [`needs     ${needsInShort(necessity, run)}`]),
     ...(lost === undefined ? [] : [`decided   ${lost}`]),
   ];
 }

@@ -44,11 +44,19 @@ describe("junit.xml", () => {
             <failure type="linearizable" message="c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.">c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.
       seed 408; 5 nodes -&gt; 3, 47 operations -&gt; 4, 9 faults -&gt; 2, in 212 runs
 
+       12.000 ms  n1     acts on its election timer; writes term; sends Heartbeat to n3, which is duplicated; sends Heartbeat
+                         to n2
+       13.500 ms  n2     receives Heartbeat {term: 1} from n1, with no visible effect
+       13.700 ms  n3     receives Heartbeat {term: 1} from n1, with no visible effect
+       13.700 ms  n1     records leader {term: 1}
+       21.000 ms  n1     receives &quot;write x = 1&quot; from c1; writes log; responds to c1
        23.250 ms  c1     write x = 1 -&gt; ok, from n1, after 3.25 ms
-      100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3
+      100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3, for 200 ms; cuts off 2 messages (Heartbeat); holds back
+                         Heartbeat from n1 to n3
       130.000 ms  n3     crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write lost (crash-1),
                          restarts after 20 ms
       160.000 ms  n2     is paused for 5 ms
+      170.000 ms  n2     records leader {term: 2}
       180.000 ms  c2     write x = 2 -&gt; ok, after 40 ms
       203.000 ms  c1     read x -&gt; 1, after 3 ms
       203.000 ms         linearizable is violated

@@ -148,6 +148,8 @@ export type TraceRecord = RecordBase &
         readonly how?: "power-cut" | "kill" | "terminate";
         readonly lost: number;
         readonly torn: number;
+        /** The records, logs or files whose writes were lost or torn. */
+        readonly damaged?: readonly string[];
         readonly cut?: { readonly handler: string; readonly after: number; readonly of: number };
         readonly by: string;
         readonly why?: string;

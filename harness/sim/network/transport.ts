@@ -141,7 +141,9 @@ export class Transport {
     if (recorder.tracing) {
       const typeHold = network.typeHoldOf(link, message);
       const isHeld = !isDoubled && (typeHold !== undefined || network.isHeld(link));
-      const by = isHeld ? [...(fate.by ?? []), ...(typeHold === undefined ? network.heldBy(link) : [typeHold])] : fate.by;
+      const holders = isHeld ? (typeHold === undefined ? network.heldBy(link) : [typeHold]) : [];
+      const blamed = new Set([...(fate.by ?? []), ...holders, ...(fate.copies ?? []).map((copy) => copy.by)]);
+      const by = blamed.size === 0 ? undefined : [...blamed];
       const isCopied = isDoubled || fate.copies !== undefined;
       const became = isCopied ? "doubled" : isHeld ? "held" : "sent";
       record = this.recordSend({ from, to, channel, message, hash, cause, site, forged }, became, by);

@@ -59,7 +59,7 @@ export class Crashes {
   crash(node: SimNode, { by, cause = 0, place, site, why }: CrashReason): void {
     const { recorder, diskFaults, transport, monitors, operations, mutation } = this.deps;
     mutation?.beforeCrash(node);
-    const { lost, torn } = diskFaults.crash(node);
+    const loss = diskFaults.crash(node);
     mutation?.afterCrash(node);
     node.crashes++;
     node.killed = false;
@@ -71,9 +71,9 @@ export class Crashes {
     node.waiting = [];
     node.overdue = [];
     node.pausedBy.clear();
-    recorder.addToDigest(digestKind.crash, node.key, mix(lost, torn));
+    recorder.addToDigest(digestKind.crash, node.key, mix(loss.lost, loss.torn));
     const more = { ...(place === undefined ? {} : { cut: place }), ...(why === undefined ? {} : { why }) };
-    const record = recorder.tracing ? recorder.record(node.id, cause, { kind: "crash", lost, torn, by, ...more }, site) : 0;
+    const record = recorder.tracing ? recorder.record(node.id, cause, { kind: "crash", ...loss, by, ...more }, site) : 0;
     if (!node.isClient) transport.nodeCrashed(node, by, record);
     for (const event of unhandled) {
       // A client's next operation waits in the same inbox, but it was never sent: the client keeps it.

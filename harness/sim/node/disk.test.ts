@@ -43,7 +43,7 @@ describe("a disk", () => {
     put(disk, write("term", { n: 1 }));
     disk.sync();
     put(disk, write("term", { n: 2 }));
-    expect(disk.crash(lose)).toEqual({ lost: 1, torn: 0 });
+    expect(disk.crash(lose)).toEqual({ lost: 1, torn: 0, damaged: ["term"] });
     expect(disk.read("term")).toEqual({ n: 1 });
     put(disk, write("term", { n: 3 }));
     expect(disk.crash(tear)).toEqual({ lost: 0, torn: 0 });
@@ -54,7 +54,7 @@ describe("a disk", () => {
     const disk = new SimDisk();
     put(disk, write("term", 1), append("log", "a"), append("other", "x"), append("log", "b"));
     disk.sync(0, "log");
-    expect([disk.unsynced, disk.crash(lose)]).toEqual([2, { lost: 2, torn: 0 }]);
+    expect([disk.unsynced, disk.crash(lose)]).toEqual([2, { lost: 2, torn: 0, damaged: ["term", "other"] }]);
     expect(contents(disk, ["term"], ["log", "other"])).toBe('[[null],[["a","b"],[]]]');
   });
 
@@ -96,7 +96,7 @@ describe("a disk", () => {
   it("tears only the last append of each log", () => {
     const disk = new SimDisk();
     put(disk, append("a", 1), append("b", 1), append("a", 2), write("a", "a record of that name"), write("r", 1));
-    expect(disk.crash(tear)).toEqual({ lost: 0, torn: 2 });
+    expect(disk.crash(tear)).toEqual({ lost: 0, torn: 2, damaged: ["b", "a"] });
     expect(disk.log("a")).toEqual([1, TORN]);
     expect(disk.log("b")).toEqual([TORN]);
     expect([disk.read("a"), disk.read("r")]).toEqual(["a record of that name", 1]);

@@ -60,6 +60,8 @@ function copyContents({ records, logs }: Contents): Contents {
 export interface Loss {
   readonly lost: number;
   readonly torn: number;
+  /** The records and logs that those writes were for. Absent if there are none. */
+  readonly damaged?: readonly string[];
 }
 
 /** A place on a disk: a record, or an entry of a log. */
@@ -268,6 +270,7 @@ export class SimDisk {
     let lost =
       machine?.diskCrash === undefined ? 0 : this.crashInOrder(machine.diskCrash, nextRandom, nowUs, tornBy !== undefined);
     let torn = 0;
+    const damaged = new Set<string>();
     const { pending, feigned } = this;
     const files = new Map<string, { readonly first: number; readonly entries: unknown[] }>();
     for (let i = 0; i < pending.length; i++) {
@@ -281,11 +284,13 @@ export class SimDisk {
       if (tornBy !== undefined && i === pending.length - 1 && write.kind !== "truncate") {
         this.commit({ ...write, value: write.kind === "append" ? TORN : this.damage(tornBy) }, nowUs);
         torn++;
+        damaged.add(write.name);
         continue;
       }
       const chance = nextRandom(i);
       if (chance < 0x8000_0000 || feigned.has(write)) {
         lost++;
+        damaged.add(write.name);
         continue;
       }
       if (
@@ -295,6 +300,7 @@ export class SimDisk {
       ) {
         this.commit({ ...write, value: TORN }, nowUs);
         torn++;
+        damaged.add(write.name);
       } else this.commit(write, nowUs);
     }
     for (const [name, { first, entries }] of files) {
@@ -304,12 +310,13 @@ export class SimDisk {
         this.commit({ kind: "append", name, index: logOf(this.durable, name).length, value }, nowUs);
       lost += remains.lost;
       torn += remains.torn;
+      if (remains.lost + remains.torn > 0) damaged.add(name);
     }
     pending.length = 0;
     this.ordered.clear();
     this.clearPretended();
     this.view = copyContents(this.durable);
-    return { lost, torn };
+    return damaged.size === 0 ? { lost, torn } : { lost, torn, damaged: [...damaged] };
   }
 
   /** Commits and drops the writes that the file system decides together, and returns how many it has dropped. */

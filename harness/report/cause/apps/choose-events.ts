@@ -6,7 +6,7 @@
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { findKeyFacts, findLastFacts, mentionedValues, seriesOf } from "../relevance.ts";
-import { handlerOf } from "../slice.ts";
+import { handlerOf } from "../slice/events.ts";
 import { type Act, isUnplanned } from "./acts.ts";
 import type { Difference } from "./difference.ts";
 import { raceWithJob } from "./jobs.ts";
@@ -72,7 +72,10 @@ function rankActs(
 ): Act[] {
   const [used, shown] = [idsOf(named), idsOf(operations)];
   const unsuccessful = idsOf(operations.filter(({ outcome }) => outcome !== "ok"));
-  const notable = acts.filter((act) => !act.isRoutine && !isDatabaseFile(act, acts));
+  const withStatements = new Set(acts.filter(({ kind }) => kind === "statement").map(({ who, owner }) => `${who} ${owner}`));
+  // The statements of an embedded database say more than its accesses to files.
+  const isDatabaseFile = ({ kind, who, owner }: Act): boolean => kind === "other" && withStatements.has(`${who} ${owner}`);
+  const notable = acts.filter((act) => !act.isRoutine && !isDatabaseFile(act));
   const responses = notable.filter(({ kind }) => kind === "answer");
   const work = notable.filter(({ kind }) => kind !== "answer");
   const differing = work.filter((act) => difference?.here.has(act));
@@ -94,11 +97,6 @@ function rankActs(
     work.filter(({ writes, owner }) => difference === undefined && writes && (isUnplanned(owner) || used.has(owner))),
   ];
   return [...new Set(groups.flatMap((group) => group.toSorted((a, b) => b.record.n - a.record.n)))];
-}
-
-/** An access to the files of an embedded database, whose statements say more. */
-function isDatabaseFile({ kind, who, owner }: Act, acts: readonly Act[]): boolean {
-  return kind === "other" && acts.some((other) => other.kind === "statement" && other.who === who && other.owner === owner);
 }
 
 /** The work of one operation in a race. File accesses are shown only if there is nothing else. Writes have priority, then reads of what it writes. */

@@ -5,8 +5,8 @@ import type { Words } from "../../reporter.ts";
 import { shortSite, withShortIds } from "../../words/events.ts";
 import { operationWords } from "../../words/operations.ts";
 import { cut, formatData, ms, visible } from "../../words/text.ts";
+import { isSearchFault } from "../unnamed.ts";
 import { type Act, actsOf, countKeys, withoutRandom } from "./acts.ts";
-import { isSearchFault } from "./unnamed.ts";
 
 export interface Difference {
   /** The acts that the failing run has more often than the other. */

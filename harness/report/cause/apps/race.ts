@@ -1,6 +1,7 @@
 /** Finds the two operations of a run that raced, so that reports can draw them side by side. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { groupBy } from "../group-by.ts";
 import type { Act } from "./acts.ts";
 
 /** In a longer history a race that the finding does not name may be one of many. */
@@ -13,8 +14,10 @@ export function findRace(
   named: ReadonlySet<string | undefined>,
 ): readonly [RecordedOperation, RecordedOperation] | undefined {
   const isShort = plan.operations.length <= fewOperations;
-  const work = new Map<string | undefined, Act[]>();
-  for (const act of acts) if (act.kind !== "answer" && !act.isRoutine) work.set(act.owner, [...(work.get(act.owner) ?? []), act]);
+  const work = groupBy(
+    acts.filter(({ kind, isRoutine }) => kind !== "answer" && !isRoutine),
+    ({ owner }) => owner,
+  );
   const busy = history.filter(
     ({ id, invokedAtUs }) => work.has(id) && invokedAtUs <= violation!.atUs && (isShort || named.has(id)),
   );

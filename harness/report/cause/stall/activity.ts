@@ -4,6 +4,8 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { isBookkeeping, messageName } from "../../words/messages.ts";
+import { groupBy } from "../group-by.ts";
+import { repeatsMessage } from "../repeated-logs.ts";
 import { type FieldChange, fieldChanges } from "./fields.ts";
 
 export type Send = RecordOf<"send">;
@@ -11,7 +13,7 @@ export type Delivery = RecordOf<"deliver">;
 
 export interface Activity {
   readonly run: TracedRun;
-  /** The records up to the violation, without the segments that TCP sends for itself. */
+  /** The records up to the violation, without the segments that TCP sends for itself and the log lines that repeat a message. */
   readonly records: readonly TraceRecord[];
   /** From this time until `endUs` no fault was active, so the system should have made progress. */
   readonly calmUs: number;
@@ -34,7 +36,9 @@ export interface Activity {
 /** `showsState`: whether the states of the run are those of the user's code, and not those of simulated machines. */
 export function activityOf(run: TracedRun, showsState: boolean): Activity {
   const endUs = run.violation!.atUs;
-  const records = run.trace.filter((record) => record.atUs <= endUs && !("channel" in record && isBookkeeping(record)));
+  const records = run.trace.filter(
+    (record) => record.atUs <= endUs && !("channel" in record && isBookkeeping(record)) && !repeatsMessage(run.trace, record),
+  );
   const clients = new Set(run.history.map(({ client }) => client));
   const effects = groupBy(records, ({ kind, cause }) => (kind === "deliver" || kind === "timer" || kind === "drop" ? 0 : cause));
   const changes = showsState ? fieldChanges(run).filter(({ node, atUs }) => !clients.has(node) && atUs <= endUs) : [];
@@ -66,18 +70,6 @@ export function activityOf(run: TracedRun, showsState: boolean): Activity {
     responseTo: ({ n }) => responses.get(n),
     isResponse: ({ cause }) => responseRecords.has(cause),
   };
-}
-
-/** Groups items by a key, and keeps their order. */
-export function groupBy<Key, Item>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /**

@@ -1,34 +1,21 @@
 /** The state of nodes, field by field: a flag that is stuck is often one field deep inside an object that keeps changing. */
 
 import type { TracedRun } from "../../../run/run.ts";
-import { cut, formatData, visible } from "../../words/text.ts";
-import { describeChange, type StateChange, stateChanges } from "../state-changes.ts";
+import { cut, formatData } from "../../words/text.ts";
+import { type StateChange, splitChange, stateChanges } from "../state-changes.ts";
 
 /** `field` is a path, such as "progress.n3.paused". */
 export interface FieldChange extends StateChange {
   readonly atUs: number;
 }
 
-const maxDepth = 3;
 const longestValue = 100;
 
 export function fieldChanges({ states, trace }: TracedRun): FieldChange[] {
   return [...stateChanges(states).values()]
     .flat()
-    .flatMap((change) => split(change, 1))
+    .flatMap((change) => splitChange(change))
     .map((change) => ({ ...change, atUs: trace[change.n - 1]?.atUs ?? 0 }));
-}
-
-function split(change: StateChange, depth: number): StateChange[] {
-  const { field, before, after } = change;
-  if (depth === maxDepth || !isRecord(before) || !isRecord(after)) return [change];
-  return Object.keys({ ...before, ...after })
-    .filter((key) => formatData(before[key]) !== formatData(after[key]))
-    .flatMap((key) => split({ ...change, field: `${field}.${key}`, before: before[key], after: after[key] }, depth + 1));
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** The top-level fields of a node at the time of the violation. */
@@ -48,11 +35,4 @@ export function shortValue(value: unknown, width = longestValue): string {
   const whole = value === undefined ? "none" : formatData(value);
   if (whole.length <= width || !Array.isArray(value) || value.length < 2) return cut(whole, width);
   return `[${value.length} items, the last ${cut(formatData(value.at(-1)), width - 20)}]`;
-}
-
-/** "halted false -> true" */
-export function describeFieldChange(change: FieldChange): string {
-  const { field, before, after } = change;
-  if (typeof before !== "object" && typeof after !== "object") return describeChange(change);
-  return `${visible(field)} ${shortValue(before, 60)} -> ${shortValue(after, 70)}`;
 }

@@ -1,15 +1,13 @@
 /** Explains a stall or a divergence. Such a violation is an event that did not happen, so its story starts from the node that is behind or silent. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import type { OperationWords } from "../../words/events.ts";
 import { ms } from "../../words/text.ts";
-import type { CauseStep } from "../step.ts";
-import { type Activity, activityOf, groupBy } from "./activity.ts";
+import { groupBy } from "../group-by.ts";
+import { type Activity, activityOf } from "./activity.ts";
 import { describeMessages } from "./messages.ts";
 import { findMissingResponses } from "./missing-responses.ts";
 import { describeRepeat, findRepeats, type Repeat } from "./repeats.ts";
 import { describeNode } from "./standstill.ts";
-import { disturbedSteps, eventSteps, lastEventsOf } from "./steps.ts";
 import { findSuspect } from "./suspect.ts";
 
 /** A part of a story that describes a lasting condition, and so has no single time. */
@@ -21,16 +19,15 @@ export interface Section {
 export interface Stall {
   /** Follows the headline: which node stopped, or which exchange never ends. */
   readonly sentence: string | undefined;
-  /** The records of the suspect's last changes, whose causes the story follows backwards. */
-  readonly origins: readonly number[];
-  readonly steps: readonly CauseStep[];
+  /** The node that is behind or silent. */
+  readonly suspect: string | undefined;
   readonly sections: readonly Section[];
 }
 
 const max = { nodes: 4, repeats: 5 } as const;
 
 /** `operations`: those that the violation names. Undefined for a violation of another kind. */
-export function stallOf(run: TracedRun, words: OperationWords, operations: readonly RecordedOperation[]): Stall | undefined {
+export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]): Stall | undefined {
   const isOverdue = run.trace.some((record) => record.kind === "violation" && record.overdue === true);
   if (!isOverdue && run.violation?.check !== "liveness" && run.violation?.check !== "converges") return undefined;
   const activity = activityOf(run, (run.world ?? "protocol") === "protocol");
@@ -46,14 +43,12 @@ export function stallOf(run: TracedRun, words: OperationWords, operations: reado
   const nodes = [...new Set([suspect?.node ?? "", ...peersOf(activity, suspect?.node), ...involved, ...activity.servers])]
     .filter((node) => activity.servers.includes(node) && !activity.down.has(node))
     .slice(0, max.nodes);
-  // The story of an app has its own steps, and its own account of each process's connections and output.
-  const isApp = run.world === "app";
-  const events = nodes.map((node) => (isApp ? [] : lastEventsOf(activity, node, suspect?.node, withoutResponse.get(node) ?? [])));
-  const sections = nodes.map((node, i): Section => {
-    const isSuspect = node === suspect?.node;
-    const lines = describeNode(activity, node, withoutResponse.get(node) ?? [], { isSuspect, since: Math.min(...events[i]!) });
-    return { title: `${node} at the end`, lines };
-  });
+  const sections = nodes.map(
+    (node): Section => ({
+      title: `${node} at the end`,
+      lines: describeNode(activity, node, withoutResponse.get(node) ?? [], node === suspect?.node),
+    }),
+  );
   const loop = repeats.find(({ isLoop }) => isLoop);
   const sentences = [
     ...(suspect === undefined ? [] : [`${suspect.node} ${suspect.finding}.`]),
@@ -65,8 +60,7 @@ export function stallOf(run: TracedRun, words: OperationWords, operations: reado
   };
   return {
     sentence: sentences.length === 0 ? undefined : sentences.join(" "),
-    origins: events[0] ?? [],
-    steps: isApp ? [] : [...eventSteps(activity, events.flat(), words), ...disturbedSteps(activity, suspect?.node)],
+    suspect: suspect?.node,
     sections: [...sections, exchanges].filter(({ lines }) => lines.length > 0),
   };
 }

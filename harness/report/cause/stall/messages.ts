@@ -32,7 +32,7 @@ export function kindOf(record: Carried): string {
 }
 
 /** "Append {term: 3..9, index: 5}": a field that differs among the messages is shown with its first and last number, or its last value as an example. */
-export function describeMessages(series: readonly Carried[]): string {
+export function describeMessages(series: readonly Carried[], longest = longestContent): string {
   const last = series.at(-1)!;
   const first = new Map(contentOf(series[0]!));
   const content = contentOf(last).map(([name, value]) => {
@@ -45,7 +45,7 @@ export function describeMessages(series: readonly Carried[]): string {
   if (content.length === 0) return messageName(last);
   if (last.tcp !== undefined) return `${messageName(last)} ${content[0]}`;
   // If not all fields fit, the short ones are kept.
-  let room = longestContent;
+  let room = longest;
   const kept = new Set(
     content
       .toSorted((a, b) => a.length - b.length)

@@ -2,8 +2,9 @@
 
 import { messageName } from "../../words/messages.ts";
 import { ms } from "../../words/text.ts";
+import { groupBy } from "../group-by.ts";
 import { isSignificant } from "../state-changes.ts";
-import { type Activity, type Delivery, groupBy } from "./activity.ts";
+import type { Activity, Delivery } from "./activity.ts";
 import { describeMessages, logText, times } from "./messages.ts";
 
 export interface MessagesWithoutResponse {

@@ -1,7 +1,8 @@
 /** Finds the exchanges of messages that go on until the end of a run, although they lead to no progress. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { type Activity, groupBy, type Send } from "./activity.ts";
+import { groupBy } from "../group-by.ts";
+import type { Activity, Send } from "./activity.ts";
 import { describeMessages, kindOf, times } from "./messages.ts";
 
 export interface Repeat {

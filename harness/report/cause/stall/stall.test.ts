@@ -129,7 +129,8 @@ it("starts from the server that an overdue invariant names, and not from the las
     `${invariant}\nfaults: [{ name: cut, loss: n1, share: 100%, at: 899ms, for: 2ms }]`,
   );
   expect(story).toMatch(/^.* n2 is behind\.\n/);
-  expect(story).toContain("n1 its News {n: 7} to n2 is lost (cut); it never sends News to n2 again");
+  expect(story).toMatch(/n1 acts on its tell timer; .*sends News to n2, which is lost \(cut\)/);
+  expect(story).toContain("n1 has sent it nothing since News {n: 7}");
 });
 
 it("counts an exchange that never ends between replicas that have diverged", () => {

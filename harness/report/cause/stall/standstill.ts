@@ -1,24 +1,32 @@
 /** Describes a node as the stall left it: its state, what it does not respond to, and what it no longer sends or receives. */
 
 import { formatData, ms, visible } from "../../words/text.ts";
-import { type Activity, groupBy, type Send } from "./activity.ts";
+import { groupBy } from "../group-by.ts";
+import type { Activity, Send } from "./activity.ts";
 import { finalState, shortValue } from "./fields.ts";
 import { describeMessages, logText, shapeOf, times } from "./messages.ts";
 import { describeMissingResponses, type MessagesWithoutResponse } from "./missing-responses.ts";
-import { isOngoing } from "./steps.ts";
+import { lastsUntil } from "./repeats.ts";
 
 const max = { withoutResponse: 3, ongoing: 4, logLines: 2, links: 2, stateLength: 420 } as const;
 
-/** `since`: the record of the earliest event of this node that the story shows. */
+const minRoutineRepeats = 3;
+
+/** Whether a field or a log line goes on changing or repeating until the end, as a term or a retry counter does. */
+function isOngoing({ calmUs, endUs }: Activity, series: readonly { readonly atUs: number }[]): boolean {
+  const calm = series.filter(({ atUs }) => atUs >= calmUs);
+  return calm.length >= minRoutineRepeats && lastsUntil(calm, endUs);
+}
+
 export function describeNode(
   activity: Activity,
   node: string,
   withoutResponse: readonly MessagesWithoutResponse[],
-  { isSuspect, since }: { readonly isSuspect: boolean; readonly since: number },
+  isSuspect: boolean,
 ): string[] {
   const isRecent = ({ deliveries, precedent }: MessagesWithoutResponse): boolean => {
     const last = deliveries.at(-1)!;
-    return last.atUs >= activity.calmUs || (last.n >= since && (isSuspect || precedent !== undefined));
+    return last.atUs >= activity.calmUs || (isSuspect && precedent !== undefined);
   };
   return [
     ...withoutResponse

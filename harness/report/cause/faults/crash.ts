@@ -1,0 +1,102 @@
+/** Describes a crash with the writes that it lost, and a crash or a pause together with its end. */
+
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { crashText, type RecordOf, shortSite } from "../../words/events.ts";
+import { formatRoughDuration, visible } from "../../words/text.ts";
+import type { Mark } from "../step.ts";
+
+type Trace = readonly TraceRecord[];
+type Crash = RecordOf<"crash">;
+type Write = RecordOf<"write" | "append" | "truncate">;
+
+const maxNames = 3;
+
+const nameOf = (write: Write): string => (write.kind === "write" ? write.record : write.log);
+
+/** What the node had written and not synced. A process that is killed leaves such writes to its machine. */
+export function unsyncedWrites(trace: Trace, { n, node, lost, torn }: Crash): Write[] {
+  if (lost + torn === 0) return [];
+  const found: Write[] = [];
+  const synced = new Set<string>();
+  for (let i = n - 2; i >= 0; i--) {
+    const record = trace[i]!;
+    if (record.node !== node) continue;
+    if (record.kind === "crash" && record.how !== "kill" && record.how !== "terminate") break;
+    if (record.kind === "sync" && record.of === undefined) break;
+    if (record.kind === "sync") synced.add(record.of!);
+    const isWrite = record.kind === "write" || record.kind === "append" || record.kind === "truncate";
+    if (isWrite && !synced.has(nameOf(record))) found.push(record);
+  }
+  return found.reverse();
+}
+
+/** The last write to each record, log or file that the crash damaged. There is none if a sync only pretended to make it durable. */
+export function damagedWrites(trace: Trace, crash: Crash): { readonly name: string; readonly write: Write | undefined }[] {
+  const written = unsyncedWrites(trace, crash);
+  const all = (crash.damaged ?? []).map((id) => {
+    const [created, now] = [createdAs(id), pathOf(trace, crash, id)];
+    const name = now === created ? now : `${now}, written as ${created.slice(created.lastIndexOf("/") + 1)}`;
+    return { name: visible(name), write: written.findLast((write) => nameOf(write) === id) };
+  });
+  // A file implies its directory.
+  return all.filter(
+    ({ name }) => !/^\/.*\/$/.test(name) || !all.some((other) => other.name !== name && other.name.startsWith(name)),
+  );
+}
+
+/** The disk knows a file by the path under which it was created, with a number if that path was used before. */
+export function createdAs(id: string): string {
+  return id.startsWith("/") ? id.replace(/ \(\d+\)(?=\/|$)/g, "") : id;
+}
+
+/** The path of a file at the time of a crash. It may have been renamed since it was created. */
+function pathOf(trace: Trace, { n, node }: Crash, id: string): string {
+  if (!id.startsWith("/")) return id;
+  const seen = new Set<string>();
+  for (let i = n - 2; i >= 0; i--) {
+    const record = trace[i]!;
+    if (record.kind !== "write" || record.node !== node || !record.record.endsWith("/") || seen.has(record.record)) continue;
+    seen.add(record.record);
+    const [name] = Object.entries(Object(record.value)).find(([, entry]) => Object(entry).id === id) ?? [];
+    if (name !== undefined) return `${createdAs(record.record)}${name}`;
+  }
+  return createdAs(id);
+}
+
+/** "crashes; 1 of 2 unsynced writes lost: jobs (queue.ts:45)", with the lines of source that it concerns. */
+export function describeCrash(trace: Trace, crash: Crash): { readonly text: string; readonly marks: readonly Mark[] } {
+  const { node, cut, site } = crash;
+  const damaged = damagedWrites(trace, crash);
+  const names = damaged.map(({ name, write }) => (write?.site === undefined ? name : `${name} (${shortSite(write.site)})`));
+  const listed = names.length > maxNames ? [...names.slice(0, maxNames), `${names.length - maxNames} more`] : names;
+  return {
+    text: `${crashText(crash, { unsynced: unsyncedWrites(trace, crash).length })}${listed.length === 0 ? "" : `: ${listed.join(", ")}`}`,
+    marks: [
+      ...(cut === undefined || site === undefined ? [] : [{ site, says: `${node} crashes before this takes effect` }]),
+      ...damaged.flatMap(({ name, write }) =>
+        write?.site === undefined ? [] : [{ site: write.site, says: `${node} writes ${name}, which is lost in the crash` }],
+      ),
+    ],
+  };
+}
+
+/** The restart after a crash, or the end of a pause. A crash also ends a pause, unless it only kills the process. */
+export function endOfStop(trace: Trace, { kind, node, n }: TraceRecord): TraceRecord | undefined {
+  if (kind !== "crash" && kind !== "pause") return undefined;
+  for (let i = n; i < trace.length; i++) {
+    const record = trace[i]!;
+    if (record.node !== node) continue;
+    if (record.kind === (kind === "crash" ? "restart" : "resume")) return record;
+    if (kind === "pause" && record.kind === "crash" && record.how !== "kill") return record;
+  }
+  return undefined;
+}
+
+/** ", restarts after 3 ms", " for 1 s": how long a node stayed down or paused. Empty for any other record. */
+export function durationText(trace: Trace, record: TraceRecord): string {
+  if (record.kind !== "crash" && record.kind !== "pause") return "";
+  const end = endOfStop(trace, record);
+  // A run that is stopped by its violation may end before a planned restart.
+  if (end === undefined) return trace.some(({ kind }) => kind === "heal") ? ", permanently" : "";
+  return `${record.kind === "crash" ? ", restarts after" : " for"} ${formatRoughDuration(end.atUs - record.atUs)}`;
+}

@@ -1,0 +1,168 @@
+/** Describes an event in one step: its input, what its handler recorded and sent, and what it changed. */
+
+import type { TracedRun } from "../../../run/run.ts";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { causesIn } from "../../failure/story-lines.ts";
+import { dropText, eventWords, fateText, type OperationWords, type RecordOf } from "../../words/events.ts";
+import { messageName } from "../../words/messages.ts";
+import { cut, formatRoughDuration, ms, visible, wordsOf } from "../../words/text.ts";
+import { createdAs } from "../faults/crash.ts";
+import { groupBy } from "../group-by.ts";
+import { mentionedValues, sharedValues } from "../relevance.ts";
+import { describeMessages, logText } from "../stall/messages.ts";
+import { describeChange, isSignificant, type StateChange } from "../state-changes.ts";
+import type { CauseStep } from "../step.ts";
+import { withoutFaultIds } from "../unnamed.ts";
+import type { Event } from "./events.ts";
+
+const max = { shortFact: 20, rareLosses: 3, logs: 1, sends: 2, files: 2, changes: 3, content: 60, briefMessage: 25 } as const;
+const responseVerbs: Readonly<Record<string, string>> = { redirect: "redirects", fail: "refuses" };
+/** A message that was in flight this long is shown with its send time. */
+const longInFlightUs = 100_000;
+
+/** The most telling changes of an event: those of values that the violation names, then roles and flags, then lists, then counters. */
+export function describeChanges(changes: readonly StateChange[], mentioned: ReadonlySet<string>): string[] {
+  const weightOf = (change: StateChange): number => {
+    const isMentioned = change.field.split(".").some((part) => mentioned.has(part));
+    return Number(isMentioned) + (isSignificant(change) ? 2 : typeof change.after === "number" ? 0 : 1);
+  };
+  return changes
+    .toSorted((a, b) => weightOf(b) - weightOf(a))
+    .slice(0, max.changes)
+    .map(describeChange);
+}
+
+/** For a node that shows no state. A write to a directory goes with one to a file in it. */
+function writesOf(effects: readonly TraceRecord[]): string[] {
+  const names = effects.flatMap((one) => (one.kind === "write" ? one.record : one.kind === "append" ? one.log : []));
+  const files = [...new Set(names.filter((name) => !name.endsWith("/")).map((name) => visible(createdAs(name))))];
+  return files.length === 0 ? [] : [`writes ${files.slice(0, max.files).join(", ")}${files.length > max.files ? ", ..." : ""}`];
+}
+
+/** Returns the function that describes an event of this run. Its result is undefined for an event that says nothing. */
+export function describerOf(run: TracedRun, operations: OperationWords): (event: Event) => CauseStep | undefined {
+  const { trace, history } = run;
+  const causes = causesIn(trace);
+  const mentioned = mentionedValues(run.violation);
+  const drops = new Map(trace.flatMap((record) => (record.kind === "drop" ? [[record.cause, record] as const] : [])));
+  const byId = new Map(history.map((operation) => [operation.id, operation]));
+
+  /** "write x = 7" for a request, which is the operation that its client had open when it sent it. */
+  const contentOf = (record: RecordOf<"deliver">, isBrief: boolean): string => {
+    const sent = trace[record.cause - 1];
+    const isOpen = ({ client, invokedAtUs }: (typeof history)[number]): boolean =>
+      client === record.from && invokedAtUs <= sent!.atUs;
+    const operation = record.channel === "request" && sent !== undefined ? history.findLast(isOpen) : undefined;
+    if (operation !== undefined) return `"${cut(operations.asked(operation.id), max.content)}"`;
+    const whole = describeMessages([record], max.content);
+    // The facts of a handler usually repeat the contents of its message.
+    return isBrief && whole.length > max.briefMessage ? messageName(record) : whole;
+  };
+
+  const messageOf = (record: RecordOf<"deliver">, isBrief: boolean): string => {
+    const sentUs = trace[record.cause - 1]?.atUs ?? record.atUs;
+    const late = record.atUs - sentUs >= longInFlightUs ? `, sent at ${ms(sentUs)} ms` : "";
+    return `${causes.cameAgain!(record.n) ? "a second copy of " : ""}${contentOf(record, isBrief)} from ${record.from}${late}`;
+  };
+
+  const fateOf = (send: RecordOf<"send">): string => {
+    const drop = drops.get(send.n);
+    if (drop?.why === "cut") return "is cut off";
+    return drop === undefined ? fateText(withoutFaultIds(run, send)) : `is lost: ${dropText(drop)}`;
+  };
+
+  const disturbed = groupBy(
+    trace.filter((one) => one.kind === "send").filter((send) => send.fate !== "sent" || drops.has(send.n)),
+    messageName,
+  );
+  const isNotable = (send: RecordOf<"send">): boolean =>
+    fateOf(send) !== "" && (disturbed.get(messageName(send))?.length ?? 0) <= max.rareLosses;
+
+  /** Disturbed messages come first. With `onlyNotable`, only those are shown of which few were disturbed; a fault's own step counts the others. */
+  const sendsOf = (effects: readonly TraceRecord[], onlyNotable: boolean): string[] => {
+    const sends = effects.filter((one) => one.kind === "send").filter((send) => !onlyNotable || isNotable(send));
+    return [...groupBy(sends, (send) => `${messageName(send)} ${fateOf(send)}`).values()]
+      .sort((a, b) => Number(fateOf(a[0]!) === "") - Number(fateOf(b[0]!) === ""))
+      .slice(0, max.sends)
+      .map((alike) => {
+        const [first] = alike as [RecordOf<"send">];
+        const receivers = [...new Set(alike.map(({ to }) => to))].join(", ");
+        const sent =
+          first.channel === "answer"
+            ? `${responseVerbs[Object(first.message).kind] ?? "responds to"} ${receivers}`
+            : `sends ${messageName(first)} to ${receivers}`;
+        return fateOf(first) === "" ? sent : `${sent}, which ${fateOf(first)}`;
+      });
+  };
+
+  const interrupted = new Set(trace.flatMap((one) => (one.kind === "crash" && one.cut ? [`${one.node} ${one.atUs}`] : [])));
+  const isInterrupted = ({ node, atUs }: TraceRecord): boolean => interrupted.has(`${node} ${atUs}`);
+
+  const factCounts = groupBy(
+    trace.filter((one) => one.kind === "fact"),
+    ({ name }) => name,
+  );
+  /** The fact with the most values that the violation names, or else the rarest. A second one is shown if it has such values or is short. */
+  const factsOf = (effects: readonly TraceRecord[]): string[] => {
+    const all = effects
+      .filter((one) => one.kind === "fact")
+      .map((fact) => ({
+        text: eventWords(fact, operations).text,
+        shared: sharedValues(fact, mentioned).filter((value) => value !== fact.node).length,
+        // Only a count of another magnitude makes a fact rarer.
+        rareness: Math.clz32(factCounts.get(fact.name)!.length) >> 1,
+      }));
+    const best = all
+      .toSorted((a, b) => b.shared - a.shared || b.rareness - a.rareness)
+      .filter(({ shared, text }, i) => i === 0 || (i === 1 && (shared > 0 || text.length <= max.shortFact)));
+    return [...new Set(all.filter((one) => best.includes(one)).map(({ text }) => text))];
+  };
+
+  const resultOf = (result: RecordOf<"return">, input: TraceRecord): string => {
+    const from = input.kind === "deliver" && result.outcome === "ok" ? `, from ${input.from}` : "";
+    const invokedAtUs = byId.get(result.op)?.invokedAtUs;
+    const after = invokedAtUs === undefined ? "" : `, after ${formatRoughDuration(result.atUs - invokedAtUs)}`;
+    return `${eventWords(result, operations).text}${from}${after}`;
+  };
+
+  return ({ record, effects, changes }) => {
+    const { n, atUs, node } = record;
+    const site = effects.find((one) => one.site !== undefined)?.site ?? record.site;
+    const step = { n, atUs, who: node, ...(site !== undefined && { site }) };
+    const result = effects.find((one) => one.kind === "return");
+    if (result !== undefined) {
+      const from = record.kind === "deliver" && record.channel === "answer" ? trace[record.cause - 1] : undefined;
+      const marks = from?.site === undefined ? {} : { marks: [{ site: from.site, says: `${from.node} responds to ${node}` }] };
+      return { ...step, text: resultOf(result, record), changes: [], weight: "operation", ...marks };
+    }
+    // The step of its result shows an operation, and how long it took.
+    const isRepeated =
+      record.kind === "invoke" && (byId.get(record.op)?.returnedAtUs ?? Number.POSITIVE_INFINITY) <= run.violation!.atUs;
+    if (isRepeated && effects.every((one) => one.kind === "send" && fateOf(one) === "")) return undefined;
+    const facts = factsOf(effects);
+    const logs = effects.flatMap((one) => (one.kind === "log" && one.message !== "" ? [`logs "${logText(one)}"`] : []));
+    const said = facts.length === 0 ? logs.slice(0, max.logs) : [`records ${facts.join(" and ")}`];
+    const words = wordsOf(facts.join(" "));
+    const news = changes.filter(({ after, lost }) => lost || typeof after === "object" || !words.has(String(after)));
+    const did = [
+      ...said,
+      ...(facts.length + changes.length === 0 ? writesOf(effects) : []),
+      ...sendsOf(effects, facts.length > 0 || record.kind === "invoke"),
+    ];
+    // A crash may have come before its first effect.
+    const isIdle = effects.length === 0 && changes.length === 0 && !isInterrupted(record);
+    // The timers of a program have no names.
+    const isSilent = record.kind === "fact" || (record.kind === "timer" && record.name === "");
+    if (did.length + news.length === 0 && (isSilent || ["start", "restart", "connect"].includes(record.kind))) return undefined;
+    const input =
+      record.kind === "deliver"
+        ? `receives ${messageOf(record, facts.length > 0)}`
+        : eventWords(withoutFaultIds(run, record), operations).text;
+    return {
+      ...step,
+      text: `${[...(isSilent ? [] : [input]), ...did].join("; ")}${isIdle && record.kind !== "invoke" ? ", with no visible effect" : ""}`,
+      changes: describeChanges(news, mentioned).slice(0, max.changes - Math.min(1, facts.length)),
+      weight: record.kind === "invoke" ? "operation" : facts.length > 0 || changes.length > 0 ? "fact" : "message",
+    };
+  };
+}

@@ -1,0 +1,208 @@
+/** Divides a trace into events. An event is one call of a handler, with everything that the handler did. */
+
+import type { TracedRun } from "../../../run/run.ts";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { isBookkeeping, messageName } from "../../words/messages.ts";
+import { formatData } from "../../words/text.ts";
+import { groupBy } from "../group-by.ts";
+import { repeatsMessage } from "../repeated-logs.ts";
+import { type StateChange, splitChange, stateChanges } from "../state-changes.ts";
+import { addValues } from "./values.ts";
+
+type Trace = readonly TraceRecord[];
+
+/** A change of something that a later handler of the node may depend on: a field, a record on disk, or what a fact or a log line reports. */
+export interface Update {
+  readonly place: string;
+  /** The event that had changed it before. */
+  readonly previous: Event | undefined;
+}
+
+export interface Event {
+  /** What the handler was called for. */
+  readonly record: TraceRecord;
+  readonly effects: TraceRecord[];
+  readonly changes: readonly StateChange[];
+  readonly updates: Update[];
+  /** The values that it received, sent, recorded, stored or overwrote. */
+  readonly values: Set<string>;
+  /** The event before it at its node. */
+  readonly previous: Event | undefined;
+  /** The events that received its messages or its timers. */
+  readonly receivers: Event[];
+  /** How its message arrived, if not in the usual way: as a second copy, or after one that was sent later on the same link. */
+  readonly arrival: "again" | "overtaken" | undefined;
+  /** Equal for events that react to the same kind of input in the same way, whatever their nodes and values. */
+  pattern: string;
+}
+
+export interface Events {
+  /** In the order of the run, up to the violation. */
+  readonly all: readonly Event[];
+  /** The event that a record is, or whose handler made it. */
+  of(n: number): Event | undefined;
+  /** By node and place: the events that changed it, in order. */
+  readonly writers: ReadonlyMap<string, ReadonlyMap<string, readonly Event[]>>;
+  /** By value: the events that have it, in order. */
+  readonly holders: ReadonlyMap<string, readonly Event[]>;
+  readonly clients: ReadonlySet<string>;
+  readonly byPattern: ReadonlyMap<string, readonly Event[]>;
+}
+
+/** Records for which a handler is called. */
+const inputs: ReadonlySet<TraceRecord["kind"]> = new Set([
+  "start",
+  "restart",
+  "deliver",
+  "timer",
+  "invoke",
+  "order",
+  "connect",
+  "disconnect",
+]);
+/** Records that a handler makes. */
+const outputs: ReadonlySet<TraceRecord["kind"]> = new Set([
+  "send",
+  "write",
+  "append",
+  "truncate",
+  "sync",
+  "fact",
+  "log",
+  "return",
+]);
+
+/** The number of the event whose handler made this record, or of the record itself if it is such an event. */
+export function handlerOf(trace: Trace, n: number): number {
+  const record = trace[n - 1];
+  return record === undefined || inputs.has(record.kind) ? n : record.cause;
+}
+
+/** `correct`: the same run without its mutant. It only decides which of the fields that a crash lost are shown. */
+export function eventsOf({ trace, states, history, violation, world = "protocol" }: TracedRun, correct?: TracedRun): Events {
+  const clients = new Set(history.map(({ client }) => client));
+  // A client's state is its request, which the operation already shows. That of a program is only its simulated machine's.
+  const changes = stateChanges(
+    states.filter(({ node }) => world === "protocol" && !clients.has(node)),
+    correct?.states,
+  );
+  const all: Event[] = [];
+  const byRecord: (Event | undefined)[] = [];
+  const latest = new Map<string, Event>();
+  const arrivalOf = arrivals();
+  // A history is checked after its run, which goes on after the wrong response.
+  const end =
+    trace.find(({ kind }) => kind === "violation") ??
+    trace.findLast(({ kind, atUs }) => kind === "return" && atUs === violation!.atUs);
+  for (const record of trace.slice(0, end?.n)) {
+    const { n, node, kind, cause } = record;
+    if (record.atUs > violation!.atUs) break;
+    if (("channel" in record && isBookkeeping(record)) || repeatsMessage(trace, record)) continue;
+    let event = outputs.has(kind) ? byRecord[cause] : undefined;
+    if (event === undefined && (inputs.has(kind) || kind === "fact" || kind === "return")) {
+      const own = (changes.get(n) ?? []).flatMap((change) => splitChange(change));
+      event = {
+        record,
+        effects: [],
+        changes: own,
+        updates: [],
+        values: new Set(),
+        previous: latest.get(node),
+        receivers: [],
+        arrival: arrivalOf(record),
+        pattern: "",
+      };
+      all.push(event);
+      latest.set(node, event);
+      if (kind === "deliver" || kind === "timer") byRecord[cause]?.receivers.push(event);
+    }
+    if (outputs.has(kind)) event?.effects.push(record);
+    byRecord[n] = event;
+  }
+  const writers = findUpdates(all);
+  const holders = new Map<string, Event[]>();
+  for (const event of all) {
+    event.pattern = patternOf(event);
+    for (const value of collectValues(event)) (holders.get(value) ?? holders.set(value, []).get(value)!).push(event);
+  }
+  return { all, of: (n) => byRecord[n], writers, holders, clients, byPattern: groupBy(all, ({ pattern }) => pattern) };
+}
+
+/** Returns a function that is called with the records in order. */
+function arrivals(): (record: TraceRecord) => Event["arrival"] {
+  const delivered = new Set<number>();
+  const newest = new Map<string, number>();
+  return (record) => {
+    if (record.kind !== "deliver" || record.cause === 0) return undefined;
+    if (delivered.has(record.cause)) return "again";
+    delivered.add(record.cause);
+    const link = `${record.from} ${record.node}`;
+    if (record.cause < (newest.get(link) ?? 0)) return "overtaken";
+    newest.set(link, record.cause);
+    return undefined;
+  };
+}
+
+/** A text with its numbers left out, so that the lines of one log statement are equal. */
+export const withoutNumbers = (text: string): string => text.slice(0, 200).replace(/\d+/g, "#");
+
+/** A fact that repeats its last data changes nothing. */
+function findUpdates(all: readonly Event[]): Events["writers"] {
+  const writers = new Map<string, Map<string, Event[]>>();
+  const lastData = new Map<string, string>();
+  for (const event of all) {
+    const { node } = event.record;
+    const ofNode = writers.get(node) ?? writers.set(node, new Map()).get(node)!;
+    const places = event.effects.flatMap((effect) => {
+      if (effect.kind === "log") return [`log ${withoutNumbers(String(effect.message))}`];
+      if (effect.kind === "write") return [`disk ${effect.record}`];
+      if (effect.kind === "append" || effect.kind === "truncate") return [`disk ${effect.log}`];
+      if (effect.kind !== "fact") return [];
+      const [key, data] = [`${node} ${effect.name}`, formatData(effect.data)];
+      if (lastData.get(key) === data) return [];
+      lastData.set(key, data);
+      return [`fact ${effect.name}`];
+    });
+    for (const place of new Set([...event.changes.map(({ field }) => `field ${field}`), ...places])) {
+      const earlier = ofNode.get(place) ?? ofNode.set(place, []).get(place)!;
+      event.updates.push({ place, previous: earlier.at(-1) });
+      earlier.push(event);
+    }
+  }
+  return writers;
+}
+
+function collectValues({ record, effects, changes, values }: Event): Set<string> {
+  for (const one of [record, ...effects]) {
+    if ("message" in one && one.kind !== "log") addValues(values, contentOf(one.message));
+    else if (one.kind === "fact" || one.kind === "timer") addValues(values, one.data);
+    else if (one.kind === "append") addValues(values, one.value);
+    else if (one.kind === "invoke") addValues(values, one.input);
+  }
+  for (const { field, before, after } of changes) {
+    addValues(values, field.split(".").slice(1));
+    const [old, now] = [addValues(new Set(), before, true), addValues(new Set(), after, true)];
+    for (const value of new Set([...old, ...now])) if (old.has(value) !== now.has(value)) values.add(value);
+  }
+  return values;
+}
+
+/** A message without its name, which is no value. */
+function contentOf(message: unknown): unknown {
+  return typeof message === "object" && message !== null && "type" in message ? { ...message, type: undefined } : message;
+}
+
+function patternOf({ record, effects, changes, arrival }: Event): string {
+  const reactions = [...effects.map(nameOf), ...changes.map(({ field }) => field.split(".")[0]!)];
+  return withoutNumbers(`${nameOf(record)} ${arrival ?? ""}: ${[...new Set(reactions)].sort().join()}`);
+}
+
+function nameOf(record: TraceRecord): string {
+  if ("channel" in record) {
+    // An acceptance and a refusal are different reactions.
+    const flags = Object.values(Object(record.message)).filter((value) => typeof value === "boolean");
+    return `${record.kind} ${messageName(record)} ${flags.join()}`;
+  }
+  if (record.kind === "log") return withoutNumbers(String(record.message)).slice(0, 40);
+  return "name" in record ? `${record.kind} ${record.name}` : record.kind;
+}

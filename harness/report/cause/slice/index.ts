@@ -1,0 +1,64 @@
+/** The steps in the story of a protocol or a program: its faults, and the most relevant events of its causal slice. */
+
+import type { TracedRun } from "../../../run/run.ts";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { OperationWords } from "../../words/events.ts";
+import { endOfStop } from "../faults/crash.ts";
+import { endSteps, faultSteps } from "../faults/steps.ts";
+import { mentionedValues } from "../relevance.ts";
+import type { CauseStep } from "../step.ts";
+import { chooseEvents } from "./choose.ts";
+import { describeChanges, describerOf } from "./describe.ts";
+import { type Event, eventsOf } from "./events.ts";
+import { slice } from "./slice.ts";
+import { type Named, startsOfFaults, startsOfViolation } from "./starts.ts";
+
+export interface SliceOptions extends Named {
+  /** Whether shrinking has shown that the failure needs every fault. */
+  readonly isMinimal: boolean;
+  /** The same run without its mutant. */
+  readonly correct: TracedRun | undefined;
+}
+
+/** What the time and the node of a step take of a line. */
+const headLength = 20;
+
+/** Unsorted, and without the step of the violation. */
+export function sliceSteps(run: TracedRun, words: OperationWords, options: SliceOptions): CauseStep[] {
+  const { trace } = run;
+  const events = eventsOf(run, options.correct);
+  const starts = startsOfViolation(run, events, options);
+  const own = slice(events, starts);
+  const ofNode = new Map([...own].reverse().map(([{ record }, relevance]) => [record.node, relevance]));
+  // An effect at a node is as relevant as that node, and more so if the slice reaches the restart after it.
+  const relevanceOf = (effect: TraceRecord): number => {
+    const event = events.of(effect.kind === "crash" ? (endOfStop(trace, effect)?.n ?? 0) : effect.n);
+    const nodes = effect.kind === "send" ? [effect.node, effect.to] : [effect.node];
+    const damage = effect.kind === "crash" && effect.damaged !== undefined ? 1 : 0;
+    return (Math.min(...nodes.map((node) => ofNode.get(node) ?? 0)) * (1 + damage) + ((event && own.get(event)) ?? 0)) / 3;
+  };
+  const restarts = new Set<Event>();
+  const faults = faultSteps(run, words, { isMinimal: options.isMinimal, relevance: relevanceOf }).map((step) => {
+    const restart = events.of(endOfStop(trace, trace[step.n - 1]!)?.n ?? 0);
+    if (restart === undefined) return step;
+    restarts.add(restart);
+    return { ...step, changes: describeChanges(restart.changes, mentionedValues(run.violation)) };
+  });
+
+  const describe = describerOf(run, words);
+  // The step of a crash shows its restart.
+  const stepOf = (event: Event): CauseStep | undefined => (restarts.has(event) && !hasFacts(event) ? undefined : describe(event));
+  const whole = slice(events, [...starts, ...startsOfFaults(run, events)]);
+  const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event)));
+  const steps = [
+    ...faults,
+    ...chosen.map((event) => (restarts.has(event) ? { ...stepOf(event)!, changes: [] } : stepOf(event)!)),
+  ];
+  return [...steps, ...endSteps(run, words, steps)];
+}
+
+const hasFacts = ({ effects }: Event): boolean => effects.some(({ kind }) => kind === "fact");
+
+function lengthOf(step: CauseStep | undefined): number | undefined {
+  return step && headLength + step.text.length + step.changes.join("; ").length;
+}
