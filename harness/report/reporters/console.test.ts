@@ -120,10 +120,10 @@ describe("the console", () => {
   });
 
   it("never rounds a share up, and omits faults and operations when there are none", () => {
-    const line = (own: Partial<Campaign>) => campaignLine({ ...valid, ...own }, 3, { ...setting, verbose: true });
+    const { mutant: _mutant, ...correct } = valid.scenario;
+    const line = (own: Partial<Campaign>) => campaignLine({ ...valid, scenario: correct, ...own }, 3, { ...setting, verbose: true });
     expect(line({ operations: { asked: 10_000, ok: 9_998, fail: 1, info: 1 } })).toContain("answered 99.9%");
     expect(line({ operations: { asked: 0, ok: 0, fail: 0, info: 0 } })).toContain("no faults, no operations");
-    const { mutant: _mutant, ...correct } = valid.scenario;
     const searched = { ...correct, strategy: "exhaustive" as const };
     expect(line({ scenario: searched })).toContain("500 runs, no faults, ");
     expect(line({ scenario: { ...searched, faults: [{} as never] } })).toContain("500 runs, faults only as deviations, ");
