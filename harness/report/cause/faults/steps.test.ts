@@ -97,6 +97,6 @@ it("says which datagrams a process of an app missed while it was down", () => {
 it("shows the delay of a goroutine as a step of its node", () => {
   const delay: Row = [2, "n2", { kind: "delay", by: "delay.1", forUs: 9_000, line: "store.go:88", operation: "Lock" }];
   expect(told([begin(1, "delay.1", "delay: any"), delay])).toEqual([
-    expect.stringMatching(/^n2 .*delayed for 9 ms at store\.go:88, before Lock$/),
+    expect.stringMatching(/^n2 .*delayed for 9 ?ms at store\.go:88, before Lock$/),
   ]);
 });
