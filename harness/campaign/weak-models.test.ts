@@ -95,8 +95,7 @@ it("a set that cannot add an element again fails, and no replica is said to be b
   const [{ run: failed, violation }] = run("add-remove-set", twoPhaseSet).failures as [ReturnType<typeof run>["failures"][0]];
   expect(violation.code).toBe("lost");
   const named = failed.judgements![0]!.evidence.core.map((place) => failed.history[place]!);
-  const words = { describe: () => "" } as never;
-  expect(stallOf(failed, words, named)?.sentence ?? "").not.toContain("behind");
+  expect(stallOf(failed, named)?.sentence ?? "").not.toContain("behind");
 });
 
 it.each<[string, Read, string]>([
