@@ -1,4 +1,4 @@
-/** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, membership changes, and the remarks of its checkers. */
+/** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, membership changes, delays, and the remarks of its checkers. */
 
 import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts";
 import { notesOnKinds } from "../races/coverage/left-out.ts";
@@ -19,6 +19,7 @@ export function notesOf({ scenario, protocol, world }: Prepared, results: Result
     ...((protocol as System).notes ?? []),
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
+    ...delayNotes(scenario, results),
     ...(results.notes ?? []),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
     ...(results.invalid === 0 && scenario.explicit === undefined ? (scenario.notesOnPass ?? []) : []),
@@ -51,6 +52,16 @@ function membershipNotes({ settleUs }: Prepared["scenario"], { valid, invalid, m
       `${countOf(stuck, "membership change")} still had no outcome ${formatUs(settleUs)} after all faults had ended, as \`replay\` shows with \`--seed ${stuckSeed}\`. Either the cluster can no longer complete a change, or it does not accept a repeated request for one that is already in effect`,
     ),
     counts,
+  ];
+}
+
+/** Only for a pass of a scenario that asks for delays, since the figure says how much that pass means. */
+function delayNotes({ faults }: Prepared["scenario"], { valid, invalid, metrics: { delaySites } }: Results): string[] {
+  if (delaySites === undefined || valid === 0 || invalid > 0 || !faults.some(({ fault }) => fault === "delay-goroutine"))
+    return [];
+  const { ran, delayed } = delaySites;
+  return [
+    `goroutines were delayed at ${delayed} of the ${countOf(ran, "line")} with a lock, a channel operation or an atomic that ran`,
   ];
 }
 

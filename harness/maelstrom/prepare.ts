@@ -9,7 +9,7 @@ import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
 import { BundleError, rootOf } from "../nodejs-host/modules/bundle.ts";
 import { bundleRole, type PreparedApp } from "../simulated-apps/prepare.ts";
 import { shortened } from "../text/data.ts";
-import { wasip1 } from "../wasi/go/target.ts";
+import { type ModuleDetails, wasip1 } from "../wasi/go/target.ts";
 import { findModuleProblem } from "../wasi/module.ts";
 import { filesBeside, filesOfPackage } from "./files-beside.ts";
 import type { HostedProgram } from "./host.ts";
@@ -34,7 +34,14 @@ export async function prepareProgram(name: string, path: string, mode: ProgramMo
         `${name}: a WebAssembly module runs only in the simulation; name a native build, or run without --live`,
       );
     if (existsSync(path))
-      return prepareModule(name, { file: path, importPath: "", sourceRoots: [], isRestartable: false, notes: [] });
+      return prepareModule(name, {
+        file: path,
+        importPath: "",
+        sourceRoots: [],
+        isRestartable: false,
+        hasDelayPoints: false,
+        notes: [],
+      });
     return unbuilt(name, "there is no such file; build it, or correct the path");
   }
   if (mode.isLive || !/\.[cm]?[jt]s$/.test(path))
@@ -79,7 +86,7 @@ async function preparePackage(name: string, directory: string, { isLive, compile
 /** The module is copied beside the bundle, so that building the program again does not change a campaign that is running. */
 function prepareModule(
   name: string,
-  { file, notes, ...rest }: BuiltPackage & { readonly isRestartable: boolean },
+  { file, notes, ...rest }: BuiltPackage & ModuleDetails,
   files: StartFiles = [],
 ): PreparedApp {
   const bytes = readFileSync(file);

@@ -16,6 +16,8 @@ export interface NodeRuntime<P extends Process> {
 
 export class SimulatedNode<P extends Process> implements MachineNode {
   readonly wire: Wire;
+  /** The process that was started last, which may have ended. */
+  latestProcess: P | undefined;
   readonly diskCrash: MachineNode["diskCrash"];
   readonly remainsOf: MachineNode["remainsOf"];
   private readonly machine: Machine<P>;
@@ -27,6 +29,9 @@ export class SimulatedNode<P extends Process> implements MachineNode {
     });
     this.machine = new Machine(ctx, {
       ...runtime.machineOptions(this.wire),
+      onProcess: (_node, process) => {
+        this.latestProcess = process as P;
+      },
       onStop: () => this.wire.stopped(),
       packetRefusal: `${ctx.id} sends data over a socket, but a simulated program has only its standard input and output; test it as an app instead`,
     });

@@ -3,9 +3,11 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { listGoroutines } from "../go/goroutines.ts";
 import { decodeFiles, makeImage } from "../machine/disk/image.ts";
 import { type Overlay, overlayOf } from "../machine/disk/overlay.ts";
 import { usualFolders } from "../machine/machine.ts";
+import type { Process } from "../machine/process.ts";
 import { withHostLimit } from "../nodejs-host/diagnostics/limits.ts";
 import { warnOfMissed } from "../nodejs-host/diagnostics/missed.ts";
 import { dropNotices, printNotices } from "../nodejs-host/diagnostics/notices.ts";
@@ -17,14 +19,14 @@ import { findSitesWith } from "../sim/contract/sites.ts";
 import { CannotHostError } from "../sim/contract/violation.ts";
 import type { Cluster } from "../sim/index.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
-import { diskWith, type WasiProgram } from "../wasi/process.ts";
-import { simulate } from "../worlds/simulated.ts";
+import { diskWith, WasiProcess, type WasiProgram } from "../wasi/process.ts";
+import { simulate, type Variation } from "../worlds/simulated.ts";
 import type { System } from "../worlds/world.ts";
 import { javaScriptNode } from "./javascript-node.ts";
 import { faultsOn, type ProgramWorld, refusing, sharedOf } from "./run-parts.ts";
 import { SimulatedNode } from "./simulated-node.ts";
 import { wasiNode } from "./wasi-node.ts";
-import type { Shared, Wire } from "./wire.ts";
+import type { Shared } from "./wire.ts";
 
 /** The names of files beside the bundle of the user's own files: the program and its disk. `entry` is a path on that disk. */
 export interface BundledJavaScript {
@@ -35,7 +37,7 @@ export interface BundledJavaScript {
   readonly root: string;
 }
 
-export interface BundledModule extends Pick<WasiProgram, "sourceRoots" | "isRestartable"> {
+export interface BundledModule extends Pick<WasiProgram, "importPath" | "sourceRoots" | "isRestartable" | "hasDelayPoints"> {
   /** The name of a file beside the bundle of the user's own files. */
   readonly file: string;
   readonly hash: string;
@@ -50,13 +52,15 @@ interface Version<Code> {
   readonly env: Options;
 }
 
+type ProgramNode = Node & Pick<SimulatedNode<Process>, "wire" | "latestProcess">;
+
 /** What differs between the two worlds. */
 interface Runtime<Code> {
   readonly language: string;
   readonly code: Code;
   readonly surround: NonNullable<Protocol["surround"]>;
   /** `index`: the node's position among the servers. */
-  createNode(ctx: Context, version: () => Version<Code>, shared: Shared, index: number): Node & { readonly wire: Wire };
+  createNode(ctx: Context, version: () => Version<Code>, shared: Shared, index: number): ProgramNode;
 }
 
 interface SimulatedWorld<Code> extends ProgramWorld {
@@ -80,12 +84,12 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
       const { scenario } = setup;
       const { shared, createClient, named } = sharedOf(setup);
       const oldCode = runtimeOf<Code>(setup.old)?.code;
-      const wires = new Map<string, Wire>();
+      const nodes = new Map<string, ProgramNode>();
       let versions: Cluster["versions"];
       const begin = (cluster: Cluster): void => {
         ({ versions } = cluster);
         shared.removals.attach(cluster, { isLive: false });
-        cluster.takesRequests = (node) => wires.get(node)?.isReady !== false;
+        cluster.takesRequests = (node) => nodes.get(node)?.wire.isReady !== false;
       };
       const create: Protocol["create"] = (ctx, env) => {
         const version = (): Version<Code> =>
@@ -94,13 +98,22 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
             : { code, other: oldCode, env };
         const index = scenario.servers.findIndex(({ id }) => id === ctx.id);
         const node = runtime.createNode(ctx, version, shared, index);
-        wires.set(ctx.id, node.wire);
+        nodes.set(ctx.id, node);
         return node;
       };
       const protocol = { ...setup.protocol, surround, create, createClient };
-      return withHostLimit(() =>
-        named(simulate({ ...setup, protocol }, plan, seed, options, { finalReads: true, begin, deployment: {} })),
-      );
+      const variation: Variation = {
+        finalReads: true,
+        begin,
+        deployment: {},
+        listGoroutines: (isUp) =>
+          listGoroutines(
+            [...nodes].flatMap(([id, { latestProcess }]) =>
+              latestProcess instanceof WasiProcess && isUp(id) ? [[id, latestProcess] as const] : [],
+            ),
+          ),
+      };
+      return withHostLimit(() => named(simulate({ ...setup, protocol }, plan, seed, options, variation)));
     },
   };
 }
@@ -139,11 +152,11 @@ export function javaScriptWorld({ program, files, entry, root }: BundledJavaScri
 const wasiShrinkMs = 30_000;
 
 /** `folder`: the URL of the bundle of the user's own files. */
-export function wasiWorld({ file, files, hash, sourceRoots, isRestartable }: BundledModule, folder: string): ProgramWorld {
+export function wasiWorld({ file, files, hash, ...details }: BundledModule, folder: string): ProgramWorld {
   const image = diskWith(decodeFiles(readFileSync(new URL(files, folder))));
   const runtime: Runtime<Omit<WasiProgram, "env">> = {
     language: "WebAssembly",
-    code: { file: fileURLToPath(new URL(file, folder)), sourceRoots, isRestartable, image },
+    code: { file: fileURLToPath(new URL(file, folder)), ...details, image },
     surround() {
       // The simulator cannot see which line of a module has caused an effect.
       findSitesWith(() => undefined);
@@ -158,8 +171,14 @@ export function wasiWorld({ file, files, hash, sourceRoots, isRestartable }: Bun
       return new SimulatedNode(ctx, shared, wasiNode(index, program, overlay));
     },
   };
-  const world = simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks]);
-  return { ...world, hasCostlyRuns: true, shrinkMs: wasiShrinkMs, programHash: hash };
+  const world = simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks, ...faultsOn.goroutines]);
+  return {
+    ...world,
+    hasCostlyRuns: true,
+    shrinkMs: wasiShrinkMs,
+    programHash: hash,
+    goRoles: details.hasDelayPoints ? ["node"] : [],
+  };
 }
 
 /** The world of a program that was not built. Each of its runs ends at once, with this sentence and without a verdict. */
@@ -172,5 +191,5 @@ export function unbuiltWorld(sentence: string): ProgramWorld {
       throw new CannotHostError(sentence);
     },
   };
-  return simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks]);
+  return { ...simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks, ...faultsOn.goroutines]), goRoles: ["node"] };
 }

@@ -7,9 +7,11 @@ import type { MessageFates, RecordedOperation, Traffic, WorldKind } from "../che
 import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
+import type { NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
+import type { DelaySitesData } from "./metrics/delay-sites.ts";
 import type { Figures } from "./metrics/figures.ts";
 
 export type { MessageFates, RecordedOperation, Violation };
@@ -41,6 +43,8 @@ export interface Run {
   readonly traffic?: Traffic;
   /** Only in a scenario whose members change. */
   readonly membership?: ChangeCounts;
+  /** Only for Go programs. */
+  readonly delaySites?: DelaySitesData;
   readonly virtualUs: number;
   /** See `Recording`. */
   readonly postponedUs?: number;
@@ -81,6 +85,8 @@ export interface TracedRun extends Run {
   readonly samples: readonly Sample[];
   /** What nodes showed of themselves through `inspect()`. */
   readonly states: readonly NodeState[];
+  /** See `Recording`. */
+  readonly goroutines?: readonly NodeGoroutines[];
   /** The findings that have evidence, in the order of the checkers. */
   readonly judgements?: readonly Judgement[];
   /** With `observe`: the series, alerts and spans of the monitor. */

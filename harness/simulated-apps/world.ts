@@ -2,6 +2,7 @@
 
 import { epochMs } from "../alerts/monitoring/settings.ts";
 import { type Mask, masked } from "../app-common/env-files.ts";
+import { listGoroutines } from "../go/goroutines.ts";
 import { datagramType } from "../machine/network/segment.ts";
 import { watchActs } from "../nodejs-host/acts.ts";
 import { recordCoverage } from "../nodejs-host/coverage/recorder.ts";
@@ -20,6 +21,7 @@ import { withSenders } from "../simulated-databases/senders.ts";
 import type { CreateMonitor } from "../worlds/monitored.ts";
 import { simulate } from "../worlds/simulated.ts";
 import { appCapabilities, type Setup, type World } from "../worlds/world.ts";
+import { runningGoProcesses } from "./go/machines.ts";
 import { Probe } from "./probe/probe.ts";
 import { longestStartMs, type Readiness } from "./startup/readiness.ts";
 import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
@@ -104,6 +106,7 @@ export function worldOfApp(hosting?: Hosting): World {
         observer && ((...handled) => (app?.waits === true && readyAtUs === undefined ? undefined : observer(...handled)));
       const budgets = { ...(options.budgets ?? defaultBudgets), effects: maxEffects };
       if (setup.old !== undefined) releaseOf(setup.old).define();
+      const servers = new Set(setup.scenario.servers.map(({ id }) => id));
       const run = () =>
         simulate(
           { ...setup, faults: withDatagramFaults(setup.faults), scenario: withMigrators(setup.scenario), mutation: undefined },
@@ -119,6 +122,7 @@ export function worldOfApp(hosting?: Hosting): World {
             postponesPlan: hosting?.hasGo === true,
             deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
             instruments: () => probe,
+            listGoroutines: (isUp) => listGoroutines(runningGoProcesses().filter(([node]) => isUp(node) && servers.has(node))),
             createMonitor: hosting?.createMonitor,
             // A script must not wait for a node that it has to start itself.
             listens: (node) => probe?.directedStarts.has(node) === true || app?.readiness.ports.get(node)?.() !== undefined,

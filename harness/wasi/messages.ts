@@ -5,6 +5,11 @@
 
 import type { FileCall } from "../machine/disk/file-system.ts";
 
+/** The module of the imports in guest/scheduling.ts. Their calls take no virtual time, so that a run without delays is not changed by them. */
+export const schedulingModule = "seedquake_scheduling";
+/** What `poll_oneoff` returns to a Go program that is to print its goroutines and exit. */
+export const stopAndPrintErrno = 0xffff;
+
 /** The clocks of the simulated machine. */
 export interface Clocks {
   readonly monotonicUs: number;
@@ -23,6 +28,8 @@ export interface Start {
   /** All randomness of the process is derived from this text. */
   readonly seed: string;
   readonly clocks: Clocks;
+  /** See `epoch` of NodeDelays. */
+  readonly delayEpoch: number;
 }
 
 /** Continues a process that waits. */
@@ -32,18 +39,41 @@ export interface Resume {
   /** New text on its standard input. */
   readonly input: string;
   readonly signal: number | undefined;
+  readonly delayEpoch: number;
 }
 
-/** The result of a file call. `error` is a code such as ENOENT. */
+/** Makes a Go program that waits report its goroutines, and exit. */
+export interface StopAndPrint {
+  readonly kind: "stop-and-print";
+}
+
+/** A sync that the process must finish after `us`. */
+export interface BegunSync {
+  readonly id: number;
+  readonly us: number;
+}
+
+/** The result of a request. `error` is a code such as ENOENT. */
 export interface FileResult {
   readonly kind: "result";
   readonly value?: unknown;
   readonly error?: string;
   /** What `read` returns. */
   readonly bytes?: Buffer;
+  readonly sync?: BegunSync | undefined;
 }
 
-export type ToGuest = Start | Resume | FileResult;
+export type ToGuest = Start | Resume | StopAndPrint | FileResult;
+
+/** What the simulator responds to at once. */
+export type Request =
+  | ({ readonly kind: "file" } & FileCall)
+  | { readonly kind: "finish-sync"; readonly id: number }
+  /** The arguments of `delayAt` of DelaySites. */
+  | { readonly kind: "delay"; readonly site: number; readonly passes: number };
+
+/** The arguments of `add` of DelaySites. */
+export type NewSite = readonly [id: number, file: string, line: number, operation: number];
 
 /** How a process has ended. */
 export type Ending =
@@ -69,7 +99,11 @@ export type Line = readonly [descriptor: 1 | 2, text: string];
 export interface Report {
   /** What the process has printed since its last report. */
   readonly lines: readonly Line[];
-  readonly state: Wait | Ending | ({ readonly kind: "file" } & FileCall);
+  /** The delay points that it has reached for the first time since then. */
+  readonly sites?: readonly NewSite[];
+  /** What `seedquakePrintGoroutines` has printed since then. */
+  readonly goroutines?: readonly string[];
+  readonly state: Wait | Ending | Request;
   /** The data of a `write`, in the place of its argument. */
   readonly bytes?: Buffer;
 }

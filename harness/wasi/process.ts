@@ -1,6 +1,6 @@
 /** A WebAssembly module as the process of a simulated machine. It runs in a guest thread, and has files and the standard streams. */
 
-import type { SourceRoots } from "../go/panic.ts";
+import { DelaySites, type GoSources } from "../go/delays/sites.ts";
 import type { Crash } from "../machine/crash.ts";
 import { type FileCall, FileSystem, nullDevice } from "../machine/disk/file-system.ts";
 import { FileError } from "../machine/disk/files.ts";
@@ -13,17 +13,19 @@ import { CannotHostError } from "../sim/contract/violation.ts";
 import { crashIn, limitIn } from "./crash.ts";
 import { reasons, repeatedWatchdogMs, watchdogMs } from "./limits.ts";
 import type { Clocks, Ending, FileResult, ToGuest } from "./messages.ts";
+import { Syncs } from "./syncs.ts";
 import { exchangeWith } from "./thread.ts";
 import { Usage } from "./usage.ts";
 
 /** What a machine runs. */
-export interface WasiProgram {
+export interface WasiProgram extends GoSources {
   /** The path of the module on the real disk. */
   readonly file: string;
   /** Whether a new process may use the instance of an earlier one, after its memory was reset. The module must not depend on the size of that memory. */
   readonly isRestartable: boolean;
   readonly env: Readonly<Record<string, unknown>>;
-  readonly sourceRoots: SourceRoots;
+  /** Whether it is a Go program whose goroutines can be delayed and listed. */
+  readonly hasDelayPoints: boolean;
   /** From `diskWith`. */
   readonly image: Image;
 }
@@ -63,18 +65,24 @@ export class WasiProcess implements Process {
   readonly env: Readonly<Record<string, string>>;
   /** It has no sockets. */
   readonly hasListened = false;
+  readonly program: WasiProgram;
   isDead = false;
   private readonly host: ProcessHost;
-  private readonly program: WasiProgram;
   private readonly options: WasiOptions;
   private readonly fileSystem: FileSystem;
   private readonly usage: Usage;
+  private readonly syncs: Syncs;
+  private readonly sites: DelaySites;
+  /** Its goroutines, if it has died because all of them were asleep. */
+  private lastGoroutines: readonly string[] | undefined;
   /** What it has written to the standard error since it was last idle. */
   private readonly errorLines: string[] = [];
   /** Text for its standard input that it has not been given yet. */
   private input = "";
   /** When it must be woken, on the machine's monotonic clock. */
   private wakeAtUs = 0;
+  /** False once an error has left its thread in the middle of something else. */
+  private isWaiting = false;
   /** When a fault last made one of its file calls fail, unless it has recovered since. A program may exit after such an error. */
   private diskErrorAtMs: number | undefined;
 
@@ -82,7 +90,9 @@ export class WasiProcess implements Process {
     this.host = host;
     this.program = program;
     this.options = options;
-    this.fileSystem = new FileSystem(host.files);
+    this.syncs = new Syncs(host);
+    this.sites = new DelaySites(host.ctx, program);
+    this.fileSystem = new FileSystem(host.files, (entry) => this.syncs.begin(entry));
     this.usage = new Usage(host.id);
     const variables = { PWD: workingDirectory, HOME: workingDirectory, HOSTNAME: host.id, ...program.env };
     this.env = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, `${value}`]));
@@ -104,7 +114,7 @@ export class WasiProcess implements Process {
     this.options.onStart();
     const env = Object.entries(this.env).map(([name, value]) => `${name}=${value}`);
     const seed = [host.id, host.draw(), host.draw()].join(" ");
-    this.run({ kind: "start", file, isRestartable, env, seed, clocks: this.clocks() });
+    this.run({ kind: "start", file, isRestartable, env, seed, clocks: this.clocks(), delayEpoch: this.sites.epoch });
   }
 
   deliver(work: () => void): void {
@@ -116,13 +126,13 @@ export class WasiProcess implements Process {
     const clocks = this.clocks();
     if (input === "" && this.wakeAtUs > clocks.monotonicUs) return false;
     this.input = "";
-    this.run({ kind: "resume", clocks, input, signal: undefined });
+    this.run({ kind: "resume", clocks, input, signal: undefined, delayEpoch: this.sites.epoch });
     return true;
   }
 
   /** The guest ends a process that does not handle the signal. */
   terminate(): boolean {
-    this.run({ kind: "resume", clocks: this.clocks(), input: "", signal: sigterm });
+    this.run({ kind: "resume", clocks: this.clocks(), input: "", signal: sigterm, delayEpoch: this.sites.epoch });
     return true;
   }
 
@@ -131,27 +141,40 @@ export class WasiProcess implements Process {
     this.isDead = true;
   }
 
+  /** The stacks of its waiting goroutines, as points.go prints them. Only for a run that is over, since it ends the process. */
+  printGoroutines(): readonly string[] {
+    if (this.isDead || !this.isWaiting || !this.program.hasDelayPoints) return this.lastGoroutines ?? [];
+    this.isDead = true;
+    return exchangeWith(this.options.threadIndex, { kind: "stop-and-print" }, repeatedWatchdogMs).goroutines ?? [];
+  }
+
   /** Sends the message to the process, and serves the process until it waits or ends. */
   private run(first: ToGuest): void {
     const timeoutMs = hungModules.has(this.program.file) ? repeatedWatchdogMs : watchdogMs;
+    this.isWaiting = false;
     for (let message = first; ; ) {
-      const { lines, state, bytes } = exchangeWith(this.options.threadIndex, message, timeoutMs);
+      const { lines, sites = [], goroutines, state, bytes } = exchangeWith(this.options.threadIndex, message, timeoutMs);
       printing.onProgress();
+      for (const site of sites) this.sites.add(...site);
+      this.lastGoroutines ??= goroutines;
       for (const [descriptor, line] of lines) {
         this.usage.printed(descriptor, line);
         if (descriptor === 1) this.options.onLine(line);
         else this.logError(line);
       }
       if (state.kind === "wait") {
+        this.isWaiting = true;
         this.wakeAtUs = state.untilUs;
         if (state.isIdle) this.becameIdle();
         return;
       }
-      if (state.kind !== "file") {
+      if (state.kind === "file") message = { ...this.callFileSystem(state, bytes), sync: this.syncs.takeBegun() };
+      else if (state.kind === "delay") message = { kind: "result", value: this.sites.delayAt(state.site, state.passes) };
+      else if (state.kind === "finish-sync") message = { kind: "result", value: this.syncs.finish(state.id) };
+      else {
         this.ended(state);
         return;
       }
-      message = this.callFileSystem(state, bytes);
     }
   }
 

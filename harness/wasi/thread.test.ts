@@ -52,10 +52,11 @@ let count = 0;
 function start(module: Buffer, timeoutMs = patience): Report {
   const file = join(folder, `${++count}.wasm`);
   writeFileSync(file, module);
-  return exchangeWith(0, { kind: "start", file, isRestartable: false, env: [], seed: "1", clocks }, timeoutMs);
+  return exchangeWith(0, { kind: "start", delayEpoch: 0, file, isRestartable: false, env: [], seed: "1", clocks }, timeoutMs);
 }
 
-const resume = (input: string, signal?: number) => exchangeWith(0, { kind: "resume", clocks, input, signal }, patience);
+const resume = (input: string, signal?: number) =>
+  exchangeWith(0, { kind: "resume", delayEpoch: 0, clocks, input, signal }, patience);
 
 /** Copies its standard input to its standard output. The iovec is at 0, and the number of bytes at 8. */
 const cat = assemble(
@@ -94,7 +95,8 @@ describe("a guest thread", () => {
     const code = [...grow, ...load(first), ...load(added), 0x6a, ...store(first, i32(1)), ...store(added, i32(1)), 0x10, 0, 0x1a];
     const file = join(folder, "restartable.wasm");
     writeFileSync(file, assemble([[wasi, "proc_exit", 1]], code));
-    const run = () => exchangeWith(0, { kind: "start", file, isRestartable: true, env: [], seed: "1", clocks }, patience).state;
+    const run = () =>
+      exchangeWith(0, { kind: "start", delayEpoch: 0, file, isRestartable: true, env: [], seed: "1", clocks }, patience).state;
     expect([run(), run()]).toEqual(Array(2).fill({ kind: "exit", code: 0 }));
   });
 

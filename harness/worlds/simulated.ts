@@ -3,6 +3,7 @@
 import type { Op, RecordedOperation, Recording } from "../check/checkers/recording.ts";
 import type { ClusterView, NodeId } from "../protocol.ts";
 import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";
+import type { NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
 import { membershipOf } from "./membership.ts";
@@ -56,6 +57,8 @@ export interface Variation {
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
   readonly createMonitor?: CreateMonitor | undefined;
+  /** Its Go processes list their goroutines. Called once a traced run is over, with a test for the nodes that are up. */
+  readonly listGoroutines?: ((isUp: (node: NodeId) => boolean) => readonly NodeGoroutines[]) | undefined;
   /** What a script may use to look inside the system. */
   readonly instruments?: () => Direction["instruments"];
 }
@@ -87,6 +90,10 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     ...(postponedUs > 0 && { postponedUs }),
     ...(monitoring && { monitored: monitoring.resultOf(plan) }),
   });
+  const withGoroutines = (last: Recording): Recording => {
+    const goroutines = options.trace === true ? variation.listGoroutines?.((node) => cluster.isUp(node)) : undefined;
+    return goroutines?.length ? { ...last, goroutines } : last;
+  };
   const release = setup.protocol.surround?.() ?? setGuards();
   try {
     variation.begin?.(cluster);
@@ -127,10 +134,10 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused });
       }
     }
-    if (settled === undefined) return recording();
+    if (settled === undefined) return withGoroutines(recording());
     cluster.end(settled.unanswered.length > 0 || exceededTolerance(setup, plan, cluster) !== undefined);
     if (monitoring !== undefined && variation.createMonitor !== undefined) cluster.linger(lastExportsUs);
-    return variation.finish?.(cluster, recording(settled)) ?? recording(settled);
+    return withGoroutines(variation.finish?.(cluster, recording(settled)) ?? recording(settled));
   } catch (error) {
     if (error !== halted) throw error;
     return recording();

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import { getSystemErrorName } from "node:util";
 import { FileError } from "../../machine/disk/files.ts";
+import { usualSyncUs } from "../../machine/disk/sync-time.ts";
 import { epochMs } from "../../machine/machine.ts";
 import type { Process, ProcessHost } from "../../machine/process.ts";
 import { DiskError } from "../../protocol.ts";
@@ -48,8 +49,6 @@ const [sigkill, sigterm] = [9, 15];
 const minWaitMs = 1;
 /** The simulator counts in whole microseconds. */
 const toleranceMs = 0.001;
-/** How long a sync of a sound disk takes, in µs. */
-const syncUs = { min: 200, max: 3_000 };
 /** A process that syncs successfully this long after a disk error has chosen to go on. */
 const shutdownMs = 10;
 const maxPathBytes = 4_096;
@@ -61,13 +60,13 @@ const maxPathBytes = 4_096;
 export class GoProcess implements Process, Kernel {
   readonly env: Readonly<Record<string, string>>;
   readonly host: ProcessHost;
+  readonly program: GoProgram;
   readonly memory: Memory;
   readonly descriptors = new Descriptors();
   hasListened = false;
   isDead = false;
   data: Buffer = Buffer.alloc(0);
   nowMs = 0;
-  private readonly program: GoProgram;
   private readonly options: GoProcessOptions;
   /** Makes its random numbers differ from those of every other process. */
   private readonly secret: number;
@@ -112,7 +111,7 @@ export class GoProcess implements Process, Kernel {
         pid: 100 + (host.draw() % 4_000_000),
         executable: this.executable,
         tcp: this.tcp,
-        syncMs: () => (syncUs.min + (host.draw() % (syncUs.max - syncUs.min))) / 1_000,
+        syncMs: () => usualSyncUs(host.draw()) / 1_000,
         signal: (number) => (number === sigkill ? this.exit(128 + sigkill) : this.signal(number)),
       }),
       ...this.ownCalls(),
@@ -183,13 +182,24 @@ export class GoProcess implements Process, Kernel {
     if (this.input?.reader !== undefined) this.input.write(Buffer.from(text));
   }
 
-  /** The stacks of its waiting goroutines, as delays/runtime/points.go prints them. Only for a run that is over, since the process goes on. */
+  /** The stacks of its waiting goroutines, as delays/runtime/points.go prints them. Only for a run that is over, since it ends the process. */
   printGoroutines(): readonly string[] {
+    if (this.pending === undefined || callNames.get(this.pending.call.number) !== "wait") return [];
+    const channel = this.channel!;
     const lines: string[] = [];
     this.output.captured = lines;
     this.signal(signalPrintGoroutines);
-    this.runDue();
-    this.output.captured = undefined;
+    channel.respond(0);
+    try {
+      // No handler is running, so the process may do nothing but print.
+      for (let call = channel.receive(); callNames.get(call.number) === "write" && call.args[0] === 2; call = channel.receive()) {
+        const result = this.handle(call, undefined) as number;
+        if (call.caller % 2 !== callers.posts) channel.respond(result);
+      }
+    } catch (error) {
+      if (!(error instanceof ChannelClosed)) throw error;
+    }
+    this.kill();
     return lines;
   }
 

@@ -58,11 +58,14 @@ interface OpenFile extends Pick<OpenOptions, "reads" | "writes" | "syncs"> {
 /** Every method throws a FileError with the code that Linux gives, or a DiskError when a fault makes the disk fail. */
 export class FileSystem {
   private readonly files: Files;
+  private readonly syncEntry: (entry: Entry) => void;
   private readonly descriptors = new Map<number, OpenFile>();
   private readonly inodes = new Map<string, number>();
 
-  constructor(files: Files) {
+  /** `syncEntry`: what `sync` and a write with O_SYNC do. */
+  constructor(files: Files, syncEntry = (entry: Entry): void => files.sync(entry)) {
     this.files = files;
+    this.syncEntry = syncEntry;
     const root = { entry: files.must("/"), path: "/", reads: true, writes: false, syncs: false, appends: false, position: 0 };
     this.descriptors.set(rootDescriptor, root);
   }
@@ -130,7 +133,7 @@ export class FileSystem {
     this.checkSize(at + bytes.length, at);
     const count = files.writeSome(file.entry, at, bytes);
     if (offset === null) file.position = at + count;
-    if (file.syncs) files.sync(file.entry);
+    if (file.syncs) this.syncEntry(file.entry);
     return count;
   }
 
@@ -143,7 +146,7 @@ export class FileSystem {
   }
 
   sync(descriptor: number): void {
-    this.files.sync(this.opened(descriptor).entry);
+    this.syncEntry(this.opened(descriptor).entry);
   }
 
   resize(descriptor: number, size: number): void {

@@ -7,6 +7,7 @@ import { operationWords } from "../words/operations.ts";
 import { visible } from "../words/text.ts";
 import { appStory } from "./apps/steps.ts";
 import { diskModelSentence } from "./disk-model.ts";
+import { goroutineStory } from "./goroutines.ts";
 import { headline } from "./headline.ts";
 import { type Departure, findDeparture } from "./right-code.ts";
 import { sliceSteps } from "./slice/index.ts";
@@ -17,7 +18,7 @@ import { versionsSentence, withVersionSteps } from "./versions.ts";
 export interface Cause extends Advice {
   readonly headline: string;
   readonly steps: readonly CauseStep[];
-  /** For a stall: what each node was left with, and the exchanges that never end. */
+  /** For a stall: the goroutines that wait, what each node was left with, and the exchanges that never end. */
   readonly sections?: readonly Section[];
   /** Where a mutant's run departs from that of the correct code. */
   readonly departure?: Departure;
@@ -47,10 +48,13 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, 
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   const sentence = summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence;
+  const goroutines = goroutineStory(run, stall?.suspect);
+  const findings = [stall?.sentence, goroutines.sentence].filter(Boolean).join(" ");
+  const sections = [...goroutines.sections, ...(stall?.sections ?? [])];
   return {
-    headline: stall?.sentence === undefined ? sentence : `${sentence.replace(/\.?$/, ".")} ${stall.sentence}`,
+    headline: findings === "" ? sentence : `${sentence.replace(/\.?$/, ".")} ${findings}`,
     steps,
-    ...(stall !== undefined && { sections: stall.sections }),
+    ...((stall !== undefined || sections.length > 0) && { sections }),
     ...(departure && { departure }),
     ...(race && { race }),
     ...(nearest !== undefined && { nearest }),

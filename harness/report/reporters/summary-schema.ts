@@ -153,6 +153,10 @@ const campaign = z.looseObject({
       .looseObject({ serverMessages: count, operations: count, stableLatency: quantiles })
       .describe("For a program: messages among nodes and services, operations, and Maelstrom's stable latencies")
       .optional(),
+    delaySites: z
+      .looseObject({ ran: count, delayed: count })
+      .describe("For Go programs: how many lines with a delay point ran, and at how many of them a goroutine was ever delayed")
+      .optional(),
     membership: z
       .looseObject({
         accepted: count,

@@ -1,9 +1,8 @@
 /** Formats each kind of trace record, in the same way for all reports. Stories, causes, timelines and pages all take it from here. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { formatUs } from "../../text/units.ts";
 import { messageDetail, messageName } from "./messages.ts";
-import { count, cut, formatData, visible } from "./text.ts";
+import { count, cut, formatData, formatRoughDuration, visible } from "./text.ts";
 
 export type RecordOf<K extends TraceRecord["kind"]> = Extract<TraceRecord, { kind: K }>;
 
@@ -109,7 +108,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
     case "disk":
       return say("X", `${visible(record.says)}${blame([record.by])}`, visible(record.says));
     case "delay": {
-      const place = `for ${formatUs(record.forUs)} at ${visible(record.line)}`;
+      const place = `for ${formatRoughDuration(record.forUs)} at ${visible(record.line)}`;
       return say("z", `has a goroutine delayed ${place}, before ${record.operation}`, `delayed ${place}`);
     }
     case "pause":

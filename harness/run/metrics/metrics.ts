@@ -3,6 +3,7 @@
 import type { MessageFates, RecordedOperation, Traffic } from "../../check/checkers/recording.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
+import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "./delay-sites.ts";
 import { type Figures, figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
 
@@ -38,6 +39,8 @@ export interface CampaignMetrics {
   readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: Quantiles };
   /** Only for a scenario whose members change. */
   readonly membership?: ChangeTotals;
+  /** Only for Go programs: how many lines with a delay point ran, and at how many a goroutine was delayed. */
+  readonly delaySites?: DelaySiteCounts;
 }
 
 interface ChangeTotals extends ChangeCounts {
@@ -134,6 +137,7 @@ export interface MetricsData {
   readonly unavailable: HistogramData;
   readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: HistogramData };
   readonly membership?: ChangeTotals;
+  readonly delaySites?: DelaySitesData;
 }
 
 /** What a run contributes to the metrics of its campaign. */
@@ -143,6 +147,7 @@ interface RunFigures {
   readonly figures: Figures;
   readonly traffic?: Traffic;
   readonly membership?: ChangeCounts;
+  readonly delaySites?: DelaySitesData;
 }
 
 const measured = ["latency", "failover", "unavailable"] as const;
@@ -156,8 +161,10 @@ export class MetricsTotals {
   private traffic: Omit<Traffic, "stableLatenciesUs"> | undefined;
   private readonly stableLatency = new Histogram();
   private membership: ChangeTotals | undefined;
+  private delaySites: DelaySiteTotals | undefined;
 
-  add({ seed, post, figures, traffic, membership }: RunFigures): void {
+  add({ seed, post, figures, traffic, membership, delaySites }: RunFigures): void {
+    if (delaySites !== undefined) this.addDelaySites(delaySites);
     if (membership !== undefined)
       this.addChanges({ ...membership, ...(membership.stuck > 0 && seed !== undefined && { stuckSeed: seed }) });
     if (traffic !== undefined) this.addTraffic(traffic);
@@ -184,7 +191,13 @@ export class MetricsTotals {
     };
   }
 
-  merge({ post, traffic, membership, ...all }: MetricsData): void {
+  private addDelaySites(data: DelaySitesData): void {
+    this.delaySites ??= new DelaySiteTotals();
+    this.delaySites.merge(data);
+  }
+
+  merge({ post, traffic, membership, delaySites, ...all }: MetricsData): void {
+    if (delaySites !== undefined) this.addDelaySites(delaySites);
     if (membership !== undefined) this.addChanges(membership);
     if (traffic !== undefined) {
       this.addTraffic(traffic);
@@ -202,6 +215,7 @@ export class MetricsTotals {
       failover: failover.data(),
       unavailable: unavailable.data(),
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.data() } }),
+      ...(this.delaySites && { delaySites: this.delaySites.data() }),
       ...(this.membership && { membership: this.membership }),
     };
   }
@@ -214,6 +228,7 @@ export class MetricsTotals {
       failover: failover.quantiles(),
       unavailable: unavailable.quantiles(),
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.quantiles() } }),
+      ...(this.delaySites && { delaySites: this.delaySites.counts() }),
       ...(this.membership && { membership: this.membership }),
     };
   }

@@ -175,6 +175,10 @@ export function faultKinds(
       goRoles.length > 0,
       ...onGo("delay", "any", outage),
       ...onGo("delay-all", "all", { ...sometimes, for: percent(10, 40) }),
+      // A Maelstrom node has few lines and few requests, so two of them seldom meet inside a delay unless delays are common.
+      ...(runs === "program"
+        ? onGo("delay-often", "all", { count: 16, extra: "2ms..20ms", ...often, for: percent(10, 30) })
+        : []),
       ...(["kill", "power-cut"] as const).flatMap((inside) =>
         supports.includes("persistence") ? onGo(`${inside}-in-delay`, "any", { inside, ...sometimes, for: percent(10, 40) }) : [],
       ),

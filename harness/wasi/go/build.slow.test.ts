@@ -139,8 +139,12 @@ test("a change to the standard library is left out if its text is not found", ()
   const changed = folderWith({ "src/runtime/proc.go": "package runtime\n" });
   for (const name of ["os", "net", "syscall"]) symlinkSync(join(goRoot(), "src", name), join(changed, "src", name));
   const { files, losses } = overlayFor(changed, changes);
-  expect(losses).toEqual(["goroutines run in the same order for every seed", expect.stringContaining("polls in a select")]);
-  expect(files.size).toBe(4);
+  expect(losses).toEqual([
+    "goroutines run in the same order for every seed",
+    expect.stringContaining("polls in a select"),
+    expect.stringContaining("never delayed"),
+  ]);
+  expect(files.size).toBe(6);
 });
 
 test("a program is built without the overlay if that does not compile, and a note says so", async () => {
@@ -150,4 +154,18 @@ test("a program is built without the overlay if that does not compile, and a not
   vi.stubEnv("PATH", `${wrapper}:${process.env["PATH"]}`);
   const { notes } = await buildPackage(folderWith({ "go.mod": goMod, "main.go": main }), wasip1);
   expect(notes).toEqual([expect.stringMatching(/do not all apply to go1.*goroutines run in the same order.*signal\.Notify/)]);
+});
+
+test("the other changes stay if only the delay points do not compile", async () => {
+  const go = join(goRoot(), "bin/go");
+  const wrapper = folderWith({});
+  const script = `for one; do case "$one" in *overlay.json) grep -q seedquake_points "$one" && exit 1 ;; esac; done`;
+  writeFileSync(join(wrapper, "go"), `#!/bin/sh\n${script}\nexec "${go}" "$@"\n`, { mode: 0o755 });
+  vi.stubEnv("PATH", `${wrapper}:${process.env["PATH"]}`);
+  const { notes, hasDelayPoints, file } = await buildPackage(folderWith({ "go.mod": goMod, "main.go": main }), wasip1);
+  expect(notes).toEqual([
+    expect.stringMatching(/do not all apply to go[\w.]+, so goroutines are never delayed.*`tolerated` has no/),
+  ]);
+  expect(hasDelayPoints).toBe(false);
+  expect(readFileSync(file).includes("seedquakePolled")).toBe(true);
 });

@@ -2,7 +2,9 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { shuffledRunQueue } from "../../go/delays/edits.ts";
 import { type Change, replacing } from "../../go/overlay.ts";
+import { concurrentSyncs, delays } from "./scheduling.ts";
 
 /** The runtime for wasip1 waits for signals in a busy loop, which starves the standard input. This version reads them from a descriptor. */
 const signalFunctions = `
@@ -31,12 +33,6 @@ func seedquakeNextSignal() uint32 {
 	return uint32(sig[0])
 }
 `;
-
-/** Exchanges the goroutine that becomes runnable with a random one in the run queue. The runtime seeds its generator from the simulator. */
-const shuffleRunQueue = (random: string): string =>
-  `$1 if other := (h + ${random}(t-h+1)) % uint32(len(pp.runq)); true { pp.runq[t%uint32(len(pp.runq))] = pp.runq[other]; pp.runq[other].set(gp) }`;
-
-const runQueuePut = /(\nfunc runqput\([\s\S]*?\n\t\t)pp\.runq\[t%uint32\(len\(pp\.runq\)\)\]\.set\(gp\)/;
 
 /**
  * Natively, other goroutines run while one polls in `for { select { ... default: } }`. Here that loop would never end, so a goroutine
@@ -87,13 +83,7 @@ func seedquakePolled(isReady bool) {
 
 // No edit adds a line above existing code, so stack traces keep their line numbers.
 export const changes: readonly Change[] = [
-  {
-    loss: "goroutines run in the same order for every seed",
-    edits: {
-      "runtime/proc.go": (text) =>
-        replacing([[runQueuePut, shuffleRunQueue(text.includes("cheaprand") ? "cheaprandn" : "fastrandn")]])(text),
-    },
-  },
+  shuffledRunQueue,
   {
     loss: "a goroutine that polls in a select with a default case stops all others",
     edits: {
@@ -154,6 +144,8 @@ export const changes: readonly Change[] = [
       ),
     },
   },
+  concurrentSyncs,
+  delays,
 ];
 
 /**

@@ -1,6 +1,7 @@
 /** A compiled module in a guest thread, which gives each new process an instance in its initial state. */
 
 import { readFileSync } from "node:fs";
+import { schedulingModule } from "../messages.ts";
 import { compile, type Instance, type LinearMemory, type Module, wasm } from "../webassembly.ts";
 import type { SystemCall } from "./abi.ts";
 
@@ -11,7 +12,7 @@ const maxReusedBytes = 48 * 1024 * 1024;
 export interface ImportTarget {
   /** A function for each import, in the order of `LoadedModule.imports`. */
   readonly calls: readonly SystemCall[];
-  /** Called before each of them. */
+  /** Called before each of them that takes time. */
   onCall(): void;
 }
 
@@ -45,8 +46,9 @@ export class LoadedModule {
   private importObject(): object {
     const imports: Record<string, Record<string, SystemCall>> = {};
     for (const [i, { module, name }] of this.imports.entries()) {
+      const takesTime = module !== schedulingModule;
       const next = (): SystemCall => {
-        this.target!.onCall();
+        if (takesTime) this.target!.onCall();
         return this.target!.calls[i]!;
       };
       imports[module] ??= {};

@@ -1,7 +1,17 @@
 /** One WebAssembly process in a guest thread. Everything that it can observe comes from the simulator, so its run repeats. */
 
 import { maxBusyUs, maxMemoryBytes, maxStarvedUs, reasons } from "../limits.ts";
-import type { Ending, FileResult, Report, Resume, Start } from "../messages.ts";
+import {
+  type BegunSync,
+  type Ending,
+  type FileResult,
+  type Report,
+  type Resume,
+  type Start,
+  type StopAndPrint,
+  schedulingModule,
+  stopAndPrintErrno,
+} from "../messages.ts";
 import { functionIn } from "../stack.ts";
 import type { Instance, LinearMemory } from "../webassembly.ts";
 import { Memory, type SystemCall } from "./abi.ts";
@@ -10,10 +20,11 @@ import { type CallFileSystem, failure, fileCalls, rootDescriptor } from "./file-
 import type { LoadedModule } from "./loaded-module.ts";
 import { pollCall } from "./poll.ts";
 import { RandomBytes } from "./random.ts";
+import { Scheduling } from "./scheduling.ts";
 import { Streams, signalDescriptor } from "./streams.ts";
 
 /** Sends a report to the simulator, and blocks until its reply. It throws if the process was killed meanwhile. */
-export type Exchange = (report: Report) => Resume | FileResult;
+export type Exchange = (report: Report) => Resume | StopAndPrint | FileResult;
 
 /** Thrown through the frames of the module to end the process. */
 class Ended {
@@ -22,6 +33,9 @@ class Ended {
     this.ending = ending;
   }
 }
+
+/** Thrown out of a wait when the simulator has sent `StopAndPrint`. Outside `poll_oneoff` it only ends the process. */
+const stoppedToPrint = new Ended({ kind: "signal" });
 
 function refuse(reason: string): never {
   throw new Ended({ kind: "unsupported", reason });
@@ -38,6 +52,7 @@ export class GuestProcess {
   private readonly streams = new Streams((bytes) => this.random.fill(bytes), refuse);
   private readonly random: RandomBytes;
   private readonly memory = new Memory(() => this.checkedMemory());
+  private readonly scheduling = new Scheduling(this.memory, (request) => (this.report(request) as FileResult).value);
   private readonly handledSignals = new Set<number>();
   private instance: Instance | undefined;
   /** The time that the process has used since it last waited for input or a timer. */
@@ -50,12 +65,13 @@ export class GuestProcess {
     this.exchange = exchange;
     this.random = new RandomBytes(start.seed);
     this.clock.synchronize(start.clocks, this.random.below(maxStartJitterNs));
+    this.scheduling.beginTurn(start.delayEpoch);
   }
 
   /** Runs the process to its end, and returns its last report. Passes on what `exchange` throws. */
   run(module: LoadedModule): Report {
     const state = this.execute(module);
-    return { lines: this.streams.takeLines(true), state };
+    return { lines: this.streams.takeLines(true), ...this.scheduling.takeUnreported(), state };
   }
 
   private execute(module: LoadedModule): Ending {
@@ -73,9 +89,11 @@ export class GuestProcess {
   }
 
   private callsFor({ imports }: LoadedModule): SystemCall[] {
+    const awaitsSyncs = imports.some(({ module, name }) => module === schedulingModule && name === "take_sync");
     const known: Readonly<Record<string, Readonly<Record<string, SystemCall>>>> = {
-      wasi_snapshot_preview1: { ...this.descriptorCalls(), ...this.processCalls() },
+      wasi_snapshot_preview1: { ...this.descriptorCalls(awaitsSyncs), ...this.processCalls() },
       seedquake: this.overlayCalls(),
+      [schedulingModule]: this.scheduling.calls(),
     };
     const hasThreads = imports.some(({ name }) => name === "thread-spawn");
     return imports.map(({ module, name, kind }) => {
@@ -91,13 +109,15 @@ export class GuestProcess {
     });
   }
 
-  /** The calls that take a descriptor, which may be a stream or a file. */
-  private descriptorCalls(): Record<string, SystemCall> {
-    const { memory, streams, clock } = this;
+  /** The calls that take a descriptor, which may be a stream or a file. `awaitsSyncs`: the module itself waits for the syncs that it begins. */
+  private descriptorCalls(awaitsSyncs: boolean): Record<string, SystemCall> {
+    const { memory, streams, clock, scheduling } = this;
     const callFileSystem = ((method, ...args: unknown[]) => {
       const data = method === "write" ? (args.splice(1, 1, null)[0] as Buffer) : undefined;
-      const { value, bytes, error } = this.report({ kind: "file", method, args }, data) as FileResult;
+      const { value, bytes, error, sync } = this.report({ kind: "file", method, args }, data) as FileResult;
       if (error !== undefined) throw failure(error);
+      if (awaitsSyncs) scheduling.begunSync = sync;
+      else if (sync !== undefined) this.blockFor(sync);
       return bytes ?? value;
     }) as CallFileSystem;
     const calls = { ...fileCalls(memory, callFileSystem, () => Number(clock.read(0) / 1_000n) / 1_000) };
@@ -105,6 +125,14 @@ export class GuestProcess {
       const onFile = calls[name]!;
       calls[name] = (...args) => (streams.has(args[0]!) ? onStream(...args) : onFile(...args));
     }
+    const write = calls["fd_write"]!;
+    calls["fd_write"] = (...args) => {
+      if (scheduling.goroutineText === undefined) return write(...args);
+      const bytes = Buffer.concat(memory.vectors(args[1]!, args[2]!));
+      scheduling.goroutineText += bytes.toString();
+      memory.setU32(args[3]!, bytes.length);
+      return 0;
+    };
     const openFile = calls["path_open"]!;
     calls["path_open"] = (...args) => {
       const device = streams.open(args[0] === rootDescriptor ? memory.text(args[2]!, args[3]!) : "");
@@ -117,6 +145,7 @@ export class GuestProcess {
 
   private processCalls(): Record<string, SystemCall> {
     const { memory, clock } = this;
+    const poll = pollCall(memory, clock, this.streams, (untilNs) => this.wait(untilNs));
     return {
       ...stringListCalls(memory, "args", ["node"]),
       ...stringListCalls(memory, "environ", this.start.env),
@@ -128,7 +157,14 @@ export class GuestProcess {
         memory.setU64(result, id === 0 ? clock.read(id) : clock.monotonicNs);
         return 0;
       },
-      poll_oneoff: pollCall(memory, clock, this.streams, (untilNs) => this.wait(untilNs)),
+      poll_oneoff(...args) {
+        try {
+          return poll(...args);
+        } catch (error) {
+          if (error === stoppedToPrint) return stopAndPrintErrno;
+          throw error;
+        }
+      },
       sched_yield: () => {
         this.spend(callsPerYield);
         return 0;
@@ -167,6 +203,7 @@ export class GuestProcess {
   }
 
   private spend(calls: number): void {
+    if (this.scheduling.goroutineText !== undefined) return;
     const { clock } = this;
     const ns = clock.charge(calls);
     this.busyNs += ns;
@@ -175,6 +212,12 @@ export class GuestProcess {
     if (this.busyNs > maxBusyUs * 1_000 || this.starvedNs > maxStarvedUs * 1_000)
       refuse(reasons.busy(functionIn(new Error().stack ?? "")));
     while (clock.isTooFarAhead) this.suspend(clock.nowNs, false);
+  }
+
+  private blockFor({ id, us }: BegunSync): void {
+    const untilNs = this.clock.nowNs + us * 1_000;
+    while (this.clock.nowNs < untilNs) this.wait(untilNs);
+    this.report({ kind: "finish-sync", id });
   }
 
   private wait(untilNs: number): void {
@@ -186,7 +229,10 @@ export class GuestProcess {
   /** Lets the simulator continue, until this time or until the next input. */
   private suspend(untilNs: number, isIdle: boolean): void {
     const untilUs = Math.min(Math.ceil(untilNs / 1_000), Number.MAX_SAFE_INTEGER);
-    const { clocks, input, signal } = this.report({ kind: "wait", untilUs, isIdle }) as Resume;
+    const reply = this.report({ kind: "wait", untilUs, isIdle }) as Resume | StopAndPrint;
+    if (reply.kind === "stop-and-print") throw stoppedToPrint;
+    const { clocks, input, signal, delayEpoch } = reply;
+    this.scheduling.beginTurn(delayEpoch);
     this.clock.synchronize(clocks, this.random.below(1_000));
     if (input !== "") this.streams.push(0, Buffer.from(input));
     if (signal === undefined) return;
@@ -194,8 +240,13 @@ export class GuestProcess {
     this.streams.push(signalDescriptor, Buffer.of(signal));
   }
 
-  private report(state: Report["state"], bytes?: Buffer): Resume | FileResult {
-    return this.exchange({ lines: this.streams.takeLines(false), state, ...(bytes && { bytes }) });
+  private report(state: Report["state"], bytes?: Buffer): ReturnType<Exchange> {
+    return this.exchange({
+      lines: this.streams.takeLines(false),
+      ...this.scheduling.takeUnreported(),
+      state,
+      ...(bytes && { bytes }),
+    });
   }
 }
 

@@ -5,6 +5,7 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { count, formatRoughDuration } from "../../words/text.ts";
+import { meanwhileText } from "../delays.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
@@ -52,7 +53,10 @@ export function faultSteps(
       .map(({ item }) => item);
   const shown = isMinimal || all.length <= max.few ? all : mostRelevant(all, effectsOf, max.ofMany);
   const steps = shown.flatMap((fault) => {
-    const atNodes = mostRelevant(fault.atNodes, (record) => [record], max.effectsAtNodes);
+    // Until shrinking has chosen among them, delays are too many to show, and they would hide a kill inside one.
+    const lastDelay = fault.atNodes.findLast(({ kind }) => kind === "delay");
+    const candidates = fault.atNodes.filter((record) => isMinimal || record.kind !== "delay" || record === lastDelay);
+    const atNodes = mostRelevant(candidates, (record) => [record], max.effectsAtNodes);
     // The beginning of a crash says nothing that the crash itself does not.
     const isToldByEffects = atNodes.length > 0 && atNodes.length === fault.atNodes.length && fault.messages.length === 0;
     return [
@@ -101,7 +105,7 @@ function effectStep(run: TracedRun, original: TraceRecord, operations: Operation
     n,
     atUs,
     who: node,
-    text: `${text}${durationText(run.trace, record)}${missedText(run, record)}`,
+    text: `${text}${durationText(run.trace, record)}${missedText(run, record)}${meanwhileText(run.trace, record)}`,
     changes: [],
     weight: "fault",
     ...(site !== undefined && { site }),

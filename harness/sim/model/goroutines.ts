@@ -1,0 +1,36 @@
+/** The goroutines of a Go program that wait at the end of a run. */
+
+import type { NodeId } from "../../protocol.ts";
+
+export interface GoFrame {
+  /** "main.(*store).compact". */
+  readonly name: string;
+  /** "store.go:88". */
+  readonly line: string;
+}
+
+/** Goroutines with the same stack that wait for the same thing. */
+export interface GoroutineGroup {
+  readonly count: number;
+  /** "for a lock", "to send on a channel". */
+  readonly waits: string;
+  /** The innermost frame first, without those of the standard library. */
+  readonly stack: readonly GoFrame[];
+  /** Only if they wait for a lock: the indexes of the groups that hold it. */
+  readonly holders?: readonly number[];
+}
+
+export interface WaitingGoroutines {
+  /** Those that may explain a silence, the most telling first. */
+  readonly groups: readonly GoroutineGroup[];
+  /** Indexes of groups, each of which waits for a lock that the next holds, and the last for one of the first. Empty without a deadlock. */
+  readonly cycle: readonly number[];
+  /** How many other goroutines wait in the project's code. */
+  readonly omitted: number;
+}
+
+export interface NodeGoroutines extends WaitingGoroutines {
+  readonly node: NodeId;
+  /** Whether Go has ended the process, because all of its goroutines were asleep. */
+  readonly hasDied: boolean;
+}
