@@ -52,6 +52,8 @@ export interface World {
   readonly shrinkMs?: number;
   /** The SHA-256 hash of the compiled program that its nodes run. A counterexample records it. */
   readonly programHash?: string;
+  /** The Go executables that its nodes run, with the prefixes that lead from the paths in each to its own source files. */
+  readonly goPrograms?: readonly { readonly importPath: string; readonly sourceRoots: readonly (readonly [string, string])[] }[];
   /** A simulated monitor can scrape its nodes, as `observe` requires. */
   readonly supportsMonitor?: true;
   /** What its nodes add to the simulator's wall clock, in ms; default 0. */

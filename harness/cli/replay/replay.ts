@@ -85,7 +85,10 @@ export const add: Add = (cli, end) => {
       "--until <moment>",
       "stop at a record of trace.jsonl (812) or at a virtual time (812ms), and show the state of every node",
     )
-    .option("--inspect-brk [address]", "with --until: wait for a debugger and pause in the handler of that moment")
+    .option(
+      "--inspect-brk [target]",
+      "with --until: wait for a debugger at that moment; the target is the inspector's address, or a Go node for Delve",
+    )
     .addHelpText(
       "after",
       `

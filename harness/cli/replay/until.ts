@@ -1,11 +1,13 @@
 /** replay --until: shows a run up to a moment with the state of every node, or pauses a debugger there. */
 
 import inspector from "node:inspector";
+import { isDeepStrictEqual } from "node:util";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { timeline } from "../../report/index.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { scenarioOfSeed } from "../../run/seeds.ts";
-import type { Heartbeat } from "../../run/simulate.ts";
+import type { Heartbeat, RunWatcher } from "../../run/simulate.ts";
+import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { formatUs, parseDuration } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -14,11 +16,15 @@ import { complain, exit, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { watchHandlers } from "./breakpoints.ts";
 
+const addressForm = /^(?:(.+):)?(\d+)$/;
+
 /** The moment to stop at. */
 interface Moment {
   readonly atUs: number;
   /** The number of the last trace record before it. */
   readonly last: number;
+  /** The node of the record, if the moment was given as one. */
+  readonly node?: string;
 }
 
 /** "812" is a record's number; "812ms" is a virtual time. */
@@ -30,7 +36,7 @@ function momentOf(text: string, { trace, virtualUs }: TracedRun): Moment {
         `--until ${text}: expected a record from 1 to ${trace.at(-1)?.n ?? 0}, the last one of this run`,
         "until",
       );
-    return { atUs: record.atUs, last: record.n };
+    return { atUs: record.atUs, last: record.n, node: record.node };
   }
   const us = parseDuration(text);
   if (us === undefined)
@@ -52,13 +58,8 @@ export async function replayUntil(
   until: string,
   inspect: string | true | undefined,
 ): Promise<number> {
-  const task = { kind: "trace", scenario, seed: whole.seed } as const;
   const moment = momentOf(until, whole);
-  if (inspect !== undefined) {
-    const { watched, pause } = watchHandlers(catalogue);
-    const run = (beat: Heartbeat): Promise<TracedRun> => new ThisThread(watched, { watcher: { beat } }).submit(task);
-    return pauseInDebugger(inspect, run, pause, moment, whole);
-  }
+  if (inspect !== undefined) return replayInDebugger(scenario, whole, catalogue, moment, inspect);
   const trace = whole.trace.filter(({ n }) => n <= moment.last);
   const words = setting(catalogue, "").words(scenario.workload.name);
   const { violation: _later, ...before } = whole;
@@ -82,30 +83,58 @@ function stateOf({ states }: TracedRun, node: string, last: number): Readonly<Re
   return state;
 }
 
-async function pauseInDebugger(
-  address: string | true,
-  run: (beat: Heartbeat) => Promise<TracedRun>,
-  pause: () => void,
-  moment: Moment,
-  whole: TracedRun,
-): Promise<number> {
-  const [, host, port] = /^(?:(.+):)?(\d+)$/.exec(address === true ? "9229" : address) ?? [];
+/** Waits for a debugger of this process. Returns what pauses it at the moment. */
+function openInspector(address: string | true, atUs: number, pause: () => void): Heartbeat {
+  const [, host, port] = addressForm.exec(address === true ? "9229" : address) ?? [];
   if (port === undefined || Number(port) > 65_535)
     throw new UsageError(
       `--inspect-brk ${String(address)}: expected a port, or host:port, such as 127.0.0.1:9229`,
       "option-value",
     );
   complain(
-    `waiting for a debugger; it will pause at ${formatUs(moment.atUs)} (chrome://inspect, or: node inspect ${host ?? "127.0.0.1"}:${port})`,
+    `waiting for a debugger; it will pause at ${formatUs(atUs)} (chrome://inspect, or: node inspect ${host ?? "127.0.0.1"}:${port})`,
     "waiting-for-debugger",
   );
   inspector.open(Number(port), host, true);
   let stopped = false;
-  const again = await run((_event, _node, atUs) => {
-    if (stopped || atUs < moment.atUs) return;
+  return (_event, _node, nowUs) => {
+    if (stopped || nowUs < atUs) return;
     stopped = true;
     pause();
+  };
+}
+
+/** Makes the run again in this thread, which has no watchdog. */
+async function replayInDebugger(
+  scenario: Scenario,
+  whole: TracedRun,
+  catalogue: Catalogue,
+  moment: Moment,
+  target: string | true,
+): Promise<number> {
+  const { watched, pause } = watchHandlers(catalogue);
+  const isAddress = target !== true && addressForm.test(target);
+  const hasGo = !isAddress && worldOf(protocolOf(scenario, catalogue)).goPrograms !== undefined;
+  const delve = hasGo ? await (await import("./delve.ts")).prepareDelve(scenario, whole, catalogue, moment, target) : undefined;
+  const beat = delve?.beat ?? openInspector(target, moment.atUs, pause);
+  // A strategy may first make other runs to choose the plan.
+  let isMeant = false;
+  const watcher: RunWatcher = {
+    begins(_prepared, _seed, plan) {
+      isMeant = isDeepStrictEqual(plan, whole.plan);
+    },
+    beat(...event) {
+      if (isMeant) beat(...event);
+    },
+    ends: () => delve?.onRunEnd(),
+  };
+  const again = await new ThisThread(watched, { watcher }).submit({
+    kind: "trace",
+    scenario,
+    seed: whole.seed,
+    seeksNearest: false,
   });
+  delve?.checkAttached();
   out(
     again.digest === whole.digest
       ? `${paint("green", "the same run")}: digest ${again.digest}`

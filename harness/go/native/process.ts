@@ -40,8 +40,8 @@ export interface GoProcessOptions {
   readonly onLine?: (line: string) => void;
   /** Called when a call fails because the machine does not have it, which the program may well survive. */
   readonly onUnsupported?: (what: string) => void;
-  /** Whether a debugger may attach to the real process. */
-  readonly isDebugged?: boolean;
+  /** With this, a debugger may attach to the real process. It is called before any code of the program runs, and may wait for one. */
+  readonly beforeMain?: (() => void) | undefined;
 }
 
 const [sigkill, sigterm] = [9, 15];
@@ -223,8 +223,8 @@ export class GoProcess implements Process, Kernel {
   private ownCalls(): Readonly<Record<string, Handler>> {
     const textAt = (at: number, length: number): string => this.memory.read(at, length).toString();
     return {
-      start: () => Number(this.options.isDebugged === true),
-      sealed: (error) => (error === 0 ? 0 : this.refuse(reasons.filter(getSystemErrorName(-error)))),
+      start: () => Number(this.options.beforeMain !== undefined),
+      sealed: (error) => (error === 0 ? this.options.beforeMain?.() : this.refuse(reasons.filter(getSystemErrorName(-error)))),
       wait: (deadlineNs) => this.wait(deadlineNs),
       site: (id, line, operation) => this.sites.add(id, this.data.toString(), line, operation),
       delay: (id, passes) => this.sites.delayAt(id, passes),

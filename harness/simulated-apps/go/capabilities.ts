@@ -16,6 +16,7 @@ export function goCapabilities(
   const hashes = programs.map((program) => ("hash" in program ? program.hash : ""));
   return {
     goRoles,
+    goPrograms: programs.flatMap((program) => ("hash" in program ? program : [])),
     shrinkMs,
     hasCompleteServers: true,
     programHash: `sha256:${createHash("sha256").update(hashes.join()).digest("hex").slice(0, 16)}`,

@@ -24,6 +24,13 @@ export function runningGoProcesses(): readonly (readonly [NodeId, GoProcess])[] 
   return [...processes].filter(([, process]) => !process.isDead);
 }
 
+let onDebuggedStart: ((node: NodeId) => void) | undefined;
+
+/** Lets a debugger attach to every Go process that this thread starts from now on. `onStart` is called before the code of each runs. */
+export function allowDebugger(onStart: (node: NodeId) => void): void {
+  onDebuggedStart = onStart;
+}
+
 export interface GoLaunch extends Pick<GoProcessOptions, "onLine"> {
   readonly program: HostedGoProgram;
   /** The URL of the folder that has its executable. */
@@ -53,8 +60,9 @@ export function launchGo(host: ProcessHost, launch: GoLaunch): GoProcess {
   const env = Object.fromEntries(variables.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])));
   const onUnsupported = (what: string): void =>
     notice(`${program.importPath} has used ${what}, which the simulated machine does not have, and got an error`);
+  const beforeMain = onDebuggedStart?.bind(undefined, host.id);
   const file = fileURLToPath(new URL(program.file, launch.folder));
-  const process = new GoProcess(host, { ...program, file }, { args, env, onUnsupported, ...(onLine && { onLine }) });
+  const process = new GoProcess(host, { ...program, file }, { args, env, onUnsupported, beforeMain, ...(onLine && { onLine }) });
   if (processes.size === 0) afterRun(endAll);
   // A power cut discards a machine without telling its process.
   processes.get(host.id)?.kill();
