@@ -27,6 +27,7 @@ import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import type { Server } from "./app-text.ts";
 import { withCleanUp } from "./clean-up.ts";
+import { initGo } from "./go/init-go.ts";
 import { initApp, type TimeLimits, type Written } from "./init-app.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
@@ -43,7 +44,10 @@ export const add: Add = (cli, end) => {
     .description("set up a new project, or add what an existing one lacks")
     .argument("[folder]", "the folder of the project; created if necessary", ".")
     .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
-    .option("--app <entry>", "add an app and a scenario to the current project, for the server with this entry file")
+    .option(
+      "--app <entry>",
+      "add an app and a scenario to the current project, for the server with this entry file or Go package",
+    )
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
     .option("--no-search", "do not end with a search of up to a minute")
@@ -155,6 +159,8 @@ async function searchBriefly(project: string, [scenario, ...options]: readonly s
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
 async function setUpNamed(entry: string, folder: string, limits: TimeLimits): Promise<Result> {
+  const isFolder = statSync(resolve(folder, entry), { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isFolder && existsSync(join(folder, "go.mod"))) return initGo(folder, entry);
   const written = await initServer(namedServer(entry, folder), complain, limits);
   const { files, lines, scenario, packages, isRunnable, isLive } = written;
   const missing = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
@@ -188,6 +194,7 @@ async function setUp(
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
+  if (isGoProject(folder)) return initGo(folder);
   const others = existsSync(target) && !existsSync(join(target, "package.json")) ? serversWithoutPackage(folder) : [];
   if (others.length > 0)
     return { lines: ["nothing was written", ...others.map((note) => `note: ${note}`)], next: [], hasFailed: true };
@@ -248,6 +255,14 @@ async function setUp(
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
+}
+
+/** A Go module may have a package.json for its front end or its tools, which does not make it a Node.js project. */
+function isGoProject(folder: string): boolean {
+  if (!existsSync(join(folder, "go.mod"))) return false;
+  const base = readCodebase(folder);
+  const hasNodeServer = existsSync(join(folder, "package.json")) && surveyProject(base) !== undefined;
+  return !hasNodeServer && base.files.some((file) => file.endsWith(".go"));
 }
 
 /** For a project in whose own folder no entry was found: a sentence for each sign of a server, with the way out. */

@@ -1,0 +1,109 @@
+/** `init` in Go modules that have no package.json, and what becomes of the files that it writes. */
+
+import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { project } from "../../../live-runs/testing/project.ts";
+
+function goModule() {
+  const own = project();
+  rmSync(join(own.folder, "package.json"));
+  own.write("go.mod", "module example.com/mine", "go 1.21");
+  return own;
+}
+
+describe("a module with a Maelstrom node", { timeout: 300_000 }, () => {
+  const { folder, write, start, run, read } = goModule();
+  write(
+    "main.go",
+    `package main
+    import ("encoding/json"; "flag"; "log"; "os")
+    func main() {
+      data := flag.String("data", "", "")
+      if flag.Parse(); *data != "." { log.Fatal("-data is required") }
+      for in := json.NewDecoder(os.Stdin); ; {
+        var m struct { Src, Dest string; Body map[string]any }
+        if in.Decode(&m) != nil { return }
+        m.Body["type"], m.Body["in_reply_to"] = m.Body["type"].(string)+"_ok", m.Body["msg_id"]
+        json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": m.Body})
+      }
+    }`,
+  );
+
+  it("gets a scenario, which passes once it has the node's arguments", async () => {
+    const { status, said } = await start("init").ended;
+    expect(status, said).toBe(0);
+    expect(said).toContain("choose the workload in scenarios/mine.yaml");
+    expect(readdirSync(folder).sort()).toEqual(["go.mod", "main.go", "scenarios"]);
+    const text = read("scenarios/mine.yaml");
+    expect(text).toContain("these flags: -data");
+    expect((await run("scenarios/mine.yaml", "--runs", "1", "--shrink", "none")).said).toContain("-data is required");
+
+    write("scenarios/mine.yaml", text.replace("args: []", "args: [-data, .]"));
+    const filled = await run("scenarios/mine.yaml");
+    expect(filled.status, filled.said).toBe(0);
+    expect((await start("init").ended).said).toContain("kept scenarios/mine.yaml, which you have written or changed");
+  });
+
+  it("passes an argument that equals the program's path unchanged, also with --live", async () => {
+    const file = write(
+      "key.yaml",
+      "program: .",
+      "args: [-data, .]",
+      "nodes: 1",
+      "workload: { echo: { operations: 5, within: 100ms } }",
+    );
+    const { status, said } = await run(file, "--runs", "1", "--live");
+    expect(status, said).toBe(0);
+  });
+
+  it("says where arguments go if they follow the path", async () => {
+    const { status, said } = await run(write("inline.yaml", "program: . -data state", "workload: { echo: {} }"));
+    expect(status).toBe(2);
+    expect(said).toContain('write program: . and args: ["-data","state"]');
+  });
+});
+
+describe("a module with a server", { timeout: 300_000 }, () => {
+  const { folder, write, start, run, read } = goModule();
+  const store = join(import.meta.dirname, "../../../live-runs/testing/go-store");
+  cpSync(join(store, "main.go"), join(folder, "cmd/store/main.go"));
+  cpSync(join(store, "client"), join(folder, "cmd/client"), { recursive: true });
+
+  it("gets an app file, which passes once it is filled in as its comments say", async () => {
+    const { status, said } = await start("init").ended;
+    expect(status, said).toBe(0);
+    expect(said).toMatch(
+      /also has these main packages: \.\/cmd\/client.*fill in `ports`, `args` and `operate` in scenarios\/store\.app\.ts/,
+    );
+    const text = read("scenarios/store.app.ts");
+    expect(text).toMatch(/flags: --listen --dir\n.*variables: VERSION MODE/);
+    write("scenarios/greeting.txt", "hello");
+    const args = 'files: ["greeting.txt"], args: (node) => ["--listen", node.host + ":" + node.port(), "--dir", node.folder]';
+    const started = text.replace("args: (node) => []", args);
+    write("scenarios/store.app.ts", started);
+    expect((await run("scenarios/store.yaml", "--runs", "1", "--live")).status).toBe(3);
+
+    write("scenarios/store.app.ts", started.replace(/\/\/ (const|if) /g, "$1 "));
+    const filled = await run("scenarios/store.yaml", "--runs", "1", "--live");
+    expect(filled.status, filled.said).toBe(0);
+  });
+
+  it("refuses a folder under --app that is no main package", async () => {
+    const { status, said } = await start("init", "--app", "cmd").ended;
+    expect(status).toBe(2);
+    expect(said).toContain("choose one of ./cmd/client, ./cmd/store");
+  });
+});
+
+describe("a module that is a library", () => {
+  const { folder, write, start } = goModule();
+  write("sum.go", "package mine");
+
+  it("gets no files", async () => {
+    const { status, said } = await start("init").ended;
+    expect(status).toBe(3);
+    expect(said).toContain("write a small server around it; see docs/guides/go.md");
+    expect(existsSync(join(folder, "scenarios"))).toBe(false);
+  });
+});

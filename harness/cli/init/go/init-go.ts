@@ -1,0 +1,86 @@
+/** `init` in a Go module: writes an app file for its server, or a scenario for each Maelstrom node, and says what to fill in. */
+
+import { mkdirSync, realpathSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { GoBuildError } from "../../../go/toolchain.ts";
+import { argument } from "../../../report/words/names.ts";
+import { UsageError } from "../../usage.ts";
+import { usersText, writeGenerated } from "../generated.ts";
+import { filesOf, folder as scenarios } from "../server.ts";
+import { findMainPackages, type MainPackage } from "./packages.ts";
+import { appScenarioText, appText, programScenarioText } from "./texts.ts";
+
+const guide = "docs/guides/go.md in the seedquake package";
+
+export interface GoResult {
+  readonly lines: readonly string[];
+  readonly next: readonly string[];
+  readonly hasFailed?: boolean;
+}
+
+/** `named`: the folder of one main package, from the project's. Without it, nodes and the likeliest server are chosen. @throws UsageError */
+export async function initGo(project: string, named?: string): Promise<GoResult> {
+  const mains = await findMainPackages(project).catch((error: unknown) => {
+    throw error instanceof GoBuildError ? new UsageError(`${join(project, "go.mod")}: ${error.message}`, "init") : error;
+  });
+  const chosen = named === undefined ? choose(mains) : [namedAmong(mains, project, named)];
+  const others = mains.filter((main) => !chosen.includes(main)).map(({ folder }) => argument(`./${folder}`));
+  const command = `npx seedquake init ${project === "." ? "" : `${argument(project)} `}--app FOLDER`;
+  const notes =
+    others.length === 0
+      ? []
+      : [`note: the module also has these main packages: ${others.join(" ")}; for one of them: ${command}`];
+  if (chosen.length === 0) {
+    const note = `note: no main package of this Go module uses the network or speaks Maelstrom's protocol. To test a library, write a small server around it; see ${guide}`;
+    return { lines: ["nothing was written", note, ...notes], next: [], hasFailed: true };
+  }
+  mkdirSync(join(project, scenarios), { recursive: true });
+  const results = chosen.map((main) => writeFiles(project, withUniqueName(main, mains)));
+  const steps = results.flatMap(({ next }) => next).map((step) => `  ${step}`);
+  return { lines: [...results.flatMap(({ lines }) => lines), ...notes], next: ["next", ...steps] };
+}
+
+/** A module for Maelstrom often has a node for each workload. Of several servers, most are tools or examples, which lie deeper. */
+function choose(mains: readonly MainPackage[]): MainPackage[] {
+  const nodes = mains.filter(({ kind }) => kind === "node");
+  const depth = ({ folder }: MainPackage): number => (folder === "" ? 0 : folder.split("/").length);
+  const looksLikeServer = ({ name }: MainPackage): number => Number(/server|node|d$/.test(name));
+  const [server] = ["server", ...(nodes.length === 0 ? ["networked"] : [])].flatMap((wanted) =>
+    mains.filter(({ kind }) => kind === wanted).sort((a, b) => looksLikeServer(b) - looksLikeServer(a) || depth(a) - depth(b)),
+  );
+  return server === undefined ? nodes : [server, ...nodes];
+}
+
+function namedAmong(mains: readonly MainPackage[], project: string, named: string): MainPackage {
+  const folder = relative(realpathSync(project), realpathSync(resolve(project, named))).replaceAll("\\", "/");
+  const found = mains.find((main) => main.folder === folder);
+  if (found !== undefined) return found;
+  const known =
+    mains.length === 0 ? "the module has none" : `choose one of ${mains.map((main) => `./${main.folder}`).join(", ")}`;
+  throw new UsageError(`--app ${named}: expected the folder of a Go main package, found another folder; ${known}`, "init");
+}
+
+/** Packages such as a/cmd and b/cmd must not share their files. */
+function withUniqueName(main: MainPackage, mains: readonly MainPackage[]): MainPackage {
+  const isShared = mains.some((other) => other !== main && other.name === main.name);
+  if (!isShared || main.folder === "") return main;
+  return { ...main, name: `go-${main.folder.toLowerCase().replace(/[^a-z0-9]+/g, "-")}` };
+}
+
+function writeFiles(project: string, main: MainPackage): GoResult {
+  const [app, scenario] = filesOf(main.name).map((file) => join(project, file)) as [string, string];
+  const isNode = main.kind === "node";
+  const texts = isNode ? { [scenario]: programScenarioText(main) } : { [app]: appText(main), [scenario]: appScenarioText(main) };
+  const lines = Object.entries(texts).map(([path, text]) =>
+    writeGenerated(path, text)
+      ? `wrote ${path}`
+      : `kept ${path}, which ${usersText(path) === undefined ? "is up to date" : "you have written or changed"}`,
+  );
+  const todo = !isNode
+    ? `fill in \`ports\`, \`args\` and \`operate\` in ${app}, where it says TODO; see ${guide}`
+    : main.workload === undefined
+      ? `choose the workload in ${scenario}, and add \`args\` if the node needs any`
+      : `check the workload ${main.workload} in ${scenario}, and add \`args\` if the node needs any`;
+  const isUsers = usersText(isNode ? scenario : app) !== undefined;
+  return { lines, next: [...(isUsers ? [] : [todo]), `npx seedquake run ${argument(scenario)}`] };
+}

@@ -1,0 +1,70 @@
+/** The files that `init` writes in a Go module. */
+
+import { posix } from "node:path";
+import type { MainPackage } from "./packages.ts";
+
+/** A longer list would hide the code. */
+const maxListed = 20;
+
+const pathOf = ({ folder }: MainPackage): string => JSON.stringify(posix.join("..", folder));
+
+function listLine(what: string, names: readonly string[]): string {
+  const more = names.length > maxListed ? " ..." : "";
+  return names.length === 0 ? "" : `\n      // Its source has these ${what}: ${names.slice(0, maxListed).join(" ")}${more}`;
+}
+
+export function appText(main: MainPackage): string {
+  const flags = main.flags.map((flag) => `--${flag}`);
+  return `import { defineApp } from "seedquake/app";
+
+export default defineApp({
+  roles: {
+    ${/^\w+$/.test(main.name) ? main.name : JSON.stringify(main.name)}: {
+      go: ${pathOf(main)},
+      nodes: 1,
+      // TODO: the ports on which it listens. Clients use the first.
+      ports: { client: 8080 },
+      // TODO: tell each node where to listen (node.host and node.port()), where to keep its data (node.folder),
+      // and where its peers are (node.peers and node.address(peer)). \`env\` takes such a function too.${listLine("flags", flags)}${listLine("variables", main.variables)}
+      args: (node) => [],
+    },
+  },
+
+  // TODO: perform one operation on a register. For a server without an HTTP API, replace this with a client in Go:
+  // client: { go: "./client" }.
+  async operate(op, { servers, signal }) {
+    // const url = \`http://\${servers[0]}:8080/keys/x\`;
+    // if (op.f === "read") return (await fetch(url, { signal })).json(); // null if nothing was written
+    // const response = await fetch(url, { method: "PUT", body: JSON.stringify(op.value), signal });
+    // if (response.ok) return;
+    throw new Error("operate is not filled in yet");
+  },
+});
+`;
+}
+
+export function appScenarioText({ name }: MainPackage): string {
+  return `description: ${name} behaves as one register under the faults that it tolerates
+app: ./${name}.app.ts
+workload: { register: { operations: 100, within: 3s, mix: { read: 1, write: 1, cas: 0 } } }
+# If it keeps acknowledged writes on its disk, this adds kills and power cuts:
+# supports: [persistence]
+faults: [tolerated]
+runs: 20
+`;
+}
+
+export function programScenarioText(main: MainPackage): string {
+  const flags = main.flags.length === 0 ? "" : ` Its source has these flags: -${main.flags.slice(0, maxListed).join(" -")}`;
+  return `program: ${pathOf(main)}
+# Its command-line arguments.${flags}
+args: []
+nodes: 3
+# ${main.workload === undefined ? "TODO: the workload that it serves" : "Chosen by the requests that its source names"}. \`seedquake list\` shows all.
+workload: { ${main.workload ?? "echo"}: { operations: 50, within: 2s } }
+# If it keeps its state on its disk, this adds kills and power cuts:
+# supports: [persistence]
+faults: [tolerated]
+runs: 20
+`;
+}
