@@ -30,6 +30,11 @@ interface RealWorld extends ProgramWorld {
 
 const programOf = ({ world }: System): ProgramCommand => (world as Partial<RealWorld>).program!;
 
+const withArguments = (program: ProgramCommand, args: readonly string[]): ProgramCommand => ({
+  ...program,
+  command: [...program.command, ...args],
+});
+
 /** `path`: that of an executable file, or of JavaScript. `hasOwnHome` and `files`: see `ProgramCommand`. */
 export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramCommand["files"]): RealWorld {
   const command = /\.[cm]?js$/.test(path) ? [process.execPath, resolve(path)] : [path];
@@ -43,6 +48,7 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
     moments: ["send", "receive", "command"],
     run(setup, plan, seed, options) {
       const { shared, createClient, named } = sharedOf(setup);
+      const { args = [], old } = setup.scenario;
       const nodes: RealNode[] = [];
       const untilMs = performance.now() + startMs;
       shared.isStarting = true;
@@ -52,8 +58,8 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
         return !shared.isStarting;
       };
       const recording = runLive(setup, plan, seed, options, {
-        system: program,
-        old: setup.old && programOf(setup.old),
+        system: withArguments(program, args),
+        old: setup.old && withArguments(programOf(setup.old), old?.args ?? args),
         takesRequests: (node) => nodes[setup.scenario.servers.findIndex(({ id }) => id === node)]?.wire.isReady !== false,
         nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
         cluster: (given, remote) => shared.removals.attach(new LiveCluster(given, remote, isReady), { isLive: true }),

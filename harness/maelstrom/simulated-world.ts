@@ -50,6 +50,7 @@ interface Version<Code> {
   readonly code: Code;
   readonly other: Code | undefined;
   readonly env: Options;
+  readonly args: readonly string[];
 }
 
 type ProgramNode = Node & Pick<SimulatedNode<Process>, "wire" | "latestProcess">;
@@ -82,6 +83,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
     refuses: refusing([...faultsOn.messages, ...faultsOn.processes, ...faultsOn.members, ...faults]),
     run(setup, plan, seed, options) {
       const { scenario } = setup;
+      const { args = [] } = scenario;
       const { shared, createClient, named } = sharedOf(setup);
       const oldCode = runtimeOf<Code>(setup.old)?.code;
       const nodes = new Map<string, ProgramNode>();
@@ -94,8 +96,8 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
       const create: Protocol["create"] = (ctx, env) => {
         const version = (): Version<Code> =>
           versions?.of(ctx.id) === "old"
-            ? { code: oldCode!, other: code, env: scenario.old!.options }
-            : { code, other: oldCode, env };
+            ? { code: oldCode!, other: code, env: scenario.old!.options, args: scenario.old!.args ?? args }
+            : { code, other: oldCode, env, args };
         const index = scenario.servers.findIndex(({ id }) => id === ctx.id);
         const node = runtime.createNode(ctx, version, shared, index);
         nodes.set(ctx.id, node);
@@ -135,9 +137,10 @@ export function javaScriptWorld({ program, files, entry, root }: BundledJavaScri
     },
     createNode(ctx, version, shared) {
       const optionsNow = (): NodeMachineOptions => {
-        const { code, other, env } = version();
+        const { code, other, env, args } = version();
         return {
           ...code,
+          argv: args,
           overlay: () => other && overlayOf(code.image, other.image),
           env: () => ({ NODE_ENV: undefined, ...(env as Record<string, string>) }),
         };
@@ -163,7 +166,7 @@ export function wasiWorld({ file, files, hash, ...details }: BundledModule, fold
       return () => findSitesWith(undefined);
     },
     createNode(ctx, version, shared, index) {
-      const program = (): WasiProgram => ({ ...version().code, env: version().env });
+      const program = (): WasiProgram => ({ ...version().code, env: version().env, args: version().args });
       const overlay = (): Overlay | undefined => {
         const { code, other } = version();
         return other && overlayOf(code.image, other.image);

@@ -9,6 +9,11 @@ export function doc<T extends z.ZodType>(schema: T, description: string, ...exam
   return schema.meta(examples.length === 0 ? { description } : { description, examples });
 }
 
+/** The command-line arguments of a program. */
+export const argumentList = z.array(z.union([z.string(), z.number()]), {
+  error: "expected a list of arguments, such as [-data, state]",
+});
+
 export const count = z.int().min(1);
 const name = z
   .string()

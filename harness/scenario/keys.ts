@@ -17,6 +17,7 @@ const keys = {
   mutant: "case",
   mutation: "file",
   options: "case",
+  args: "case",
   env: "case",
   old: "case",
   nodes: "case",

@@ -51,7 +51,7 @@ import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
-import { readProgramKeys } from "./values/program.ts";
+import { compileArguments, readProgramKeys } from "./values/program.ts";
 import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
 
 /** For a text that is not the id of a mutation. */
@@ -335,6 +335,7 @@ function compile(
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
     options,
+    ...compileArguments(file.args, world, report),
     ...(explicit || old ? {} : openOptions(file.options, protocol)),
     workload: { name: serving, settings },
     weather: compileNetwork(file.network, cluster, protocol.transport, report),

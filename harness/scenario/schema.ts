@@ -7,7 +7,7 @@ import { duration, durations, share } from "../text/units-schema.ts";
 import { caseName } from "./cases.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { claim } from "./docs/claims.ts";
-import { check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
+import { argumentList, check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";
@@ -145,6 +145,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "no-sync@mine/queue.ts:88",
     ).optional(),
     options: doc(z.record(z.string(), z.union([z.boolean(), z.number(), z.string()])), "Options of the protocol.").optional(),
+    args: doc(argumentList, "The command-line arguments of a `program`, the same for all nodes.", ["-data", "state"]).optional(),
     env: doc(
       z.record(z.string(), z.union([z.boolean(), z.number(), z.string()])),
       "Environment variables of the app's servers. They override those in the app's file.",

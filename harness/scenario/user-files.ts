@@ -34,7 +34,10 @@ export function ownPaths(text: string): readonly string[] {
   return textsOf(text).filter((found) => ownPath.test(found));
 }
 
-/** Every key and every text value of a YAML file, each once. */
+/** Whether this entry holds the arguments of a program. They are passed as they are, even if one looks like the path of a user file. */
+export const isArgumentList = (key: string, value: unknown): boolean => key === "args" && Array.isArray(value);
+
+/** Every key and every text value of a YAML file, each once, except for arguments. */
 export function textsOf(text: string): readonly string[] {
   const yaml = readYaml(text);
   const found = new Set<string>();
@@ -43,7 +46,7 @@ export function textsOf(text: string): readonly string[] {
     if (typeof value !== "object" || value === null) return;
     for (const [key, field] of Object.entries(value)) {
       if (!Array.isArray(value)) found.add(key);
-      walk(field);
+      if (!isArgumentList(key, field)) walk(field);
     }
   };
   if ("data" in yaml) walk(yaml.data);

@@ -6,7 +6,7 @@ import type { Invariant, Protocol, Selector } from "../protocol.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Catalogue, worldOf } from "./catalogue.ts";
 import type { Path } from "./problems/problems.ts";
-import type { OwnFiles } from "./user-files.ts";
+import { isArgumentList, type OwnFiles } from "./user-files.ts";
 
 export interface OwnModules {
   readonly [name: string]: {
@@ -26,7 +26,10 @@ export function replacePathsWithNames(value: unknown, names: Readonly<Record<str
   if (Array.isArray(value)) return value.map((item: unknown) => replacePathsWithNames(item, names));
   if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, field]) => [replacePathsWithNames(key, names), replacePathsWithNames(field, names)]),
+    Object.entries(value).map(([key, field]) => [
+      replacePathsWithNames(key, names),
+      isArgumentList(key, field) ? field : replacePathsWithNames(field, names),
+    ]),
   );
 }
 

@@ -24,6 +24,8 @@ export interface Start {
   readonly file: string;
   /** See `WasiProgram`. */
   readonly isRestartable: boolean;
+  /** Without the name of the program. */
+  readonly args: readonly string[];
   readonly env: readonly string[];
   /** All randomness of the process is derived from this text. */
   readonly seed: string;

@@ -23,6 +23,7 @@ export interface WasiProgram extends GoSources {
   readonly file: string;
   /** Whether a new process may use the instance of an earlier one, after its memory was reset. The module must not depend on the size of that memory. */
   readonly isRestartable: boolean;
+  readonly args?: readonly string[];
   readonly env: Readonly<Record<string, unknown>>;
   /** Whether it is a Go program whose goroutines can be delayed and listed. */
   readonly hasDelayPoints: boolean;
@@ -110,11 +111,11 @@ export class WasiProcess implements Process {
 
   start(): void {
     const { host } = this;
-    const { file, isRestartable } = this.program;
+    const { file, isRestartable, args = [] } = this.program;
     this.options.onStart();
     const env = Object.entries(this.env).map(([name, value]) => `${name}=${value}`);
     const seed = [host.id, host.draw(), host.draw()].join(" ");
-    this.run({ kind: "start", file, isRestartable, env, seed, clocks: this.clocks(), delayEpoch: this.sites.epoch });
+    this.run({ kind: "start", file, isRestartable, args, env, seed, clocks: this.clocks(), delayEpoch: this.sites.epoch });
   }
 
   deliver(work: () => void): void {

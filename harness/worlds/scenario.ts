@@ -108,6 +108,8 @@ export interface OldVersion {
   readonly git?: { readonly commit: string; readonly build?: string };
   /** All its options or environment variables. */
   readonly options: Options;
+  /** The arguments of a program, if they differ from those of the new version. */
+  readonly args?: readonly string[];
   /** The nodes that seedquake provides, and the databases among them for which the new version has a migration. */
   readonly services: readonly NodeId[];
   readonly migrated: readonly NodeId[];
@@ -144,6 +146,8 @@ export interface Scenario {
   readonly mutation?: string;
   /** Every option of the protocol, defaults filled in. */
   readonly options: Options;
+  /** The command-line arguments of a program. */
+  readonly args?: readonly string[];
   /** Options that the file does not set and that may vary: the values that are generated for each, with its default. */
   readonly openOptions?: Readonly<Record<string, readonly OptionValue[]>>;
   /** More values of these options, for runs in which timers are about right. */

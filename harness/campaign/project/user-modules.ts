@@ -56,6 +56,14 @@ export async function bundleUserModules(
     const texts = textsOf(text);
     notByPath(file, texts);
     const own = programPaths(text);
+    const withArguments = own.find((one) => /\s-/.test(one) && !placesOf(file, one).some((place) => existsSync(place)));
+    if (withArguments !== undefined) {
+      const [program, ...args] = withArguments.split(/\s+/);
+      throw new UserModuleError(
+        `${file}: expected only the path of a program, found ${withArguments}; its arguments have a key of their own, so write program: ${program} and args: ${JSON.stringify(args)}`,
+        "own-file",
+      );
+    }
     const bare = own.find((one) => !/^(?:\.{0,2}\/|\.{1,2}$)/.test(one));
     if (bare !== undefined)
       throw new UserModuleError(

@@ -46,6 +46,7 @@ export function writeExplicit(
   add(runs, scenario.protocol);
   add("program-hash", programHash);
   add("supports", scenario.membership === undefined ? undefined : ["membership"]);
+  if (scenario.args !== undefined) lines.push(`args: ${flow(scenario.args)}`);
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)

@@ -5,7 +5,7 @@ import { formatUs } from "../../text/units.ts";
 import type { OldVersion, Scenario } from "../../worlds/scenario.ts";
 import type { System } from "../../worlds/world.ts";
 import { type Catalogue, protocolOf, worldOf } from "../catalogue.ts";
-import { doc } from "../fields.ts";
+import { argumentList, doc } from "../fields.ts";
 
 const settings = z.record(z.string(), z.union([z.boolean(), z.number(), z.string()]));
 
@@ -25,6 +25,7 @@ export const old = doc(
     app: doc(z.string(), "Another app file.", "./shop-v1.app.ts").optional(),
     program: doc(z.string(), "Another program.", "./node-v1.mjs").optional(),
     options: doc(settings, "The options that differ.").optional(),
+    args: doc(argumentList, "The arguments of a program, if they differ.").optional(),
     env: doc(settings, "The environment variables that differ.").optional(),
   }),
   "Tests an upgrade: servers start with this version, and the rest of the scenario describes the new one. See docs/guides/upgrades.md.",
@@ -52,11 +53,12 @@ export function oldSystemOf({ old }: Pick<Scenario, "old">, catalogue: Catalogue
 }
 
 /** The key as a counterexample writes it. `options`: the old version's, as a scenario writes them. */
-export function explicitOld({ file, git }: OldVersion, system: System, options: object): object {
+export function explicitOld({ file, git, args }: OldVersion, system: System, options: object): object {
   const { runs, hasProcesses } = worldOf(system);
   return {
     ...(git && { git: git.commit, build: git.build }),
     [runs]: file,
+    args,
     ...(Object.keys(options).length > 0 && { [hasProcesses ? "env" : "options"]: options }),
   };
 }

@@ -1,5 +1,6 @@
-/** The keys that describe a program or an app: `supports` and `program-hash`. */
+/** The keys that describe a program or an app: `args`, `supports` and `program-hash`. */
 
+import type { Scenario } from "../../worlds/scenario.ts";
 import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
@@ -13,6 +14,14 @@ const forProtocols: Readonly<Record<string, string>> = {
 const forApps: Readonly<Record<string, string>> = {
   membership: "only the servers of a protocol or a program can be added and removed; remove it",
 };
+
+/** `written`: the key `args` of the scenario, or of its `old`. */
+export function compileArguments(written: ScenarioFile["args"], { runs }: World, report: Report): Pick<Scenario, "args"> {
+  if (written === undefined) return {};
+  const instead = runs === "app" ? "write `args` in the role, in the app's file" : "write `options` instead";
+  if (runs !== "program") report(["args"], "does-not-go-together", `only a program takes arguments here; ${instead}`, "key");
+  return { args: written.map(String) };
+}
 
 /** Reports these keys where they do not apply. Returns the note that the program has changed, if it has. */
 export function readProgramKeys(file: ScenarioFile, { runs, programHash }: World, report: Report): readonly string[] {

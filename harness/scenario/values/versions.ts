@@ -13,6 +13,7 @@ import { exportKey } from "../user-files.ts";
 import { compileEnvironment } from "./environment.ts";
 import { impliedUpgrade } from "./old.ts";
 import { compileOptions } from "./options.ts";
+import { compileArguments } from "./program.ts";
 
 /** Undefined without the key, or after an error. `current` and `options` are those of the new version. */
 export function compileOld(
@@ -59,11 +60,13 @@ export function compileOld(
     (exported === undefined ? system === current : exported.isUnchanged && name === current.name) &&
     migrated.length === 0 &&
     file.mutant === undefined &&
+    (old.args === undefined || JSON.stringify(old.args) === JSON.stringify(file.args ?? [])) &&
     JSON.stringify(own) === JSON.stringify(options);
   return {
     protocol: system.name,
     file: name,
     options: own,
+    ...compileArguments(old.args, world, report),
     ...(exported && { git: { commit: exported.commit, ...(old.build !== undefined && { build: old.build }) } }),
     services,
     migrated,

@@ -147,7 +147,7 @@ export class GuestProcess {
     const { memory, clock } = this;
     const poll = pollCall(memory, clock, this.streams, (untilNs) => this.wait(untilNs));
     return {
-      ...stringListCalls(memory, "args", ["node"]),
+      ...stringListCalls(memory, "args", ["node", ...this.start.args]),
       ...stringListCalls(memory, "environ", this.start.env),
       clock_res_get(_id: number, result: number) {
         memory.setU64(result, 1);
