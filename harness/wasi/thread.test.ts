@@ -52,7 +52,11 @@ let count = 0;
 function start(module: Buffer, timeoutMs = patience): Report {
   const file = join(folder, `${++count}.wasm`);
   writeFileSync(file, module);
-  return exchangeWith(0, { kind: "start", delayEpoch: 0, file, isRestartable: false, env: [], seed: "1", clocks }, timeoutMs);
+  return exchangeWith(
+    0,
+    { kind: "start", delayEpoch: 0, file, isRestartable: false, args: [], env: [], seed: "1", clocks },
+    timeoutMs,
+  );
 }
 
 const resume = (input: string, signal?: number) =>
@@ -96,7 +100,8 @@ describe("a guest thread", () => {
     const file = join(folder, "restartable.wasm");
     writeFileSync(file, assemble([[wasi, "proc_exit", 1]], code));
     const run = () =>
-      exchangeWith(0, { kind: "start", delayEpoch: 0, file, isRestartable: true, env: [], seed: "1", clocks }, patience).state;
+      exchangeWith(0, { kind: "start", delayEpoch: 0, file, isRestartable: true, args: [], env: [], seed: "1", clocks }, patience)
+        .state;
     expect([run(), run()]).toEqual(Array(2).fill({ kind: "exit", code: 0 }));
   });
 

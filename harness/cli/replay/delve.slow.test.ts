@@ -38,7 +38,7 @@ write(
     if err := syscall.PtraceDetach(pid); err != nil { panic(err) }
   }`,
 );
-const replay = (...args) => start("replay", "store.yaml", "--seed", "1", "--until", ...args);
+const replay = (...args: string[]) => start("replay", "store.yaml", "--seed", "1", "--until", ...args);
 
 describe.skipIf(unsupportedPlatform() !== undefined)("a replay of a Go app", { timeout: 600_000 }, () => {
   it.each([
