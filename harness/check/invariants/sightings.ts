@@ -31,7 +31,7 @@ export function textOf(value: unknown): string {
 const longest = 160;
 
 /** `n1 recorded "leader" { term: 2 } at 310 ms`, or `n1 had { term: 2 } at 310 ms`. */
-export function describeSighting({ node, fact, data, atMs }: Sighting): string {
+export function describeSighting({ node, fact, data, atMs }: Pick<Sighting, "node" | "fact" | "data" | "atMs">): string {
   const text = Object.keys(data).length === 0 ? "" : ` ${textOf(data)}`;
   const shown = text.length > longest ? `${text.slice(0, longest)}...` : text;
   return `${node} ${fact === undefined ? "had" : `recorded "${fact}"`}${shown} at ${Math.round(atMs)} ms`;

@@ -34,6 +34,8 @@ export interface Stack {
 }
 
 const firstRetryMs = 200;
+/** The event loop runs a task that is due within a microsecond at once, so a timer that sets itself again must wait for longer than that. */
+const minRetryMs = 0.002;
 const connectRetryMs = 1_000;
 /** The longest time between two probes of a reader that has stopped. */
 const lastProbeMs = 3_200;
@@ -360,7 +362,7 @@ export class Connection {
   }
 
   private retryAfter(ms: number): void {
-    const task = this.stack.loop.after(ms, () => {
+    const task = this.stack.loop.after(Math.max(ms, minRetryMs), () => {
       // A process that stopped in the middle of a handler may have kept this timer from being set. The peer is not to blame for that time.
       const lateMs = this.stack.now() - task.dueMs;
       if (lateMs > 1) this.waitingSinceMs = Math.min(this.stack.now(), this.waitingSinceMs + lateMs);

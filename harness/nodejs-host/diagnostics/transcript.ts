@@ -28,6 +28,7 @@ interface Reading {
 }
 
 const httpHead = /^(?:HTTP\/1\.1 \d{3}|[A-Z]+ \S+ HTTP\/1\.[01]\r\n)/;
+const http2Preface = "PRI * HTTP/2.0";
 const maxTextLength = 400;
 const windowBytes = 32_768;
 const none = Buffer.alloc(0);
@@ -36,6 +37,7 @@ const none = Buffer.alloc(0);
 export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
   const streams = new Map<number, Stream>();
   const upgraded = new Set<number>();
+  const multiplexed = new Set<number>();
   const firstSent = new Map<string, { readonly c: number; readonly atUs: number }>();
   const read = (segment: Segment & { kind: "data" }, stream: Stream, { node, atUs }: TraceRecord): Reading => {
     const { c } = segment;
@@ -45,7 +47,9 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
     if (isHttp && segment.bytes.startsWith("HTTP/1.1 101")) upgraded.add(Math.abs(c));
     const messages = upgraded.has(Math.abs(c)) ? readFrames(stream, bytes) : [withoutChunking(bytes)];
     const says = messages.map(inWords).join(" ").slice(0, maxTextLength);
-    if (isHttp || says === "") return { says };
+    // HTTP/2 sends the same preface, settings and pings on every connection.
+    if (segment.bytes.startsWith(http2Preface)) multiplexed.add(Math.abs(c));
+    if (isHttp || says === "" || multiplexed.has(Math.abs(c))) return { says };
     const key = `${node} ${Buffer.concat(messages).toString("latin1")}`;
     const first = firstSent.get(key) ?? { c, atUs };
     firstSent.set(key, first);

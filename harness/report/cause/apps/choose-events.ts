@@ -3,8 +3,10 @@
  * backwards, so the selection rests on the finding, on a race, and on what differs from the nearest run that passes.
  */
 
+import { describeSighting } from "../../../check/invariants/sightings.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { RecordOf } from "../../words/events.ts";
 import { findKeyFacts, findLastFacts, mentionedValues, seriesOf } from "../relevance.ts";
 import { handlerOf } from "../slice/events.ts";
 import { type Act, isUnplanned } from "./acts.ts";
@@ -109,12 +111,16 @@ function chooseRacingActs(acts: readonly Act[], id: string): Act[] {
   return (withoutFiles.length > 0 ? withoutFiles : own).toSorted((a, b) => rankOf(b) - rankOf(a)).slice(0, max.actsPerSide);
 }
 
+const quoteOf = ({ node, name, data, atUs }: RecordOf<"fact">): string =>
+  describeSighting({ node, fact: name, data: Object(data), atMs: atUs / 1_000 });
+
 /** For an invariant: its key facts, and the last fact of each other name at the nodes that it mentions. */
 function findMentionedActs({ violation }: TracedRun, acts: readonly Act[]): Act[] {
   if (violation?.family !== "invariant") return [];
   const values = mentionedValues(violation);
   const facts = acts.filter(({ kind }) => kind === "stated").map(({ record }) => record);
-  const key = findKeyFacts(facts, values);
+  const quoted = facts.filter((fact) => fact.kind === "fact" && violation.sentence.includes(quoteOf(fact)));
+  const key = [...quoted, ...findKeyFacts(facts, values)];
   const last = findLastFacts(facts, [...values]).filter((fact) => !key.some((other) => seriesOf(other) === seriesOf(fact)));
   return acts.filter(({ record }) => key.includes(record) || last.includes(record));
 }

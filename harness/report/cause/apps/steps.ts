@@ -13,6 +13,7 @@ import { chooseEvents } from "./choose-events.ts";
 import { crossedClose, sentAgain } from "./connections.ts";
 import { type Difference, differenceOf } from "./difference.ts";
 import { jobStartsIn } from "./jobs.ts";
+import { logSteps } from "./log-lines.ts";
 import { ownersOf } from "./owners.ts";
 
 export interface AppStory {
@@ -62,6 +63,7 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
     ...chosen.operations.flatMap((one) => operationSteps(run, words, one, sideOf(one.id), chosen.disturbed.has(one.id))),
     ...chosen.acts.map((act) => actStep(act, sideOf(act.owner))),
     ...resent.slice(-maxResent),
+    ...logSteps(run.trace, faults, acts, clients).filter(({ atUs }) => atUs <= endUs),
     ...handlerSteps(run, acts, handler),
   ];
   const heading = ({ id, client }: RecordedOperation): string =>

@@ -6,7 +6,15 @@
 import type { PlannedFault } from "../../../faults/fault.ts";
 import { fewerServers, removeClients, removeServers } from "./cluster.ts";
 import { leap } from "./leaps.ts";
-import { type List, reduceList, removeChunks, removeIrrelevantParts, removePairs, removeSingleParts } from "./lists.ts";
+import {
+  endEarlier,
+  type List,
+  reduceList,
+  removeChunks,
+  removeIrrelevantParts,
+  removePairs,
+  removeSingleParts,
+} from "./lists.ts";
 import { removeNoise, replaceNoiseWithFaults } from "./noise.ts";
 import type { Candidate, Search, ShrinkCheckpoint } from "./search.ts";
 import { mergeFaults, resetOptions, simplerFaults, simplerOperations, triggerFaultsEarlier, widenFaults } from "./simpler.ts";
@@ -69,6 +77,7 @@ export function minimise(search: Search): void {
 function descend(search: Search): ShrinkCheckpoint {
   pinNumberedCrashes(search);
   removeIrrelevantParts(search);
+  if (search.prepared.world.hasCompleteServers === true) endEarlier(search);
   pinDelayedLines(search);
   pinTimes(search);
   const { place } = search;

@@ -125,7 +125,7 @@ export function socketCalls(kernel: Kernel, tcp: TcpSockets, paths: SocketPaths)
     socket: (family, type, protocol) => add(create(family, type & 0xf, protocol), type),
     socketpair(family, type, _protocol, at) {
       if (family !== families.unix) fail("EOPNOTSUPP");
-      if ((type & 0xf) !== socketTypes.stream) kernel.unsupported("a Unix socket that is no stream");
+      if ((type & 0xf) !== socketTypes.stream) kernel.unsupported("a Unix datagram socket");
       const [first, second] = [new UnixSocket(kernel, unix), new UnixSocket(kernel, unix)];
       first.join(second);
       memory.write(at, integers(add(first, type), add(second, type)));

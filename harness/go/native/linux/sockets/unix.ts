@@ -78,7 +78,9 @@ export class UnixSocket extends Socket {
   }
 
   bind(address: Buffer): void {
-    if (this.type !== socketTypes.stream) this.kernel.unsupported("a Unix socket that is no stream");
+    // Clients of journald bind a datagram socket without a name, only to send from it.
+    if (this.type !== socketTypes.stream && address.length <= 2) return;
+    if (this.type !== socketTypes.stream) this.kernel.unsupported("a Unix datagram socket");
     if (this.key !== undefined) fail("EINVAL");
     const key = this.keyOf(address, (path) => this.all.paths.create(path));
     if (this.all.bound.has(key)) fail("EADDRINUSE");
