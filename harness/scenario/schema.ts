@@ -164,7 +164,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     network: network.optional(),
     disk: doc(
       z.enum(["strict", "ext4"]),
-      "For an app or a program: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4: as that file system with its default options, where any sync also keeps all earlier changes to directories.",
+      "For an app or a program: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4 (default if all roles are Go servers): as that file system with its default options, where any sync also keeps all earlier changes to directories.",
       "ext4",
     ).optional(),
     observe: observe.optional(),
@@ -180,7 +180,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     settle: doc(
       duration,
-      "After all faults have ended, every client must get a response within this time (default: 3s).",
+      "After all faults have ended, every client must get a response within this time (default: 3s, and 20s with Go servers).",
       "3s",
     ).optional(),
     check: check.optional(),

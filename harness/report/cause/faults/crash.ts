@@ -35,7 +35,8 @@ export function damagedWrites(trace: Trace, crash: Crash): { readonly name: stri
   const written = unsyncedWrites(trace, crash);
   const all = (crash.damaged ?? []).map((id) => {
     const [created, now] = [createdAs(id), pathOf(trace, crash, id)];
-    const name = now === created ? now : `${now}, written as ${created.slice(created.lastIndexOf("/") + 1)}`;
+    const oldName = created.slice(created.lastIndexOf("/") + 1);
+    const name = now === created || now.endsWith(`/${oldName}`) ? now : `${now}, written as ${oldName}`;
     return { name: visible(name), write: written.findLast((write) => nameOf(write) === id) };
   });
   // A file implies its directory.
@@ -49,8 +50,9 @@ export function createdAs(id: string): string {
   return id.startsWith("/") ? id.replace(/ \(\d+\)(?=\/|$)/g, "") : id;
 }
 
-/** The path of a file at the time of a crash. It may have been renamed since it was created. */
-function pathOf(trace: Trace, { n, node }: Crash, id: string): string {
+/** The path of a file at the time of a crash. It, or a directory above it, may have been renamed since it was created. */
+function pathOf(trace: Trace, crash: Crash, id: string): string {
+  const { n, node } = crash;
   if (!id.startsWith("/")) return id;
   const seen = new Set<string>();
   for (let i = n - 2; i >= 0; i--) {
@@ -58,7 +60,7 @@ function pathOf(trace: Trace, { n, node }: Crash, id: string): string {
     if (record.kind !== "write" || record.node !== node || !record.record.endsWith("/") || seen.has(record.record)) continue;
     seen.add(record.record);
     const [name] = Object.entries(Object(record.value)).find(([, entry]) => Object(entry).id === id) ?? [];
-    if (name !== undefined) return `${createdAs(record.record)}${name}`;
+    if (name !== undefined) return `${pathOf(trace, crash, record.record.slice(0, -1))}/${name}`;
   }
   return createdAs(id);
 }

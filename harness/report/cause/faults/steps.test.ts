@@ -68,6 +68,16 @@ it("names the file that a crash tore, although another file was synced since and
   expect(told(rows)[1]).toBe("n1 loses power; 1 write torn (cut): /data/state.json, written as state.new");
 });
 
+it("names a file by the present name of its directory", () => {
+  const id = "/data/wal.tmp/0.wal";
+  const rows: Row[] = [
+    [1, "n1", { kind: "write", record: "/data/wal.tmp/", value: { "0.wal": { id } } }],
+    [1, "n1", { kind: "write", record: "/data/", value: { wal: { id: "/data/wal.tmp" } } }],
+    crash(3, "n1", "cut", { how: "power-cut", torn: 1, damaged: [id] }),
+  ];
+  expect(told(rows)[0]).toMatch(/: \/data\/wal\/0\.wal$/);
+});
+
 it("shows the end of a fault only between steps that it separates", () => {
   const end: Row = [9_000, "", { kind: "fault", id: "cut", phase: "end", what: "" }];
   const timer = (atUs: number): Row => [atUs, "n1", { kind: "timer", name: "tick" }];
