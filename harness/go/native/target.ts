@@ -15,6 +15,9 @@ export function unsupportedPlatform({ platform, arch }: Pick<NodeJS.Process, "pl
   return `a Go server can be simulated only on Linux with ${architecture.go}, and this is ${platform} with ${arch}; use such a machine, or run with --live`;
 }
 
+/** The package may well be correct, but the simulation cannot build it. */
+export class GoLimitError extends GoBuildError {}
+
 /** The packages outside the standard library that have files which only cgo compiles. */
 const cgoPackages = ["list", "-e", "-deps", "-f", "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}"];
 
@@ -28,18 +31,18 @@ export const simulatedLinux: GoTarget = {
     const overlay = overlayFor(GOROOT, changes);
     const use = `use Go ${supportedReleases.join(" or ")}, for example with GOTOOLCHAIN=go${supportedReleases[0]}.0, or run with --live`;
     if (overlay.losses.length > 0)
-      throw new GoBuildError(
+      throw new GoLimitError(
         `seedquake's changes to the standard library do not apply to ${GOVERSION}: ${overlay.losses[0]}; ${use}`,
       );
     const withCgo = (await list(cgoPackages, { CGO_ENABLED: "1" })).split("\n").filter(Boolean).join(", ");
     await build(overlay, [...compilerFlags, "-buildmode=exe"]).catch((error: unknown) => {
       if (!(error instanceof CommandError)) throw error;
       if (/^# (?:runtime|syscall|sync|os|time|internal)\b/m.test(error.message))
-        throw new GoBuildError(
+        throw new GoLimitError(
           `seedquake's changes to the standard library do not compile with ${GOVERSION}; ${use}\n\n${error.message}`,
         );
       if (withCgo === "") throw error;
-      throw new GoBuildError(
+      throw new GoLimitError(
         `it needs cgo for ${withCgo}, and the simulation builds with CGO_ENABLED=0; use a package in pure Go, or run with --live\n\n${error.message}`,
       );
     });

@@ -10,6 +10,7 @@ import { rootSeed } from "../seeds.ts";
 import { runOnce, runTraced, tracedOf } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
 import { withDiskModel } from "./disk-model.ts";
+import { checkRepetition } from "./forensics.ts";
 import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
@@ -96,7 +97,10 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
-    return { ...asFound(run, scenario, traced), minimal: prepared.workload.isMinimal?.(plan.operations) === true };
+    // What else a run has violated that does not repeat must not become its story.
+    const { violation: _other, ...withoutViolation } = traced;
+    const shown = violation.check === "determinism" ? withoutViolation : traced;
+    return { ...asFound(run, scenario, shown), minimal: prepared.workload.isMinimal?.(plan.operations) === true };
   }
   if (prepared.workload.isMinimal?.(prepared.plan(run.seed).operations) === true) {
     const found = failure(prepared, catalogue, { ...task, budget: 0 }, watch);
@@ -107,8 +111,12 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
   const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));
   // The shrinker limits the events of a candidate, so its run may have ended earlier than the traced one, after the violation.
   const repeats = traced.digest === small.run.digest || traced.digest === runOnce(left, small.run.seed).digest;
-  if (!repeats || traced.violation === undefined)
+  if (!repeats || traced.violation === undefined) {
+    // A campaign repeats only some of its seeds, so this one may not have been checked.
+    const checked = checkRepetition(prepared, run, runOnce(prepared, run.seed));
+    if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
+  }
   return {
     seed: run.seed,
     foundDigest: run.digest,

@@ -38,10 +38,19 @@ export function describeDivergence(prepared: Prepared, seed: number): string | u
     `The first difference is event ${same + 1}: ${left === undefined ? "nothing" : formatRecord(left)}, the second time ${right === undefined ? "nothing" : formatRecord(right)}.`,
     ...(cause === undefined ? [] : [`It was caused by ${formatRecord(cause)}.`]),
     ...stateBefore(one.states, other.states, left?.n ?? right!.n),
-    touched.length === 0
-      ? "No read of anything outside the run was detected, so look for a variable at module level."
+    // The start of a Go process is seedquake's own use of the outside.
+    touched.length === 0 || hasGo(prepared)
+      ? `No read of anything outside the run was detected, so look for ${suspectsIn(prepared)}.`
       : `The code reads something outside the run: ${touched.slice(0, 5).join(", ")}${touched.length > 5 ? ` and ${touched.length - 5} more` : ""}.`,
   ].join(" ");
+}
+
+const hasGo = ({ world }: Prepared): boolean => (world.goRoles ?? []).length > 0;
+
+/** A Go process is new in each run, and the simulator cannot intercept these instructions. */
+function suspectsIn(prepared: Prepared): string {
+  const inGo = " in JavaScript, or for Go assembly that uses RDRAND, RDSEED or CPUID";
+  return `a variable at module level${hasGo(prepared) ? inGo : ""}`;
 }
 
 /** The first field of a node that had another value before anything could be seen of it. */
@@ -82,7 +91,7 @@ export function checkRepetition(prepared: Prepared, first: Run, second: Run): Ru
     violation: {
       family: "contract",
       check: "determinism",
-      sentence: `seed ${first.seed} gave a different run when it was repeated in the same process. ${where ?? "Look for a variable at module level, and for values that come from outside the run."}`,
+      sentence: `seed ${first.seed} gave a different run when it was repeated in the same process. ${where ?? `Look for ${suspectsIn(prepared)}, and for values that come from outside the run.`}`,
       code: "determinism",
       data: { seed: first.seed, digest: first.digest, other: second.digest },
       atUs: first.virtualUs,

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { GoTarget } from "../../go/build.ts";
 import type { GoProgram } from "../../go/native/process.ts";
-import { simulatedLinux, unsupportedPlatform } from "../../go/native/target.ts";
+import { GoLimitError, simulatedLinux, unsupportedPlatform } from "../../go/native/target.ts";
 import { buildNamed } from "../../go/programs.ts";
 import { GoBuildError, GoMissingError } from "../../go/toolchain.ts";
 import { type Bundle, BundleError } from "../../nodejs-host/modules/bundle.ts";
@@ -42,7 +42,7 @@ export async function prepareGoProgram(
     const name = `${hash}.exe`;
     return { hosted: { file: name, importPath, sourceRoots, hash }, executable: { name, text, isExecutable: true }, notes };
   } catch (error) {
-    if (error instanceof GoMissingError) return unbuilt(error.message);
+    if (error instanceof GoMissingError || error instanceof GoLimitError) return unbuilt(error.message);
     throw error instanceof GoBuildError ? new BundleError(`${whose} is the Go package "${go}": ${error.message}`) : error;
   }
 }
