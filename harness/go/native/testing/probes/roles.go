@@ -59,7 +59,7 @@ func init() {
 			attempt("write", time.Millisecond, func() error { _, err := file.Write(buffer); return err })
 			attempt("sync", 20*time.Millisecond, file.Sync)
 			attempt("read", time.Millisecond, func() error { _, err := os.ReadFile(file.Name()); return err })
-			attempt("echo", 20*time.Millisecond, func() error {
+			attempt("echo", 10*time.Millisecond, func() error {
 				_, err := connection.Write(buffer[:1])
 				if err == nil {
 					_, err = connection.Read(buffer[:1])

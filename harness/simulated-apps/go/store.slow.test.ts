@@ -1,0 +1,63 @@
+/** A replicated Go server with a Go client, through the command line. go/native/testing has both. */
+
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { copyModule } from "../../go/native/testing/hosted.ts";
+import { project } from "../../live-runs/testing/project.ts";
+
+const { folder, write, start, run, read } = project();
+copyModule(folder);
+write(
+  "store.app.ts",
+  'import { defineApp } from "seedquake/app";',
+  "const args = (node) => node.peers.map((peer) => node.address(peer, 'peer'));",
+  "export default defineApp({",
+  "  roles: { store: { go: './store', nodes: 3, ports: { client: 7000, peer: 7001 }, args } },",
+  "  client: { go: './client' },",
+  "  timeoutMs: 300,",
+  "});",
+);
+const store = [
+  "app: ./store.app.ts",
+  "clients: 2",
+  "workload: { lin-kv: { operations: 20, within: 1s, keys: 1, mix: { read: 1, write: 1, cas: 0 } } }",
+];
+const tolerated = [...store, "supports: [persistence]", "faults: [tolerated]"];
+write("right.yaml", ...tolerated, "runs: 6");
+
+/** The digest of all runs together. */
+const digestIn = (reports: string): string => JSON.parse(read(`${reports}/summary.json`)).campaigns[0].digest;
+
+describe("a replicated store in Go", { tags: "gate" }, () => {
+  it("passes under the faults that it tolerates, with the same digests in a new process with two workers", async () => {
+    expect((await run("right.yaml", "--out", "one")).said).toContain("1 as expected");
+    expect(read("one/summary.json")).toContain("tolerated-power-cut");
+    expect((await start("run", "right.yaml", "--out", "two", "--workers", "2").ended).said).toContain("1 as expected");
+    expect(digestIn("one")).toMatch(/^[\da-f]{8,}$/);
+    expect(digestIn("two")).toBe(digestIn("one"));
+    expect(readdirSync(join(folder, "store"))).toEqual(["main.go"]);
+  });
+
+  it("loses a write without its fsync, which is shrunk and replayed", async () => {
+    write("wrong.yaml", ...tolerated, "runs: 100", "env: { BUG: no-sync }");
+    const { said } = await run("wrong.yaml", "--bail", "--futures", "1");
+    expect(said).toMatch(/linearizable is violated.*loses power.*\/data\/journal/);
+    expect(Number(/20 operations -> (\d+),/.exec(said)![1])).toBeLessThan(20);
+    const replayed = await start("replay", /replay (reports\/\S+\.yaml)/.exec(said)![1]!).ended;
+    expect(replayed.said).toContain("linearizable is violated");
+    expect(replayed.said).toContain("the digest matches");
+  });
+});
+
+it("is upgraded from an older package", async () => {
+  write("v1/main.go", read("store/main.go").replace("recovered %d", "the first version has %d"));
+  write("v1.app.ts", read("store.app.ts").replace("./store", "./v1"));
+  write("upgrade.yaml", ...store, "old: { app: ./v1.app.ts }", "faults: [{ upgrade: store, at: 400ms, pace: 50ms }]");
+  const { said, status } = await start("replay", "upgrade.yaml", "--seed", "1").ended;
+  expect(status, said).toBe(0);
+  expect(read("reports/upgrade-1.replay/run.log").match(/the first version has \d|recovered \d/g)).toEqual([
+    ...Array(3).fill("the first version has 0"),
+    ...Array(3).fill("recovered 1"),
+  ]);
+});
