@@ -69,6 +69,8 @@ export interface MachineOptions<P extends Process = Process> {
   readonly packetRefusal?: string;
   /** The default is `appSupervisor`. */
   readonly supervisor?: Supervisor;
+  /** See `appSupervisor`. */
+  readonly isAppStarting?: () => boolean;
   /** Makes the wait for a restart a timer with this name, which reports show. */
   readonly restartTimer?: string;
   /** Puts off the first start. It is polled until it has called `boot` and returned true. */
@@ -130,7 +132,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   constructor(ctx: Context, options: MachineOptions<P>) {
     this.ctx = ctx as MachineContext;
     this.isClient = options.isClient === true;
-    this.supervisor = options.supervisor ?? appSupervisor();
+    this.supervisor = options.supervisor ?? appSupervisor(options.isAppStarting);
     this.options = options;
     this.id = ctx.id;
     this.kernel = new EventLoop(() => this.elapsed());

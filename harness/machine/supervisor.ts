@@ -24,6 +24,8 @@ export type Supervisor = (ended: EndedProcess, host: ProcessHost) => AfterExit;
 const startingMs = 100;
 /** After this many failed starts in a row, the process counts as unable to start. */
 const maxFailedStarts = 3;
+/** How often a process may give up while the app starts. With the waits between them, that allows for about ten seconds. */
+const maxEarlyExits = 20;
 
 /**
  * The rules for the roles of an app, for one machine. A crash of the first process is a violation, and so is an exit with an error before
@@ -31,14 +33,18 @@ const maxFailedStarts = 3;
  *
  * Go has no uncaught errors of the kind that a lost connection causes in JavaScript. So a panic is also a violation in a later process,
  * unless the program chose it before it listened, as one does that cannot reach its database, or after a disk error.
+ *
+ * While `isAppStarting` returns true, a process that gives up is restarted, as one must be that cannot yet join its cluster.
  */
-export function appSupervisor(): Supervisor {
-  let failedStarts = 0;
+export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
+  let [failedStarts, earlyExits] = [0, 0];
   return (ended, host) => {
     const { code, crash, thrown } = ended;
     const { ctx } = host;
     ctx.fact(describeExit(ended));
     if (ended.followsDiskError === true && code !== 0 && crash?.isAccidental !== true) return "restart";
+    if (code !== 0 && crash?.isAccidental !== true && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits)
+      return "restart";
     if (crash === undefined && code !== 0) ctx.exitedWithError(code);
     if (thrown !== undefined && host.isFirstStart) host.escaped(thrown);
     if (thrown === undefined && crash !== undefined && (host.isFirstStart || ended.hasListened || crash.isAccidental === true))

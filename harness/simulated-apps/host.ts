@@ -234,7 +234,14 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     };
     return {
       image,
-      machineOptions: (ofRun) => ({ ...shared, ...ofRun, image, diskModel: "ext4", launch: (host) => launchGo(host, launch) }),
+      machineOptions: (ofRun) => ({
+        ...shared,
+        ...ofRun,
+        image,
+        diskModel: "ext4",
+        launch: (host) => launchGo(host, launch),
+        isAppStarting: () => run?.waits === true && !run.readiness.areClientsReady,
+      }),
       setup: undefined,
       firstDisk: () => image,
     };
