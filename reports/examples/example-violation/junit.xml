@@ -15,16 +15,20 @@
 c1's read y returned null, although 10 ms earlier c2's write y = 14 had been acknowledged.
 seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 
-415.953 ms  n1     term {term: 1}, on its election timer [role follower -&gt; candidate; votedFor null -&gt; n1]
-421.953 ms  n1     leader {term: 1}; appended {index: 1, term: 1, request: null}, on RequestVoteResponse from n4 [leader
-                   none -&gt; n1]
-500.000 ms  fault  lonely-leader begins: hold: leader, clients: keep
-603.000 ms  n1     appended {index: 2, term: 1, request: c2#1}, on request write from c2
-884.135 ms  n4     term {term: 2}, on its election timer [role follower -&gt; candidate; leader n1 -&gt; none]
-890.135 ms  n4     leader {term: 2}; appended {index: 2, term: 2, request: null}, on RequestVoteResponse from n2 [leader
-                   none -&gt; n4]
-909.000 ms  n4     appended {index: 3, term: 2, request: c2#1}, on request write from c2
+415.953 ms  n1     acts on its election timer; records term {term: 1} [role follower -&gt; candidate; votedFor null -&gt; n1]
+418.953 ms  n4     receives RequestVote from n1; records term {term: 1} [votedFor null -&gt; n1]
+421.953 ms  n1     receives RequestVoteResponse from n4; records leader {term: 1} [leader none -&gt; n1]
+500.000 ms  fault  lonely-leader begins: hold: leader, clients: keep, for 434 ms; holds back 14 messages (RequestVote,
+                   AppendEntries)
+884.135 ms  n4     acts on its election timer; records term {term: 2}; sends RequestVote to n1, which is held back
+                   (lonely-leader) [role follower -&gt; candidate; votedFor n1 -&gt; n4]
+887.135 ms  n2     receives RequestVote from n4; records term {term: 2} [votedFor n1 -&gt; n4; leader n1 -&gt; none]
+890.135 ms  n4     receives RequestVoteResponse from n2; records leader {term: 2} [leader none -&gt; n4]
+912.000 ms  n2     receives AppendEntries from n4; records applied {index: 1, term: 1, request: null} [lastLogIndex 2 -&gt;
+                   3; commitIndex 0 -&gt; 2]
+915.000 ms  n4     receives AppendEntriesResponse from n2; records committed {index: 3, term: 2}
 918.000 ms  c2     write y = 14 -&gt; ok, from n4, after 318 ms
+931.000 ms  n1     receives &quot;read y&quot; from c1; responds to c1
 934.000 ms  c1     read y -&gt; null, from n1, after 6 ms
 934.000 ms         linearizable is violated
 

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { row } from "./common.ts";
+import { row } from "../common.ts";
 import { timePassingRun, timeRun } from "./timed-command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));

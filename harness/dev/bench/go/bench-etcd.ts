@@ -8,8 +8,8 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { countOf } from "../../text/count.ts";
-import { row } from "./common.ts";
+import { countOf } from "../../../text/count.ts";
+import { row } from "../common.ts";
 import { type TimedCommand, timeRun } from "./timed-command.ts";
 
 const bugs: Readonly<Record<string, string>> = {
