@@ -42,7 +42,9 @@ describe("README.md", () => {
     expect(status).toBe(1);
     const story = /^ {4}linearizable is violated \(seed[\s\S]*? ms +linearizable is violated$/m.exec(out)![0];
     const size = /^ {4}size .*/m.exec(out)![0];
-    expectShown("README.md", "raft", [story, "...", size].join("\n").replace(/^ {4}/gm, ""));
+    const headline = story.slice(0, story.indexOf("\n\n"));
+    const end = /^.* write z = 9 -> ok[\s\S]*/m.exec(story)![0];
+    expectShown("README.md", "raft", [headline, "...", end, "...", size].join("\n").replace(/^ {4}/gm, ""));
     expect(existsSync(join(project, "reports/stale-1/report.html"))).toBe(true);
 
     const statuses: (number | null)[] = [];

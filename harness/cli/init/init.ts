@@ -64,7 +64,7 @@ Examples:
   seedquake init --app src/server.ts    only the app and the scenario, for the server that you name
   seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
-  seedquake init mine --package seedquake-0.5.0.tgz`,
+  seedquake init mine --package seedquake-0.6.0.tgz`,
     )
     .action(async (folder: string, flags: Flags) => {
       const race = recommendRace(folder);
