@@ -111,8 +111,9 @@ export class Channel {
     return Buffer.from(data);
   }
 
-  /** Kills the process. */
+  /** Kills the process, and discards the calls that it has sent and that have not been received. */
   close(): void {
+    [have, used] = [0, 0];
     this.child.kill("SIGKILL");
     for (const pipe of this.child.stdio ?? []) pipe?.destroy();
   }

@@ -19,6 +19,8 @@ export class Output {
   readonly lastLines: string[] = [];
   private readonly host: ProcessHost;
   private bytes = 0;
+  /** How many of `lastLines` were printed before the last wait. */
+  private earlierCount = 0;
 
   /** `onLine` gets the lines of the standard output, which are printed otherwise. */
   constructor(host: ProcessHost, onLine?: (line: string) => void) {
@@ -27,8 +29,14 @@ export class Output {
     this.stderr = new LineOutput((line) => (this.captured === undefined ? this.print(line) : this.captured.push(line)));
   }
 
+  /** What the process has printed since it last waited. */
+  get newLines(): readonly string[] {
+    return this.lastLines.slice(this.earlierCount);
+  }
+
   onWait(): void {
     if (this.lastLines.length > earlierLines) this.lastLines.splice(0, this.lastLines.length - earlierLines);
+    this.earlierCount = this.lastLines.length;
   }
 
   flush(): void {
@@ -39,7 +47,10 @@ export class Output {
   private print(line: string): void {
     this.bytes += line.length + 1;
     if (this.bytes > maxOutputBytes) throw new CannotHostError(`${this.host.id} ${reasons.output}`);
-    if (this.lastLines.push(line) > 2 * maxKeptLines) this.lastLines.splice(0, maxKeptLines);
+    if (this.lastLines.push(line) > 2 * maxKeptLines) {
+      this.lastLines.splice(0, maxKeptLines);
+      this.earlierCount = 0;
+    }
     this.host.print(line.replaceAll("\t", "  "));
   }
 }

@@ -264,9 +264,11 @@ export class GoProcess implements Process, Kernel {
   private exit(code: number): void {
     const { lastLines } = this.output;
     this.output.flush();
-    const limit = code === 0 ? undefined : limitOf(lastLines, this.lastUnsupported);
-    if (limit !== undefined) this.refuse(limit);
     const crash = code === 0 ? undefined : panicIn(lastLines, this.program.sourceRoots);
+    // A quiet server's last lines may be warnings from its start, which do not explain a later panic.
+    const lastWords = crash === undefined ? lastLines : this.output.newLines;
+    const limit = code === 0 ? undefined : limitOf(lastWords, this.lastUnsupported);
+    if (limit !== undefined) this.refuse(limit);
     const lastLine = code === 0 ? undefined : shortened(lastLines.at(-1) ?? `the exit code ${code}`, 300);
     this.host.exited(this, { code, crash, lastLine, followsDiskError: this.diskErrorAtMs !== undefined });
   }
