@@ -46,16 +46,26 @@ export class LineClient {
     this.client.onTimer(name, data);
   }
 
-  /** A line on the program's standard output. @throws CannotHostError if it refuses `init` */
+  /** A line on the program's standard output. @throws CannotHostError if it refuses `init`, or names no request */
   onLine(line: string): void {
     const { id } = this.ctx;
     const message = readMessage(line);
     if (typeof message === "string") {
       const sentence = `${id} printed a line that ${message}: ${shortened(line, 200)}`;
       (this.ctx as unknown as MachineContext).breach({ sentence, code: "not-a-message", data: { node: id } });
-    } else if (message.body["in_reply_to"] !== 0) this.client.onMessage(message.src, message.body);
-    else if (message.body.type === "init_ok") this.options.onReady();
-    else throw new CannotHostError(`the client ${id} responded to init with ${shortened(JSON.stringify(message.body), 200)}`);
+      return;
+    }
+    const { src, body } = message;
+    // Go's `omitempty` leaves out the id of init, which is 0.
+    if (body.type === "init_ok") this.options.onReady();
+    else if (body["in_reply_to"] === 0)
+      throw new CannotHostError(`the client ${id} responded to init with ${shortened(JSON.stringify(body), 200)}`);
+    else if (typeof body["in_reply_to"] === "number") this.client.onMessage(src, body);
+    // Every operation would otherwise time out, which would be blamed on the servers.
+    else
+      throw new CannotHostError(
+        `the client ${id} printed a response without a number as in_reply_to: ${shortened(line, 200)}; copy the msg_id of the request`,
+      );
   }
 
   private send(dest: NodeId, body: Body): void {

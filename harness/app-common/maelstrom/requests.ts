@@ -99,9 +99,12 @@ function* kafka({ f, key, value, offsets, replica }: Op, memory: Memory): Talk {
 /** The workload calls its logs k1, k2 and so on. Maelstrom sends "1", "2", and some nodes parse those as numbers. */
 const keyOnWire = (log: string): string => log.replace(/^k(?=\d+$)/, "");
 
-/** For a workload that Maelstrom does not have: the request has the fields of the operation, and `value` of the response is its result. */
+/**
+ * For a workload that Maelstrom does not have: the request has the fields of the operation, and `value` of the response is its result.
+ * As in `lin-kv`, a `cas_ok` without a value means that the value was replaced.
+ */
 export function* plainTalk({ f, replica: _, ...fields }: Op): Talk {
-  return (yield* call({ ...fields, type: f }, { value: z.unknown().optional() })).value ?? null;
+  return (yield* call({ ...fields, type: f }, { value: z.unknown().optional() })).value ?? (f === "cas" ? true : null);
 }
 
 /** By the name of the workload. */
