@@ -63,5 +63,5 @@ export interface ClusterOptions {
   /** Called before each handler with the event's number, the node's index and the time: for a watchdog in another thread. */
   readonly beat?: (event: number, node: number, atUs: number) => void;
   /** When the first fault may begin. Until then nothing excuses a process that exits with an error. */
-  readonly firstFaultUs?: number;
+  readonly firstFaultUs?: () => number;
 }

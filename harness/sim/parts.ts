@@ -159,7 +159,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     observer,
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
-  const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs ?? 0);
+  const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs?.() ?? 0);
   const { format = 4, diskModel } = options;
   const contextDependencies = {
     format,

@@ -82,7 +82,9 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
   lastRun?.clear();
   lastRun = undefined;
   const monitoring = monitoringOf(setup, (): Cluster => cluster, variation.createMonitor);
-  const cluster = createCluster(setup, plan, seed, options, monitoring, variation.cluster);
+  // While the system starts, a plan that will be postponed has no timed fault yet.
+  let firstFaultUs = firstFaultOf(setup, variation.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
+  const cluster = createCluster(setup, plan, seed, options, monitoring, () => firstFaultUs, variation.cluster);
   const rollouts = attachRollouts(setup, plan, cluster, variation.deployment);
   let postponedUs = 0;
   const recording = (settled?: ReturnType<typeof settle>): Recording => ({
@@ -102,6 +104,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     if (options.untilReady === true) return recording();
     if (variation.postponesPlan === true) postponedUs = Math.max(0, cluster.nowUs - beginningOf(plan));
     plan = postponed(plan, postponedUs);
+    firstFaultUs = firstFaultOf(setup, plan);
     if (plan.healAtUs < cluster.nowUs) plan = { ...plan, healAtUs: cluster.nowUs };
     const script = options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
     if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
@@ -214,12 +217,20 @@ function exceededTolerance(setup: Setup, plan: Plan, cluster: Cluster): string |
   return `more durable state was destroyed than ${setup.protocol.name} states that it tolerates: of ${countOf(count, "member")}, ${destroyed}`;
 }
 
+function firstFaultOf({ faults }: Setup, plan: Plan): number {
+  return plan.faults.reduce(
+    (first, { fault, atUs }) => (atUs < first && faults.get(fault)?.ordinary !== true ? atUs : first),
+    Number.POSITIVE_INFINITY,
+  );
+}
+
 function createCluster(
   setup: Setup,
   plan: Plan,
   seed: number,
   options: WorldOptions,
   monitoring: Monitoring | undefined,
+  firstFaultUs: () => number,
   make = (given: ClusterOptions) => new Cluster(given),
 ): Cluster {
   const { scenario, protocol, mutant } = setup;
@@ -271,10 +282,7 @@ function createCluster(
     goals: setup.old === undefined ? (protocol.goals ?? []) : [...(protocol.goals ?? []), ...(setup.old.goals ?? [])],
     tolerance: toleranceDuring(setup, plan),
     operator: membershipOf(setup, plan),
-    firstFaultUs: plan.faults.reduce(
-      (first, { fault, atUs }) => (atUs < first && setup.faults.get(fault)?.ordinary !== true ? atUs : first),
-      Number.POSITIVE_INFINITY,
-    ),
+    firstFaultUs,
     trace: options.trace === true,
     ...(options.sites === undefined ? {} : { sites: options.sites }),
     ...(options.states === undefined ? {} : { states: options.states }),
