@@ -46,6 +46,12 @@ describe("a fault with lines", () => {
     expect(world.delayRules.size).toBe(0);
   });
 
+  test("shortens a delay that would last long after the heal", () => {
+    const { world, rule } = begin({ lines: ["store.go:88"], extra: "60s", inside: "kill" });
+    Object.assign(world, { plannedHealUs: world.nowUs + 1_000_000 });
+    expect(rule.delayAt(at("store.go:88"))).toBe(1_200_000);
+  });
+
   test("lets a loop through a line run for half of the time", () => {
     const { world, rule } = begin({ lines: ["store.go:88"], extra: "4ms" });
     let delayedUs = 0;

@@ -36,6 +36,8 @@ export const pickRange = 1_000_000;
 const usualCounts = [1, 2, 4, 8, 16];
 const usualExtraUs = [1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000];
 const minExtraUs = 1_000;
+/** A delay that has begun cannot be ended, so it is shortened if it would last longer than this after the heal. */
+const maxAfterHealUs = 200_000;
 /** How long a node that was stopped inside a delay stays down. */
 const downUs = { min: 5_000, max: 200_000 };
 
@@ -95,7 +97,8 @@ function ruleFor(world: FaultTarget, id: FaultId, node: NodeId, how: How, onDela
       const spent = spentUs.get(line) ?? 0;
       if (spent > (world.nowUs - beganUs) / 2 + extraUs) return 0;
       // Keyed by the time, so that the removal of an operation changes no other delay.
-      const us = how.inside === undefined ? 1 + below(world.draw(id, `${node} ${line} ${world.nowUs}`), extraUs) : extraUs;
+      const drawnUs = how.inside === undefined ? 1 + below(world.draw(id, `${node} ${line} ${world.nowUs}`), extraUs) : extraUs;
+      const us = Math.min(drawnUs, Math.max(0, (world.plannedHealUs ?? Number.POSITIVE_INFINITY) - world.nowUs) + maxAfterHealUs);
       spentUs.set(line, spent + us);
       return us;
     },

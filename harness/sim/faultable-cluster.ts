@@ -28,6 +28,7 @@ import type { ClusterParts } from "./parts.ts";
 
 export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   healed = false;
+  plannedHealUs: number | undefined = undefined;
   versions: Versions | undefined = undefined;
   /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
   takesRequests: (node: NodeId) => boolean = () => true;

@@ -10,6 +10,7 @@ import type { Setup } from "./world.ts";
 
 /** Schedules the begin and end of each planned fault. The function that it returns ends those that are still active. */
 export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () => void {
+  cluster.plannedHealUs = plan.healAtUs;
   const active = new Map<string, () => void>();
   const endFault = (id: string, word: string, what = word): void => {
     const undo = active.get(id);

@@ -124,6 +124,8 @@ export interface Versions {
  */
 export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" | "ail" | "cure" | "unlie"> {
   readonly nowUs: number;
+  /** When the plan heals the faults, if that is known. */
+  readonly plannedHealUs?: number | undefined;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
   /** The monitor of `observe`, which is neither. */
