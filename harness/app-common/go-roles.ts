@@ -20,13 +20,15 @@ export function findGoProblem(app: App): string | undefined {
   const { client, roles } = app;
   const programs = Object.entries(roles).flatMap(([name, role]) => ("go" in role ? [[`the role ${name}`, role] as const] : []));
   for (const [whose, program] of client === undefined ? programs : [...programs, ["the client", client] as const]) {
-    const { go, args, files, empty, ports = {} } = Object(program) as GoRole;
+    const { go, args, env, files, empty, ports = {} } = Object(program) as GoRole;
     if (typeof go !== "string" || go === "" || go.startsWith("-"))
       return `expected a Go package as \`go\` of ${whose}, found ${JSON.stringify(go)}; write its folder, such as "./cmd/server", or its import path`;
     if ("entry" in program || "command" in program)
       return `${whose} has \`go\` and also \`entry\` or \`command\`; remove one of them`;
     if (args !== undefined && typeof args !== "function" && !Array.isArray(args))
       return `expected a list or a function as \`args\` of ${whose}, found ${JSON.stringify(args)}; write ${JSON.stringify(String(args).split(" "))}`;
+    if (typeof env === "string" || Array.isArray(env))
+      return `expected an object or a function as \`env\` of ${whose}, found ${JSON.stringify(env)}; write { NAME: "value" }`;
     for (const [field, list = []] of Object.entries({ files, empty }))
       if (!Array.isArray(list) || list.some((one) => typeof one !== "string"))
         return `expected a list of strings as \`${field}\` of ${whose}, found ${JSON.stringify(list)}; write ${JSON.stringify([list].flat().map(String))}`;

@@ -255,8 +255,12 @@ const fewRuns = 10;
 const manyRefusals = 20;
 
 /** What the runs lacked for a fault to have an effect, if that is known. */
-function whyNoEffect({ faults }: Prepared, { fault }: FaultItem, totals: CampaignTotals): string {
-  const { changesMembers, isolatesNode } = faults.get(fault)?.traits ?? {};
+function whyNoEffect({ faults }: Prepared, { fault, item }: FaultItem, totals: CampaignTotals): string {
+  const { changesMembers, isolatesNode, delaysGoroutines } = faults.get(fault)?.traits ?? {};
+  if (delaysGoroutines === true)
+    return "lines" in Object(item)
+      ? "; none of its `lines` ran a lock, a channel operation or an atomic meanwhile. Check their numbers, and write each path from the root of its Go module"
+      : "; none of the lines that it chose ran meanwhile";
   const { membership, traffic } = totals.metrics.metrics();
   if (changesMembers === true && membership !== undefined && membership.refused + membership.open > 0)
     return `; none of its changes was accepted (of all changes, ${membership.refused} were refused, and ${membership.open} had no known outcome)`;
