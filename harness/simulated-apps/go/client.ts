@@ -20,13 +20,20 @@ export interface GoClientOptions {
   readonly readiness: Readiness;
 }
 
+/** The operations that such a client leaves without a response would be blamed on the servers. @throws CannotHostError */
+const refuseEarlyEnd: MachineOptions["onExit"] = ({ code }, isTerminating, { id }) => {
+  if (code === 0 && !isTerminating)
+    throw new CannotHostError(`the client ${id} has exited with code 0; it must go on reading requests from its standard input`);
+};
+
 export class GoClientMachine extends Machine<GoProcess> {
   private readonly own: GoClientOptions;
   private readonly client: LineClient;
 
   constructor(ctx: ClientContext, own: GoClientOptions) {
     const onLine = (line: string): void => this.client.onLine(line);
-    super(ctx as Context, { ...own.machine, isClient: true, launch: (host) => launchGo(host, { ...own.launch, onLine }) });
+    const launch: MachineOptions<GoProcess>["launch"] = (host) => launchGo(host, { ...own.launch, onLine });
+    super(ctx as Context, { ...own.machine, isClient: true, launch, onExit: refuseEarlyEnd });
     this.own = own;
     this.client = new LineClient(ctx, {
       policy: own.policy,
