@@ -180,7 +180,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     settle: doc(
       duration,
-      "After all faults have ended, every client must get a response within this time (default: 3s, and 20s with Go servers).",
+      "After all faults have ended, every client must get a response within this time (default: 3s, and 20s with Go servers). It lasts longer if a message that `slow-lane` has delayed arrives in its second half.",
       "3s",
     ).optional(),
     check: check.optional(),

@@ -219,6 +219,11 @@ export class Cluster extends FaultableCluster {
     return this.parts.monitors.statedFacts;
   }
 
+  /** When the last message that a slow lane has delayed arrives; 0 if there was none. */
+  get slowLanesEmptyUs(): number {
+    return this.parts.transport.network.slowLanesEmptyUs;
+  }
+
   /** After `finish`: goes on as long as a monitor waits for something, until `untilUs` at most. */
   runWhileAwaited(untilUs: number): void {
     this.loop.finished = false;

@@ -162,3 +162,9 @@ it("replays a counterexample in the order of its format", () => {
   expect(replay(text)).toMatchObject({ verdict: "invalid", digest: runOnce(prepared, 1).digest });
   expect(replay(text.replace("format: 3", "format: 1")).verdict).toBe("valid");
 });
+
+it("waits for a message that a slow lane delays beyond the settle time", () => {
+  const lines = `workload: { set-full: { operations: 6, within: 100ms } }\ncheck: [converges]
+faults: [{ slow-lane: all, clients: keep, share: 100%, extra: 4s, at: 0s, for: 200ms }]`;
+  expect(violated(lines)).toEqual([]);
+});

@@ -36,8 +36,12 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   const read = (endUs: number): Settled["unanswered"] =>
     lastReads.length === 0 || cluster.stop !== undefined ? [] : makeLastReads(setup, cluster, lastReads, options.isHosted, endUs);
 
+  // A delayed message can outlast its fault. The system gets at least half of the settle time after the last one.
+  const deadlineUs = (): number =>
+    Math.max(cluster.graceEndsUs + scenario.settleUs, cluster.slowLanesEmptyUs + Math.floor(scenario.settleUs / 2));
+
   if (isQuietFirst) {
-    const quietEndUs = cluster.graceEndsUs + scenario.settleUs;
+    const quietEndUs = deadlineUs();
     if (needsWholeTime) cluster.runUntil(quietEndUs);
     else cluster.runWhileAwaited(quietEndUs);
     const unanswered = read(quietEndUs + scenario.settleUs);
@@ -47,7 +51,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
     cluster.goOn();
   }
   const fromUs = cluster.nowUs;
-  const endUs = cluster.graceEndsUs + scenario.settleUs;
+  const endUs = deadlineUs();
   const probed = sendProbes(setup, cluster, options.isHosted, { endUs, lastsUntilEnd: needsWholeTime && !isQuietFirst });
   if (probed.unanswered.length > 0) return { ...probed, fromUs };
   const unanswered = isQuietFirst ? [] : read(endUs + scenario.settleUs);

@@ -63,6 +63,8 @@ export class Network<M> {
   private readonly lastMs: Float64Array;
   private readonly counts: Int32Array;
   private readonly flags: Uint8Array;
+  /** When the last message that a slow lane has delayed arrives. That may be long after the fault has ended. */
+  slowLanesEmptyUs = 0;
   private readonly faults = new Map<number, LinkFaults<M>>();
   private readonly conditions: NetworkConditions;
   /** By link, if it has another latency than the network. */
@@ -190,6 +192,7 @@ export class Network<M> {
     for (const [id, { slowLane, rate }] of worseBy) {
       if (slowLane !== undefined && finish(mix(mix(key, hashText(id)), 6)) < threshold(slowLane.ppm)) {
         fate.delayUs += slowLane.extraUs;
+        this.slowLanesEmptyUs = Math.max(this.slowLanesEmptyUs, nowUs + fate.delayUs);
         addFault(fate, id);
       }
       if (rate === undefined) continue;

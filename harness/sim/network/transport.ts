@@ -34,7 +34,7 @@ export class Transport {
   byzantine: ByzantineFaults | undefined = undefined;
   private calmed = false;
   private readonly deps: Dependencies;
-  private readonly network: Network<ScheduledEvent>;
+  readonly network: Network<ScheduledEvent>;
   private readonly gates: LinkGates;
   /** Undefined on datagrams. */
   private readonly streams: Streams | undefined;
