@@ -99,9 +99,14 @@ it("shuts a removed server down in some runs, which shows a removal that does no
     "supports: [membership]",
     "workload: { g-set: { operations: 20, within: 4s } }",
   ];
-  const removing = (node: string) =>
-    run(write("central.yaml", ...lines, `faults: [{ remove-server: ${node}, at: 100ms }]`, "runs: 8"), "--shrink", "none");
-  expect(await removing("n1")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });
+  const removing = (node: string, option = "") =>
+    run(
+      write("central.yaml", ...lines, `faults: [{ remove-server: ${node}, at: 100ms${option} }]`, "runs: 8"),
+      "--shrink",
+      "none",
+    );
+  expect(await removing("n0", ", shut-down: false")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });
+  expect(await removing("n1", ", shut-down: true")).toEqual({ status: 0, said: expect.stringContaining("1 as expected") });
   expect(await removing("n0")).toEqual({ status: 1, said: expect.stringMatching(/\b[1-7] of 8/) });
 });
 

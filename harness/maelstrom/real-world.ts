@@ -62,7 +62,11 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
         old: setup.old && withArguments(programOf(setup.old), old?.args ?? args),
         takesRequests: (node) => nodes[setup.scenario.servers.findIndex(({ id }) => id === node)]?.wire.isReady !== false,
         nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
-        cluster: (given, remote) => shared.removals.attach(new LiveCluster(given, remote, isReady), { isLive: true }),
+        cluster: (given, remote) => {
+          const cluster = new LiveCluster(given, remote, isReady);
+          shared.cluster = cluster;
+          return cluster;
+        },
       });
       return named({ ...recording, trace: withCauses(recording.trace) });
     },

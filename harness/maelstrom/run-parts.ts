@@ -5,7 +5,6 @@ import type { Recording } from "../check/checkers/recording.ts";
 import { stableLatenciesUs } from "../check/weak/stable-latency.ts";
 import type { Protocol } from "../protocol.ts";
 import type { Setup, World } from "../worlds/world.ts";
-import { Removals } from "./removals.ts";
 import { makeServices } from "./services.ts";
 import type { Shared } from "./wire.ts";
 
@@ -39,14 +38,12 @@ interface RunParts {
 }
 
 /** What the nodes and clients of one run share. */
-export function sharedOf(setup: Setup): RunParts {
-  const { scenario, workload } = setup;
+export function sharedOf({ scenario, workload }: Setup): RunParts {
   const { clients: names } = scenario;
   const shared: Shared = {
     services: makeServices(),
     clients: names,
     changes: new Map(),
-    removals: new Removals(setup),
     hasTopology: workload.name === "broadcast",
     serverMessages: 0,
     isStarting: false,

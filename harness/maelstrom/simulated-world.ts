@@ -90,7 +90,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
       let versions: Cluster["versions"];
       const begin = (cluster: Cluster): void => {
         ({ versions } = cluster);
-        shared.removals.attach(cluster, { isLive: false });
+        shared.cluster = cluster;
         cluster.takesRequests = (node) => nodes.get(node)?.wire.isReady !== false;
       };
       const create: Protocol["create"] = (ctx, env) => {

@@ -3,9 +3,9 @@
 import { type Body, definiteErrors, readMessage, writeMessage } from "../app-common/maelstrom/messages.ts";
 import type { MembershipChange, NodeId, Request } from "../protocol.ts";
 import type { MachineContext } from "../sim/contract/machine.ts";
+import type { Cluster } from "../sim/index.ts";
 import { operatorName as operator } from "../sim/model/membership.ts";
 import { shortened } from "../text/data.ts";
-import type { Removals } from "./removals.ts";
 import type { Service } from "./services.ts";
 
 /** What all nodes of a run share. */
@@ -14,7 +14,8 @@ export interface Shared {
   readonly clients: readonly NodeId[];
   /** The operator's membership changes, by their `msg_id`. Any node may respond to one. */
   readonly changes: Map<unknown, Request<MembershipChange>>;
-  readonly removals: Removals;
+  /** Set before the first process starts. */
+  cluster?: Pick<Cluster, "acceptExit">;
   /** Whether nodes are told their neighbours. */
   readonly hasTopology: boolean;
   /** How many messages nodes and services have sent to each other. */
@@ -82,7 +83,7 @@ export class Wire {
 
   /** The process has exited, although no fault made it. Only a server that is being removed may do that. */
   exited(code: number): void {
-    if (code === 0 && this.shared.removals.exited(this.ctx.id)) return;
+    if (code === 0 && this.shared.cluster?.acceptExit(this.ctx.id) === true) return;
     this.reportViolation("error-exit", `exited with code ${code}, although a node must keep reading its input`);
   }
 
@@ -207,10 +208,8 @@ export class Wire {
   private changeAnswered(request: Request<MembershipChange>, response: Body): void {
     const { type, code, text } = response;
     const asked = `${request.op.f}_server`;
-    if (type === `${asked}_ok`) {
-      this.ctx.reply(request, null);
-      if (request.op.f === "remove") this.shared.removals.accepted(request.op.server);
-    } else if (type !== "error")
+    if (type === `${asked}_ok`) this.ctx.reply(request, null);
+    else if (type !== "error")
       this.reportViolation(
         "not-a-message",
         `answered ${asked} with ${shortened(JSON.stringify(response), 200)}; expected the type ${asked}_ok`,

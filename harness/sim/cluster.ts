@@ -239,6 +239,13 @@ export class Cluster extends FaultableCluster {
     this.operator?.retire();
   }
 
+  /** A server has exited by itself, and stays down. Returns false if it may not, because no request to remove it is open or accepted. */
+  acceptExit(server: NodeId): boolean {
+    const by = this.operator?.removalOf(server);
+    if (by !== undefined) this.at(this.nowUs, () => this.abandon(by, server, "down"));
+    return by !== undefined;
+  }
+
   /** Shuts down the removed servers whose faults ask for that. They first get `graceUs` to hand over what only they know. */
   shutDownRemoved(graceUs: number): void {
     const removed = [...(this.operator?.toShutDown ?? [])];

@@ -29,8 +29,7 @@ const sparse: Crowd = { leftOut: 70, asGenerated: 30, short: false };
 
 export const mixture: Strategy = (site) => {
   const combine = combination(site);
-  // The host of a program shuts its removed servers down by itself.
-  if (site.scenario.membership === undefined || site.hasProcesses === true) return combine;
+  if (site.scenario.membership === undefined) return combine;
   return (plan, chance, seed) => shutDownRemoved(combine(plan, chance, seed), new Chance("shut down", seed));
 };
 

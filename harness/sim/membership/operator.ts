@@ -56,8 +56,6 @@ interface Dependencies {
 }
 
 export class Operator implements MembershipTarget {
-  /** When a disruptive fault last had an effect. */
-  lastDisruptionUs = 0;
   private roster: Roster;
   private readonly deps: Dependencies;
   private readonly changes: Change[] = [];
@@ -139,7 +137,6 @@ export class Operator implements MembershipTarget {
 
   private onFaultEffect(id: FaultId): void {
     if (!this.deps.isDisruptive(id)) return;
-    this.lastDisruptionUs = this.deps.loop.nowUs;
     for (const change of this.changes) if (change.outcome === "open") change.overlapsFault = true;
   }
 
