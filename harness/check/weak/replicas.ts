@@ -132,7 +132,8 @@ function setConverges(operations: readonly Placed[], last: readonly Placed[], fo
 
 /**
  * Demands only what observed-remove and last-write-wins sets both guarantee, also on logical clocks. An element is present if one server made
- * all its removals and then added it: another server may not have heard of a removal, and give its addition an earlier timestamp. It is absent if it was added once, and then removed by a server that had it.
+ * all its removals and then added it: another server may not have heard of a removal, and give its addition an earlier timestamp.
+ * It is absent if it was added once, and then removed by a server that had it.
  */
 function addRemoveSetConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
   setConverges(operations, last, found);
