@@ -6,6 +6,9 @@ import { withEvidence } from "../campaign/findings/known-bugs.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
 import { faults } from "../faults/index.ts";
 import type { Context, Protocol, Request } from "../protocol.ts";
+import { fingerprint, recurrence } from "../run/failure/fingerprint.ts";
+import { violationShape } from "../run/failure/violation-shape.ts";
+import { prepare } from "../run/prepare.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
 import { type BaselineEntry, baselineText, compareWithBaseline, readBaseline, updateBaseline } from "./baseline.ts";
@@ -101,6 +104,16 @@ it("fails when the known bug is swapped for another one with the same signature"
 
 it("fails for a cruder bug that also breaks the known counterexample", async () => {
   expect((await gate({ drops: () => true }, lostWrite, { runs: 2 })).passes).toBe(false);
+});
+
+it("does not take a failure in which no write is lost for a known missing sync", async () => {
+  expect([lostWrite, staleRead].map(([entry]) => entry!.example!.fingerprint.losesWrites)).toEqual([true, undefined]);
+  const [failure] = (await gate(readsCopies, [])).failures;
+  const prepared = prepare(failure!.scenario, { protocols: [store(readsCopies)], workloads, faults });
+  const task = { kind: "recurrence", scenario: failure!.scenario, shape: violationShape(failure!.violation) } as const;
+  const known = { ...fingerprint(prepared)!, outcome: "other timing" };
+  expect(recurrence(prepared, { ...task, known })).toBe("recurs");
+  expect(recurrence(prepared, { ...task, known: { ...known, losesWrites: true } })).toBe("gone");
 });
 
 it("passes the known bug from other base seeds, and after edits to messages or timers", async () => {

@@ -16,6 +16,7 @@ export const exampleSchema = z.strictObject({
     steps: z.string(),
     timers: z.record(z.string(), z.number()),
     needsFaults: z.boolean(),
+    losesWrites: z.literal(true).optional(),
   }),
   /** The seeds of its campaign, those that failed in any way, and the digest of the first of these. Absent if its runs were not independent. */
   seeds: z.strictObject({ first: seed, last: seed, failing: z.array(seed).min(1), digest: z.string() }).optional(),

@@ -241,7 +241,7 @@ function resembles(known: Fingerprint, found: Fingerprint): boolean {
 }
 
 function hasSameSteps(one: Fingerprint, other: Fingerprint): boolean {
-  return one.steps === other.steps && one.needsFaults === other.needsFaults;
+  return one.steps === other.steps && one.needsFaults === other.needsFaults && one.losesWrites === other.losesWrites;
 }
 
 /** The keys of a counterexample's file. Empty if that is too large to be read. */

@@ -21,6 +21,8 @@ export interface Fingerprint {
   readonly timers: Readonly<Record<string, number>>;
   /** Whether the violation disappears without the faults. */
   readonly needsFaults: boolean;
+  /** Set if a crash in the run lost or tore a write that was not synced. */
+  readonly losesWrites?: true | undefined;
 }
 
 /** The fingerprint of the run of an explicit scenario. Its result is undefined if that run has no violation. */
@@ -60,12 +62,15 @@ export function fingerprint(prepared: Prepared): Fingerprint | undefined {
     steps: stepsOf(prepared.scenario, run.trace),
     timers: timersOf(run.trace),
     needsFaults: !failsWithoutFaults(prepared, violationShape(run.violation)),
+    ...(losesWrites(run.trace) && { losesWrites: true }),
   };
 }
 
 export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask): Recurrence {
   const exact = traceOf(prepared);
+  // Once a missing sync is added, data that a restart still loses has another cause.
   const takesKnownSteps = ({ trace }: TracedRun): boolean =>
+    (known.losesWrites !== true || losesWrites(trace)) &&
     missingShare(known.steps, stepsOf(prepared.scenario, trace)) <= maxMissingShare;
   if (hasShape(exact.violation, shape) && (outcomeOf(exact) === known.outcome || takesKnownSteps(exact))) {
     // A cruder bug, such as one that loses every write, also fails the counterexample of a subtle one.
@@ -86,6 +91,10 @@ export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask)
 export function missingShare(known: Fingerprint["steps"], found: Fingerprint["steps"]): number {
   const [all, present] = [known.split(" "), new Set(found.split(" "))];
   return all.filter((step) => !present.has(step)).length / all.length;
+}
+
+function losesWrites(trace: readonly TraceRecord[]): boolean {
+  return trace.some((record) => record.kind === "crash" && record.lost + record.torn > 0);
 }
 
 function hasShape(violation: Violation | undefined, shape: string): boolean {
