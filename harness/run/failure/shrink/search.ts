@@ -59,6 +59,8 @@ export interface ShrinkCheckpoint {
 export class Search {
   readonly prepared: Prepared;
   readonly catalogue: Catalogue;
+  /** The candidate from which the search began. */
+  readonly original: Candidate;
   runs = 0;
   private events = 0;
   private candidate: Candidate;
@@ -82,6 +84,7 @@ export class Search {
   constructor(prepared: Prepared, catalogue: Catalogue, first: Candidate, failed: Run, budget: number, watch: Watch) {
     this.prepared = prepared;
     this.catalogue = catalogue;
+    this.original = first;
     this.candidate = first;
     this.first = failed;
     this.budget = budget;

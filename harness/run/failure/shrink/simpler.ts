@@ -3,6 +3,7 @@
 import type { Json, PlannedFault } from "../../../faults/fault.ts";
 import { clusterOf } from "../../../scenario/index.ts";
 import type { Op } from "../../../workloads/workload.ts";
+import type { Plan } from "../../../worlds/scenario.ts";
 import { shrinkNumber } from "./numbers.ts";
 import type { Search } from "./search.ts";
 
@@ -108,7 +109,7 @@ function plainNames(search: Search): void {
   const names = [...new Set(search.best.plan.operations.flatMap(({ op }) => Object.keys(op)))].filter((name) => name !== "f");
   for (const name of names) {
     const values = [...new Set(search.best.plan.operations.map(({ op }) => op[name]))];
-    if (values.every((value) => typeof value === "string") && values.length > 1) {
+    if (values.every((value) => typeof value === "string") && values.length > 1 && mayShare(search, name)) {
       const [first] = [...values].sort();
       search.accepts(renameValues(search, name, () => first));
     }
@@ -118,6 +119,19 @@ function plainNames(search: Search): void {
         search.accepts(renameValues(search, name, (value) => places.get(value)));
     }
   }
+}
+
+/**
+ * Whether the remaining operations may all have the same value in this field. If a workload has never repeated it among operations of one
+ * kind, such as the name of a `create`, its model may rely on that.
+ */
+function mayShare({ best, original }: Search, name: string): boolean {
+  const valuesOf = (plan: Plan, kind: string): unknown[] =>
+    plan.operations.flatMap(({ op }) => (op.f === kind && Object.hasOwn(op, name) ? [op[name]] : []));
+  return best.plan.operations.every(({ op }) => {
+    const generated = valuesOf(original.plan, op.f);
+    return valuesOf(best.plan, op.f).length < 2 || new Set(generated).size < generated.length;
+  });
 }
 
 function renameValues(search: Search, name: string, to: (value: unknown) => unknown): ReturnType<Search["with"]> {
