@@ -1,4 +1,4 @@
-/** The fields of Go roles in app files, and a role that does not repeat. go/native/testing has the programs. */
+/** Go roles beside other roles, and the fields of their app files. go/native/testing has the programs. */
 
 import { describe, expect, it } from "vitest";
 import { type } from "../../dev/testing/command.ts";
@@ -19,12 +19,19 @@ const operate = `async operate(op, { servers, signal }) {
 function scenarioOf(name: string, fields: string, ...lines: string[]): string {
   write(
     `${name}.app.ts`,
-    'import { defineApp } from "seedquake/app";',
+    'import { defineApp, postgres, redis } from "seedquake/app";',
     `export default defineApp({ ${fields} });`,
   );
   const workload = "workload: { register: { operations: 12, within: 1s, mix: { read: 1, write: 1, cas: 0 } } }";
   return write(`${name}.yaml`, `app: ./${name}.app.ts`, workload, "runs: 2", ...lines);
 }
+
+it("a service with pgx and go-redis reaches postgres() and redis()", async () => {
+  write("schema.sql", "CREATE TABLE register (value text); INSERT INTO register VALUES ('null');");
+  const fields = `roles: { api: { go: "./service", nodes: 2 }, db: postgres({ sql: ["./schema.sql"] }), cache: redis() }, ${operate}`;
+  const cases = ["cases:", "  right: {}", "  stale: { env: { CACHE: stale }, expect: { violation: linearizable } }"];
+  expect((await run(scenarioOf("service", fields, ...cases), "--shrink", "none")).said).toContain("2 as expected");
+});
 
 it("a run that does not repeat is reported as that, with the first event that differs", async () => {
   const fields = 'roles: { a: { go: "./probes", args: ["hardware-random"] } }, operate: () => 12345';
