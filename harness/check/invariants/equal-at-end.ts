@@ -28,11 +28,14 @@ export function equalAtEnd(
   let healed: { readonly atMs: number; readonly away: ReadonlySet<NodeId> } | undefined;
   let differsSinceMs: number | undefined;
   let wasCompared = false;
+  /** The time of the last event that was seen. The hooks for membership changes and crashes get no time. */
+  let nowMs = 0;
 
   const compared = (): readonly NodeId[] =>
     members.filter((node) => roles.has(cluster.role(node)) && !down.has(node) && !removed.has(node) && !healed?.away.has(node));
   const valuesOf = (nodes: readonly NodeId[]): number => new Set(nodes.map((node) => latest.get(node)?.value)).size;
-  const compare = (atMs: number): void => {
+  const compare = (atMs = nowMs): void => {
+    nowMs = atMs;
     if (healed !== undefined) differsSinceMs = valuesOf(compared()) > 1 ? (differsSinceMs ?? atMs) : undefined;
   };
   const reader = new Reader(fact, field, [], (now) => {
@@ -41,23 +44,37 @@ export function equalAtEnd(
     roles.add(cluster.role(now.node));
     compare(now.atMs);
   });
-  const removals = removalsOf(cluster, (node) => void removed.add(node));
+  const removals = removalsOf(cluster, (node) => {
+    removed.add(node);
+    compare();
+  });
   const { facts: ownFacts, onState } = reader.hooks();
   const followers = [ownFacts, removals?.hooks().facts].filter((facts) => facts !== undefined);
   return {
-    ...(onState && { onState }),
+    ...(onState && {
+      onState(state, source) {
+        nowMs = source.atMs;
+        onState(state, source);
+      },
+    }),
     // A crash may fall between a write and its fact, and the server then rightly does not record it again.
     onFactAhead(name, data, source) {
+      nowMs = source.atMs;
       for (const facts of followers) if (Object.hasOwn(facts, name)) facts[name]!(data as never, source);
     },
     onMembers(current) {
       members = current;
+      compare();
     },
-    onCrash: (node) => void down.add(node),
+    onCrash(node) {
+      down.add(node);
+      compare();
+    },
     onRestart(node) {
       down.delete(node);
       reader.forget(node);
       if (fact === undefined) latest.delete(node);
+      compare();
     },
     onWipe: (node) => void latest.delete(node),
     onHeal(atMs, away) {
