@@ -188,6 +188,12 @@ describe("seedquake", () => {
     expect(summary.interrupted).toBe(true);
   });
 
+  it("lists the built-in workloads in a folder without scenarios/", async () => {
+    const { status, out } = await processOf(join(folder, file("bare/notes.txt", ""), ".."), ["list"], "");
+    expect(status).toBe(0);
+    expect(out).toMatch(/^key-value /m);
+  });
+
   it("lists what there is, and prints the schema", async () => {
     const { status, out } = await seedquake("list", "calm.yaml");
     expect(status).toBe(0);

@@ -1,5 +1,6 @@
 /** seedquake list: the scenarios of a folder, and all protocols, workloads and faults, as tables with the user's own first. */
 
+import { existsSync } from "node:fs";
 import { catalogueForListing, readScenarios } from "../../campaign/project/load.ts";
 import type { Protocol } from "../../protocol.ts";
 import { visible } from "../../report/words/text.ts";
@@ -14,7 +15,7 @@ export const add: Add = (cli, end) => {
   cli
     .command("list")
     .description("list scenarios, protocols with their mutants, workloads and faults")
-    .argument("[paths...]", "files, folders or globs", ["scenarios"])
+    .argument("[paths...]", "files, folders or globs (default: scenarios, if that folder exists)")
     .option("--all", "also the mutants of protocols that no listed scenario uses")
     .addHelpText("after", "\nExamples:\n  seedquake list\n  seedquake list scenarios/mutants")
     .action(async (paths: string[], flags: { readonly all?: true }) => end(await list(paths, flags.all === true)));
@@ -23,7 +24,7 @@ export const add: Add = (cli, end) => {
 type Row = readonly string[];
 
 async function list(paths: string[], all: boolean): Promise<number> {
-  const { files, includes } = openScenarios(paths);
+  const { files, includes } = openScenarios(paths.length === 0 && existsSync("scenarios") ? ["scenarios"] : paths);
   const catalogue = await catalogueForListing(registry, files);
   const { scenarios, errors } = readScenarios(files, catalogue);
   const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY;
