@@ -13,7 +13,7 @@ import type { Workload } from "./workload.ts";
 const echo = judgedBy(
   "echo",
   "Clients `echo` a `value`, and must get it back.",
-  { echo: (n) => ({ f: "echo", value: `echo ${n}` }) },
+  { echo: (n) => ({ f: "echo", value: `text-${n}` }) },
   (describe) =>
     anomalyChecker({ name: "echoes", demands: "Each response equals what was sent." }, describe, ({ history }) => {
       const found = new Anomalies();

@@ -56,7 +56,7 @@ export function findMissingResponses(activity: Activity): ReadonlyMap<string, re
   return groupBy(found, ({ deliveries: [first] }) => first!.node);
 }
 
-/** "ignored Copy {n: 2} from n1 6 times since 2366.000 ms; at 410.000 ms it still responded with Copied" */
+/** "ignored Copy {n: 2} from n1 6 times since 2366.000 ms; it last responded to another Copy at 410.000 ms, with Copied" */
 export function describeMissingResponses(
   activity: Activity,
   { deliveries, precedent, isIgnored }: MessagesWithoutResponse,
@@ -84,7 +84,7 @@ export function describeMissingResponses(
     ...(response === undefined
       ? []
       : [
-          `at ${ms(response.atUs)} ms ${response.node === last.node ? "it still" : response.node} responded with ${messageName(response)}`,
+          `${response.node === last.node ? "it last" : response.node} responded to another ${messageName(last)} at ${ms(response.atUs)} ms, with ${messageName(response)}`,
         ]),
   ].join("; ");
 }

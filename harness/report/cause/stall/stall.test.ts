@@ -57,14 +57,16 @@ describe("a client that waits for a server that waits for another", () => {
     const story = storyOf(pair(true), "requests", duplicate);
     expect(story).toMatch(/^c1 got no response .*\. n2 has (not responded to Copy from n1|sent nothing) since T/);
     expect(story).toMatch(/n2 receives a second copy of Checkpoint \{n: 1\} from n1.* \[halted false -> true\]/);
-    expect(story).toMatch(/n2 at the end:\n ignored Copy .* from n1 \d+ times since T; at T it still responded with Copied\n/);
+    expect(story).toMatch(
+      /n2 at the end:\n ignored Copy .* from n1 \d+ times since T; it last responded to another Copy at T, with Copied\n/,
+    );
     expect(story).toMatch(/did not respond to request from c1 \d+ times since T; it only sent Copy to n2/);
   });
 
   it("is explained from messages alone if the state is hidden", () => {
     const story = storyOf(pair(false), "requests", duplicate);
     expect(story).toContain("n2 receives a second copy of Checkpoint {n: 1} from n1");
-    expect(story).toMatch(/n2 at the end:\n did not respond to Copy .* it still responded with Copied/);
+    expect(story).toMatch(/n2 at the end:\n did not respond to Copy .* it last responded to another Copy at T, with Copied/);
     expect(story).not.toContain("ignored");
   });
 });
