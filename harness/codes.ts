@@ -23,7 +23,6 @@ export const codes = [
   "search-cut-short",
   "no-effect",
   "nothing-checked",
-  "mutant-not-found",
   "goal-not-reached",
   "stale",
   "not-judged",

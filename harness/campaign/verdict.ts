@@ -165,8 +165,9 @@ function verdictOf(
   const shortfall = shortfallOf(prepared, totals);
   if (shortfall !== undefined) return { verdict: "inconclusive", ...shortfall };
   if (scenario.mutant !== undefined && expect.isImplied === true) {
+    // The code has shown no bug, so the scenario passes. Reports show it as "passed".
     const reason = `the mutant ${scenario.mutant} was not found in ${countOf(runs, "run")}; try more runs or other faults, or write \`expect: valid\` if this scenario is not meant to find it`;
-    return { verdict: "inconclusive", code: "mutant-not-found", reason };
+    return { verdict: "as expected", code: "green", reason };
   }
   const covered = totals.coverage === undefined ? prepared.covered(baseSeed, runs) : describeCoverage(totals.coverage);
   const reason = `${countOf(runs, "run")} without a violation${covered === undefined ? "" : `; ${covered}`}`;

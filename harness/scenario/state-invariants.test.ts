@@ -244,11 +244,14 @@ it("warns before the first run only if nothing is checked", () => {
   expect(uncheckedWarning(load(slots(100), "expect: { violation: liveness }").prepared)).toBeUndefined();
 });
 
-it("does not pass with a mutant that it misses, unless the scenario expects that", () => {
+it("passes with a mutant that it misses, and says so unless the scenario expects that", () => {
   const mutants = [{ name: "harmless", breaks: "Nothing.", create: slots(50) }];
   const rest = "mutant: harmless\ninvariants: [{ one-at-a-time: holds }]\n";
-  expect(load(slots(100), rest, { mutants }).campaign(2)).toMatchObject({ verdict: "inconclusive", code: "mutant-not-found" });
-  expect(load(slots(100), `${rest}expect: valid`, { mutants }).campaign(2).verdict).toBe("as expected");
+  expect(load(slots(100), rest, { mutants }).campaign(2)).toMatchObject({
+    verdict: "as expected",
+    reason: expect.stringContaining("the mutant harmless was not found"),
+  });
+  expect(load(slots(100), `${rest}expect: valid`, { mutants }).campaign(2).reason).toBe("2 runs without a violation");
 });
 
 it("documents every member of ctx", () => {

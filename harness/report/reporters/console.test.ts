@@ -8,6 +8,12 @@ const suiteOf = (...campaigns: Campaign[]): Suite => ({ campaigns, baseSeed: 401
 const shown = (...campaigns: Campaign[]): string => consoleReporter.render(suiteOf(...campaigns), setting);
 
 describe("the console", () => {
+  it("does not show a missed mutant as expected if the scenario has no `expect`", () => {
+    const text = shown({ ...valid, scenario: { ...valid.scenario, expect: { kind: "valid", isImplied: true } } });
+    expect(text).toMatch(/^! passed .*the mutant local-reads was not found/);
+    expect(text).not.toContain("as expected");
+  });
+
   it("shows a line for each scenario, and each failure with its story and the command that repeats it", () => {
     expect(`\n${consoleReporter.render(suite, setting)}`).toMatchInlineSnapshot(`
       "
@@ -121,7 +127,8 @@ describe("the console", () => {
 
   it("never rounds a share up, and omits faults and operations when there are none", () => {
     const { mutant: _mutant, ...correct } = valid.scenario;
-    const line = (own: Partial<Campaign>) => campaignLine({ ...valid, scenario: correct, ...own }, 3, { ...setting, verbose: true });
+    const line = (own: Partial<Campaign>) =>
+      campaignLine({ ...valid, scenario: correct, ...own }, 3, { ...setting, verbose: true });
     expect(line({ operations: { asked: 10_000, ok: 9_998, fail: 1, info: 1 } })).toContain("answered 99.9%");
     expect(line({ operations: { asked: 0, ok: 0, fail: 0, info: 0 } })).toContain("no faults, no operations");
     const searched = { ...correct, strategy: "exhaustive" as const };

@@ -38,6 +38,7 @@ import { campaignCosts } from "./costs.ts";
 /** The mark and colour of each status, in the order of the final count. */
 const looks = [
   ["as expected", "\u2713", "green"],
+  ["passed", "!", "yellow"],
   ["violation", "\u2717", "red"],
   ["not found", "\u2717", "red"],
   ["inconclusive", "?", "yellow"],
@@ -80,7 +81,7 @@ export function campaignLine(
     ...(finds
       ? campaign.failures.slice(0, 1).map((failure) => found(campaign, failure))
       : [count(runs, "run").padStart(runsWidth)]),
-    ...(scenario.mutant !== undefined && status === "as expected" && scenario.expect.kind === "valid"
+    ...(scenario.mutant !== undefined && campaign.verdict === "as expected" && scenario.expect.kind === "valid"
       ? [`the mutant ${visible(scenario.mutant)} was not found`]
       : []),
     ...(campaign.cutShortOf === undefined ? [] : [`cut short by --time (${runs} of ${campaign.cutShortOf} planned)`]),

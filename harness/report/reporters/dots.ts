@@ -14,6 +14,7 @@ const perLine = 80;
 /** A dot for success and F for failure, as in other test runners, plus signs for the other verdicts. */
 const signs: Readonly<Record<Standing, readonly [string, Style]>> = {
   "as expected": [".", "green"],
+  passed: [".", "yellow"],
   violation: ["F", "red"],
   "not found": ["F", "red"],
   inconclusive: ["?", "yellow"],

@@ -29,9 +29,9 @@ function formatCommand(name: Command, properties: Readonly<Record<string, string
   return `::${name}${written.length === 0 ? "" : ` ${written.join(",")}`}::${escapeData(message)}`;
 }
 
-/** Known failures and interrupted campaigns are only warnings. */
+/** Known failures, missed mutants and interrupted campaigns are only warnings. */
 function commandOf(status: Standing): Command {
-  return status === "known" || status === "interrupted" ? "warning" : "error";
+  return isGood(status) || status === "interrupted" ? "warning" : "error";
 }
 
 /** Makes a path relative to the repository root, as CI servers expect. */

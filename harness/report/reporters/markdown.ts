@@ -20,6 +20,7 @@ const maxStories = 50;
 
 const marks: Readonly<Record<Standing, string>> = {
   "as expected": "\u2705",
+  passed: "\u26a0\ufe0f",
   violation: "\u274c",
   "not found": "\u274c",
   inconclusive: "\u2753",
@@ -128,7 +129,7 @@ export function markdown(suite: Suite, setting: Setting): string {
   const reported = reportedFailures(campaigns);
   const bad = campaigns.filter((campaign) => !isGood(standing(campaign, setting)));
   const known = campaigns.filter((campaign) => standing(campaign, setting) === "known");
-  const good = campaigns.filter((campaign) => standing(campaign, setting) === "as expected");
+  const good = campaigns.filter((campaign) => ["as expected", "passed"].includes(standing(campaign, setting)));
   const failures = bad.flatMap((campaign) =>
     isExpectedFind(campaign) ? [] : campaign.failures.map((failure) => [campaign, failure] as const),
   );

@@ -55,7 +55,7 @@ export function tap(suite: Suite, setting: Setting): string {
   const reported = reportedFailures(campaigns);
   const ran = campaigns.flatMap((campaign, i) => {
     const status = standing(campaign, setting);
-    const ok = status === "as expected" || status === "interrupted";
+    const ok = status === "as expected" || status === "passed" || status === "interrupted";
     const directive =
       status === "known" ? " # TODO listed in the baseline" : status === "interrupted" ? " # SKIP interrupted" : "";
     const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${escapeDescription(fullName(campaign.scenario))}${directive}`;

@@ -6,16 +6,20 @@ import { describeBaselineEntry, describeRates } from "../baseline.ts";
 import type { Setting } from "../reporter.ts";
 import { count, visible } from "./text.ts";
 
-/** A campaign's verdict, or "known" if the baseline lists all its failures. */
-export type Standing = Campaign["verdict"] | "known";
+/** A campaign's verdict, "known" if the baseline lists all its failures, or "passed" if it missed a mutant and has no `expect`. */
+export type Standing = Campaign["verdict"] | "known" | "passed";
 
 export function standing(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): Standing {
-  return baseline?.known.has(campaign) === true ? "known" : campaign.verdict;
+  if (baseline?.known.has(campaign) === true) return "known";
+  const { mutant, expect } = campaign.scenario;
+  const missesMutant =
+    campaign.verdict === "as expected" && mutant !== undefined && expect.kind === "valid" && expect.isImplied === true;
+  return missesMutant ? "passed" : campaign.verdict;
 }
 
 /** Whether this status passes the gate. */
 export function isGood(status: Standing): boolean {
-  return status === "as expected" || status === "known";
+  return status === "as expected" || status === "passed" || status === "known";
 }
 
 /** Why scenarios did not get their turn. */

@@ -10,6 +10,7 @@ import { countVerdicts } from "./verdicts.ts";
 
 const signs: Readonly<Record<string, string>> = {
   "as expected": "✓",
+  passed: "!",
   violation: "✗",
   "not found": "✗",
   inconclusive: "?",
@@ -88,7 +89,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
   const { warnings, notTested, routine } = groupNotes(notes);
   const p95 = metrics.latency.p95;
   return (
-    <tr class={verdict === "known" ? "unknown" : good ? "valid" : "invalid"}>
+    <tr class={verdict === "known" || verdict === "passed" ? "unknown" : good ? "valid" : "invalid"}>
       <th scope="row">
         <strong>{name}</strong>
         {description !== name && <p>{description}</p>}
@@ -111,7 +112,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
             <Copyable what={`replay seed ${failure.seed}`} text={failure.replay} />
           </div>
         ))}
-        {!good && failures.length === 0 && <p>{reason}</p>}
+        {(!good || verdict === "passed") && failures.length === 0 && <p>{reason}</p>}
         {warnings.map((text) => (
           <p key={text} class="warning-note">
             <strong>Warning:</strong> {text}

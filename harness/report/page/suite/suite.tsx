@@ -8,7 +8,7 @@ import { CoverageSection } from "./coverage.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 
 /** What is read first. */
-const ranks = ["violation", "not found", "unknown", "inconclusive", "interrupted", "known", "as expected"];
+const ranks = ["violation", "not found", "unknown", "inconclusive", "interrupted", "known", "passed", "as expected"];
 
 interface Row {
   readonly row: SuiteRow;
