@@ -99,7 +99,7 @@ function idleText(scenario: Scenario | undefined, searches: ReadonlyMap<string, 
 /** "raft: seed 7 is still running: 1.4 s of virtual time, 52000 events" */
 function longRunText({ scenario, purpose, seed, event, atUs }: LongRun): string {
   const what = {
-    seed: seed < 0 ? "a dry run" : `seed ${seed}`,
+    seed: (seed ?? 0) < 0 ? "a dry run" : `seed ${seed}`,
     plan: "a dry run",
     failure: "the repetition of a failing run for its report",
   }[purpose];

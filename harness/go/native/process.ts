@@ -47,6 +47,11 @@ export interface GoProcessOptions {
 const [sigkill, sigterm] = [9, 15];
 /** Go's poller sleeps in whole milliseconds, so an idle process never wakes sooner than this for a timer. */
 const minWaitMs = 1;
+/**
+ * A process that has not paused for longer than `pauseMs` in so many turns is polling. To save CPU time, its turns then come as seldom as
+ * Go's scheduler would preempt it, unless something arrives.
+ */
+const polling = { turns: 200, pauseMs: 0.11, waitMs: 10 } as const;
 /** The simulator counts in whole microseconds. */
 const toleranceMs = 0.001;
 /** A process that syncs successfully this long after a disk error has chosen to go on. */
@@ -84,6 +89,7 @@ export class GoProcess implements Process, Kernel {
   /** Whether an order is queued that gives the process something to do. */
   private hasOrders = false;
   private delayEpoch = 0;
+  private busyTurns = 0;
   private lastUnsupported: Unsupported | undefined;
   /** When a fault last made one of its file calls fail, unless it has recovered since. */
   private diskErrorAtMs: number | undefined;
@@ -239,9 +245,11 @@ export class GoProcess implements Process, Kernel {
     const deadlineMs = Math.ceil((deadlineNs - this.offsetsNs.monotonic) / 1_000) / 1_000;
     // A deadline that has passed is the end of a time slice. Such a process is busy, and does not wait for anything.
     if (deadlineNs < 0 || deadlineMs > nowMs + minWaitMs || this.parkedCalls.size > 0) this.onIdle();
+    this.busyTurns = deadlineNs >= 0 && deadlineMs <= nowMs + polling.pauseMs ? this.busyTurns + 1 : 0;
+    const leastMs = this.busyTurns > polling.turns ? polling.waitMs : minWaitMs;
     return {
       isOver: () => descriptors.hasNews || this.hasOrders,
-      untilMs: deadlineNs < 0 ? undefined : Math.max(deadlineMs + toleranceMs, nowMs + minWaitMs),
+      untilMs: deadlineNs < 0 ? undefined : Math.max(deadlineMs + toleranceMs, nowMs + leastMs),
       finish: () => 0,
     };
   }
