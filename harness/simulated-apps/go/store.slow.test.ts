@@ -3,6 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { environment } from "../../dev/testing/command.ts";
 import { copyModule } from "../../go/native/testing/hosted.ts";
 import { project } from "../../live-runs/testing/project.ts";
 
@@ -60,4 +61,23 @@ it("is upgraded from an older package", async () => {
     ...Array(3).fill("the first version has 0"),
     ...Array(3).fill("recovered 1"),
   ]);
+});
+
+/** `go` downloads this release if it is not installed. */
+it("builds and passes with the latest supported release of Go", async () => {
+  const { GOTOOLCHAIN } = environment;
+  write(
+    "version/main.go",
+    read("store/main.go").replace('"sync"', '"runtime"\n"sync"').replace("log.SetFlags(0)", "log.Print(runtime.Version())"),
+  );
+  write("version.app.ts", read("store.app.ts").replace("./store", "./version"));
+  write("version.yaml", read("right.yaml").replace("store.app", "version.app"));
+  environment["GOTOOLCHAIN"] = "go1.27.3";
+  try {
+    expect((await run("version.yaml", "--check-determinism")).said).toContain("1 as expected");
+    await start("replay", "version.yaml", "--seed", "1").ended;
+  } finally {
+    environment["GOTOOLCHAIN"] = GOTOOLCHAIN;
+  }
+  expect(read("reports/version-1.replay/run.log")).toContain("go1.27.3");
 });
