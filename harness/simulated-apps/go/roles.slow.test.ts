@@ -5,7 +5,7 @@ import { type } from "../../dev/testing/command.ts";
 import { copyModule } from "../../go/native/testing/hosted.ts";
 import { project } from "../../live-runs/testing/project.ts";
 
-const { folder, write, run } = project();
+const { folder, write, start, run, read } = project();
 copyModule(folder);
 
 const operate = `async operate(op, { servers, signal }) {
@@ -25,6 +25,46 @@ function scenarioOf(name: string, fields: string, ...lines: string[]): string {
   const workload = "workload: { register: { operations: 12, within: 1s, mix: { read: 1, write: 1, cas: 0 } } }";
   return write(`${name}.yaml`, `app: ./${name}.app.ts`, workload, "runs: 2", ...lines);
 }
+
+it("a Go role relays between two Node.js roles, and has files, envFile, facts and ready", async () => {
+  write(
+    "front.js",
+    'import { createServer, request } from "node:http";',
+    "createServer((from, to) => from.pipe(request('http://relay:8080/', { method: from.method }, (response) => {",
+    "  response.pipe(to.writeHead(response.statusCode));",
+    "}).on('error', () => to.writeHead(502).end()))).listen(8080);",
+  );
+  write(
+    "back.js",
+    'import { createServer } from "node:http";',
+    "let value = 'null';",
+    "createServer(async (request, response) => {",
+    "  const body = Buffer.concat(await request.toArray());",
+    "  if (request.method === 'PUT') value = body;",
+    "  response.end(request.method === 'PUT' ? 'null' : value);",
+    "}).listen(8080);",
+  );
+  write("greeting.txt", "hello");
+  write("relay.env", "TOKEN=a-long-secret-token");
+  const fields = `roles: {
+    front: { entry: "./front.js" },
+    relay: { go: "./probes", args: ["relay", "http://back:8080"], files: ["./greeting.txt"], envFile: "./relay.env" },
+    back: { entry: "./back.js" },
+  },
+  facts: { greets: /greets with (?<word>\\w+)/ },
+  ready: async ({ servers }) => (await fetch(\`http://\${servers[0]}:8080/\`)).ok,
+  ${operate}`;
+  scenarioOf("mixed", fields);
+  const { said, status } = await start("replay", "mixed.yaml", "--seed", "1").ended;
+  expect(status, said).toBe(0);
+  const log = read("reports/mixed-1.replay/run.log");
+  expect(log).toContain('"kind":"fact","data":{"word":"hello"},"msg":"greets"');
+  expect(log).toContain("its token has 19 letters");
+  expect(log).not.toContain("a-long-secret-token");
+  // The relay refuses requests for its first seconds, so all succeed only if `ready` was awaited.
+  expect((await run("mixed.yaml")).said).toContain("1 as expected");
+  expect(JSON.parse(read("reports/summary.json")).campaigns[0].operations).toEqual({ asked: 24, ok: 24, fail: 0, info: 0 });
+});
 
 it("a service with pgx and go-redis reaches postgres() and redis()", async () => {
   write("schema.sql", "CREATE TABLE register (value text); INSERT INTO register VALUES ('null');");
