@@ -11,11 +11,20 @@ import type { Strategy } from "../strategy.ts";
 import { crowds } from "../swarm.ts";
 
 const itemsPerRun = { min: 2, max: 5 };
+/** One seed in so many has only delays of goroutines. A race within a node needs requests that meet, which outages prevent. */
+const onlyDelaysEvery = 5;
 
 export const serverMixture: Strategy = (site) => {
   const [usual, placed, fated] = [mixture(site), places(site), fates(site)];
   return (plan, chance, seed) => {
     const { groups, rest } = groupFaults(site, plan);
+    const delays = groups.filter(
+      ({ item }) => site.traits(item.fault).delaysGoroutines === true && !("inside" in Object(item.item)),
+    );
+    if (seed % onlyDelaysEvery === 0 && delays.length > 0 && groups.length > itemsPerRun.max) {
+      const onlyDelays = withFaults(plan, [...rest, ...delays.flatMap(({ faults }) => faults)]);
+      return crowds(site, onlyDelays, chance, { leftOut: 0, asGenerated: 0, short: false });
+    }
     if (groups.length <= itemsPerRun.min || chance.odds(10)) return usual(plan, chance, seed);
     const kept = chance.some(groups, Math.min(groups.length, chance.between(itemsPerRun.min, itemsPerRun.max)));
     const few = withFaults(plan, [...rest, ...kept.flatMap(({ faults }) => faults)]);

@@ -37,6 +37,12 @@ describe("the default strategy for complete servers", () => {
     expect(all("complete")).toEqual(all("small"));
   });
 
+  test("gives every fifth seed nothing but delays", () => {
+    const all = plans("complete", "tolerated, { name: mine, delay-goroutine: any, every: 100ms..200ms, for: 10ms }", 20);
+    const isOnlyDelays = all.map(({ faults }) => faults.length > 0 && faults.every(({ fault }) => fault === "delay-goroutine"));
+    expect(isOnlyDelays.flatMap((is, i) => (is ? [i + 1] : []))).toEqual([5, 10, 15, 20]);
+  });
+
   test("keeps a fault that has a time of its own", () => {
     for (const plan of plans("complete", "tolerated, { name: mine, pause: any, at: 100ms, for: 10ms }", 30))
       expect(plan.faults.filter(({ id }) => id === "mine")).toMatchObject([{ atUs: 100_000 }]);
