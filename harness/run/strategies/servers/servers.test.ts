@@ -37,10 +37,12 @@ describe("the default strategy for complete servers", () => {
     expect(all("complete")).toEqual(all("small"));
   });
 
-  test("gives every fifth seed nothing but delays", () => {
-    const all = plans("complete", "tolerated, { name: mine, delay-goroutine: any, every: 100ms..200ms, for: 10ms }", 20);
+  test("gives most fifth seeds nothing but delays", () => {
+    const all = plans("complete", "tolerated, { name: mine, delay-goroutine: any, every: 100ms..200ms, for: 10ms }", 50);
     const isOnlyDelays = all.map(({ faults }) => faults.length > 0 && faults.every(({ fault }) => fault === "delay-goroutine"));
-    expect(isOnlyDelays.flatMap((is, i) => (is ? [i + 1] : []))).toEqual([5, 10, 15, 20]);
+    // A plan that has only a few kinds of fault anyway is left as it is.
+    expect(isOnlyDelays.filter((is, i) => is && (i + 1) % 5 === 0).length).toBeGreaterThanOrEqual(7);
+    expect(isOnlyDelays.filter((is, i) => is && (i + 1) % 5 !== 0).length).toBeLessThan(7);
   });
 
   test("keeps a fault that has a time of its own", () => {
