@@ -302,9 +302,19 @@ function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effe
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
 export function baselineText(entries: readonly BaselineEntry[]): string {
   const lines = entries.map(({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note, example }) => {
-    const fields = Object.entries({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note, example }).filter(
-      ([, value]) => value !== undefined,
-    );
+    const fields = Object.entries({
+      scenario,
+      verdict,
+      check,
+      signature,
+      effect,
+      tests,
+      cause,
+      failed,
+      runs,
+      note,
+      example,
+    }).filter(([, value]) => value !== undefined);
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
   });
   return `{\n  "format": ${format},\n  "failures": [${lines.length === 0 ? "" : `\n${lines.join(",\n")}\n  `}]\n}\n`;

@@ -106,6 +106,7 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("options: { window: 0 }"),
     lines("options: { heartbeat: 50 }"),
   ],
+  args: [ofProgram("args: [--fast]"), ofProgram("args: --fast"), lines("args: [--fast]")],
   env: [ofApp("env: { FSYNC: off }"), lines("env: { FSYNC: off }"), ofApp('env: { "MY PORT": 3000 }'), ofApp("env: FSYNC=off")],
   old: [lines("old: { protocol: all }"), lines("old: main"), lines("old: { git: main }"), lines("old: { protocol: piped }")],
   nodes: [lines("nodes: 5"), lines("nodes: 2"), lines("nodes: many"), lines("nodes: { sever: 3 }")],
@@ -298,6 +299,9 @@ test("every key of a file", () => {
       3:12: options.windw: all has no such option; did you mean "window"?
       3:20: options.window: expected a whole number of at least 1, found the number 0.
       3:23: options.heartbeat: expected a duration such as 100ms, found the number 50; write 50s or 50ms.
+    args
+      3:7: args: expected a list of arguments, such as [-data, state], found the text "--fast".
+      3:1: args: only a program takes arguments here; write \`options\` instead.
     env
       3:1: env: only apps have an environment, and all is a protocol; write options instead, which the protocol declares.
       3:8: env.MY PORT: expected the name of a variable, such as PORT, found "MY PORT".
@@ -406,7 +410,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, supports, mutant, options, env, old, nodes, spare, clients, zones, workload, network, disk, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

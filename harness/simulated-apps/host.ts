@@ -145,7 +145,9 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   const refuses = (fault: string, role: string): string | undefined =>
     fault === "fail-over" && !hosted.roles.some((one) => one.name === role && "hasReplica" in one && one.hasReplica)
       ? `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`
-      : world.refuses(fault, role);
+      : fault === "gone" && hosted.goClient !== undefined && role === hosted.roles[0]!.name
+        ? "a Go client keeps asking the server that it is given, so it would never get a response; use partition or kill, which end"
+        : world.refuses(fault, role);
   const programs = new Map<string, BundledProgram>();
   const programOf = (file: string): BundledProgram => {
     const program = programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, folder)), embeddedSqlite);

@@ -62,7 +62,7 @@ function search(release: string): void {
       for (const { seed, signature } of summary.failures) {
         if (known.has(`${name} ${signature}`)) continue;
         known.add(`${name} ${signature}`);
-        row(signature, `${name}, seed ${seed}`, `within ${spent()}`);
+        console.log(`${signature}: ${name}, seed ${seed}, within ${spent()}`);
         console.log(run(name, seed, 1).output);
       }
     }
