@@ -21,6 +21,7 @@ cases:
     expect: { violation: linearizable, within: 10 runs }
   # Without fsync, a power cut loses acknowledged writes.
   unsafe-no-fsync:
+    nodes: 1
     env: { ETCD_UNSAFE_NO_FSYNC: "true" }
     workload: { lin-kv: { operations: 30, within: 1s, keys: 2 } }
     faults:
