@@ -106,7 +106,7 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("options: { window: 0 }"),
     lines("options: { heartbeat: 50 }"),
   ],
-  args: [ofProgram("args: [--fast]"), ofProgram("args: --fast"), lines("args: [--fast]")],
+  args: [ofProgram("args: [--fast]"), ofProgram("args: --fast"), lines("args: [--fast]"), ofProgram("args: { fast: true }")],
   env: [ofApp("env: { FSYNC: off }"), lines("env: { FSYNC: off }"), ofApp('env: { "MY PORT": 3000 }'), ofApp("env: FSYNC=off")],
   old: [lines("old: { protocol: all }"), lines("old: main"), lines("old: { git: main }"), lines("old: { protocol: piped }")],
   nodes: [lines("nodes: 5"), lines("nodes: 2"), lines("nodes: many"), lines("nodes: { sever: 3 }")],
@@ -302,6 +302,7 @@ test("every key of a file", () => {
     args
       3:7: args: expected a list of arguments, such as [-data, state], found the text "--fast".
       3:1: args: only a program takes arguments here; write \`options\` instead.
+      3:7: args: expected a list of arguments, such as [-data, state], found a map; begin each item with a dash.
     env
       3:1: env: only apps have an environment, and all is a protocol; write options instead, which the protocol declares.
       3:8: env.MY PORT: expected the name of a variable, such as PORT, found "MY PORT".

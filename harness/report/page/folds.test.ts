@@ -17,7 +17,7 @@ function recording() {
 }
 
 /** 40 heartbeats, one every 100 ms, at each of which n2 records the fact `view`. */
-function heartbeats({ lost = -1, alive = (_round: number) => true } = {}) {
+function heartbeats({ lost = -1, alive = (_round: number): boolean => true } = {}) {
   const { records, add, view } = recording();
   for (let round = 0; round < 40; round++) {
     const carried = { channel: "message", message: { type: "Ping", round } };

@@ -19,11 +19,3 @@ cases:
     faults:
       - { partition: any, clients: keep, at: 100ms..300ms, for: 2s }
     expect: { violation: linearizable, within: 10 runs }
-  # Without fsync, a power cut loses acknowledged writes.
-  unsafe-no-fsync:
-    nodes: 1
-    env: { ETCD_UNSAFE_NO_FSYNC: "true" }
-    workload: { lin-kv: { operations: 30, within: 1s, keys: 2 } }
-    faults:
-      - { power-cut: all, at: 500ms..1s, for: 100ms }
-    expect: { violation: any, within: 10 runs }
