@@ -59,7 +59,7 @@ describe("README.md", () => {
     const readme = readPage("README.md");
     const section = (title: string): string => readme.split(/^## /m).find((text) => text.startsWith(title))!;
     const software = section("Bugs found").match(/(?<=^\| )(?!software)\S+(?: [\d.]+)?/gm)!;
-    const figures = ["1,760 runs a minute", "48 of 75", "5 of 12", "7 of 18", "3 of 8", "13 of 40"];
+    const figures = ["3,120 runs a minute", "1.7 s", "7 of 8", "6 of 8", "5 of 12", "3 of 8", "13 of 40"];
     expect(figures.filter((figure) => !section("Figures").includes(figure))).toEqual([]);
     expect([...software, ...figures].filter((text) => !readPage("docs/internals/measurements.md").includes(text))).toEqual([]);
   });
