@@ -51,6 +51,43 @@ describe("a replicated store in Go", { tags: "gate" }, () => {
   });
 });
 
+it("every fault of the network, the process, the clock and the disk has an effect on it", async () => {
+  const during = "at: 200ms, for: 500ms";
+  const faults = [
+    ...["partition: minority", "hold: any", "swizzle: minority", "pause: any", "clock-freeze: any", "reorder: all"].map(
+      (fault) => `${fault}, ${during}`,
+    ),
+    ...["loss", "duplicate"].map((fault) => `${fault}: all, share: 50%, ${during}`),
+    `slow-link: all, extra: 50ms, ${during}`,
+    `slow-lane: all, extra: 50ms, share: 50%, ${during}`,
+    `bandwidth: all, rate: 20/s, ${during}`,
+    `jam: all, keeps: 1, ${during}`,
+    `slow: all, extra: 5ms, ${during}`,
+    "disconnect: all, at: 500ms",
+    ...["kill", "terminate", "power-cut"].map((fault) => `${fault}: any, ${during}`),
+    "rolling-restart: all, at: 200ms, down: 20ms, pace: 50ms",
+    "clock-jump: all, at: 200ms, by: 5s",
+    "clock-offset: all, by: 5s",
+    `clock-drift: all, by: 10%, ${during}`,
+    ...["full-disk", "sync-error", "slow-sync"].map((fault) => `${fault}: store1, ${during}`),
+    "read-error: store1, at: 300ms, for: 400ms }, { power-cut: store1, at: 400ms, for: 10ms",
+    "lost-sync: store1, beyond: true }, { power-cut: store1, at: 600ms, for: 10ms",
+    "torn-write: store1, beyond: true }, { lost-sync: store1, beyond: true }, { power-cut: store1, at: 600ms, for: 10ms",
+    "bit-rot: store1, beyond: true, at: 500ms }, { power-cut: store1, at: 600ms, for: 10ms",
+    "old-disk: store1, beyond: true, at: 600ms, back-after: 10ms, age: 400ms",
+  ];
+  const nameOf = (fault: string): string => fault.split(":")[0]!;
+  const cases = faults.map((fault) => `  ${nameOf(fault)}: { faults: [{ ${fault} }] }`);
+  const { said } = await run(
+    write("faults.yaml", ...store, "runs: 1", "strategy: random", "cases:", ...cases),
+    "--shrink",
+    "none",
+  );
+  // A server that cannot read its file does not start, which says nothing about its code.
+  expect(said).toContain(`${faults.length - 1} as expected, 1 unknown`);
+  expect(said).toContain("? unknown faults.bit-rot");
+});
+
 it("is upgraded from an older package", async () => {
   write("v1/main.go", read("store/main.go").replace("recovered %d", "the first version has %d"));
   write("v1.app.ts", read("store.app.ts").replace("./store", "./v1"));
