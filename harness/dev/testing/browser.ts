@@ -289,7 +289,8 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.locator(".steps button").first().click();
     const title = page.locator("#event-title");
     const at = await title.innerText();
-    await page.getByRole("button", { name: "next step of the story" }).click();
+    // Two steps can have the same time.
+    for (let i = 0; i < 2; i++) await page.getByRole("button", { name: "next step of the story" }).click();
     expect(await title.innerText()).not.toBe(at);
     await diagram(page).focus();
     let marked = 0;

@@ -42,7 +42,6 @@ it.skipIf(unsupportedPlatform() !== undefined)("shows the delay and the cycle, w
     "app: ./kv.app.ts",
     "workload: { register: { operations: 20, within: 200ms, mix: { read: 1, write: 1, cas: 0 } } }",
     "faults: [{ delay-goroutine: all, lines: [main.go:6], extra: 50ms, at: 0s, for: 300ms }]",
-    "check: []",
     "settle: 2s",
   );
   const { said } = await run("kv.yaml", "--runs", "5", "--bail", "--shrink", "none");
