@@ -18,7 +18,7 @@ import type { UdpStack } from "./network/udp.ts";
  * A process ends in one of three ways:
  * - It exits or crashes, and calls `exited` of its host, which calls `kill`.
  * - The machine calls `kill`, for SIGKILL or for a SIGTERM that the process does not handle.
- * - The machine loses power, or the run ends. Nothing is called then, so whoever holds real resources must free them after the run.
+ * - The machine loses power, or the run ends. Nothing is called then, so the code that holds real resources must free them after the run.
  *
  * The machine closes the sockets of a process that has ended, and never calls it again.
  */

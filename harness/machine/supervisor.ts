@@ -42,9 +42,9 @@ export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
     const { code, crash, thrown } = ended;
     const { ctx } = host;
     ctx.fact(describeExit(ended));
-    if (ended.followsDiskError === true && code !== 0 && crash?.isAccidental !== true) return "restart";
-    if (code !== 0 && crash?.isAccidental !== true && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits)
-      return "restart";
+    const hasGivenUp = code !== 0 && crash?.isAccidental !== true;
+    if (hasGivenUp && ended.followsDiskError === true) return "restart";
+    if (hasGivenUp && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits) return "restart";
     if (crash === undefined && code !== 0) ctx.exitedWithError(code);
     if (thrown !== undefined && host.isFirstStart) host.escaped(thrown);
     if (thrown === undefined && crash !== undefined && (host.isFirstStart || ended.hasListened || crash.isAccidental === true))

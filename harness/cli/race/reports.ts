@@ -40,7 +40,7 @@ export class RaceReports {
   private readonly destinations: ReturnType<typeof destinations>;
   private readonly gate: BaselineGate;
 
-  /** Reads the baseline and checks the destinations, so that no test runs in vain. @throws UsageError, BaselineError */
+  /** Reads the baseline and checks the destinations, so that a mistake is reported before any test runs. @throws UsageError, BaselineError */
   constructor(flags: ReportFlags) {
     this.flags = flags;
     this.destinations = destinations(flags.reporter, process.env);

@@ -246,10 +246,10 @@ export class GoProcess implements Process, Kernel {
     // A deadline that has passed is the end of a time slice. Such a process is busy, and does not wait for anything.
     if (deadlineNs < 0 || deadlineMs > nowMs + minWaitMs || this.parkedCalls.size > 0) this.onIdle();
     this.busyTurns = deadlineNs >= 0 && deadlineMs <= nowMs + polling.pauseMs ? this.busyTurns + 1 : 0;
-    const leastMs = this.busyTurns > polling.turns ? polling.waitMs : minWaitMs;
+    const shortestWaitMs = this.busyTurns > polling.turns ? polling.waitMs : minWaitMs;
     return {
       isOver: () => descriptors.hasNews || this.hasOrders,
-      untilMs: deadlineNs < 0 ? undefined : Math.max(deadlineMs + toleranceMs, nowMs + leastMs),
+      untilMs: deadlineNs < 0 ? undefined : Math.max(deadlineMs + toleranceMs, nowMs + shortestWaitMs),
       finish: () => 0,
     };
   }

@@ -45,18 +45,22 @@ export function faultSteps(
     return isInTime(begin) && !isSearchFault(begin) && (hasEffect || isMinimal) ? [fault] : [];
   });
   const firstOf = (fault: FaultEffects): TraceRecord => fault.begin ?? fault.atNodes[0]!;
-  const mostRelevant = <Item>(items: readonly Item[], recordsOf: (item: Item) => readonly TraceRecord[], limit: number): Item[] =>
+  const selectRelevant = <Item>(
+    items: readonly Item[],
+    recordsOf: (item: Item) => readonly TraceRecord[],
+    limit: number,
+  ): Item[] =>
     items
       .map((item, i) => ({ item, i, weight: recordsOf(item).reduce((best, record) => Math.max(best, relevance(record)), 0) }))
       .sort((a, b) => b.weight - a.weight || b.i - a.i)
       .slice(0, limit)
       .map(({ item }) => item);
-  const shown = isMinimal || all.length <= max.few ? all : mostRelevant(all, effectsOf, max.ofMany);
+  const shown = isMinimal || all.length <= max.few ? all : selectRelevant(all, effectsOf, max.ofMany);
   const steps = shown.flatMap((fault) => {
     // Until shrinking has chosen among them, delays are too many to show, and they would hide a kill inside one.
     const lastDelay = fault.atNodes.findLast(({ kind }) => kind === "delay");
     const candidates = fault.atNodes.filter((record) => isMinimal || record.kind !== "delay" || record === lastDelay);
-    const atNodes = mostRelevant(candidates, (record) => [record], max.effectsAtNodes);
+    const atNodes = selectRelevant(candidates, (record) => [record], max.effectsAtNodes);
     // The beginning of a crash says nothing that the crash itself does not.
     const isToldByEffects = atNodes.length > 0 && atNodes.length === fault.atNodes.length && fault.messages.length === 0;
     return [
