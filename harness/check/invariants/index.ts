@@ -1,9 +1,10 @@
 /** Builds an `Invariant` from its one-line form. Scenarios and protocols both use it. */
 
 import type { Invariant, ReportViolation } from "../../protocol.ts";
+import { describeDifference } from "./difference.ts";
 import { type BreachCode, monitorOf } from "./monitors.ts";
 import { type PromiseShape, perOf, promiseName, promiseSentence } from "./promise.ts";
-import { aroundDifference, describeSighting, type Sighting, textOf } from "./sightings.ts";
+import { describeSighting, type Sighting, textOf } from "./sightings.ts";
 
 export type { BreachCode, PromiseShape, Sighting };
 
@@ -28,7 +29,10 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
         kept() {},
         broken(code, earlier, later) {
           if (tell !== undefined) fail(...tell(earlier as Sighting<Data>, later as Sighting<Data>, code));
-          else fail(sentenceOf(shape, code, earlier, later), code, { node: later.node, other: earlier.node });
+          else if ("equal-at-end" in shape) {
+            const { sentence, field } = describeDifference(shape["equal-at-end"], earlier, later);
+            fail(sentence, code, { node: later.node, other: earlier.node, field });
+          } else fail(sentenceOf(shape, code, earlier, later), code, { node: later.node, other: earlier.node });
         },
       }),
   };
@@ -38,7 +42,6 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
 export const promise: typeof invariant = invariant;
 
 function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
-  if ("equal-at-end" in shape) return describeDifference(shape["equal-at-end"], earlier, later);
   if ("one-at-a-time" in shape)
     return `${earlier.node} and ${later.node} both had ${textOf(later.data)} at ${Math.round(later.atMs)} ms; ${earlier.node} had had it since ${Math.round(earlier.atMs)} ms.`;
   const first = describeSighting(earlier);
@@ -53,11 +56,4 @@ function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, la
   }
   if (code === "forgotten") return `${first} and sent a message, but after a restart ${describeSighting(later)}.`;
   return `${first}, and then ${describeSighting(later)}.`;
-}
-
-function describeDifference(name: string, usual: Sighting, odd: Sighting): string {
-  const [usualText, oddText] = aroundDifference(usual.value, odd.value);
-  const has = ({ node, atMs, value }: Sighting, text: string): string =>
-    value === "" ? `${node} has none` : `${node} has ${text} (since ${Math.round(atMs)} ms)`;
-  return `${name} still differs at the end, although all faults have ended: ${has(odd, oddText)}, but ${has(usual, usualText)}.`;
 }

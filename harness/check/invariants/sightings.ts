@@ -28,26 +28,14 @@ export function textOf(value: unknown): string {
   return `{ ${fields.sort().join(", ")} }`;
 }
 
-const longest = 160;
+/** The most characters of a value that a message shows. */
+export const longest = 160;
 
 /** `n1 recorded "leader" { term: 2 } at 310 ms`, or `n1 had { term: 2 } at 310 ms`. */
 export function describeSighting({ node, fact, data, atMs }: Pick<Sighting, "node" | "fact" | "data" | "atMs">): string {
   const text = Object.keys(data).length === 0 ? "" : ` ${textOf(data)}`;
   const shown = text.length > longest ? `${text.slice(0, longest)}...` : text;
   return `${node} ${fact === undefined ? "had" : `recorded "${fact}"`}${shown} at ${Math.round(atMs)} ms`;
-}
-
-/** How many equal characters are shown before the first difference. */
-const beforeDifference = 40;
-
-/** Shortens two texts to the part around their first difference. */
-export function aroundDifference(one: string, other: string): readonly [string, string] {
-  let at = 0;
-  while (at < one.length && one[at] === other[at]) at++;
-  const from = Math.max(one.length, other.length) <= longest ? 0 : Math.max(0, at - beforeDifference);
-  const shown = (text: string): string =>
-    `${from > 0 ? "..." : ""}${text.slice(from, from + longest)}${text.length > from + longest ? "..." : ""}`;
-  return [shown(one), shown(other)];
 }
 
 /** Passes on each sighting of a fact, or each change of a field of the state, that has all the fields that a promise names. */

@@ -12,6 +12,7 @@ import { headline } from "./headline.ts";
 import { type Departure, findDeparture } from "./right-code.ts";
 import { sliceSteps } from "./slice/index.ts";
 import { type Section, stallOf } from "./stall/index.ts";
+import { missingStateSentence } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
 import { versionsSentence, withVersionSteps } from "./versions.ts";
 
@@ -24,7 +25,7 @@ export interface Cause extends Advice {
   readonly departure?: Departure;
   /** The headings of two operations that raced. Their steps have a `side`. */
   readonly race?: readonly [string, string];
-  /** One or two sentences on how the most similar passing run differs from this one. */
+  /** A few sentences after the steps, above all on how the most similar passing run differs from this one. */
   readonly nearest?: string;
 }
 
@@ -44,7 +45,8 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, 
   const steps = [...withVersionSteps(run, chosen).sort((a, b) => a.atUs - b.atUs || a.n - b.n), violationStep(run)];
   const departure = correctRun && findDeparture(correctRun, run);
   const { race, difference } = app ?? {};
-  const nearest = [versionsSentence(run) ?? difference?.sentence, diskModelSentence(run)].filter(Boolean).join(" ") || undefined;
+  const remarks = [versionsSentence(run) ?? difference?.sentence, diskModelSentence(run), missingStateSentence(run.states)];
+  const nearest = remarks.filter(Boolean).join(" ") || undefined;
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   const sentence = summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence;

@@ -1,7 +1,7 @@
 /** What each event changed in the state of its node, and which earlier event had set what it changed. */
 
 import { places } from "../../run/failure/diff.ts";
-import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
+import { inspectFailed, type NodeState, type TraceRecord } from "../../sim/model/trace.ts";
 import { cut, formatData, visible } from "../words/text.ts";
 
 export interface StateChange {
@@ -63,6 +63,13 @@ export function stateChanges(
     if (found.length > 0) changes.set(n, [...(changes.get(n) ?? []), ...found]);
   }
   return changes;
+}
+
+/** Says why a story shows no changes of a node, if its `inspect()` threw. */
+export function missingStateSentence(states: readonly NodeState[]): string | undefined {
+  const failed = states.find(({ changed }) => Object.hasOwn(changed, inspectFailed));
+  if (failed === undefined) return undefined;
+  return `The state of ${failed.node} is missing from the story, because its inspect() threw: ${visible(String(failed.changed[inspectFailed]))}`;
 }
 
 /** Counters and contents change all the time; a role, a holder or a switch says more about why a node does what it does. */

@@ -189,6 +189,9 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "violation"; readonly check: string; readonly sentence: string; readonly overdue?: true }
   );
 
+/** The only field of a node's state while its `inspect()` throws. Its value is the error's message. */
+export const inspectFailed = "inspect() failed";
+
 /** The fields of a node's `inspect()` that changed with a handler. */
 export interface NodeState {
   /** The last record of the trace at that time: the one that the handler was called for. */

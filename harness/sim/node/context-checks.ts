@@ -22,7 +22,7 @@ export class ContextChecks {
     const { handler, node } = this;
     if (handler.context !== this) {
       if (node.inspectingAtUs !== undefined)
-        throw new Error(`ctx.${method} was used in inspect(), which may only read the node's fields and clocks`);
+        throw new Error(`ctx.${method} was used in inspect(), which may only read the node's fields, its clocks and ctx.nodes()`);
       const why =
         node.context !== this
           ? "by an incarnation that has crashed"

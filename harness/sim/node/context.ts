@@ -58,7 +58,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   }
 
   nodes(role?: string): readonly NodeId[] {
-    this.check("nodes");
+    if (this.node.inspectingAtUs === undefined) this.check("nodes");
     if (this.node.isClient && !this.node.isMonitor) return this.deps.membership.addressesOf(role);
     return role === undefined ? this.deps.membership.members : this.deps.membership.membersOf(role);
   }

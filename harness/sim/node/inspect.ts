@@ -1,4 +1,4 @@
-/** Reads the state that a node reports through `inspect()`, under the same guards as a handler and with only the clocks of ctx. */
+/** Reads the state that a node reports through `inspect()`, under the same guards as a handler and with only the methods of ctx that read. */
 
 import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";

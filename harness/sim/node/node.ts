@@ -75,7 +75,7 @@ export class SimNode implements NodeIdentity {
   code: MachineNode | undefined = undefined;
   /** The ctx of this incarnation. */
   context: { readonly id: NodeId } | undefined = undefined;
-  /** While its `inspect()` runs: the true time at which it reads the clocks. Any other use of ctx throws, but does not end the run. */
+  /** While its `inspect()` runs: the true time at which it reads the clocks. A method of ctx that has an effect throws, but does not end the run. */
   inspectingAtUs: number | undefined = undefined;
   /** Whether its last `inspect()` has read a clock. */
   inspectReadClock = false;

@@ -124,6 +124,45 @@ it("shows the last change of a value that a check at the end names, however ofte
   expect(story.findLast((line) => line.includes("trusts.n2"))).toBe("707 n1 acts on its review timer [trusts.n2 true -> false]");
 });
 
+describe("equal-at-end", () => {
+  /** n1 sends thirty entries to the others, and n2 stores the third one wrongly. */
+  const entries: Create = (ctx) => {
+    const items: Record<string, unknown> = {};
+    return {
+      inspect: () => ({ items, members: ctx.nodes().length }),
+      onStart: () => void (ctx.id === "n1" && ctx.setTimer("put", 50, 1)),
+      onTimer(_name, key) {
+        items[`k${key}`] = "v";
+        ctx.broadcast({ type: "Put", key });
+        if (Number(key) < 30) ctx.setTimer("put", 50, Number(key) + 1);
+      },
+      onRequest: (request) => ctx.reply(request, null),
+      onMessage(_from, { key }) {
+        items[`k${key}`] = ctx.id === "n2" && key === 3 ? null : "v";
+      },
+    };
+  };
+  const lines = "plan: []\ninvariants: [{ equal-at-end: items }]";
+
+  it("shows the steps that set the entry that differs, although later steps changed other entries", () => {
+    const story = storyOf(entries, lines);
+    expect(story).toContain("153 n2 receives Put {key: 3} from n1 [items.k3 none -> null]");
+    expect(story).toContain("150 n1 acts on its put timer; sends Put to n2, n3 [items.k3 none -> v]");
+  });
+});
+
+it("says that it shows no state if inspect() throws", () => {
+  const broken: Create = (ctx) => ({
+    inspect: () => ({ saved: ctx.disk.read("saved") }),
+    onRequest: (request) => ctx.reply(request, null),
+    onMessage() {},
+  });
+  const wrong: Invariant = { name: "never", states: "", monitor: (_cluster, fail) => ({ end: () => fail("It is over.") }) };
+  expect(storyOf(broken, "check: [invariants]\nplan: []", [wrong]).at(-1)).toMatch(
+    /^The state of n1 is missing from the story, because its inspect\(\) threw: ctx.disk.read was used in inspect/,
+  );
+});
+
 it("shows a message that was lost only once, among many lost heartbeats, and prints no generated id", () => {
   const announces: Create = (ctx) => ({
     onStart: () => void (ctx.id === "n1" && ctx.setTimer("announce", 555)),

@@ -7,7 +7,7 @@ import { damagedWrites, endOfStop } from "../faults/crash.ts";
 import { effectsOfFaults } from "../faults/effects.ts";
 import { groupBy } from "../group-by.ts";
 import { findKeyFacts, mentionedValues } from "../relevance.ts";
-import { isSignificant } from "../state-changes.ts";
+import { isSignificant, type StateChange } from "../state-changes.ts";
 import type { Event, Events } from "./events.ts";
 import { type Link, lastBefore, linksToState, rarity } from "./slice.ts";
 import { addValues } from "./values.ts";
@@ -68,6 +68,7 @@ export function startsOfViolation(run: TracedRun, events: Events, { operations, 
     // The requests that were open during a stall are its victims, and explain nothing.
     ...(violation!.check === "liveness" ? [] : startsOfOperations(run, events, operations)),
     ...findKeyFacts(facts, ofFacts).map(({ n }): Link => [events.of(n), 1]),
+    ...named.map((node): Link => [lastChangeOf(events, node, violation!.data?.["field"]), 1]),
     ...holdersOf(events, mentioned, relevance.value),
     ...nodes.flatMap((node) =>
       linksToState(events, node, Number.POSITIVE_INFINITY).map(([event, share]): Link => {
@@ -76,6 +77,13 @@ export function startsOfViolation(run: TracedRun, events: Events, { operations, 
       }),
     ),
   ];
+}
+
+/** The event that last changed the field with this path, one inside it, or one that contains it. */
+function lastChangeOf({ all }: Events, node: string, path: unknown): Event | undefined {
+  if (typeof path !== "string") return undefined;
+  const overlaps = ({ field }: StateChange): boolean => `${path}.`.startsWith(`${field}.`) || field.startsWith(`${path}.`);
+  return all.findLast(({ record, changes }) => record.node === node && changes.some(overlaps));
 }
 
 /** The results of the operations, their data, and the state of the nodes that responded. If the violation names none, the last ones are used. */
