@@ -6,6 +6,7 @@ import { addClockJumps, driftAtBounds } from "./clocks.ts";
 import { findRepeatingItems } from "./deviations.ts";
 import { burstAfterRareEvent } from "./extra-clients/bursts.ts";
 import { fewFaults } from "./extra-clients/few-faults.ts";
+import { placeClients } from "./extra-clients/placement.ts";
 import { fates } from "./fates.ts";
 import { loseChange } from "./membership/lost-change.ts";
 import { shutDownRemoved } from "./membership/shut-down.ts";
@@ -61,7 +62,10 @@ const faultMixture: Strategy = (site) => {
     if (lost !== undefined) return losing.odds(25) ? lost : varyOptions(site, lost, losing);
     const sparing = new Chance("few faults", seed);
     const few = hasExtraClients && sparing.odds(70) ? fewFaults(site, plan, sparing) : undefined;
-    if (few !== undefined) return sparing.odds(25) ? few : varyOptions(site, few, sparing);
+    if (few !== undefined) {
+      const varied = sparing.odds(25) ? few : varyOptions(site, few, sparing);
+      return sparing.odds(40) ? placeClients(site, varied, sparing) : varied;
+    }
     const aim = new Chance("rare events", seed);
     // On TCP, further faults could add up to a timeout that the scenario's own faults cannot cause.
     const isAimed = site.usesTcp !== true && findRepeatingItems(site, hindersNode).length > 0 && aim.odds(33);

@@ -58,6 +58,24 @@ test("within 200 ms of an election, both the new and the old leader get many req
   expect(seeds.filter(reachesBoth).length).toBeGreaterThanOrEqual(3);
 });
 
+test("in some runs a partition cuts clients off together with a server, which is the same one each time", () => {
+  const prepared = load(tolerated);
+  const isClient = (node: string) => node.startsWith("c");
+  const sidesOf = (seed: number) => prepared.plan(seed).faults.flatMap(({ params }) => (params["groups"] ?? []) as string[][]);
+  const placed = seeds.filter((seed) => sidesOf(seed).flat().some(isClient));
+  expect(placed.length).toBeGreaterThan(0);
+  expect(placed.length).toBeLessThan(seeds.length / 2);
+  for (const seed of placed) {
+    for (const client of scenarioOfSeed(prepared.scenario, seed).clients) {
+      const isHome = (server: string) => sidesOf(seed).every((side) => side.includes(server) === side.includes(client));
+      expect(["n1", "n2", "n3"].some(isHome)).toBe(true);
+    }
+    const { trace, verdict } = runTraced(prepared, seed, { sites: false, states: false });
+    expect(verdict).toBe("valid");
+    expect(trace.some((one) => one.kind === "send" && isClient(one.node) && one.fate === "cut")).toBe(true);
+  }
+});
+
 test("such a run replays from a file, and a mutant gets the same plan", () => {
   const prepared = load("faults: [tolerated]");
   const withoutRetry = seeds.find((seed) => prepared.plan(seed).faults.some(({ params }) => params["retry"] === false))!;
