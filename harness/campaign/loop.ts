@@ -165,9 +165,10 @@ function* runBatches(
   const seesAllRuns = shard === undefined && recorded.length === 0;
   const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
   const { tally } = dispatch;
+  const { hasCompleteServers } = prepared.world;
   const min = slice ? Math.ceil(count / 10) : count;
   const isEnough = (): boolean => slice && totals.runs >= min && meetsItsExpectation(prepared, totals);
-  const pace = tally === undefined ? paceOfThreads(min, timeMs) : paceOfQueue(count, timeMs);
+  const pace = tally === undefined ? paceOfThreads(min, timeMs, hasCompleteServers) : paceOfQueue(count, timeMs);
   let submitted = 0;
   const standing = (): Standing => ({ workers: dispatch.workers, submitted, done: totals.runs, elapsedMs: elapsed() });
   // Totals do not tell which runs were fruitless, so with a queue the first ones are made here.
@@ -179,7 +180,7 @@ function* runBatches(
     recorded,
   );
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
-  const size = Math.max(batchSize(count, dispatch.workers), prepared.world.hasCompleteServers ? seedsPerRepetition : 0);
+  const size = Math.max(batchSize(count, dispatch.workers), hasCompleteServers ? seedsPerRepetition : 0);
   const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
     const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
     // Short batches repeat no more seeds than those of the full size would.

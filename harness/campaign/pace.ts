@@ -28,10 +28,14 @@ export function batchSize(count: number, workers: number): number {
   return workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
 }
 
-/** For this machine's threads, each of which has its next batch waiting. */
-export function paceOfThreads(count: number, timeMs: number | undefined): Pace {
+/**
+ * For this machine's threads, each of which has its next batch waiting. `areRunsLong`: a run takes seconds, so each is a batch of its own.
+ * Otherwise minutes would pass without progress, and before a failure is reported.
+ */
+export function paceOfThreads(count: number, timeMs: number | undefined, areRunsLong = false): Pace {
   return {
     size({ workers, submitted, done, elapsedMs }) {
+      if (areRunsLong) return 1;
       const whole = batchSize(count, workers);
       // The last batches are shorter, so that no worker waits long for another.
       const size = workers < 2 ? whole : Math.min(whole, Math.ceil(Math.max(whole / 8, (count - submitted) / (workers * 2))));
