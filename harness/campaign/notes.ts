@@ -3,6 +3,7 @@
 import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts";
 import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
+import { listedLines } from "../run/metrics/delay-sites.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { countOf } from "../text/count.ts";
 import { notTested, warning } from "../text/notes.ts";
@@ -56,11 +57,14 @@ function membershipNotes({ settleUs }: Prepared["scenario"], { valid, invalid, m
 }
 
 /** Only for a pass of a scenario that asks for delays, since the figure says how much that pass means. */
-function delayNotes({ faults }: Prepared["scenario"], { valid, invalid, metrics: { delaySites } }: Results): string[] {
-  if (delaySites === undefined || valid === 0 || invalid > 0 || !faults.some(({ fault }) => fault === "delay-goroutine"))
-    return [];
-  const { ran, delayed } = delaySites;
+function delayNotes(scenario: Prepared["scenario"], { valid, invalid, metrics: { delaySites } }: Results): string[] {
+  const hasDelays = scenario.faults.some(({ fault }) => fault === "delay-goroutine");
+  if (delaySites === undefined || valid === 0 || invalid > 0 || !hasDelays) return [];
+  const { ran, delayed, listed = [] } = delaySites;
+  const missed = listedLines(scenario).filter((entry) => !listed.includes(entry));
+  const advice = "each of `lines` needs a lock, a channel operation or an atomic that runs while its fault lasts";
   return [
+    ...(missed.length === 0 ? [] : [warning(`no goroutine was delayed at ${missed.join(", ")}; ${advice}`)]),
     `goroutines were delayed at ${delayed} of the ${countOf(ran, "line")} with a lock, a channel operation or an atomic that ran`,
   ];
 }

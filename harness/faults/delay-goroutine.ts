@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import { below, finish, hashText } from "../sim/core/chance.ts";
-import type { DelayRule, SitePass } from "../sim/model/delays.ts";
+import { type DelayRule, namesLine, type SitePass } from "../sim/model/delays.ts";
 import type { FaultId, FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
@@ -81,8 +81,7 @@ export function isChosen({ line, isOwn, passes, siteCount }: SitePass, count: nu
   return distance < (pickRange * count * weight) / siteCount;
 }
 
-const isListed = (lines: readonly string[], { line }: SitePass): boolean =>
-  lines.some((listed) => line === listed || line.endsWith(`/${listed}`));
+const isListed = (lines: readonly string[], { line }: SitePass): boolean => lines.some((entry) => namesLine(entry, line));
 
 /** The delays at one site add up to no more than half of the fault's time, so that a busy loop still makes progress. */
 function ruleFor(world: FaultTarget, id: FaultId, node: NodeId, how: How, onDelay: DelayRule["onDelay"]): DelayRule {

@@ -14,7 +14,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { warning } from "../text/notes.ts";
 import type { Plan } from "../worlds/scenario.ts";
-import { delaySitesOf } from "./metrics/delay-sites.ts";
+import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
@@ -79,7 +79,7 @@ export function judgeRun(
     post: messages,
     ...(recording.traffic && { traffic: recording.traffic }),
     ...(recording.membership && { membership: recording.membership }),
-    ...(recording.delayCoverage && { delaySites: delaySitesOf(recording.delayCoverage) }),
+    ...(recording.delayCoverage && { delaySites: delaySitesOf(recording.delayCoverage, listedLines(prepared.scenario)) }),
     virtualUs: endUs,
     ...(recording.postponedUs && { postponedUs: recording.postponedUs }),
     operations,

@@ -154,7 +154,11 @@ const campaign = z.looseObject({
       .describe("For a program: messages among nodes and services, operations, and Maelstrom's stable latencies")
       .optional(),
     delaySites: z
-      .looseObject({ ran: count, delayed: count })
+      .looseObject({
+        ran: count,
+        delayed: count,
+        listed: z.array(z.string()).describe("The entries of the faults' `lines` at which a goroutine was delayed").optional(),
+      })
       .describe("For Go programs: how many lines with a delay point ran, and at how many of them a goroutine was ever delayed")
       .optional(),
     membership: z

@@ -10,6 +10,11 @@ export interface DelaySite {
   readonly isOwn: boolean;
 }
 
+/** Whether an entry of a fault's `lines`, which may be the end of a path, names this line. */
+export function namesLine(entry: string, line: string): boolean {
+  return line === entry || line.endsWith(`/${entry}`);
+}
+
 /** A goroutine has reached a site. */
 export interface SitePass extends DelaySite {
   /** How often this process has run the site, including this time. */

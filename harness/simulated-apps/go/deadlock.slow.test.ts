@@ -54,3 +54,18 @@ it.skipIf(unsupportedPlatform() !== undefined)("shows the delay and the cycle, w
   ).toEqual(["main.get (main.go:6)", "main.put (main.go:11)"]);
   expect((await start("replay", /replay (reports\/\S+\.yaml)/.exec(said)![1]!).ended).said).toContain("the digest matches");
 });
+
+it.skipIf(unsupportedPlatform() !== undefined)("warns of a listed line at which nothing was delayed", async () => {
+  write("go.mod", "module example.com/kv", "go 1.22");
+  write("main.go", server);
+  // With only GET requests there is no deadlock.
+  write("kv.app.ts", app.replace('op.f === "read" ? "GET" : "PUT"', '"GET"').replace("return null", "return op.value"));
+  write(
+    "kv.yaml",
+    "app: ./kv.app.ts",
+    "workload: { echo: { operations: 20, within: 200ms } }",
+    "faults: [{ delay-goroutine: all, lines: [main.go:6, main.go:1], extra: 5ms, at: 0s, for: 300ms }]",
+  );
+  const { said } = await run("kv.yaml", "--runs", "2");
+  expect(said).toMatch(/no goroutine was delayed at main\.go:1; each/);
+});
