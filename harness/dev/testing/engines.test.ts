@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 
 const lock = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package-lock.json"), "utf8"));
-const packages = Object.entries<{ engines?: { node?: string } }>(lock.packages);
+const packages = Object.entries<{ dev?: boolean; engines?: { node?: string } }>(lock.packages);
 
 /** Understands `*`, `>=1.2.3`, `^1.2.3` and `1`, joined by `||`. Any other form admits nothing, and so fails the test. */
 function admits(range: string, major: number, minor: number): boolean {
@@ -16,9 +16,12 @@ function admits(range: string, major: number, minor: number): boolean {
   });
 }
 
-it("every package in the lock file accepts the oldest supported Node.js", () => {
+/** docs/internals/contributing.md says why no older version of these will do. */
+const exceptions = ["@scalar/helpers", "@scalar/openapi-types", "@scalar/openapi-upgrader", "@sqlite.org/sqlite-wasm"];
+
+it("every package in the lock file accepts the oldest supported Node.js, except four that users do not get with seedquake", () => {
   const [major, minor] = /(\d+)\.(\d+)/.exec(lock.packages[""].engines.node)!.slice(1).map(Number);
   const refusing = packages.filter(([, { engines }]) => !admits(engines?.node ?? "*", major!, minor!));
-  expect(refusing.map(([name, { engines }]) => `${name}: ${engines?.node}`)).toEqual([]);
+  expect(refusing.map(([name, { dev }]) => [name, dev])).toEqual(exceptions.map((name) => [`node_modules/${name}`, true]));
   expect([">=22", "^18.0.0 || ^20.20.0"].map((range) => admits(range, 20, 19))).toEqual([false, false]);
 });
