@@ -135,3 +135,11 @@ it("dots begin a new line after eighty", () => {
   expect(text.startsWith(`${".".repeat(80)}\n.\n\n`)).toBe(true);
   expect(dotsReporter.render(suiteOf(...Array.from({ length: 80 }, () => valid)), setting)).toMatch(/^\.{80}\n\n80 scenarios: /);
 });
+
+it("the Markdown summary shows a missed mutant outside its folded table, and does not count it as expected", () => {
+  const missed: Campaign = { ...valid, scenario: { ...valid.scenario, expect: { kind: "valid", isImplied: true } } };
+  expect(markdown(suiteOf(missed), setting)).not.toContain("as expected");
+  const [open, folded] = markdown(suiteOf(valid, missed), setting).split("<details>");
+  expect(open).toMatch(/^## seedquake: 2 scenarios: 1 as expected, 1 passed without finding the mutant\n.* passed \| abd /s);
+  expect(folded).toContain("<summary>1 scenario as expected</summary>");
+});

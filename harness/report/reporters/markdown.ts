@@ -12,6 +12,7 @@ import { baselineLines, effective, isExpectedFind, isGood, notRunLine, type Stan
 import { sizes } from "../words/sizes.ts";
 import { gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
+import { countVerdicts } from "../words/verdicts.ts";
 
 /**
  * GitHub limits a job summary to 1 MB, and a story takes up to about 3 kB. Further failures appear only in the table.
@@ -128,8 +129,9 @@ export function markdown(suite: Suite, setting: Setting): string {
   const { campaigns, baseSeed, interrupted } = suite;
   const reported = reportedFailures(campaigns);
   const bad = campaigns.filter((campaign) => !isGood(standing(campaign, setting)));
-  const known = campaigns.filter((campaign) => standing(campaign, setting) === "known");
-  const good = campaigns.filter((campaign) => ["as expected", "passed"].includes(standing(campaign, setting)));
+  const withStanding = (status: Standing): Campaign[] => campaigns.filter((campaign) => standing(campaign, setting) === status);
+  const [good, passed, known] = [withStanding("as expected"), withStanding("passed"), withStanding("known")];
+  const noteworthy = [...bad, ...known, ...passed];
   const failures = bad.flatMap((campaign) =>
     isExpectedFind(campaign) ? [] : campaign.failures.map((failure) => [campaign, failure] as const),
   );
@@ -137,9 +139,11 @@ export function markdown(suite: Suite, setting: Setting): string {
   const headline =
     campaigns.length === 0
       ? "no scenario ran"
-      : bad.length === 0
-        ? `${count(campaigns.length, "scenario")} as expected${known.length === 0 ? "" : ", or known"}`
-        : `${bad.length} of ${count(campaigns.length, "scenario")} not as expected`;
+      : bad.length > 0
+        ? `${bad.length} of ${count(campaigns.length, "scenario")} not as expected`
+        : passed.length > 0
+          ? `${count(campaigns.length, "scenario")}: ${countVerdicts(campaigns.map((campaign) => ({ good: true, verdict: standing(campaign, setting) })))}`
+          : `${count(campaigns.length, "scenario")} as expected${known.length === 0 ? "" : ", or known"}`;
   const ofTests = campaigns.find(({ scenario }) => scenario.testCommand !== undefined);
   const extent = ofTests === undefined ? `${count(runs, "run")}, base seed ${baseSeed}` : count(runs, "attempt");
   const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
@@ -149,7 +153,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     `${extent}${interrupted ? "; interrupted" : ""}.`,
     "",
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
-    ...(bad.length + known.length === 0 ? [] : [...table([...bad, ...known], setting), ""]),
+    ...(noteworthy.length === 0 ? [] : [...table(noteworthy, setting), ""]),
     ...warningSection(campaigns),
     ...failures
       .slice(0, maxStories)

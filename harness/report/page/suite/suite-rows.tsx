@@ -5,8 +5,8 @@ import { describeCoverage } from "../../../check/coverage.ts";
 import { countOf } from "../../../text/count.ts";
 import { groupNotes } from "../../../text/notes.ts";
 import type { SuiteRow } from "../../html/model.ts";
+import { countVerdicts } from "../../words/verdicts.ts";
 import { Copyable } from "../ui/copy.tsx";
-import { countVerdicts } from "./verdicts.ts";
 
 const signs: Readonly<Record<string, string>> = {
   "as expected": "✓",

@@ -33,7 +33,7 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
       .every((word) => some.includes(word));
   const rows = scenarios
     .map((row, i): Row => ({ row, wallMs: timing.wallMs[i] ?? 0, text: textOf(row) }))
-    .filter((one) => has(one.text) && (!only || !one.row.good));
+    .filter((one) => has(one.text) && (!only || one.row.verdict !== "as expected"));
   const rank = ({ row }: Row): number => ranks.indexOf(row.verdict);
   rows.sort((a, b) => (isSlowest ? b.wallMs - a.wallMs : rank(a) - rank(b)));
   const groups = isSlowest ? [["", rows] as const] : [...Map.groupBy(rows, ({ row }) => row.protocol)];
@@ -41,8 +41,8 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
   const verdicts = [...Map.groupBy(scenarios, ({ verdict }) => verdict)]
     .sort(([a], [b]) => ranks.indexOf(a) - ranks.indexOf(b))
     .map(([verdict, all]) => `${all.length} ${verdict}`);
-  // Known failures do not fail the suite, but they are still failures.
-  const passClass = scenarios.some(({ verdict }) => verdict === "known") ? "unknown" : "valid";
+  // Known failures and missed mutants do not fail the suite, but they are no success either.
+  const passClass = scenarios.every(({ verdict }) => verdict === "as expected") ? "valid" : "unknown";
   return (
     <main>
       <header class={scenarios.every(({ good }) => good) ? passClass : "invalid"}>
