@@ -29,14 +29,20 @@ interface Loaded {
 /** By their real paths. */
 const loaded = new Map<string, Loaded>();
 
+/** The comment that gives a script its source map. `map`: as JSON. */
+export const mapComment = (map: string): string =>
+  `//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
+
 /** Makes a file's lines known, here and to Node's stack traces. `map`: its source map, as JSON. */
 export function noteSource(file: string, code: string, map: string | undefined): void {
   const holder = new Module(file) as Module & { _compile(text: string, file: string): void };
   // Node takes source maps only from what it compiles itself.
-  if (map !== undefined)
-    holder._compile(`//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`, file);
+  if (map !== undefined) holder._compile(mapComment(map), file);
   loaded.set(file, { code, map, holder, places: new Map() });
 }
+
+/** Whether a program has loaded this file, and it is the user's own and not part of a package. `file`: its real path. */
+export const isOwnProgramFile = (file: string): boolean => loaded.has(file) && !placeAt(file, 1).isPackage;
 
 /** The packages on the stack, from the innermost outwards, as far as the first file of the user's own. */
 export function packagesNow(): string[] {

@@ -1,6 +1,8 @@
-/** Makes an attached debugger pause on the first line of the next handler that a protocol runs. */
+/** Makes an attached debugger pause in the user's code: in the next handler of a protocol, or at the next statement of an app. */
 
-import { Session } from "node:inspector";
+import { type Debugger, Session } from "node:inspector";
+import { fileURLToPath } from "node:url";
+import { isOwnProgramFile } from "../../nodejs-host/places.ts";
 import type { Context, Node, NodeId, Protocol } from "../../protocol.ts";
 import { type Catalogue, worldOf } from "../../scenario/catalogue.ts";
 
@@ -15,19 +17,31 @@ const handlers = [
   "onDisconnect",
 ] as const satisfies readonly (keyof Node)[];
 
-/** For apps and programs, whose nodes are seedquake's own code. Compiled from text, so that a debugger shows the comment. */
-const pauseHere = new Function(
-  "// The event of this moment is handled next. Set breakpoints in your code, and continue.\ndebugger;",
-) as () => void;
+/** V8's time to set and remove breakpoints grows with the cube of their number in one function, and a module's top level can be very long. */
+const maxAtTopLevel = 100;
 
-/** `watched` is the catalogue to run with. `pause` is called during the run, just before the handler. */
-export function watchHandlers(catalogue: Catalogue): { readonly watched: Catalogue; readonly pause: () => void } {
+export interface Pausing {
+  /** The catalogue to run with. */
+  readonly watched: Catalogue;
+  /** Called during the run, just before the event of the moment. */
+  pause(): void;
+  /** Called when a run ends. Removes the breakpoints that were never reached. */
+  cancel(): void;
+  hasPaused(): boolean;
+}
+
+export function watchHandlers(catalogue: Catalogue): Pausing {
   const nodes = new Map<NodeId, Node>();
+  const breakpoints = new Breakpoints();
+  const breakInHandlers = (node: Node): void => {
+    for (const handler of handlers.flatMap((name) => node[name] ?? [])) breakpoints.setOnFunction(handler);
+  };
   const remembering =
     <Ctx extends Context, Rest extends unknown[]>(create: (ctx: Ctx, ...rest: Rest) => Node) =>
     (ctx: Ctx, ...rest: Rest): Node => {
       const node = create(ctx, ...rest);
       nodes.set(ctx.id, node);
+      if (breakpoints.isWaiting) breakInHandlers(node);
       return node;
     };
   const watch = <System extends Pick<Protocol, "create" | "createClient">>(system: System): System => ({
@@ -41,32 +55,76 @@ export function watchHandlers(catalogue: Catalogue): { readonly watched: Catalog
   return {
     watched: { ...catalogue, protocols },
     pause() {
-      const functions = [...nodes.values()].flatMap((node) => handlers.flatMap((name) => node[name] ?? []));
-      if (functions.length === 0) pauseHere();
-      else breakOnce(new Set(functions));
+      breakpoints.start();
+      for (const node of nodes.values()) breakInHandlers(node);
     },
+    cancel: () => breakpoints.clear(),
+    hasPaused: () => breakpoints.wasReached,
   };
 }
 
-/** Sets a breakpoint on each function, and removes them all at the first pause. A session in this thread responds synchronously. */
-function breakOnce(functions: ReadonlySet<object>): void {
-  const session = new Session();
-  session.connect();
-  session.post("Debugger.enable");
-  const breakpoints: string[] = [];
-  // The protocol refers to an object only by an id, which evaluating an expression gives.
-  const name = "seedquakeHandler";
-  for (const value of functions) {
-    Reflect.set(globalThis, name, value);
-    session.post("Runtime.evaluate", { expression: name }, (_error, { result: { objectId } }) => {
-      session.post("Debugger.setBreakpointOnFunctionCall", { objectId }, (error, result) => {
-        // Closures of one function share their breakpoint, so all but the first are refused.
-        if (error === null) breakpoints.push((result as { readonly breakpointId: string }).breakpointId);
-      });
+/** Breakpoints that are all removed at the first pause. A session in this thread responds synchronously. */
+class Breakpoints {
+  isWaiting = false;
+  wasReached = false;
+  private readonly session = new Session();
+
+  /** Sets breakpoints in the files of apps, including those that are loaded later. */
+  start(): void {
+    const { session } = this;
+    this.isWaiting = true;
+    session.connect();
+    session.on("Debugger.scriptParsed", ({ params }) => {
+      const file = params.url.startsWith("file:") ? fileURLToPath(params.url) : params.url;
+      if (isOwnProgramFile(file)) this.setInScript(params);
     });
+    session.once("Debugger.paused", () => {
+      this.wasReached = true;
+      this.clear();
+    });
+    session.post("Debugger.enable");
   }
-  Reflect.deleteProperty(globalThis, name);
-  session.once("Debugger.paused", () => {
-    for (const breakpointId of breakpoints) session.post("Debugger.removeBreakpoint", { breakpointId });
-  });
+
+  clear(): void {
+    if (this.isWaiting) this.session.post("Debugger.disable");
+    this.isWaiting = false;
+  }
+
+  setOnFunction(handler: object): void {
+    // The inspector refers to an object only by an id, which evaluating an expression gives.
+    const name = "seedquakeHandler";
+    Reflect.set(globalThis, name, handler);
+    this.session.post("Runtime.evaluate", { expression: name }, (_error, { result: { objectId } }) => {
+      // Closures of one function share their breakpoint, so all but the first are refused.
+      this.session.post("Debugger.setBreakpointOnFunctionCall", { objectId }, () => {});
+    });
+    Reflect.deleteProperty(globalThis, name);
+  }
+
+  /** At every position, since an app may also continue after an `await`. */
+  private setInScript(script: Debugger.ScriptParsedEventDataType): void {
+    const keyOf = ({ lineNumber, columnNumber }: Debugger.BreakLocation): string => `${lineNumber}:${columnNumber}`;
+    const skipped = new Set(this.positionsIn(script, { onlyTopLevel: true }).slice(maxAtTopLevel).map(keyOf));
+    for (const location of this.positionsIn(script, { onlyTopLevel: false }))
+      if (!skipped.has(keyOf(location))) this.session.post("Debugger.setBreakpoint", { location }, () => {});
+  }
+
+  /** Without the first line and the last two, which have seedquake's wrapper: see nodejs-host/modules/code.ts. */
+  private positionsIn(
+    { scriptId, endLine }: Debugger.ScriptParsedEventDataType,
+    { onlyTopLevel }: { readonly onlyTopLevel: boolean },
+  ): Debugger.BreakLocation[] {
+    const positions: Debugger.BreakLocation[] = [];
+    const end = { scriptId, lineNumber: endLine - 1, columnNumber: 0 };
+    for (let start: Debugger.Location | undefined = { scriptId, lineNumber: 1 }; start !== undefined; ) {
+      const before = positions.length;
+      this.session.post("Debugger.getPossibleBreakpoints", { start, end, restrictToFunction: onlyTopLevel }, (error, result) => {
+        if (error === null) positions.push(...result.locations);
+      });
+      // V8 returns at most 1,000 positions at once.
+      const last: Debugger.BreakLocation | undefined = positions[before + 999];
+      start = last && { ...last, columnNumber: (last.columnNumber ?? 0) + 1 };
+    }
+    return positions;
+  }
 }

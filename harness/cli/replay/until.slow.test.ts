@@ -1,7 +1,9 @@
 /** replay --until: what had happened by then, and a debugger that stops there. */
 
 import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { command, type } from "../../dev/testing/command.ts";
 import { firstStop } from "../../dev/testing/debugger.ts";
@@ -29,16 +31,15 @@ describe("replay --until", () => {
     expect(await complaint("--until", "999999")).toMatch(/^2: .*expected a record from 1 to \d+/);
     expect(await complaint("--inspect-brk")).toMatch(/^2: .*expected --until <moment> as well/);
   });
+});
 
-  it.each([
-    ["a protocol", replay, /^on(?:Message|Request|Timer) < (?:handleMessage|fireTimer)\b/],
-    [
-      "an app",
-      ["replay", "scenarios/apps/counter/counter.yaml", "--case", "not-synced", "--seed", "3"],
-      /\b(?:handleMessage|fireTimer)\b/,
-    ],
-  ])("stops a debugger in the run of %s at the handler of that moment, and goes the same way afterwards", async (_what, run, expected) => {
-    const child = spawn(process.execPath, [command, ...run, "--until", "30", "--inspect-brk", "127.0.0.1:0"], { cwd: root });
+describe("replay --until --inspect-brk", () => {
+  const counter = ["replay", "scenarios/apps/counter/counter.yaml", "--case", "not-synced", "--seed", "3"];
+
+  /** Replays with a debugger attached, and expects the same run as without it. */
+  async function debug(run: readonly string[], until: string) {
+    const child = spawn(process.execPath, [command, ...run, "--until", until, "--inspect-brk", "127.0.0.1:0"], { cwd: root });
+    const status = new Promise((resolve) => child.on("close", resolve));
     let out = "";
     child.stdout.on("data", (piece: Buffer) => {
       out += piece.toString();
@@ -51,9 +52,36 @@ describe("replay --until", () => {
         if (found !== undefined) resolve(Number(found));
       });
     });
-    const { stack } = await firstStop(port);
-    expect(stack.join(" < ")).toMatch(expected);
-    const status = await new Promise((resolve) => child.on("exit", resolve));
-    expect([status, out]).toEqual([0, expect.stringContaining("the same run")]);
+    const stop = await firstStop(port);
+    expect([await status, out]).toEqual([0, expect.stringContaining("the same run")]);
+    return { ...stop, out };
+  }
+
+  /** The time at which the counter's timeline first shows this text. */
+  async function timeOf(text: string): Promise<string> {
+    const { out } = await type(root, ...counter, "--until", "1s");
+    return `${Number.parseFloat(out.split("\n").find((line) => line.includes(text))!)}ms`;
+  }
+
+  it.each([
+    ["30", /^on(?:Message|Request|Timer) < (?:handleMessage|fireTimer)\b/],
+    ["0ms", /^onStart </],
+  ])("pauses in the handler of a protocol at %s", async (until, expected) => {
+    const { stack, out } = await debug(replay, until);
+    expect(stack?.join(" < ")).toMatch(expected);
+    expect(out).not.toContain("did not pause");
+  });
+
+  it.each([
+    ["at the start of a request's handler", "<- c2 POST", "serve.ts", "response.setHeader("],
+    ["where it continues after an await", "writes count.new", "server.ts", "await rename("],
+  ])("pauses in an app's own source %s", async (_where, event, file, statement) => {
+    const [url, line] = (await debug(counter, await timeOf(event))).place!;
+    expect(fileURLToPath(url)).toBe(join(root, "scenarios/apps/counter", file));
+    expect(readFileSync(new URL(url), "utf8").split("\n")[line - 1]).toContain(statement);
+  });
+
+  it("pauses in a file that the app loads after the moment", async () => {
+    expect((await debug(counter, "0ms")).place?.[0]).toMatch(/apps\/counter\/server\.ts$/);
   });
 });

@@ -112,7 +112,7 @@ async function replayInDebugger(
   moment: Moment,
   target: string | true,
 ): Promise<number> {
-  const { watched, pause } = watchHandlers(catalogue);
+  const { watched, pause, cancel, hasPaused } = watchHandlers(catalogue);
   const isAddress = target !== true && addressForm.test(target);
   const hasGo = !isAddress && worldOf(protocolOf(scenario, catalogue)).goPrograms !== undefined;
   const delve = hasGo ? await (await import("./delve.ts")).prepareDelve(scenario, whole, catalogue, moment, target) : undefined;
@@ -126,7 +126,10 @@ async function replayInDebugger(
     beat(...event) {
       if (isMeant) beat(...event);
     },
-    ends: () => delve?.onRunEnd(),
+    ends() {
+      cancel();
+      delve?.onRunEnd();
+    },
   };
   const again = await new ThisThread(watched, { watcher }).submit({
     kind: "trace",
@@ -135,6 +138,8 @@ async function replayInDebugger(
     seeksNearest: false,
   });
   delve?.checkAttached();
+  if (delve === undefined && !hasPaused())
+    out(`the debugger did not pause: none of your JavaScript ran at or after ${formatUs(moment.atUs)}; choose an earlier moment`);
   out(
     again.digest === whole.digest
       ? `${paint("green", "the same run")}: digest ${again.digest}`

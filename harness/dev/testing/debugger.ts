@@ -2,35 +2,67 @@
 
 import { randomBytes } from "node:crypto";
 import { get, request } from "node:http";
+import { SourceMap } from "node:module";
 import type { Socket } from "node:net";
 
 interface Stopped {
   /** Names of the functions on the stack, innermost first. */
   readonly stack: readonly string[];
+  /** The URL of the innermost frame's source, and its line counted from 1, after applying the script's source map. */
+  readonly place: readonly [url: string, line: number];
 }
 
-/** Attaches to the process that listens at the port, and returns where it stopped first; then the process goes on. */
-export async function firstStop(port: number): Promise<Stopped> {
+interface Script {
+  readonly scriptId: string;
+  readonly url: string;
+  readonly sourceMapURL?: string;
+}
+
+interface Frame {
+  readonly functionName: string;
+  readonly location: { readonly scriptId: string; readonly lineNumber: number; readonly columnNumber: number };
+}
+
+function placeOf({ url, sourceMapURL = "" }: Script, { location: { lineNumber, columnNumber } }: Frame): Stopped["place"] {
+  if (!sourceMapURL.startsWith("data:")) return [url, lineNumber + 1];
+  const map = new SourceMap(JSON.parse(Buffer.from(sourceMapURL.split(",")[1]!, "base64").toString()));
+  const entry = map.findEntry(lineNumber, columnNumber);
+  return "originalSource" in entry ? [entry.originalSource, entry.originalLine + 1] : [url, 0];
+}
+
+/** Attaches to the process that listens at the port, and returns where it stopped first, if at all; then the process goes on. */
+export async function firstStop(port: number): Promise<Stopped | undefined> {
   const socket = await connected(await address(port));
-  return await new Promise((resolve) => {
+  return await new Promise((resolve, reject) => {
+    let stopped: Stopped | undefined;
     // Node announces its port before it begins to wait, and an order that comes in between is lost.
     const ordering = setInterval(() => send(socket, 3, "Runtime.runIfWaitingForDebugger"), 100);
     socket.on("close", () => clearInterval(ordering));
+    const scripts = new Map<string, Script>();
     let bytes = Buffer.alloc(0);
     socket.on("data", (piece: Buffer) => {
       bytes = Buffer.concat([bytes, piece]);
       for (let frame = read(bytes); frame !== undefined; frame = read(bytes)) {
         bytes = bytes.subarray(frame.length);
-        const { id, method, params } = JSON.parse(frame.text) as {
+        const { id, method, params, error } = JSON.parse(frame.text) as {
           readonly id?: number;
+          readonly error?: { readonly message: string };
           readonly method?: string;
-          readonly params?: { readonly callFrames?: readonly { readonly functionName: string }[] };
+          readonly params: Script & { readonly callFrames: readonly Frame[]; readonly executionContextId: number };
         };
-        if (id === 4) socket.destroy();
+        if (id === 4 || (method === "Runtime.executionContextDestroyed" && params.executionContextId === 1)) {
+          socket.destroy();
+          // Resuming fails if the process has not waited.
+          if (error === undefined) resolve(stopped);
+          else reject(new Error(error.message));
+        }
+        if (method === "Debugger.scriptParsed") scripts.set(params.scriptId, params);
         if (method !== "Debugger.paused") continue;
         clearInterval(ordering);
         send(socket, 4, "Debugger.resume");
-        resolve({ stack: (params?.callFrames ?? []).map(({ functionName }) => functionName) });
+        const top = params.callFrames[0]!;
+        const stack = params.callFrames.map(({ functionName }) => functionName);
+        stopped = { stack, place: placeOf(scripts.get(top.location.scriptId)!, top) };
       }
     });
     send(socket, 1, "Runtime.enable");

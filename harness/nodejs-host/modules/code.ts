@@ -1,10 +1,11 @@
 /** The compiled modules of a program. A thread compiles each once, and all its processes call the same functions. */
 
 import { existsSync } from "node:fs";
+import inspector from "node:inspector";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
 import { outsideProcess } from "../app-process.ts";
-import { noteSource } from "../places.ts";
+import { mapComment, noteSource } from "../places.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import { hashOfCode } from "./outline.ts";
@@ -137,10 +138,16 @@ export class Code {
     const own = ["__import", "__importMeta", "__link", "__mark", "__module", "require", "__filename", "__dirname"];
     if (isNative !== true) own.push("module", "exports");
     const rebind = names.map((name) => `if (name === "${name}") ${name} = value;`).join(" ");
-    const text = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}\n${code}\n}, (name, value) => { ${rebind} }];`;
-    // An import() that was not translated throws in such a function, where it would otherwise load a real module.
-    const compiled = compileFunction(text, ["__globals", "__own"], { filename: file, lineOffset: -1 }) as Compiled;
+    const head = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}`;
+    const body = `${code}\n}, (name, value) => { ${rebind} }];`;
     outsideProcess(() => noteSource(file, code, map));
+    // Debuggers show the wrong line in a script with a line offset, and find a source map only in the script's text.
+    const [text, lineOffset] =
+      inspector.url() === undefined
+        ? [`${head}\n${body}`, -1]
+        : [`${head}${body}\n${map === undefined ? "" : mapComment(map)}`, 0];
+    // An import() that was not translated throws in such a function, where it would otherwise load a real module.
+    const compiled = compileFunction(text, ["__globals", "__own"], { filename: file, lineOffset }) as Compiled;
     if (this.compiled.size < 100_000) this.compiled.set(source, compiled);
     return compiled;
   }
