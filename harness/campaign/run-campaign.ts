@@ -53,7 +53,12 @@ export async function runCampaign(
   const poll = setInterval(() => {
     if (options.interrupted?.() === true) executor.cutShort?.();
     if (failures === 0) return;
-    options.onProgress?.({ phase: "shrink", runs: failures - running.size, of: failures, smaller: executor.shrinking?.() ?? [] });
+    options.onProgress?.({
+      phase: "shrink",
+      runs: failures - running.size,
+      of: failures,
+      smaller: executor.shrinking?.(scenario) ?? [],
+    });
   }, pollMs);
   try {
     const prepared = prepare(scenario, catalogue);

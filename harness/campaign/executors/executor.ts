@@ -22,8 +22,8 @@ export interface Executor {
   cutShort?(): void;
   /** What the searches of this scenario have found so far. */
   suspicions?(scenario: Scenario): readonly Suspicion[];
-  /** The violations that are being shrunk at this moment. */
-  shrinking?(): readonly ShrinkProgress[];
+  /** This scenario's violations that are being shrunk at this moment, in the order in which they were submitted. */
+  shrinking?(scenario: Scenario): readonly ShrinkProgress[];
   /** The runs that have been going on for several seconds. */
   longRuns?(): readonly LongRun[];
   /** How long this scenario's tasks have waited so far, in ms, while every worker was busy with another scenario. */
@@ -42,6 +42,7 @@ export interface Tally {
 }
 
 export interface ShrinkProgress {
+  readonly seed: number;
   /** Runs so far. */
   readonly runs: number;
   /** What is left. */

@@ -137,10 +137,14 @@ export class Pool implements Executor {
     return this.waiting.totalMs(scenario);
   }
 
-  shrinking(): readonly ShrinkProgress[] {
+  shrinking(scenario: Scenario): readonly ShrinkProgress[] {
     return this.slots
-      .filter(({ job }) => job?.task.kind === "failure")
-      .map(({ beats }) => ({
+      .flatMap(({ job, beats }) =>
+        job?.task.kind === "failure" && job.task.scenario === scenario ? [{ id: job.id, seed: job.task.run.seed, beats }] : [],
+      )
+      .sort((a, b) => a.id - b.id)
+      .map(({ seed, beats }) => ({
+        seed,
         runs: beats[beatAt.shrinkRuns]!,
         operations: beats[beatAt.operations]!,
         faults: beats[beatAt.faults]!,

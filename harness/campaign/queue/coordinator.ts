@@ -132,8 +132,8 @@ export class Coordinator implements Executor {
     this.local?.cutShort?.();
   }
 
-  shrinking(): readonly ShrinkProgress[] {
-    return this.local?.shrinking?.() ?? [];
+  shrinking(scenario: Scenario): readonly ShrinkProgress[] {
+    return this.local?.shrinking?.(scenario) ?? [];
   }
 
   async close(): Promise<void> {

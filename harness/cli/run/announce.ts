@@ -3,10 +3,16 @@
 import type { ExecutorOptions } from "../../campaign/executors/open.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
-import { fullName } from "../../scenario/index.ts";
-import { cut, visible } from "../../text/data.ts";
+import type { Violation } from "../../run/run.ts";
+import { visible } from "../../text/data.ts";
+import { fullName, type Scenario } from "../../worlds/scenario.ts";
 
-const longest = 300;
+const maxSentenceLength = 1_000;
+
+/** A longer sentence is left to the report. It is not cut, because the part that is lost may be where two values differ. */
+function describeViolation(scenario: Scenario, { check, sentence }: Violation): string {
+  return visible(`${fullName(scenario)}: ${check} is violated${sentence.length > maxSentenceLength ? "" : `: ${sentence}`}`);
+}
 
 type Listeners = Pick<ExecutorOptions, "onViolation" | "onSuspicion">;
 
@@ -16,14 +22,13 @@ export function announcer(print: (line: string) => void, shrinks: boolean): List
   return {
     onSuspicion(scenario, { violation }) {
       if (isExpected(scenario, violation)) return;
-      const text = visible(`${fullName(scenario)}: ${violation.check} is violated: ${cut(violation.sentence, longest)}`);
-      for (const line of wrapped(text, "confirmed: ", "  ", usualWidth)) print(line);
+      for (const line of wrapped(describeViolation(scenario, violation), "confirmed: ", "  ", usualWidth)) print(line);
     },
     onViolation(scenario, { seed, violation, coverage }) {
       // What a search has found is not shrunk, and its report follows at once.
       if (!shrinks || violation === undefined || isExpected(scenario, violation) || (coverage?.findings ?? 0) > 0) return;
       const what = `${fullName(scenario)}: ${violation.check} is violated`;
-      if (!said.has(what)) print(visible(`found at seed ${seed}, to be shrunk: ${what}: ${cut(violation.sentence, longest)}`));
+      if (!said.has(what)) print(`found at seed ${seed}, to be shrunk: ${describeViolation(scenario, violation)}`);
       said.add(what);
     },
   };

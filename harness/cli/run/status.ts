@@ -110,9 +110,9 @@ function roughly(ms: number): string {
   return ms < 120_000 ? `${Math.ceil(ms / 1_000)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
-/** "shrinking failures: 1 of 3 done; 640 runs so far, 5 operations and 1 fault left" */
+/** "shrinking failures: 1 of 3 done; seed 14: 640 runs so far, 5 operations and 1 fault left" */
 export function shrinkingText(done: number, of: number, [first]: Progress["smaller"] = []): string {
   const text = `shrinking failures: ${done} of ${of} done`;
   if (first === undefined) return text;
-  return `${text}; ${count(first.runs, "run")} so far, ${count(first.operations, "operation")} and ${count(first.faults, "fault")} left`;
+  return `${text}; seed ${first.seed}: ${count(first.runs, "run")} so far, ${count(first.operations, "operation")} and ${count(first.faults, "fault")} left`;
 }

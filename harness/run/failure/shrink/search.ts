@@ -74,6 +74,7 @@ export class Search {
   /** Changes rejected since the last `forgetRejected`, keyed by the change and not by the resulting candidate. */
   private readonly rejected = new Set<string>();
   private patient = false;
+  private smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
   /** Whether a phase under `reserveBudget` ran out of budget. A larger budget may find a smaller result. */
   cutShort = false;
   /**
@@ -126,8 +127,7 @@ export class Search {
     if (this.tried.has(name)) return false;
     this.tried.add(name);
     const run = this.attempt(candidate, max);
-    const { operations, faults } = this.candidate.plan;
-    this.watch.progress?.(this.runs, operations.length, faults.length);
+    this.reportProgress();
     if (!sameKind(run.violation, this.first.violation) || run.events > max) return false;
     // New code without its migration nearly always fails, which is another bug.
     if (run.precedesMigration && !this.first.precedesMigration) return false;
@@ -143,6 +143,14 @@ export class Search {
     this.candidate = candidate;
     this.found = run;
     return true;
+  }
+
+  /** The search may go back to a larger candidate, or trade one part for another. The reported size never grows. */
+  private reportProgress(): void {
+    const { plan } = this.candidate;
+    const [operations, faults] = [plan.operations.length, plan.faults.filter(({ fault }) => fault !== "bias").length];
+    if (operations <= this.smallest.operations && faults <= this.smallest.faults) this.smallest = { operations, faults };
+    this.watch.progress?.(this.runs, this.smallest.operations, this.smallest.faults);
   }
 
   /**

@@ -211,3 +211,15 @@ describe("a number", () => {
     expect(Math.min(...asked.filter((value) => value >= 3))).toBe(3);
   });
 });
+
+it("reports the smallest size so far, also after it has gone back to a larger candidate", () => {
+  const prepared = prepare(scenario("raft", "no-up-to-date-check"), catalogue);
+  const lost = firstFailure(prepared);
+  const plan = prepared.plan(lost.seed);
+  const original = { scenario: prepared.scenario, plan, networkSeed: rootSeed(prepared.scenario, lost.seed) };
+  const without = (n: number): Candidate => ({ ...original, plan: { ...plan, operations: plan.operations.slice(0, -n) } });
+  const reported: number[] = [];
+  const search = new Search(prepared, catalogue, original, lost, 100, { progress: (_runs, left) => void reported.push(left) });
+  expect([original, without(3), without(1), without(2)].map((candidate) => search.accepts(candidate))).not.toContain(false);
+  expect(reported.map((left) => plan.operations.length - left)).toEqual([0, 0, 3, 3]);
+});
