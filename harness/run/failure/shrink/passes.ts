@@ -36,6 +36,8 @@ const many = 10;
 const hopeless = 2;
 /** The number of rounds of leaps, and the number of consecutive rejected leaps that ends a round. */
 const [leapRounds, maxRejectedLeaps] = [6, 80] as const;
+/** The same number for the leaps that come before all other steps. */
+const maxRejectedEarlyLeaps = 20;
 /** How many other seeds to try: for the whole plan, and for the reduced plan on a calm network. */
 const [firstNetworkSeeds, otherNetworkSeeds] = [16, 12] as const;
 /** How many other seeds to try for other changes. A reduced plan that passes with its own seed rarely fails with another. */
@@ -77,10 +79,13 @@ export function minimise(search: Search): void {
 function descend(search: Search): ShrinkCheckpoint {
   pinNumberedCrashes(search);
   removeIrrelevantParts(search);
-  if (search.prepared.world.hasCompleteServers === true) endEarlier(search);
+  const { hasCompleteServers = false } = search.prepared.world;
+  if (hasCompleteServers) endEarlier(search);
   pinDelayedLines(search);
   pinTimes(search);
   const { place } = search;
+  // Their runs take seconds, so the time is up after less than a hundred. Removing single parts would use them all.
+  if (hasCompleteServers) leap(search, () => hasMany(search), maxRejectedEarlyLeaps);
   toLocalMinimum(search);
   return place;
 }
