@@ -8,6 +8,8 @@ import { burstAfterRareEvent } from "./extra-clients/bursts.ts";
 import { fewFaults } from "./extra-clients/few-faults.ts";
 import { placeClients } from "./extra-clients/placement.ts";
 import { fates } from "./fates.ts";
+import { keepFewItems } from "./few-items.ts";
+import { groupFaults } from "./groups.ts";
 import { loseChange } from "./membership/lost-change.ts";
 import { shutDownRemoved } from "./membership/shut-down.ts";
 import { varyOptions } from "./options.ts";
@@ -16,7 +18,7 @@ import { extendOutage, keepServersAway, loneOutage, outageAlone } from "./outage
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
 import { addFaultsAfterRareEvents } from "./rare-events.ts";
-import type { Strategy } from "./strategy.ts";
+import type { Site, Strategy, Transform } from "./strategy.ts";
 import { briefly, type Crowd, crowds } from "./swarm.ts";
 
 /**
@@ -36,13 +38,28 @@ export const mixture: Strategy = (site) => {
 
 const combination: Strategy = (site) => {
   const mixFaults = faultMixture(site);
-  if (site.scenario.hasExtraClients !== true) return mixFaults;
+  if (site.scenario.hasExtraClients !== true) return isProgram(site) ? programMixture(site, mixFaults) : mixFaults;
   return (plan, chance, seed) => {
     const mixed = mixFaults(plan, chance, seed);
     const burst = new Chance("burst", seed);
     return burst.odds(75) ? burstAfterRareEvent(site, mixed, burst, seed) : mixed;
   };
 };
+
+const isProgram = ({ hasProcesses, usesTcp }: Site): boolean => hasProcesses === true && usesTcp !== true;
+
+/** Under all tolerated faults at once, about a fifth of the operations of a Raft library succeed. So half of the runs have only a few kinds. */
+function programMixture(site: Site, mixFaults: Transform): Transform {
+  // Limits and alerts are about the load that the scenario states.
+  const isLoadOpen = site.scenario.limits.length === 0 && site.scenario.observe === undefined;
+  return (plan, chance, seed) => {
+    const sparing = new Chance("few items", seed);
+    const tolerated = groupFaults(site, plan).groups.filter(({ item }) => item.isOptional === true);
+    if (tolerated.length === 0 || sparing.odds(50)) return mixFaults(plan, chance, seed);
+    const mixed = mixFaults(keepFewItems(plan, tolerated, sparing), chance, seed);
+    return isLoadOpen && sparing.odds(33) ? burstAfterRareEvent(site, mixed, sparing, seed) : mixed;
+  };
+}
 
 const faultMixture: Strategy = (site) => {
   const [placed, fated, chains, races] = [places(site), fates(site), pct(site), pos(site)];

@@ -1,16 +1,13 @@
-/**
- * The default strategy for complete servers. They need an election timeout or more to recover from a fault, so with all items of a
- * scenario at once they would do little but start. Most runs therefore have only a few items, each of them often.
- */
+/** The default strategy for complete servers. Most runs have only a few items of the scenario, each of them often. */
 
 import { fates } from "../fates.ts";
+import { itemsPerRun, keepFewItems } from "../few-items.ts";
 import { groupFaults, withFaults } from "../groups.ts";
 import { mixture } from "../mixture.ts";
 import { places } from "../places.ts";
 import type { Strategy } from "../strategy.ts";
 import { crowds } from "../swarm.ts";
 
-const itemsPerRun = { min: 2, max: 5 };
 /** One seed in so many has only delays of goroutines. A race within a node needs requests that meet, which outages prevent. */
 const onlyDelaysEvery = 5;
 
@@ -26,8 +23,7 @@ export const serverMixture: Strategy = (site) => {
       return crowds(site, onlyDelays, chance, { leftOut: 0, asGenerated: 0, short: false });
     }
     if (groups.length <= itemsPerRun.min || chance.odds(10)) return usual(plan, chance, seed);
-    const kept = chance.some(groups, Math.min(groups.length, chance.between(itemsPerRun.min, itemsPerRun.max)));
-    const few = withFaults(plan, [...rest, ...kept.flatMap(({ faults }) => faults)]);
+    const few = keepFewItems(plan, groups, chance);
     let made = crowds(site, few, chance, { leftOut: 0, asGenerated: 20, short: chance.odds(75) });
     if (chance.odds(25)) made = fated(made, chance, seed);
     return chance.odds(40) ? placed(made, chance, seed) : made;

@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { faults } from "../../faults/index.ts";
+import { loadScenario } from "../../scenario/index.ts";
+import { workloads } from "../../workloads/index.ts";
+import { simulated } from "../../worlds/simulated.ts";
+import { prepare } from "../prepare.ts";
+import { itemOf } from "./groups.ts";
+
+const register = protocols.find(({ name }) => name === "abd-register")!;
+const program = { ...register, name: "program", world: { ...simulated, hasProcesses: true as const } };
+const catalogue = { protocols: [register, program], workloads, faults };
+
+/** For each of 40 seeds, the items of the scenario that its plan has. */
+function itemsOf(protocol: string, items: string): Set<string>[] {
+  const text = `protocol: ${protocol}\nclients: 3\nworkload: { ${register.workloads[0]}: { operations: 10, within: 1s } }\nfaults: [${items}]`;
+  const prepared = prepare(loadScenario(text, "x.yaml", catalogue), catalogue);
+  const ids = new Set(prepared.scenario.faults.map(({ id }) => id));
+  return Array.from({ length: 40 }, (_, i) => {
+    const planned = prepared.plan(i + 1).faults.filter(({ moment }) => moment?.delayUs === undefined);
+    return new Set(planned.map(({ id }) => itemOf(id)).filter((id) => ids.has(id)));
+  });
+}
+
+test("a program has about half as many runs with many kinds of tolerated fault", () => {
+  const [ofProgram, ofProtocol] = ["program", "abd-register"].map((name) =>
+    itemsOf(name, "tolerated").filter(({ size }) => size > 5),
+  );
+  expect(ofProgram!.length / ofProtocol!.length).toBeGreaterThan(0.3);
+  expect(ofProgram!.length / ofProtocol!.length).toBeLessThan(0.7);
+});
+
+test("the faults that its scenario lists are not thinned out", () => {
+  const own = itemsOf("program", "tolerated, { name: own, pause: any, every: 100ms..200ms, for: 10ms }");
+  expect(own.filter((items) => items.has("own")).length).toBeGreaterThanOrEqual(30);
+});
