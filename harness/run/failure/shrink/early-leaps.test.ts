@@ -18,7 +18,7 @@ const chaotic = {
     onStart: () => ctx.fact("event", { starts: 1 }),
     onRequest(request) {
       ctx.fact("event", { starts: 0 });
-      ctx.reply(request, request.op["value"]);
+      ctx.reply(request, Object(request.op).value);
     },
     onMessage() {},
   }),
@@ -40,7 +40,7 @@ const chaotic = {
 
 /** The operations and faults that are left of the first ten failures, after 40 runs for each. */
 function partsLeft(hasCompleteServers: boolean): number {
-  const protocol = { ...chaotic, world: { ...simulated, hasCompleteServers } };
+  const protocol = { ...chaotic, world: { ...simulated, ...(hasCompleteServers && { hasCompleteServers }) } };
   const catalogue = { protocols: [protocol], workloads, faults };
   const text = `protocol: chaotic\nstrategy: random\nworkload: { echo: { operations: 100, within: 3s } }\nfaults: [{ crash: any, every: 100ms..200ms, for: 10ms }]`;
   const prepared = prepare(loadScenario(text, "x.yaml", catalogue), catalogue);
