@@ -45,6 +45,8 @@ export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly maxCheckpoints?: number;
   /** It ends with the first request that fails, and neither settles nor reads the databases. */
   readonly isTrial?: true;
+  /** If the first request is refused, the result is of no further use, so a runner may end there as in a trial. */
+  readonly needsFirst?: true;
   /** The databases are also read before the last action. A separate execution would generate other ids and tokens. */
   readonly readsBeforeLastAction?: true;
   /** After the requests, time passes, so that slow timers and delayed jobs run. */

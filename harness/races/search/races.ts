@@ -31,12 +31,12 @@ export interface OperationPair {
   plans(withThird: boolean): Iterator<RacePlan>;
   /** Whether the plan has values that are not known to be valid, so that a 5xx without an overlap is no finding. */
   isGuessed(plan: RacePlan): boolean;
-  /** Whether the interleaving is tried only after the likely ones of all plans. */
-  isPostponed?(interleaving: Interleaving, activities: readonly Activity[]): boolean;
   /** Whether the interleaving is tried for this plan. If none is, the likeliest is tried anyway. */
   isWanted?(plan: RacePlan, interleaving: Interleaving, activities: readonly Activity[]): boolean;
   /** What the plan's first request does when it runs first, if that is known. The other one must then succeed when it runs first too. */
   knownActivity?(plan: RacePlan): Activity | undefined;
+  /** Whether an ordering that begins with a refusal may end there. The other ordering shows what the second request does by itself. */
+  readonly needsFirst?: true;
   /** Whether it is enough to hold the first request, although the two differ. */
   isSymmetric?(plan: RacePlan, activities: readonly Activity[]): boolean;
 }
@@ -58,7 +58,6 @@ interface Pair {
   /** What is to be tried once those are used up, and what only after all pairs have come that far. */
   likely: OpenPlan[];
   readonly further: OpenPlan[];
-  readonly postponed: OpenPlan[];
   status: PairCoverage["status"];
   reason: string | undefined;
   interleavings: number;
@@ -112,7 +111,6 @@ export function* searchRaces(
       plans: undefined,
       likely: [],
       further: [],
-      postponed: [],
       status: "not-tried",
       reason: undefined,
       interleavings: 0,
@@ -133,14 +131,13 @@ export function* searchRaces(
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const last = plan.filter((one) => callOf(one).last === true);
     const activities: (Activity | undefined)[] = members.map(() => undefined);
+    const { needsFirst } = pair.operations;
     const known = pair.operations.knownActivity?.(plan);
     const reversed = [members[1]!, members[0]!, ...members.slice(2)];
     activities[0] = known;
     for (const order of known === undefined ? [members, reversed] : [reversed]) {
-      const serial = yield* checker.execution({
-        actions: [...setUp, ...order].map(plannedRequestOf),
-        last: last.map(plannedRequestOf),
-      });
+      const sequence = { actions: [...setUp, ...order].map(plannedRequestOf), last: last.map(plannedRequestOf) };
+      const serial = yield* checker.execution(sequence, needsFirst && { needsFirst });
       if (!pair.operations.isGuessed(plan)) findings.addSerialError([...setUp, ...order, ...last], serial);
       if (!setUp.every(({ id }) => isSuccess(responseTo(serial, id)))) return undefined;
       for (const [i, { id, op }] of members.entries()) {
@@ -174,9 +171,7 @@ export function* searchRaces(
       if (activities.length > 2)
         return { plan, checker, activities, interleavings: [...likely.slice(0, 2), ...further].slice(0, interleavingsPerVisit) };
       if (further.length > 0) pair.further.push({ plan, checker, activities, interleavings: further });
-      const postponed = likely.filter((one) => pair.operations.isPostponed?.(one, activities));
-      if (postponed.length > 0) pair.postponed.push({ plan, checker, activities, interleavings: postponed });
-      return { plan, checker, activities, interleavings: likely.filter((one) => !postponed.includes(one)) };
+      return { plan, checker, activities, interleavings: likely };
     }
     return undefined;
   }
@@ -200,7 +195,6 @@ export function* searchRaces(
       if (pair.isClosed) return;
     }
     if (work !== undefined && work.interleavings.length > 0) pair.likely.push(work);
-    if (pair.plans === undefined && pair.likely.length === 0) pair.likely = pair.postponed.splice(0);
   }
 
   /** Visits the pairs round by round. Returns why it stopped early, if it did. */

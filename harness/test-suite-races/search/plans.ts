@@ -22,9 +22,9 @@ export function planOf({ setUp = [], pair }: Pick<Variation, "setUp" | "pair">):
   return calls.map((op, i) => ({ id: `o${i + 1}`, client: i === calls.length - 1 ? "c2" : "c1", atUs: 0, op }));
 }
 
-/** Sends "o1" and then "o2". The search of this pair needs the same execution, and gets it from the runner's cache. */
+/** Sends "o1" and, if that succeeds, "o2". The search of this pair needs the same execution, and gets it from the runner's cache. */
 export function serially(pair: Variation["pair"]): Experiment<Execution> {
-  return execute({ actions: planOf({ pair }).map(plannedRequestOf), last: [] });
+  return execute({ actions: planOf({ pair }).map(plannedRequestOf), last: [] }, { needsFirst: true });
 }
 
 /** The same for every schedule of a plan. */

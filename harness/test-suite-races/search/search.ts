@@ -6,7 +6,6 @@ import type { PairCoverage } from "../../check/coverage.ts";
 import type { Call } from "../../races/call.ts";
 import { type TableRoles, tableRolesOf } from "../../races/checks/table-roles.ts";
 import { GeneratedValues } from "../../races/compare/generated-values.ts";
-import { subjectOf } from "../../races/hazards/hazard.ts";
 import { searchLockOrder } from "../../races/hazards/lock-order.ts";
 import { type AppRunner, type Experiment, execute } from "../../races/runner/runner.ts";
 import { type Execution, preemptionsOf } from "../../races/runner/sequence.ts";
@@ -23,7 +22,6 @@ import { isSameTest } from "../unsealed-run.ts";
 import type { CapturedRequest } from "./captured.ts";
 import { type CodePath, CodePaths, outcomeIn, outcomeOf, shapeOf } from "./code-paths.ts";
 import { checkAlone, oppositeOrderOf } from "./hazards.ts";
-import { KnownRaces } from "./known-races.ts";
 import { isMainHold } from "./main-holds.ts";
 import { noCommonRow, Partners } from "./partners.ts";
 import { keyOfPlan, planOf, serially, type Variation, whyNotRepeated } from "./plans.ts";
@@ -89,7 +87,6 @@ export class SuiteSearch {
   private readonly refusals = new Refusals();
   /** The routes with all their statements, for `activities`. */
   private readonly shapes = new Set<string>();
-  private readonly knownRaces = new KnownRaces();
   /** What the refused requests that were raced have written. A middleware may write the same for every route. */
   private readonly refusedWrites = new Set<string>();
   private activities: (readonly [route: string, Activity])[] = [];
@@ -108,12 +105,7 @@ export class SuiteSearch {
       },
       judgesByEffect: true,
       findsEachEffect: !options.isReplay,
-      confirmed: (finding, violation, execution) => {
-        const held = subjectOf(finding.plan);
-        const activity = execution.activities.get(held.id);
-        if (finding.kind === "wrong-data" && activity !== undefined) this.knownRaces.add(activity, preemptionsOf(held)!);
-        onRace({ finding, violation, execution, race: this.raceOf(finding.plan) });
-      },
+      confirmed: (finding, violation, execution) => onRace({ finding, violation, execution, race: this.raceOf(finding.plan) }),
     });
   }
 
@@ -170,9 +162,8 @@ export class SuiteSearch {
   /** From the state before `earlier`: races the two if the refused request succeeds there, and does not after `earlier`. */
   *raceCause(refused: TestRequest, status: number, earlier: TestRequest): Experiment<undefined> {
     const first = yield* serially([refused.call, earlier.call]);
-    const isCause =
-      whyNotRepeated(first) === undefined &&
-      outcomeIn(yield* serially([earlier.call, refused.call]), "o2") !== outcomeIn(first, "o1");
+    const second = whyNotRepeated(first) === undefined ? yield* serially([earlier.call, refused.call]) : undefined;
+    const isCause = second?.attempts.has("o2") === true && outcomeIn(second, "o2") !== outcomeIn(first, "o1");
     this.refusals.tried(earlier, refused, status, isCause);
     if (!isCause) return;
     const variations = [{ name: causeVariation, pair: [refused.call, earlier.call] } as const];
@@ -192,7 +183,7 @@ export class SuiteSearch {
     const plan = planOf({ pair: [call, call] });
     this.refusedWrites.add(writesOf(request.activity));
     this.current = { request, sources: new Map([[keyOfPlan(plan), { variation: refusedVariation }]]) };
-    const { pairs } = yield* searchRaces(this.runner, [this.pairOf(call.f, call.f, [plan])], this.findings, limits);
+    const { pairs } = yield* searchRaces(this.runner, [pairOf(call.f, call.f, [plan])], this.findings, limits);
     if (this.options.isReplay) addPair(this.pairs, pairs[0]!);
     return pairs[0]!.reason;
   }
@@ -330,7 +321,7 @@ export class SuiteSearch {
         continue;
       }
       pairs.push({
-        ...this.pairOf(route, partner?.route ?? route, plans),
+        ...pairOf(route, partner?.route ?? route, plans),
         isWanted: (plan, hold, activities) =>
           (planned.get(plan)!.name === "copy" && this.options.isFirstPass !== true) || isMainHold(hold, activities),
         // A variation of the request needs no earlier request to succeed, so one ordering shows what both do. The checker adds the other on demand.
@@ -338,6 +329,7 @@ export class SuiteSearch {
           const { pair, setUp } = planned.get(plan)!;
           return partner === undefined && setUp === undefined && pair[0] === request.call ? request.activity : undefined;
         },
+        needsFirst: true,
         isSymmetric: (plan, [one, other]) => planned.get(plan)!.isSymmetric === true && shapeOf(one!) === shapeOf(other!),
       });
     }
@@ -379,17 +371,6 @@ export class SuiteSearch {
     return result.reason;
   }
 
-  private pairOf(first: string, second: string, plans: readonly RacePlan[]): OperationPair {
-    return {
-      first,
-      second,
-      plans: () => plans.values(),
-      // A 5xx without an overlap may come from a mock that is used up, so it is no finding here.
-      isGuessed: () => true,
-      isPostponed: (interleaving, activities) => this.knownRaces.has(interleaving, activities),
-    };
-  }
-
   private isRefusalSaved(route: string, test: Test): boolean {
     return this.savedFor(route, test).some(({ variation }) => variation === refusedVariation);
   }
@@ -406,6 +387,11 @@ export class SuiteSearch {
     const schedule = members.map((one) => [one.client === "c1" ? 0 : 1, preemptionsOf(one)!] as const);
     return { test: request.test, route: request.call.f, ...sources.get(keyOfPlan(plan))!, schedule };
   }
+}
+
+/** A 5xx without an overlap may come from a mock that is used up, so it is no finding here. */
+function pairOf(first: string, second: string, plans: readonly RacePlan[]): OperationPair {
+  return { first, second, plans: () => plans.values(), isGuessed: () => true };
 }
 
 const canConflict = ({ activity }: TestRequest): boolean => conflictingPoints(activity, activity).length > 0;

@@ -166,6 +166,9 @@ export class Variations {
         id: `o${nth + 1}`,
         call: withFreshKey(make(nth), this.key, nth),
       }));
+      // The request has already been sent twice.
+      const isCopy = actions[1]!.call === call;
+      if (isCopy && !isAccepted(yield* serially([call, call]), "o2")) continue;
       const execution = yield* execute({ actions, last: [] }, { isTrial: true });
       const times = actions.findIndex(({ id }) => !isAccepted(execution, id));
       if (times < 0 || execution.stop !== undefined || responseTo(execution, actions[times]!.id)?.status === 429)

@@ -29,6 +29,8 @@ export interface Database {
   readonly sessions: SessionPool | undefined;
 }
 
+const isCopy = ({ id }: Database): boolean => id.startsWith("copy ");
+
 /** Undefined for a database that could not be read. */
 export type States = Map<Database, Contents | undefined>;
 
@@ -139,7 +141,7 @@ export class Databases {
    */
   async useCopyOf(database: Database, takesAll: boolean): Promise<boolean> {
     const isNew = await this.scratch.update(this.realPorts.get("postgres")!);
-    for (const copy of isNew ? this.all.values() : []) if (copy.id.startsWith("copy ")) this.forget(copy);
+    for (const copy of isNew ? this.all.values() : []) if (isCopy(copy)) this.forget(copy);
     this.copies.set(database, this.databaseOf("postgres", database.name, true));
     if (takesAll) this.onlyDatabase = database;
     return isNew;
@@ -175,7 +177,7 @@ export class Databases {
 
   /** Ends `watch`, `useCopyOf` and `reuseSessions`. */
   release(): void {
-    for (const { sessions } of this.all.values()) sessions?.close();
+    for (const database of this.all.values()) if (!isCopy(database)) database.sessions?.close();
     this.watched = undefined;
     this.copies.clear();
     this.onlyDatabase = undefined;
@@ -196,8 +198,9 @@ export class Databases {
     this.readers.add(user);
   }
 
-  private forget({ id, inspector }: Database): void {
+  private forget({ id, inspector, sessions }: Database): void {
     inspector.close();
+    sessions?.close();
     this.all.delete(id);
   }
 
@@ -205,17 +208,17 @@ export class Databases {
     return (this.copies.get(database) ?? database).store;
   }
 
-  private isInUse({ id, kind, clients }: Database): boolean {
-    return !id.startsWith("copy ") && (kind !== "postgres" || clients.size > 0);
+  private isInUse(database: Database): boolean {
+    return !isCopy(database) && (database.kind !== "postgres" || database.clients.size > 0);
   }
 
   private writersOf({ clients }: Database): ClientConnection[] {
     return [...clients].filter(({ far, hasWritten }) => hasWritten || this.gate.hasUncommittedWrites(far));
   }
 
-  /** A connection of ours would keep the tests from dropping or copying the database. */
-  private disconnectIfUnused({ kind, clients, inspector }: Database): void {
-    if (kind === "postgres" && clients.size === 0 && this.watched === undefined) inspector.close();
+  /** A connection of ours would keep the tests from dropping or copying the database. They cannot reach a scratch copy. */
+  private disconnectIfUnused(database: Database): void {
+    if (!isCopy(database) && !this.isInUse(database) && this.watched === undefined) database.inspector.close();
   }
 
   private async accept(kind: DatabaseKind, client: ClientConnection, first: Buffer): Promise<Duplex> {
@@ -241,11 +244,11 @@ export class Databases {
     return database.connect("app").once("end", forgetClient).once("close", forgetClient);
   }
 
-  private databaseOf(kind: DatabaseKind, name: string | undefined, isCopy: boolean): Database {
-    const id = `${isCopy ? "copy " : ""}${kind}${name === undefined ? "" : ` ${name}`}`;
+  private databaseOf(kind: DatabaseKind, name: string | undefined, isOnScratch: boolean): Database {
+    const id = `${isOnScratch ? "copy " : ""}${kind}${name === undefined ? "" : ` ${name}`}`;
     const known = this.all.get(id);
     if (known !== undefined) return known;
-    const port = isCopy ? this.scratch.port : this.realPorts.get(kind)!;
+    const port = isOnScratch ? this.scratch.port : this.realPorts.get(kind)!;
     const inspector = liveDatabases[kind]!.inspect(port, name);
     const clients = new Set<ClientConnection>();
     const sessions = kind === "postgres" ? new SessionPool(port) : undefined;

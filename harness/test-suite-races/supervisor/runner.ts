@@ -1,6 +1,5 @@
 /** The runner inside a test process: executes request sequences through an agent, each from the state in which a test sent its request. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { mergeContents, splitName } from "../../app-common/store.ts";
 import { onRealProcesses, type Preemption, type Snapshot } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
@@ -75,8 +74,6 @@ export class TestRunner implements AppRunner {
   private readonly mustStop: () => boolean;
   private serial = new SerialExecutions();
   private requests = 0;
-  /** When the last execution without a variation may have read the clock. */
-  private plainUntilMs = 0;
 
   /** `mustStop` is called before each execution. */
   constructor(settings: Settings, traffic: Traffic, databases: Databases, mustStop: () => boolean) {
@@ -106,7 +103,7 @@ export class TestRunner implements AppRunner {
   private async execute({ actions }: RequestSequence, options: ExecutionOptions): Promise<Execution> {
     const { traffic, databases, test } = this;
     const { agent, before } = test;
-    const { variation = 0, pace, isTrial, bootSeed } = options;
+    const { variation = 0, pace, isTrial, needsFirst, bootSeed } = options;
     this.cost++;
     if (agent.isGone) return stoppedExecution({ sentence: "the test process ended during an attempt", isCrash: false });
     if (!(await databases.restore(before)))
@@ -115,34 +112,30 @@ export class TestRunner implements AppRunner {
         isCrash: false,
       });
     if (variation > 0) await databases.shiftSequences(before, 1 + variation);
-    // The clock cannot be set ahead. Only a thorough check pays for the next second, in which a time in whole seconds differs.
-    if (variation > 1) await sleep(Math.max(0, 1_000 * (Math.floor(this.plainUntilMs / 1_000) + 1) + 1 - Date.now()));
     this.onAttemptBegins();
     await agent.call({ kind: "begin", id: test.id, withSites: bootSeed !== undefined });
     traffic.clear();
     const beganMs = monotonicMs();
     const sent: SentRequest[] = [];
-    let stateBeforeLastAction: Snapshot | undefined;
+    let stateBeforeLastAction = actions.length === 1 ? snapshotOf(before) : undefined;
+    let isCutShort = false;
     for (const action of actions) {
       if (options.readsBeforeLastAction === true && action === actions.at(-1))
-        stateBeforeLastAction = snapshotOf(sent.length === 0 ? before : await databases.read(before));
+        stateBeforeLastAction ??= snapshotOf(await databases.read(before));
       if ("group" in action) sent.push(...(await this.sendAll(action.group, action.preemptions)));
       else if ("call" in action) sent.push(...(await this.sendAll([action])));
       else throw new Error("an app inside a test process cannot be restarted");
       if (pace !== "no-wait") await traffic.settle();
       const { result, planned, endedMs } = sent.at(-1)!;
-      if (
-        endedMs === undefined ||
-        (isTrial === true && !isSuccess(result?.response && apiResponseOf(result.response, planned.call)))
-      )
-        break;
+      const mayEnd = isTrial === true || (needsFirst === true && action === actions[0]);
+      isCutShort = mayEnd && !isSuccess(result?.response && apiResponseOf(result.response, planned.call));
+      if (endedMs === undefined || isCutShort) break;
     }
     if (pace === "no-wait") await traffic.settle();
     await agent.call({ kind: "end" });
     this.onAttemptEnded();
-    if (variation === 0) this.plainUntilMs = Date.now();
     if (agent.isGone) return stoppedExecution({ sentence: "the test process ended during an attempt", isCrash: false });
-    const state = isTrial === true ? undefined : this.withEffects(snapshotOf(await databases.read(before)), sent);
+    const state = isTrial === true || isCutShort ? undefined : this.withEffects(snapshotOf(await databases.read(before)), sent);
     const execution: Execution = {
       attempts: new Map(sent.map((one) => [one.planned.id, operationOf(one, sent, beganMs)])),
       activities: new Map(sent.map(({ planned, id }) => [planned.id, traffic.tracker.activities.of(id)])),

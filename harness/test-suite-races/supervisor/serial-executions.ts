@@ -1,5 +1,6 @@
 /** Keeps the serial executions of one state. A request and its copy have two orderings, which differ only in the ids of the requests. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Execution, ExecutionOptions, RequestSequence } from "../../races/runner/sequence.ts";
 import type { PlannedRequest } from "../../races/runner/session.ts";
 
@@ -15,13 +16,21 @@ export class SerialExecutions {
     const requests = actions.filter((action) => "call" in action);
     if (requests.length < actions.length || options.bootSeed !== undefined) return execute();
     const calls = requests.map(({ call }) => ({ ...call, group: undefined }));
-    // Inside a test process, a long wait is the same as the usual one.
-    const keyOf = (isHurried: boolean): string => JSON.stringify([calls, isHurried, { ...options, pace: undefined }]);
-    const [key, usual] = [keyOf(options.pace === "no-wait"), this.known.get(keyOf(false))];
-    const known = usual !== undefined && this.withoutLateWork.has(usual) ? usual : this.known.get(key);
+    const { variation = 0, pace, isTrial, random, needsFirst } = options;
+    // Inside a test process, a long wait is the same as the usual one. The state before a single request is always known.
+    const readsBefore = requests.length > 1 && options.readsBeforeLastAction === true;
+    const own = { variation, isTrial, random, readsBefore, isHurried: pace === "no-wait", isCutShort: false };
+    const keyOf = (other: Partial<typeof own> = {}): string => JSON.stringify([calls, { ...own, ...other }]);
+    const usual = this.known.get(keyOf({ isHurried: false }));
+    const whole = usual !== undefined && this.withoutLateWork.has(usual) ? usual : this.known.get(keyOf());
+    const known = whole ?? (needsFirst && this.known.get(keyOf({ isCutShort: true })));
     if (known !== undefined) return withIdsOf(requests, known);
+    // The clock cannot be set ahead. Only a thorough check pays for the next second, in which a time in whole seconds differs.
+    const plainMs = this.known.get(keyOf({ variation: 0 }))?.state?.clockMs ?? Date.now();
+    if (variation > 1) await sleep(Math.max(0, 1_000 * (Math.floor(plainMs / 1_000) + 1) + 1 - Date.now()));
     const execution = await execute();
-    if (execution.stop === undefined) this.known.set(key, execution);
+    const isCutShort = needsFirst === true && execution.state === undefined;
+    if (execution.stop === undefined) this.known.set(keyOf({ isCutShort }), execution);
     return execution;
   }
 }

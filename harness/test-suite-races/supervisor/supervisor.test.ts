@@ -32,6 +32,9 @@ it("executes one ordering of a request and its copy, and again for a variation o
   await get(["o1", "o2"], { bootSeed: 3 });
   await get(["o1", "o2"]);
   expect(count).toBe(5);
+  // These executions have no state, as one has that ended at a refusal. It must not be taken for the whole ordering.
+  for (const options of [{ needsFirst: true }, { needsFirst: true }, {}]) await get(["o1", "o2"], options, "/refused");
+  expect(count).toBe(7);
 });
 
 it("takes a command for hung only after a failed test, and only while nothing happens", () => {

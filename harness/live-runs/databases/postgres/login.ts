@@ -18,6 +18,7 @@ export function loginRewriter(port: number, keepsNames = false): (chunk: Buffer)
   /** As last read. They are used while the server accepts no connection. */
   let roles = new Set<string>();
   const roleOf = async (user: string): Promise<string> => {
+    if (user === superuser) return user;
     try {
       const rows = (await client.query(rolesQuery))[0]!;
       roles = new Set(rows.map(([name]) => name!));

@@ -3,10 +3,12 @@
 import sys
 from contextlib import suppress
 from importlib import import_module
+from itertools import islice
 from os.path import dirname
 
 _standard_library = dirname(sys.modules["os"].__file__)
-_known_modules = set()
+# How many modules the template has.
+_known_count = 0
 
 
 def _django_loaders():
@@ -22,7 +24,8 @@ def newly_loaded():
     """Called in an attempt. Importing a module of the project could change the app's state, so only libraries are listed."""
     modules, templates = [], []
     with suppress(Exception):
-        for name in [name for name in list(sys.modules) if name not in _known_modules]:
+        # New modules come last. Merely looking at the others would copy every page of memory that holds one of their names.
+        for name in reversed(list(islice(reversed(sys.modules), max(0, len(sys.modules) - _known_count)))):
             path = getattr(sys.modules[name], "__file__", None) or ""
             if path.startswith(_standard_library) or "-packages/" in path:
                 modules.append(name)
@@ -33,6 +36,7 @@ def newly_loaded():
 
 def load(reports):
     """Called in the template before each fork. It empties `reports`, a list of results of `newly_loaded`."""
+    global _known_count
     while reports:
         report = reports.pop()
         for name in report["modules"]:
@@ -45,4 +49,4 @@ def load(reports):
             with suppress(Exception):
                 # The first `reverse` compiles the patterns of all routes.
                 sys.modules["django.urls"].get_resolver().reverse_dict
-    _known_modules.update(sys.modules)
+    _known_count = len(sys.modules)
