@@ -1,5 +1,6 @@
 /** Merges and ranks findings by their routes and effects. They may come from several runs of the tests. */
 
+import type { Coverage } from "../check/coverage.ts";
 import { severities } from "../races/checks/severity.ts";
 import { duplicateIn } from "../races/search/race-effects.ts";
 import type { RouteEffect, SavedRace, SuiteFinding } from "./result.ts";
@@ -8,7 +9,16 @@ import type { RouteEffect, SavedRace, SuiteFinding } from "./result.ts";
 export const signatureOf = ({ violation, race }: Pick<SuiteFinding, "violation" | "race">): string =>
   violation.code ?? race.route;
 
+export const keyOfPair = (...names: [string, string]): string => names.sort().join("\n");
+
 export const routesOf = ({ route, partner }: SavedRace): string[] => [...new Set([route, partner?.route ?? route])].sort();
+
+/** Whether the routes of the race have been raced against each other, with a verdict. */
+export const isJudged = ({ pairs }: Coverage, race: SavedRace): boolean =>
+  pairs.some(
+    ({ status, first, second }) =>
+      /held|failed/.test(status) && keyOfPair(first, second) === keyOfPair(race.route, race.partner?.route ?? race.route),
+  );
 
 export function routeEffectsOf(finding: Pick<SuiteFinding, "violation" | "race">, names: readonly string[]): RouteEffect[] {
   const { test, partner } = finding.race;

@@ -1,12 +1,10 @@
 /** Joins what several runs of the tests have found: the shards of a suite, or the passes of a run with a time limit. */
 
 import type { PairCoverage } from "../check/coverage.ts";
-import { mergeFindings } from "./findings.ts";
+import { keyOfPair, mergeFindings } from "./findings.ts";
 import type { SuiteResult } from "./result.ts";
 
 export type Searched = Pick<SuiteResult, "findings" | "dataTables" | "testsWithRequests" | "coverage" | "uncalled" | "attempts">;
-
-export const keyOfPair = (...names: [string, string]): string => names.sort().join("\n");
 
 /** A pair counts by its most telling result. `pairs`: by `keyOfPair`. */
 export function addPair(pairs: Map<string, PairCoverage>, pair: PairCoverage): void {

@@ -1,9 +1,13 @@
 /** What `raceTests` and the process of its supervisor send each other. Each message is one line of JSON. */
 
+import type { Searched } from "./joined-runs.ts";
 import type { AgentSettings, Test } from "./protocol.ts";
 import type { SavedRace, SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "./result.ts";
 
-/** The first line. Any further line interrupts the run. */
+/** Any line after the first. It ends the run. */
+export type Stop = "interrupt" | "time";
+
+/** The first line. */
 export interface Order extends SuiteOptions {
   /** Each route gets only its most productive attempts. */
   readonly isFirstPass?: boolean;
@@ -35,15 +39,14 @@ export interface SealOutcome {
 }
 
 /** What one run of the test command has shown. */
-export interface TestRunOutcome
-  extends Pick<SuiteResult, "findings" | "dataTables" | "testsWithRequests" | "coverage" | "uncalled" | "notes" | "attempts"> {
+export interface TestRunOutcome extends Searched, Pick<SuiteResult, "notes"> {
   /** It includes the results of a complete first pass. */
   readonly hasFirstPass?: boolean;
   /** Undefined if the command was stopped. */
   readonly exitCode: number | undefined;
   /** The replays that would show whether a request can exhaust its pool. Each ends with `stoppedBy: "burst"`. */
   readonly bursts: readonly SavedRace[];
-  readonly stoppedBy: "time" | "bail" | "interrupt" | "hang" | "burst" | undefined;
+  readonly stoppedBy: Stop | "bail" | "hang" | "burst" | undefined;
   /** Why the command could not be run, or a database did not start. */
   readonly error: string | undefined;
   /** The last lines of the output, without colours, and the last one that names an error. */
@@ -52,6 +55,8 @@ export interface TestRunOutcome
   /** The values of --skip that match no route, and those of --ignore that match nothing that was compared. */
   readonly unmatched: { readonly skip: readonly string[]; readonly ignore: readonly string[] };
   readonly testCount: number;
+  /** The one that began last. */
+  readonly lastTest: Test | undefined;
   readonly failed: readonly Test[];
   /** Present without isolation. */
   readonly seal?: SealOutcome | undefined;

@@ -44,6 +44,11 @@ it("names a cause of a failed command only if its error shows one", () => {
   expect(failed('error: relation "orders" does not exist', ["postgres"])).toContain("--setup");
 });
 
+it("has the sentence by which the CI guide accepts tests that do not write, but only if they pass", () => {
+  const sentences = [0, 1].map((exitCode) => sentenceOf({ exitCode, testCount: 3 }));
+  expect(sentences.map((sentence) => sentence?.includes("none sent a write request"))).toEqual([true, false]);
+});
+
 it("says that isolation hides a file only if the file exists", () => {
   const missing = (path: string) =>
     sentenceOf({ error: `the set-up command exited with code 1 (psql: error: ${path}: No such file or directory)` });

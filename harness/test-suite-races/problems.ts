@@ -5,6 +5,7 @@ import { type Coverage, defaultExercisedPpm, exercisedShare } from "../check/cov
 import { isWithin } from "../live-runs/isolation/paths.ts";
 import { countOf } from "../text/count.ts";
 import { quotedOutput } from "./error-line.ts";
+import { isJudged } from "./findings.ts";
 import type { TestRunOutcome } from "./order.ts";
 import { type SuiteOptions, type SuiteResult, unreadableReason } from "./result.ts";
 import { maxIdleMs } from "./supervisor/watchdog.ts";
@@ -123,11 +124,7 @@ export function problemOf(
       `a test failed, and the command then neither exited nor began another test for ${maxIdleMs / 1_000} s; add the runner's option that forces an exit, such as --forceExit, --exit or --test-force-exit`,
     );
   if (stoppedBy !== undefined && stoppedBy !== "burst") return undefined;
-  const isJudged = (first: string, second = first): boolean =>
-    coverage.pairs.some(
-      (pair) => /held|failed/.test(pair.status) && [pair.first, pair.second].sort().join() === [first, second].sort().join(),
-    );
-  const missed = options.isReplay ? options.saved.find(({ route, partner }) => !isJudged(route, partner?.route)) : undefined;
+  const missed = options.isReplay ? options.saved.find((race) => !isJudged(coverage, race)) : undefined;
   if (missed !== undefined) {
     const { route, partner, test } = missed;
     const reason = coverage.operations.find(({ name }) => name === route)?.reason;

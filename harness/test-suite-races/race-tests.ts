@@ -7,16 +7,16 @@ import { fileURLToPath } from "node:url";
 import { helperFile } from "../live-runs/helpers.ts";
 import { standards } from "../live-runs/isolation/endpoints.ts";
 import { startIsolated } from "../live-runs/isolation/sandbox.ts";
-import { warning } from "../text/notes.ts";
+import { notTested, warning } from "../text/notes.ts";
 import { abandonedJournals } from "./abandoned-journals.ts";
 import { hostsIn, readProjectVariables } from "./addresses.ts";
 import { joinRuns } from "./joined-runs.ts";
-import type { Order, SupervisorEvent, TestRunOutcome } from "./order.ts";
+import type { Order, Stop, SupervisorEvent, TestRunOutcome } from "./order.ts";
 import { withPoolRuns } from "./pool-runs.ts";
 import { hasFailures, problemOf } from "./problems.ts";
 import type { Test } from "./protocol.ts";
 import { parseResult, type SuiteListener, type SuiteOptions, type SuiteResult } from "./result.ts";
-import { isProgram, isSameTest, needsUnsealedRun, notesOnFiles, unsealedAfter, withUnsealedRun } from "./unsealed-run.ts";
+import { isProgram, isSameTest, needsUnsealedRun, notesOnFiles, racedIn, withUnsealedRun } from "./unsealed-run.ts";
 
 /** The project cannot be isolated, for a reason that the user can remove. */
 export class SandboxError extends Error {}
@@ -27,7 +27,8 @@ export class SandboxError extends Error {}
  * @throws SandboxError, or an Error if the supervisor ends without a result
  */
 export async function raceTests(options: SuiteOptions, listener: SuiteListener, interrupt?: AbortSignal): Promise<SuiteResult> {
-  const beganMs = performance.now();
+  const time = new AbortController();
+  if (options.timeMs !== undefined) setTimeout(() => time.abort(), Math.min(options.timeMs, 2 ** 31 - 1)).unref();
   const hosts = [...options.hosts, ...hostsIn([process.env, ...readProjectVariables(options.folder).reverse()])];
   const agents = {
     node: helperFile("race-agent"),
@@ -47,12 +48,11 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
     own: SuiteOptions & Pick<Order, "isFirstPass"> = options,
     unsealed?: Order["unsealed"],
   ): Promise<TestRunOutcome> => {
-    const timeMs = options.timeMs === undefined ? undefined : Math.max(0, options.timeMs - (performance.now() - beganMs));
     runs++;
     const outcome = await runSupervisor(
-      { ...own, hosts, agents, races, only, timeMs, unsealed },
+      { ...own, hosts, agents, races, only, unsealed },
       races && own.isReplay === isReplay ? listener : { ...listener, progress() {} },
-      interrupt,
+      { interrupt, time: time.signal },
     );
     if (outcome.seal !== undefined) notes.push(...notesOnFiles(outcome.seal));
     return outcome;
@@ -83,7 +83,8 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
   if (needsAnother && !isCutShort) {
     listener.output(`\nseedquake: running the tests again, ${needsOutside ? "with their outgoing calls" : "without attempts"}\n`);
     const only = isReplay ? wholeFilesOf(options) : undefined;
-    plain = await run(needsOutside, only, options, isIsolated ? undefined : unsealedAfter(first));
+    const unsealed = { raced: racedIn(first), blocked: first.seal?.blocked ?? [] };
+    plain = await run(needsOutside, only, options, isIsolated ? undefined : unsealed);
     outcome = needsOutside ? withUnsealedRun(outcome, plain) : withRoutesOf(plain, outcome);
     if (!needsOutside && hasRestoredFiles)
       notes.push(
@@ -119,12 +120,23 @@ async function search(
   { timeMs, isIsolated }: SuiteOptions,
   run: (isFirstPass: boolean) => Promise<TestRunOutcome>,
 ): Promise<TestRunOutcome> {
-  if (timeMs === undefined || !isIsolated) return run(false);
-  const first = await run(true);
-  if (first.stoppedBy !== undefined || first.error !== undefined || first.evidence.databases.length === 0) return first;
+  const isFirstPass = timeMs !== undefined && isIsolated;
+  const first = await run(isFirstPass);
+  const testsLeftBy = ({ lastTest }: TestRunOutcome): string =>
+    lastTest === undefined ? "all tests" : `the tests from "${lastTest.name || lastTest.file}" on`;
+  if (first.stoppedBy === "time") {
+    const left = `${testsLeftBy(first)}${isFirstPass ? ", and all but the first attempts of those before" : ""}`;
+    return { ...first, notes: [notTested(`${left}: --time ended the run`), ...first.notes] };
+  }
+  if (!isFirstPass || first.stoppedBy !== undefined || first.error !== undefined || first.evidence.databases.length === 0)
+    return first;
   const second = await run(false);
-  const testCount = second.stoppedBy === undefined ? second.testCount : first.testCount;
-  return { ...second, ...joinRuns([first, second]), testCount, hasFirstPass: true };
+  const both = { ...second, ...joinRuns([first, second]), hasFirstPass: true };
+  if (second.stoppedBy === undefined) return both;
+  const routes = racedIn(first).filter((route) => !racedIn(second).includes(route));
+  const left = `all but the first attempts of ${testsLeftBy(second)}${routes.length === 0 ? "" : `, and so of ${routes.join(", ")}`}`;
+  const notes = new Set([notTested(`${left}: the run was stopped`), ...second.notes, ...first.notes]);
+  return { ...both, testCount: first.testCount, bursts: first.bursts, notes: [...notes] };
 }
 
 /** Adds the routes that only the run without attempts has reached. A disturbed test may have ended before its later requests. */
@@ -205,13 +217,21 @@ function startSupervisor({ isIsolated, folder, hosts }: Order): ChildProcess {
   }
 }
 
-function runSupervisor(order: Order, listener: SuiteListener, interrupt: AbortSignal | undefined): Promise<TestRunOutcome> {
+/** `stops`: what ends the run, by the name of the reason. */
+function runSupervisor(
+  order: Order,
+  listener: SuiteListener,
+  stops: Record<Stop, AbortSignal | undefined>,
+): Promise<TestRunOutcome> {
   const child = startSupervisor(order);
   const [orders, events] = [child.stdio[3] as Writable, child.stdio[4] as Readable];
-  const stop = (): void => void orders.write("stop\n");
   orders.on("error", () => {}).write(`${JSON.stringify(order)}\n`);
-  if (interrupt?.aborted === true) stop();
-  interrupt?.addEventListener("abort", stop);
+  const ended = new AbortController();
+  for (const [reason, signal] of Object.entries(stops)) {
+    const stop = (): void => void orders.write(`${reason}\n`);
+    if (signal?.aborted === true) stop();
+    signal?.addEventListener("abort", stop, { signal: ended.signal });
+  }
   let outcome: TestRunOutcome | undefined;
   createInterface({ input: events }).on("line", (line) => {
     const event = parseResult(line) as SupervisorEvent;
@@ -222,7 +242,7 @@ function runSupervisor(order: Order, listener: SuiteListener, interrupt: AbortSi
   });
   return new Promise((done, fail) => {
     child.on("error", fail).on("close", (code) => {
-      interrupt?.removeEventListener("abort", stop);
+      ended.abort();
       if (outcome === undefined)
         fail(new Error(`the process that supervises the tests exited with code ${code}, without a result`));
       else done(outcome);

@@ -53,7 +53,7 @@ export interface SavedRace {
   readonly schedule: Interleaving;
   /** The tables that the whole suite has shown to be logs, which a few tests cannot show again. */
   readonly logTables: readonly string[];
-  /** The tables that look like a history in this race, but that other writes of the suite read or change. */
+  /** The tables that look like a record in this race, but that other writes of the suite use. Earlier releases left out an empty list. */
   readonly dataTables?: readonly string[] | undefined;
 }
 
@@ -71,7 +71,7 @@ export interface TimedStatement {
 /** One thing that a race leaves wrong. A baseline has an entry for each. */
 export interface RouteEffect {
   readonly route: string;
-  /** Such as "lost update in cards.cents", "duplicate in payments", "broken limit" or "deadlock". */
+  /** Such as "lost update in cards.cents", "duplicate in payments" or "deadlock in items". */
   readonly name: string;
   /** The tests whose requests have shown it. */
   readonly tests: readonly Test[];
@@ -110,8 +110,8 @@ export interface SuiteResult {
   readonly uncalled: readonly string[] | undefined;
   /** The tables whose existing rows some request has changed. */
   readonly dataTables: readonly string[];
-  /** The tests that have sent a request, and have not failed. */
-  readonly testsWithRequests: readonly Test[];
+  /** For each run of the test command, in which alone requests can meet: the tests that have sent a request, and have not failed. */
+  readonly testsWithRequests: readonly (readonly Test[])[];
   readonly tests: {
     readonly count: number;
     /** They failed after attempts, and pass without. */

@@ -122,9 +122,20 @@ describe("tests that set a file of the user aside, and fail while a program is b
 
 describe.skipIf(lacks("postgres"))("without isolation", () => {
   it.each([
-    ["race-shop", packageSets.raceShop, "node --test test/outside/signal.spec.js"],
-    ["python/outside", packageSets.python, "venv/bin/python -m pytest -p no:django test_signal.py"],
-  ])("an attempt in %s sends no signal to another process", async (fixture, set, command) => {
+    [
+      "race-shop",
+      packageSets.raceShop,
+      "node --test test/outside/signal.spec.js",
+      expect.stringContaining("(a signal) was blocked"),
+    ],
+    ["race-shop", packageSets.raceShop, "node --test test/outside/queued-signal.spec.js", undefined],
+    [
+      "python/outside",
+      packageSets.python,
+      "venv/bin/python -m pytest -p no:django test_signal.py",
+      expect.stringContaining("(a signal) was blocked"),
+    ],
+  ])("an attempt in %s sends no signal to another process", async (fixture, set, command, reason) => {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-signal-")));
     let signals = 0;
     const count = () => signals++;
@@ -136,10 +147,7 @@ describe.skipIf(lacks("postgres"))("without isolation", () => {
     cpSync(join(root, "harness/dev/testing/fixtures", fixture), folder, { recursive: true });
     installSet(set, folder);
     const { result, output } = await raceIn(folder, command, { variables: { PROXY: String(process.pid) } });
-    expect([signals, result.coverage.operations[0]?.reason], output).toEqual([
-      1,
-      expect.stringContaining("(a signal) was blocked"),
-    ]);
+    expect([signals, result.coverage.operations[0]?.reason], output).toEqual([1, reason]);
   });
 
   it("nothing that a Node.js attempt has queued leaves the process", async () => {

@@ -6,7 +6,7 @@
 import { countOf } from "../text/count.ts";
 import { notTested, warning } from "../text/notes.ts";
 import { joinRuns } from "./joined-runs.ts";
-import type { Order, SealOutcome, TestRunOutcome } from "./order.ts";
+import type { SealOutcome, TestRunOutcome } from "./order.ts";
 import type { Test } from "./protocol.ts";
 
 export const isSameTest = (a: Test, b: Test): boolean => a.file === b.file && a.name === b.name;
@@ -21,10 +21,8 @@ export function needsUnsealedRun(
   return hasBlocked && error === undefined && (stoppedBy ?? "hang") === "hang" && !isReplayed;
 }
 
-export const unsealedAfter = ({ coverage, seal }: TestRunOutcome): NonNullable<Order["unsealed"]> => ({
-  raced: coverage.operations.filter(({ status }) => status === "exercised").map(({ name }) => name),
-  blocked: seal?.blocked ?? [],
-});
+export const racedIn = ({ coverage }: TestRunOutcome): string[] =>
+  coverage.operations.filter(({ status }) => status === "exercised").map(({ name }) => name);
 
 /** Whether an entry of `SealOutcome.blocked` is a program, and not a service. */
 export const isProgram = (what: string): boolean => what.startsWith("the program ");
@@ -53,7 +51,7 @@ export function notesOnFiles({ left, keptFolder }: SealOutcome): string[] {
 
 /** The races of both runs, with the tests' own results from the unsealed one. */
 export function withUnsealedRun(sealed: TestRunOutcome, unsealed: TestRunOutcome): TestRunOutcome {
-  const blocked = unsealedAfter(sealed).blocked.join(" and ");
+  const blocked = sealed.seal!.blocked.join(" and ");
   // An app may go on without a service that it could not reach, such as one for locks, and then has races that it otherwise lacks.
   const lackedBy = (route: string): string =>
     (unsealed.otherStoresByRoute[route] ?? []).filter((store) => sealed.seal!.blocked.includes(store)).join(" and ");

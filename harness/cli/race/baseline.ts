@@ -35,13 +35,18 @@ export class RaceBaseline {
   private readonly entries: readonly BaselineEntry[];
   private readonly result: SuiteResult;
   private readonly failing: readonly SuiteFinding[];
+  private readonly isPartial: boolean;
   private groups: SuiteFinding[][] | undefined;
 
-  /** `entries`: those of the scenario `race`. `failing`: the findings of `result` that are no mere warnings. */
-  constructor(entries: readonly BaselineEntry[], result: SuiteResult, failing: readonly SuiteFinding[]) {
+  /**
+   * `entries`: those of the scenario `race`. `failing`: the findings of `result` that are no mere warnings. `isPartial`: the run is one
+   * shard, or may have stopped at a finding, so it shows of no entry that it is fixed.
+   */
+  constructor(entries: readonly BaselineEntry[], result: SuiteResult, failing: readonly SuiteFinding[], isPartial: boolean) {
     this.entries = entries;
     this.result = result;
     this.failing = failing;
+    this.isPartial = isPartial;
   }
 
   /** Those of its effects that no entry accepts. */
@@ -51,8 +56,7 @@ export class RaceBaseline {
 
   /** The entries that were tested, and not found. A warning counts as found, since a few tests may not show that its table holds data. */
   get fixed(): BaselineEntry[] {
-    const findingsFor = ({ effect }: BaselineEntry) => (effect === undefined ? this.failing : this.result.findings);
-    return this.entries.filter((entry) => this.wasTested(entry) && !this.isFound(entry, findingsFor(entry)));
+    return this.entries.filter((entry) => this.wasTested(entry) && !this.isFound(entry, this.result.findings));
   }
 
   /** The entries for the failing findings, and those about which this run says nothing. Notes stay. */
@@ -75,8 +79,8 @@ export class RaceBaseline {
   /** An entry of an earlier release names no tests, so only its route can be checked. */
   private wasTested({ signature, tests = [] }: BaselineEntry): boolean {
     const { problem, isInterrupted, coverage, testsWithRequests } = this.result;
-    const ran = new Set(testsWithRequests.map(testName));
-    return problem === undefined && !isInterrupted && isRaced(coverage, signature) && tests.every((test) => ran.has(test));
+    const haveMet = testsWithRequests.some((ran) => tests.every((test) => ran.some((one) => testName(one) === test)));
+    return !this.isPartial && problem === undefined && !isInterrupted && isRaced(coverage, signature) && haveMet;
   }
 
   private isFound(entry: BaselineEntry, findings: readonly SuiteFinding[]): boolean {
@@ -99,8 +103,13 @@ export class RaceBaseline {
       const found = groups.filter((group) => group.some((one) => isOnRoute(one) && conflictsOf(one).includes(conflict)));
       return cause!.filter((one) => one === conflict).length >= Math.max(1, found.length);
     };
-    // Of a race between two routes, the statements of only one are known.
-    return own.some((one) => cause === undefined || signatureOf(one) !== signature || conflictsOf(one).every(isListed));
+    // Of a race between two routes, the statements of only one are known. Those of the other must at least name the table.
+    const tablesIn = (conflict: string): string[] => conflict.split(/,? /).filter((word) => !/^(?:[A-Z]+|then)$/.test(word));
+    const isOnListedTable = (conflict: string): boolean =>
+      tablesIn(conflict.split(", then ")[0]!).some((table) => cause!.flatMap(tablesIn).includes(table));
+    const matches = (one: SuiteFinding): boolean =>
+      signatureOf(one) === signature ? conflictsOf(one).every(isListed) : conflictsOf(one).some(isOnListedTable);
+    return own.some((one) => cause === undefined || matches(one));
   }
 }
 

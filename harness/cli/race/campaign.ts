@@ -14,7 +14,7 @@ import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Invocation } from "./flags.ts";
 import { raceFileText } from "./race-file.ts";
-import { effectNamesOf, failingFindings, summaryOf, testName } from "./summary.ts";
+import { failingFindings, summaryOf, testName } from "./summary.ts";
 import { appNode, digestOf, tracedRunOf } from "./traced-run.ts";
 
 /** What reports and baselines have in place of a scenario's name. */
@@ -85,7 +85,7 @@ function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number):
       folder: `${campaignName}-${fileNameOf(finding)}`,
       raceFile: raceFileText({ ...invocation, race }),
       conflict: conflictingStatementsOf(finding),
-      cause: effectNamesOf(finding.effects),
+      cause: [...new Set(finding.effects.map(({ name }) => name))],
       onlyTable: finding.onlyTable,
     },
   };

@@ -11,10 +11,11 @@ import { inFolder } from "../../report/words/names.ts";
 import { count, visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
 import { groupByCause } from "../../test-suite-races/causes.ts";
+import { signatureOf } from "../../test-suite-races/findings.ts";
 import type { RouteEffect, SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import { groupNotes, warning } from "../../text/notes.ts";
 import type { ReportedFinding } from "./campaign.ts";
-import { coverageSentence, effectNamesOf, type Summary } from "./summary.ts";
+import { coverageSentence, type Summary } from "./summary.ts";
 
 export interface RaceReport {
   readonly result: SuiteResult;
@@ -34,8 +35,11 @@ const maxItems = 10;
 const indent = "    ";
 
 function describeEffects(finding: SuiteFinding, { newEffectsOf }: RaceReport): string {
-  const unknown = effectNamesOf(newEffectsOf?.(finding) ?? finding.effects);
-  const names = effectNamesOf(finding.effects).map((name) => (unknown.includes(name) ? name : `${name} (in the baseline)`));
+  const unknown = newEffectsOf?.(finding) ?? finding.effects;
+  const names = finding.effects.map((effect) => {
+    const name = effect.route === signatureOf(finding) ? effect.name : `${effect.name}, for ${effect.route}`;
+    return unknown.includes(effect) ? name : `${name} (in the baseline)`;
+  });
   return visible(names.join("; "));
 }
 
@@ -91,7 +95,9 @@ export function consoleText(report: RaceReport, setting: Setting): string {
         ),
       ),
       ...(baseline?.fixed ?? []).flatMap((entry) =>
-        wrap(`no longer found: ${describeSignature(entry)}: ${entry.check}; --update-baseline removes it from ${baseline!.file}`),
+        wrap(
+          `no longer found: ${describeSignature(entry)}: ${entry.check}; \`race --update-baseline\` removes it from ${baseline!.file}`,
+        ),
       ),
     ],
     [

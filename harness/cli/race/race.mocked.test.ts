@@ -96,7 +96,7 @@ const tests = { count: 5, disturbed: [], failing: [], failsByItself: false };
 const clean = {
   findings: [],
   dataTables: [],
-  testsWithRequests: [test],
+  testsWithRequests: [[test]],
   coverage: coverageOf(pay, refund),
   uncalled: [],
   tests,
@@ -361,11 +361,12 @@ it("knows a finding of the baseline by its check, route and effect", async () =>
   expect((await race({ ...known, problem: inconclusive }, ...baseline)).status).toBe(3);
   await race({ problem: inconclusive }, ...baseline, "--update-baseline");
   await race({ coverage: coverageOf(refund) }, ...baseline, "--update-baseline");
-  await race({ testsWithRequests: [{ ...test, name: "another" }] }, ...baseline, "--update-baseline");
+  await race({ testsWithRequests: [[{ ...test, name: "another" }]] }, ...baseline, "--update-baseline");
   expect((await race({ testsWithRequests: [] }, ...baseline)).out).not.toContain("no longer found");
   expect((await race({ findings: [findingOf(pay, { severity: "extra-rows" })] }, ...baseline)).out).not.toContain(
     "no longer found",
   );
+  expect((await race({ findings: [findingOf(refund)] }, ...baseline, "--bail")).out).not.toContain("no longer found");
   expect(read("known.json")).toBe(written);
   expect((await race({}, ...baseline)).out).toContain(`no longer found: ${pay}`);
   await race({}, ...baseline, "--update-baseline");
@@ -410,6 +411,10 @@ describe("a second finding on a route", () => {
       await statusOf(first, alike),
     ];
     expect(statuses).toEqual([0, 0, 1, 1]);
+    expect((await race({ findings: [{ ...first, severity: "extra-rows" }] }, ...baseline)).out).not.toContain("no longer found");
+    // A race between two routes that is listed under the other one.
+    const mirrored = (one: SuiteFinding) => ({ ...one, violation: findingOf(refund).violation });
+    expect([await statusOf(mirrored(first)), await statusOf(mirrored(other))]).toEqual([0, 1]);
     expect((await race({ findings: [first] }, ...baseline)).out).toContain("entries of an earlier release");
     await race({ findings: [first] }, ...baseline, "--update-baseline");
     expect([await statusOf(first), await statusOf(lostCents)]).toEqual([0, 1]);
@@ -459,6 +464,20 @@ describe("merge", () => {
     expect((await merge("--baseline", "known.json")).status).toBe(0);
     await shard(2, { problem: inconclusive });
     expect(await merge("--baseline", "known.json")).toMatchObject({ status: 3, out: expect.stringContaining("shard 2: --time") });
+  });
+
+  it("does not take a race for fixed or tried if its tests are in different shards", async () => {
+    const partner = { test: { file: "test/refunds.test.js", name: "refunds" }, route: refund };
+    const effects = [{ route: pay, name: "duplicate in payments", tests: [test, partner.test] }];
+    const findings = [findingOf(pay, { effects, race: { ...findingOf(pay).race, partner } })];
+    await race({ findings }, "--baseline", "known.json", "--update-baseline", "--save");
+    await shard(1, {});
+    await shard(2, { testsWithRequests: [[partner.test]] });
+    const { out } = await merge("--baseline", "known.json");
+    expect(out).not.toContain("no longer found");
+    expect(out).toContain(`${pay} with ${refund} was not raced`);
+    await shard(2, { testsWithRequests: [[test, partner.test]] });
+    expect((await merge("--baseline", "known.json")).out).toContain("no longer found");
   });
 
   it("fails for an extra row if another shard shows that the app changes its table", async () => {

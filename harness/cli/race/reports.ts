@@ -5,6 +5,7 @@ import type { Suite } from "../../campaign/campaign.ts";
 import type { BaselineEntry } from "../../report/baseline.ts";
 import { noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
+import { isJudged, routesOf } from "../../test-suite-races/findings.ts";
 import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { type BaselineFlags, BaselineGate } from "../run/baseline.ts";
@@ -26,10 +27,13 @@ export interface ReportFlags extends BaselineFlags {
   readonly verbose?: boolean;
 }
 
-/** Adds a note for each saved race whose route was not raced. */
+/** Adds a note for each saved race whose requests were not raced against each other. */
 export function withMissedRaces(result: SuiteResult, saved: ReturnType<typeof readSavedRaces>): SuiteResult {
-  const missed = saved.filter(({ race }) => !isRaced(result.coverage, race.route));
-  return { ...result, notes: [...missed.map(({ file, race }) => `${file}: ${race.route} was not raced`), ...result.notes] };
+  const missed = saved.filter(
+    ({ race }) => !isRaced(result.coverage, race.route) || (race.partner && !isJudged(result.coverage, race)),
+  );
+  const notes = missed.map(({ file, race }) => `${file}: ${routesOf(race).join(" with ")} was not raced`);
+  return { ...result, notes: [...notes, ...result.notes] };
 }
 
 export class RaceReports {
@@ -61,7 +65,8 @@ export class RaceReports {
     const { terminal, beside, files } = this.destinations;
     const campaign = campaignOf(invocation, result, wallMs);
     const found = failingFindings(invocation, result);
-    const compare = (): RaceBaseline => new RaceBaseline(this.baselineEntries, result, found);
+    const isPartial = flags.shard !== undefined || (flags.bail === true && found.length > 0);
+    const compare = (): RaceBaseline => new RaceBaseline(this.baselineEntries, result, found, isPartial);
     const isComplete = !result.isInterrupted && result.problem === undefined;
     const isUpdated = flags.updateBaseline === true && isComplete;
     const changes = isUpdated ? gate.update([], { scenario: campaignName, entries: compare().updated }) : [];
@@ -72,8 +77,7 @@ export class RaceReports {
     const known = reported.filter((one) => !failing.includes(one)).map((one) => one.reported.failure!);
     const file = gate.setting([]).baseline?.file;
     const isAccepted = isComplete && known.length > 0 && failing.length === 0;
-    // Another shard may still find what this one has not.
-    const fixed = flags.shard === undefined ? baseline.fixed : [];
+    const { fixed } = baseline;
     const suite: Suite = { campaigns: [campaign], baseSeed: 1, interrupted: result.isInterrupted, wallMs: Math.round(wallMs) };
     // The tests may have written a report of their own meanwhile.
     const folder = folderToWrite(this.folder);

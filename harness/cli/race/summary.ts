@@ -4,7 +4,7 @@ import { nameOf } from "../../races/call.ts";
 import { describeAccepted } from "../../races/checks/accepted.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import type { Test } from "../../test-suite-races/protocol.ts";
-import type { RouteEffect, SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
+import type { SuiteFinding, SuiteResult } from "../../test-suite-races/result.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Invocation } from "./flags.ts";
@@ -18,8 +18,6 @@ export interface Summary {
 }
 
 export const testName = ({ file, name }: Test): string => [file, name].filter(Boolean).join(" > ") || "an unnamed test";
-
-export const effectNamesOf = (effects: readonly RouteEffect[]): string[] => [...new Set(effects.map(({ name }) => name))];
 
 export function fails({ failOn }: Invocation, { severity }: SuiteFinding): boolean {
   return severity === "wrong-data" || failOn.includes(severity);
@@ -39,7 +37,9 @@ export function coverageSentence({ tests, coverage: { operations }, attempts }: 
   return `${wrote}; ${raced} ${raced === 1 ? "was" : "were"} raced, in ${countOf(attempts, "attempt")}`;
 }
 
-export function summaryOf(invocation: Invocation, { findings, coverage, uncalled = [], tests, notes }: SuiteResult): Summary {
+export function summaryOf(invocation: Invocation, result: SuiteResult): Summary {
+  const { findings, coverage, uncalled = [], tests, notes, problem, isInterrupted } = result;
+  const isComplete = problem === undefined && !isInterrupted;
   const accepted = findings
     .filter((finding) => !fails(invocation, finding))
     .map(({ violation, race, severity, tables }) => ({
@@ -62,7 +62,7 @@ export function summaryOf(invocation: Invocation, { findings, coverage, uncalled
   const lists = [
     { title: "not raced", items: notRaced },
     { title: "raced without a verdict", items: unjudged },
-    { title: "routes through which no test writes", items: uncalled.map(nameOf) },
+    { title: `routes through which no test ${isComplete ? "writes" : "wrote in this run"}`, items: uncalled.map(nameOf) },
     { title: "tests that the attempts disturbed (they pass without seedquake's requests)", items: tests.disturbed.map(testName) },
     { title: "tests that fail without any attempt too", items: tests.failing.map(testName) },
   ];

@@ -85,11 +85,16 @@ export const withoutValues = ({ text }: RequestStep): string => text.replace(/['
 const branchOf = (steps: readonly RequestStep[] = []): string =>
   [...new Set(steps.map((step) => `${shapeOf(step)} ${step.kind === "sql" ? withoutValues(step) : ""}`))].join("\n");
 
+/** The first request that the ordering refuses, although it was accepted in the observed execution. */
+export function refusedIn(serial: Execution, observed: Execution): string | undefined {
+  const accepted = [...observed.attempts.keys()].filter((id) => isSuccess(responseTo(observed, id)));
+  return accepted.find((id) => responseTo(serial, id) !== undefined && !isSuccess(responseTo(serial, id)));
+}
+
 /** A check is known by the status of its refusal and the statements that lead to it. Undefined if some ordering refuses no accepted request. */
 export function bypassedCheckOf(observed: Execution, orderings: readonly Execution[]): string | undefined {
-  const accepted = [...observed.attempts.keys()].filter((id) => isSuccess(responseTo(observed, id)));
   const checks = orderings.map((serial) => {
-    const refused = accepted.find((id) => responseTo(serial, id) !== undefined && !isSuccess(responseTo(serial, id)));
+    const refused = refusedIn(serial, observed);
     if (refused === undefined) return undefined;
     const branch = branchOf(serial.activities.get(refused)?.steps);
     return `${serial.attempts.get(refused)!.input.f} ${responseTo(serial, refused)!.status} ${branch}`;

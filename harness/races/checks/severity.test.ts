@@ -148,7 +148,9 @@ describe("a race in a test suite", () => {
     checked.steps.unshift(step("SELECT", ["entries"]));
     expect(judge(transition({}), { entries: "consulted" })).toEqual(["extra-rows", "entries"]);
     expect(judge(transition({}), { entries: "data" })).toEqual(["wrong-data", "entries"]);
-    for (const model of [transition({ value: 40 }), checked])
+    expect(judge(transition({ at: 1_800_000_000 }))).toEqual(["extra-rows", "entries"]);
+    // The order's total, three times that, and a fixed fee.
+    for (const model of [...[40, 120, 500].map((value) => transition({ value })), checked])
       expect(judge(model)).toEqual(["wrong-data", "duplicate in entries"]);
   });
 
@@ -170,6 +172,6 @@ describe("a race in a test suite", () => {
       },
     };
     expect(judge(model)).toEqual(["wrong-data", "lost update in cards.cents", "lost update in cards.uses"]);
-    expect(judge(change(0, 1))).toEqual(["status-differences", "broken limit"]);
+    expect(judge(change(0, 1))).toEqual(["status-differences", "broken limit in cards"]);
   });
 });

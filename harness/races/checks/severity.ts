@@ -13,6 +13,7 @@ import { dependsOnDrift, type Effect, skipsRedemption, spendingRuleOf, spendsAmo
 import {
   appendsAmount,
   appendsHistory,
+  appendsNoAmount,
   areSessions,
   areVisits,
   isRecordOnly,
@@ -127,7 +128,7 @@ export function* impactOf(
     if (alone.some((write) => write !== undefined && appendsAmount(write, table))) return wrongData;
     if (alone.length === 0 || alone.includes(undefined)) continue;
     const hasExtraRow = candidates.some(({ differences }) => differences.some((one) => one.source === table && isExtraRow(one)));
-    if (seesFewWrites && hasExtraRow) shown[table] = "appended";
+    if (seesFewWrites && hasExtraRow && alone.every((write) => appendsNoAmount(write!, table))) shown[table] = "appended";
     else if (alone.every((write) => appendsHistory(write!, table, hasRefusal))) shown[table] = "history";
   }
   return { severity: tables.size > 0 ? "extra-rows" : "status-differences", tables: [...tables.keys()], shown };

@@ -141,6 +141,19 @@ export function appendsAmount(write: Write, table: string): boolean {
   return numbers.some((number) => isDifference(number) || (sources.includes(number) && !changes.flat().includes(number)));
 }
 
+/** Whether each number that the write appends is a key, or an old or new value of what it changes. Any other may be a computed amount or a fee. */
+function appendsKnownNumbers(write: Write, table: string, isKnown = (_: number): boolean => false): boolean {
+  const others = Object.keys(write.after.tables).filter((name) => name !== table);
+  const changed = changedCellsOf(write, table).flat().map(amountOf);
+  return appendedNumbersOf(write, table).every(
+    (number) => isKnown(number) || changed.includes(number) || isKeyIn(write.after, others, number),
+  );
+}
+
+/** Whether the rows that the write appends cannot hold an amount. They may hold a time as a number. */
+export const appendsNoAmount = (write: Write, table: string): boolean =>
+  !appendsAmount(write, table) && appendsKnownNumbers(write, table, (number) => timeOf(number) !== undefined);
+
 /**
  * Whether the rows that the write appends only describe what it changes elsewhere. Either they quote an old value beside the new one, or
  * the write is an edit: it stores what it sends in another table, and can be repeated. A step that can be taken only once, such as paying
@@ -150,9 +163,7 @@ export function appendsHistory(write: Write, table: string, isRefusedIfRepeated:
   const { call, before, after } = write;
   const others = Object.keys(after.tables).filter((name) => name !== table);
   const changes = changedCellsOf(write, table);
-  const isExplained = (number: number): boolean =>
-    changes.flat().map(amountOf).includes(number) || isKeyIn(after, others, number);
-  if (!appendedNumbersOf(write, table).every(isExplained)) return false;
+  if (!appendsKnownNumbers(write, table)) return false;
   const quoted = valuesOf(cellsOf(rowsOnlyIn(after.tables[table], before.tables[table])));
   if (changes.some((cell) => cell.every((value) => value !== undefined && isText(value) && quoted.includes(value)))) return true;
   const added = others

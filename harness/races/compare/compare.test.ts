@@ -98,3 +98,14 @@ it("leaves out the ids in a text, but not its words, and never takes null for a 
   expect(differing(base, varied, log("order 2 paid", "abc"))).toEqual([]);
   expect(differing(base, varied, log("order 2 voided", null))).toEqual(["log: text", "log: token"]);
 });
+
+it("takes a salted hash for generated although its salt has no digit or its base64 has a slash, and still sees its other parts", () => {
+  const user = (salt: string, hash: string, method = "sha256") => execution({ users: [{ token: `${method}$${salt}$${hash}=` }] });
+  const [base, varied] = [
+    user("Xq3LmZ8pRt1vKw7YbN", "aB3dE5gH7jK9mN1pQ3sT5v"),
+    user("k2PzW9cVn4HsD6fGa8", "Zy8xW6vU4tS2rQ0pO8nM6l"),
+  ];
+  expect(differing(base, varied, user("QwErTyUiOpAsDfGhJk", "aB3/E5gH7jK9mN1p+3sT5v"))).toEqual([]);
+  for (const other of [user("QwErTyUiOpAsDfGhJk", "aB3/E5gH7jK9mN1p+3sT5v", "md5"), user("none", "none")])
+    expect(differing(base, varied, other)).toEqual(["users: token"]);
+});

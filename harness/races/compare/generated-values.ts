@@ -5,6 +5,7 @@
 
 import { warning } from "../../text/notes.ts";
 import { type Call, isRead, isSuccess, outcomeClassOf } from "../call.ts";
+import { withoutVolatile } from "../names.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { type NamePattern, namePatternsOf, withJoinedTables } from "./generated-names.ts";
@@ -120,6 +121,8 @@ const strictness: readonly Rule["kind"][] = ["time", "reference", "stamped", "nu
 const variations = [1, 2, 3, 4];
 /** A place with more kinds of text is not compared. */
 const maxTemplates = 50;
+/** A longer text, such as a page, is compared by its own shape, since matching another could take long. */
+const maxShape = { length: 2_000, tokens: 8 };
 
 const responsePlaceOf = (f: string): string => `the response to ${f}`;
 
@@ -238,6 +241,7 @@ export class GeneratedValues {
           [spanOf(base), spanOf(varied)],
           one.store === "sql" && !isKey(one) ? tablesOfKeys.get(pairOf(one)) : undefined,
         );
+      this.learnShape(one);
       const rule = this.rules.get(placeOf(one));
       if (rule !== undefined && one.kind === "value" && one.fixedKeys !== undefined)
         this.rules.set(placeOf(one), { ...rule, fixedKeys: [...new Set([...knownKeys, ...one.fixedKeys])] });
@@ -264,6 +268,16 @@ export class GeneratedValues {
         if (String(values) !== String(others.get(field))) changing.add(field);
       this.rules.set(responsePlaceOf(input.f), { kind: "write-response", changingFields: [...changing] });
     }
+  }
+
+  private learnShape(difference: Difference): void {
+    const rule = this.rules.get(placeOf(difference));
+    const shape = withoutVolatile(String(difference.found));
+    if (rule === undefined || !["stamped", "numbered", "templated"].includes(rule.kind)) return;
+    const shapes = new Set([...(rule.shapes ?? []), shape]);
+    const tokens = shape.split("<token>").length - 1;
+    if (tokens > 0 && tokens <= maxShape.tokens && shape.length <= maxShape.length && shapes.size <= maxTemplates)
+      this.rules.set(placeOf(difference), { ...rule, shapes: [...shapes] });
   }
 
   /** Gives the place the strictest rule under which both values are equal. `table`: the one whose key changed in the same way. */

@@ -25,6 +25,8 @@ export type Rule = (
   readonly followsSequence?: true;
   /** A response has one of a few words here, by chance. */
   readonly isChoice?: true;
+  /** For a text: where its tokens have been, as `withoutVolatile` marks them. */
+  readonly shapes?: readonly string[];
   /** For the keys of an object: those that are not generated. */
   readonly fixedKeys?: readonly string[];
 };
@@ -52,6 +54,15 @@ function matches(template: Template, text: string): boolean {
     words.length === template.length &&
     template.every((part, i) => (typeof part === "string" ? part === words[i] : words[i]!.startsWith(part.prefix)))
   );
+}
+
+/**
+ * Whether the text has a token wherever the shape has one. A random salt lacks a digit now and then, and base64 has a "/" or "+" at a
+ * random place, so its own shape may differ from that of the values from which the rule was learned.
+ */
+function hasShape(text: string, shape: string): boolean {
+  const parts = shape.split(/<token>(?:[+/.]+<token>)*/).map((part) => part.replace(/[^\w\s]/g, "\\$&"));
+  return new RegExp(`^${parts.join("[A-Za-z\\d+/.]{16,}")}$`).test(withoutVolatile(text).replaceAll("<token>", "x".repeat(16)));
 }
 
 /** The wall clock at the beginning and at the end of an execution, in ms since 1970. */
@@ -115,6 +126,7 @@ export function areEqualBy(
   if (rule.kind === "any" || rule.kind === "reference") return true;
   if (typeof found !== "string" || typeof expected !== "string") return false;
   if (rule.kind === "templated" && rule.templates.some((one) => matches(one, found) && matches(one, expected))) return true;
+  if (rule.shapes?.some((shape) => hasShape(found, shape) && hasShape(expected, shape))) return true;
   const isNumbered = rule.kind === "numbered" || (rule.kind === "templated" && rule.isNumbered === true);
   const shapeOf = (text: string): string => (isNumbered ? withoutVolatile(text).replace(/\d+/g, "#") : withoutVolatile(text));
   return shapeOf(found) === shapeOf(expected);

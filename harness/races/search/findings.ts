@@ -38,8 +38,10 @@ export interface Finding {
 export interface FindingsContext {
   /** As far as they are known. */
   readonly tableRoles: TableRoles;
-  /** Whether findings have `effects`, and an extra row in a table that is only appended to is no wrong data by itself. */
+  /** Whether findings have `effects`. */
   readonly judgesByEffect?: boolean;
+  /** Whether an extra row in a table that is only appended to is no wrong data by itself. Default: `judgesByEffect`. */
+  readonly seesFewWrites?: boolean;
   /** Whether an operation gets a finding for each of these effects. The search of a pair then goes on after a finding. */
   readonly findsEachEffect?: boolean;
   /** Called as soon as a finding that the user should see at once is confirmed. */
@@ -253,8 +255,8 @@ export class Findings {
       return "its requests are now refused even one at a time, so something that they send has expired during the attempts";
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
     if (verdict.kind === "violated" && explanation !== undefined) {
-      const { judgesByEffect = false } = this.context;
-      const impact = yield* impactOf(observed, verdict.attempts, checker, judgesByEffect);
+      const { judgesByEffect = false, seesFewWrites = judgesByEffect } = this.context;
+      const impact = yield* impactOf(observed, verdict.attempts, checker, seesFewWrites);
       const { differences } = verdict.attempts[0]!;
       const serials = verdict.attempts.map(({ serial }) => serial);
       const bypassedCheck = bypassedCheckOf(execution, serials);
@@ -273,7 +275,7 @@ export class Findings {
           bypassedCheck,
           wrongWrites: wrongWritesOf(activitiesIn(plan, execution)[0]?.steps ?? [], differences, activitiesIn(plan, serials[0]!)),
         },
-        effects: judgesByEffect ? yield* effectsOf(observed, differences, bypassedCheck !== undefined, checker) : undefined,
+        effects: judgesByEffect ? yield* effectsOf(observed, verdict.attempts, bypassedCheck !== undefined, checker) : undefined,
         onlyTable: isInTables && tables.length === 1 ? tables[0] : undefined,
       };
     }

@@ -5,7 +5,7 @@ import { type Call, nameOf } from "../../races/call.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
 import { conflictingPoints } from "../../races/search/schedules.ts";
 import { notTested } from "../../text/notes.ts";
-import { keyOfPair } from "../joined-runs.ts";
+import { keyOfPair } from "../findings.ts";
 import { pathKeyOf } from "./code-paths.ts";
 import { isSameOperation } from "./inputs.ts";
 import { type KnownRequest, transplant } from "./references.ts";

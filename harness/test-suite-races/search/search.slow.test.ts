@@ -3,13 +3,17 @@
 import { cpSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { installSet, packageSets } from "../../dev/testing/packages.ts";
-import { lacks } from "../../live-runs/databases/testing/servers.ts";
+import { lacks, lacksIsolation } from "../../live-runs/databases/testing/servers.ts";
 import { raceTests } from "../race-tests.ts";
-import type { SavedRace, SuiteResult } from "../result.ts";
+import type { SavedRace, SuiteListener, SuiteOptions, SuiteResult } from "../result.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-paths-")));
+beforeAll(() => {
+  cpSync(join(import.meta.dirname, "../../dev/testing/fixtures/race-shop"), folder, { recursive: true });
+  installSet(packageSets.raceShop, folder);
+}, 300_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function race(side: "wrong" | "right", tests?: readonly string[], saved: readonly SavedRace[] = []): Promise<SuiteResult> {
@@ -38,8 +42,6 @@ describe.skipIf(lacks("postgres"))("the search of a test suite", () => {
   let all: SuiteResult;
 
   beforeAll(async () => {
-    cpSync(join(import.meta.dirname, "../../dev/testing/fixtures/race-shop"), folder, { recursive: true });
-    installSet(packageSets.raceShop, folder);
     all = await race("wrong");
   }, 300_000);
 
@@ -80,5 +82,36 @@ describe.skipIf(lacks("postgres"))("the search of a test suite", () => {
     expect(racesOf(await race("wrong", undefined, saved))).toEqual(
       racesOf(all).filter((one) => /carts|profiles|seats/.test(one)),
     );
+  });
+});
+
+describe.skipIf(lacks("postgres"))("a parcel that is shipped twice", () => {
+  function ship(more: Partial<SuiteOptions>, listener: Partial<SuiteListener> = {}): Promise<SuiteResult> {
+    const command = ["node", "--test", "test/paths/parcels.spec.js"];
+    const options = { command, folder, isIsolated: false, hosts: [], variables: {}, settings: {}, saved: [], isReplay: false };
+    return raceTests({ ...options, ...more }, { output() {}, progress() {}, finding() {}, ...listener });
+  }
+
+  it("fails if the route that changes parcels is skipped, and in the replay of a race of this or an earlier release", async () => {
+    const [finding] = (await ship({ settings: { skip: ["POST /deliver"] } })).findings;
+    expect(finding!.severity).toBe("wrong-data");
+    for (const race of [finding!.race, { ...finding!.race, dataTables: undefined }])
+      expect((await ship({ saved: [race], isReplay: true })).findings).toMatchObject([{ severity: "wrong-data" }]);
+  });
+
+  it.skipIf(lacksIsolation())("is found before --time ends the second pass, whose rest is named", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    // The first test never ends in the second pass, and the time runs out when that pass has found the race again.
+    const variables = { HANGS: "" };
+    const finding = (): void => {
+      if (variables.HANGS) vi.advanceTimersByTime(3_600_000);
+      variables.HANGS = "1";
+    };
+    const result = await ship({ isIsolated: true, timeMs: 3_600_000, variables }, { finding });
+    expect(result.findings).toMatchObject([{ severity: "wrong-data" }]);
+    expect(result.coverage.operations.map(({ status }) => status)).toEqual(["exercised", "exercised"]);
+    expect(result.problem?.sentence).toContain("--time ended the run after the first attempts of every route");
+    expect(result.notes[0]).toMatch(/all but the first attempts of the tests from "ships" on, and so of .*POST \/deliver/);
   });
 });

@@ -14,7 +14,8 @@ import { type Finding, Findings } from "../../races/search/findings.ts";
 import { type OperationPair, type Races, scheduled, searchRaces } from "../../races/search/races.ts";
 import { databasesOfRaces } from "../../races/search/real-processes.ts";
 import { conflictingPoints } from "../../races/search/schedules.ts";
-import { addPair, keyOfPair } from "../joined-runs.ts";
+import { keyOfPair } from "../findings.ts";
+import { addPair } from "../joined-runs.ts";
 import type { Order } from "../order.ts";
 import type { Test } from "../protocol.ts";
 import type { SavedRace, TimedStatement } from "../result.ts";
@@ -103,6 +104,11 @@ export class SuiteSearch {
       get tableRoles() {
         return self.tableRoles();
       },
+      // A saved race without `dataTables` is from release 0.5.0 or earlier, and must fail for the extra row that it failed for then.
+      get seesFewWrites() {
+        const { call, test } = self.current!.request;
+        return self.savedFor(call.f, test).every(({ dataTables }) => dataTables !== undefined);
+      },
       judgesByEffect: true,
       findsEachEffect: !options.isReplay,
       confirmed: (finding, violation, execution) => onRace({ finding, violation, execution, race: this.raceOf(finding.plan) }),
@@ -114,10 +120,10 @@ export class SuiteSearch {
     return this.options.isReplay || this.options.isFirstPass === true;
   }
 
-  /** As far as the writes so far show them. A replay has too few writes, and takes them from its saved races. */
+  /** As far as the writes so far and the saved races show them. A replay has too few writes to show a log. */
   tableRoles(): TableRoles {
-    const saved = (this.options.isReplay ? this.options.saved : []).flatMap(({ logTables, dataTables = [] }) => [
-      ...logTables.map((table) => [table, "log"] as const),
+    const saved = this.options.saved.flatMap(({ logTables, dataTables = [] }) => [
+      ...(this.options.isReplay ? logTables : []).map((table) => [table, "log"] as const),
       ...dataTables.map((table) => [table, "data"] as const),
     ]);
     return { ...tableRolesOf(this.activities), ...Object.fromEntries(saved) };
@@ -144,6 +150,12 @@ export class SuiteSearch {
     this.shapes.add(shape);
     this.recent = [...this.recent.filter((one) => one.test.file === test.file), { call, test }].slice(-maxRecentCalls);
     return this.savedFor(call.f, test).length > 0 || (!this.options.isReplay && this.paths.admit(request));
+  }
+
+  /** A route that --skip excludes still shows which tables hold data. It may be a reset, so only its updates count. */
+  skipped({ call, activity }: TestRequest): void {
+    const steps = activity.steps.filter(({ verb }) => verb === "UPDATE");
+    if (steps.length > 0) this.activities.push([call.f, { ...activity, steps }]);
   }
 
   /** Those of the `earlier` writes that may be why the app has refused this request, or has changed nothing for it. */
@@ -350,7 +362,7 @@ export class SuiteSearch {
   private planBurst({ call: { f: route }, test, isForked }: CapturedRequest): void {
     if (isForked === true) this.findings.warnings.add(untestedPool(route, "under Python each request has a pool of its own"));
     else if (!this.bursts.has(route))
-      this.bursts.set(route, { test, route, variation: burstVariation, schedule: [], logTables: [] });
+      this.bursts.set(route, { test, route, variation: burstVariation, schedule: [], logTables: [], dataTables: [] });
   }
 
   private *burst(request: KnownRequest, alone: Execution): Experiment<string | undefined> {

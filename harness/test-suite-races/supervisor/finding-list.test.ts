@@ -63,6 +63,30 @@ describe("the findings of a route", () => {
   });
 });
 
+describe("the effects of a finding", () => {
+  function judge([race, statements]: ReturnType<typeof raceOf>, finding: object, all = statements) {
+    const list = new FindingList({ tableRoles: () => ({ history: "data" }) }, {}, () => {});
+    list.add({ ...race, finding: { ...race.finding, ...finding } }, all);
+    return list.all().flatMap(({ severity, effects }) => [severity, ...effects.map(({ name }) => name)]);
+  }
+
+  it("are wrong data for an extra row in a table that the app changes, unless that row is a session", () => {
+    const severityAs = (role: string) =>
+      judge(raceOf("", extraRow, "notes", 5), { impact: { ...extraRow, shown: { history: role } } })[0];
+    expect(["appended", "sessions"].map(severityAs)).toEqual(["wrong-data", "extra-rows"]);
+  });
+
+  it("name the tables of a deadlock, whichever request is aborted", () => {
+    const deadlock = (waiting: string, aborted: string) =>
+      judge(raceOf("", wrongData, "notes", 5), { kind: "server-error", effects: undefined }, [
+        { statement: { writes: ["audit"] } },
+        { statement: { writes: [waiting], blocked: true } },
+        { statement: { writes: [aborted], error: "40P01 deadlock detected" } },
+      ] as never)[1];
+    expect([deadlock("a", "b"), deadlock("b", "a")]).toEqual(Array(2).fill("deadlock in a, b"));
+  });
+});
+
 it("places a statement at its first line outside shared helpers", () => {
   const statements = [
     ["read", "db:2 db:9 pay:4 app:1"],

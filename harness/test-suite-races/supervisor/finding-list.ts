@@ -1,9 +1,9 @@
 /** Collects the confirmed races of one run of the tests, and judges them by what is known of its tables so far. */
 
 import { isRecord } from "../../races/call.ts";
-import { severityOf } from "../../races/checks/severity.ts";
+import { isDeadlock, severityOf } from "../../races/checks/severity.ts";
 import type { Finding } from "../../races/search/findings.ts";
-import { allNamesOf } from "../../races/search/race-effects.ts";
+import { allNamesOf, inTables } from "../../races/search/race-effects.ts";
 import { withFittingRemedy } from "../causes.ts";
 import { mergeFindings, routeEffectsOf } from "../findings.ts";
 import type { SuiteFinding, SuiteOptions, TimedStatement } from "../result.ts";
@@ -12,10 +12,13 @@ import type { ConfirmedRace, SuiteSearch } from "../search/search.ts";
 type Search = Pick<SuiteSearch, "tableRoles">;
 
 /** Beside other wrong data, an extra row in a log is no effect: adding an audit log to a handler must not make its known race new. */
-function effectNamesOf({ kind, impact, effects }: Finding): readonly string[] {
+function effectNamesOf({ kind, impact, effects }: Finding, statements: readonly TimedStatement[]): readonly string[] {
   if (effects !== undefined)
     return impact.severity === "wrong-data" && effects.names.length > 0 ? effects.names : allNamesOf(effects);
-  return [kind === "no-response" ? "no response" : impact.severity === "wrong-data" ? "deadlock" : "server error"];
+  if (impact.severity !== "wrong-data") return ["server error"];
+  const waiting = statements.filter(({ statement }) => statement.blocked === true || isDeadlock(statement));
+  const tables = waiting.flatMap(({ statement }) => statement.writes ?? []);
+  return [kind === "no-response" ? "no response" : inTables("deadlock", tables)];
 }
 
 export class FindingList {
@@ -57,11 +60,13 @@ export class FindingList {
     const { impact, cause, effects, onlyTable } = finding;
     const logTables = Object.keys(roles).filter((table) => roles[table] === "log");
     const dataTables = impact.tables.filter((table) => impact.shown?.[table] === "history" && (roles[table] ?? "log") !== "log");
-    const saved = { ...race, logTables, ...(dataTables.length > 0 && { dataTables }) };
+    const saved = { ...race, logTables, dataTables };
+    // A second session stays harmless although a log-out deletes from its table.
+    const mayBeData = (table: string): boolean => !/sessions|visits/.test(impact.shown?.[table] ?? "");
     return {
       severity: severityOf(impact, roles),
-      effects: routeEffectsOf({ violation, race: saved }, effectNamesOf(finding)),
-      appendedTables: effects?.appendedTables ?? [],
+      effects: routeEffectsOf({ violation, race: saved }, effectNamesOf(finding, statements)),
+      appendedTables: effects?.appendedTables.filter(mayBeData) ?? [],
       tables: impact.tables,
       differing: cause?.tables,
       bypassedCheck: cause?.bypassedCheck,

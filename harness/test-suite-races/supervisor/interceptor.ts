@@ -170,6 +170,7 @@ export class Interceptor {
     const own = { call, test, activity: traffic.tracker.activities.of(`t${this.requests}`), isForked: agent.forks };
     const otherStores = await this.otherStoresOf(watched, message);
     const [hasChanged, isSkipped] = [this.hasChangedData(), isListed(runner.settings.skip, call.f)];
+    if (isSkipped && hasSucceeded) search.skipped(own);
     const isWanted = hasSucceeded
       ? this.recordSuccess(call.f, otherStores) && search.wants(own)
       : hasChanged && !isSkipped && search.wantsRefused(own);

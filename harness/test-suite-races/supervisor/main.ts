@@ -3,7 +3,7 @@
 import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { Supervisor } from "../../live-runs/supervisor/supervisor.ts";
-import type { Order, SupervisorEvent } from "../order.ts";
+import type { Order, Stop, SupervisorEvent } from "../order.ts";
 import { notesOnFiles } from "../unsealed-run.ts";
 import { SuiteRun } from "./suite-run.ts";
 
@@ -27,7 +27,7 @@ process.on("uncaughtException", (error) => supervisor.fail(new Error(`internal e
 
 const lines = createInterface({ input: new Socket({ fd: 3, writable: false }) });
 lines.on("line", async (line) => {
-  if (run !== undefined) return run.stop("interrupt");
+  if (run !== undefined) return run.stop(line as Stop);
   run = new SuiteRun(supervisor, JSON.parse(line) as Order, emit);
   const outcome = await run.run();
   await supervisor.end();

@@ -13,9 +13,6 @@ interface Route {
   reason?: string | undefined;
 }
 
-/** Stands for the test where an agent knows none, as in a hook or under an unknown runner. */
-const noTest: Test = { file: "", name: "" };
-
 const keyOf = ({ file, name }: Test): string => `${file}\n${name}`;
 const withoutNames = (route: string): string =>
   route
@@ -36,9 +33,9 @@ export class SuiteLog {
   readonly notes = new Set<string>();
   readonly routes = new Map<string, Route>();
   testCount = 0;
+  /** The test that began last. Its file also stands for the requests that a hook sends. */
+  latest: Test | undefined;
   private readonly running = new Map<Agent, Test>();
-  /** The file of the latest test, for requests that a hook sends. */
-  private latest = noTest;
   private readonly declared = new Set<string>();
   /** The routes of all requests, including those that only read. */
   private readonly taken = new Set<string>();
@@ -69,7 +66,7 @@ export class SuiteLog {
 
   /** The app may run in another process than the test. */
   testOf(agent: Agent): Test {
-    return this.running.get(agent) ?? [...this.running.values()].at(-1) ?? { file: this.latest.file, name: "" };
+    return this.running.get(agent) ?? [...this.running.values()].at(-1) ?? { file: this.latest?.file ?? "", name: "" };
   }
 
   /** Whether a test of another process is running beside the one that this agent serves. */

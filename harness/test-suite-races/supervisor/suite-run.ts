@@ -105,8 +105,6 @@ export class SuiteRun {
   }
 
   async run(): Promise<TestRunOutcome> {
-    const { timeMs } = this.order;
-    if (timeMs !== undefined) setTimeout(() => this.stop("time"), Math.min(timeMs, 2 ** 31 - 1)).unref();
     await this.runCommands().catch((error: unknown) => this.supervisor.fail(error));
     return this.outcome();
   }
@@ -267,7 +265,7 @@ export class SuiteRun {
     return {
       findings,
       dataTables: this.findings.dataTables,
-      testsWithRequests: [...log.senders].flatMap(([key, test]) => (log.failed.has(key) ? [] : [test])),
+      testsWithRequests: [[...log.senders].flatMap(([key, test]) => (log.failed.has(key) ? [] : [test]))],
       coverage: { operations, pairs, faultPoints: 0, findings: findings.length },
       uncalled: log.uncalled(),
       notes: [
@@ -298,6 +296,7 @@ export class SuiteRun {
       },
       // The test of a burst never ends.
       testCount: log.testCount + Number(stoppedBy === "burst"),
+      lastTest: log.latest,
       failed: [...log.failed.values()],
       evidence: {
         databases: [...this.databases.used],

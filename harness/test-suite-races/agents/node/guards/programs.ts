@@ -8,7 +8,7 @@ import { areCallsBlocked, attemptRequest } from "../context.ts";
 import { wrap } from "../hooks.ts";
 import { reportUse, settingsText } from "../link.ts";
 import { recordRefusal, refusal } from "./calls.ts";
-import { isSealed, sharedPath } from "./seal.ts";
+import { announceProcess, isProcessOfTests, isSealed, recordBlocked, sharedPath } from "./seal.ts";
 import { blockedProgramIn } from "./sealed-programs.ts";
 
 interface SpawnOptions {
@@ -70,13 +70,15 @@ const missing = (name: string): string => sharedPath(`${name} is blocked in a ru
 
 /** `agent`: the path of the agent's script. */
 export function guardPrograms(agent: string): void {
-  wrap<ChildProcess, [SpawnOptions]>(ChildProcess.prototype, "spawn", (_, [options], call) => {
+  wrap<ChildProcess, [SpawnOptions]>(ChildProcess.prototype, "spawn", (child, [options], call) => {
     const command = isShell(options) ? options.args[2]! : [options.file, ...options.args.slice(1)];
     starting(isShell(options) ? options.args[2]! : options.file);
     keepAgent(options, agent);
     if (!isSealed) return call();
     const blocked = blockedProgramIn(command, envOf(options), options.cwd);
-    return call([blocked === undefined ? options : { ...options, file: missing(blocked) }]);
+    const result = call([blocked === undefined ? options : { ...options, file: missing(blocked) }]);
+    announceProcess(child.pid);
+    return result;
   });
   for (const method of ["spawnSync", "execSync", "execFileSync"])
     wrap(childProcess, method, (_, [file, ...rest], call) => {
@@ -93,7 +95,10 @@ export function guardPrograms(agent: string): void {
   // `process.kill` calls this, also where a module has kept a reference to it.
   wrap<unknown, [number, number]>(process, "_kill", (_, [pid, signal], call) => {
     signalling(Number(pid), signal);
-    return call();
+    if (!isSealed || signal === 0 || isProcessOfTests(Math.abs(pid))) return call();
+    // An attempt may have queued it.
+    recordBlocked("another process (a signal)");
+    return 0;
   });
   wrap<ChildProcess>(ChildProcess.prototype, "kill", ({ pid }, [signal], call) => {
     signalling(pid, signal);

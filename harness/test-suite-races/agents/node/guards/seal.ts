@@ -9,7 +9,7 @@ import { monotonicMs } from "../hooks.ts";
 import { settings } from "../link.ts";
 
 /** From before any test has mocked them. */
-const { readFileSync, statSync, writeFileSync } = fs;
+const { existsSync, readFileSync, statSync, writeFileSync } = fs;
 const { kill } = process;
 
 export const isSealed = settings.seal?.isWholeRun === true;
@@ -59,3 +59,9 @@ export function isServerOfTests(address: number | string): boolean {
     return false;
   }
 }
+
+/** Lets the processes of the tests send signals to one that they have started. */
+export const announceProcess = (pid: number | undefined): void => writeFileSync(sharedPath(`process-${pid}`), "");
+
+export const isProcessOfTests = (pid: number): boolean =>
+  pid === process.pid || pid === process.ppid || existsSync(sharedPath(`process-${pid}`));
