@@ -1,6 +1,5 @@
 /** After the suite, runs the test of each request that may exhaust its pool again, and adds the results. */
 
-import { mergeFindings } from "./findings.ts";
 import type { TestRunOutcome } from "./order.ts";
 import type { SavedRace } from "./result.ts";
 import { untestedPool } from "./search/pools.ts";
@@ -8,7 +7,7 @@ import { untestedPool } from "./search/pools.ts";
 /** Each costs a start of the databases and of the test command. */
 const maxPoolRuns = 3;
 
-/** With `obstacle`, none is run, and that is given as the reason. */
+/** The caller merges the findings. With `obstacle`, none is run, and that is given as the reason. */
 export async function withPoolRuns(
   outcome: TestRunOutcome,
   replay: (race: SavedRace) => Promise<TestRunOutcome>,
@@ -35,6 +34,5 @@ export async function withPoolRuns(
     const reason = pair?.reason ?? burst.error ?? (isStopped ? "the run was stopped" : "its test does not work by itself");
     notes.push(untestedPool(race.route, reason));
   }
-  const merged = mergeFindings(findings, outcome.dataTables);
-  return { ...outcome, findings: merged, notes, attempts, coverage: { ...outcome.coverage, findings: merged.length } };
+  return { ...outcome, findings, notes, attempts };
 }

@@ -51,6 +51,7 @@ export interface SealSettings {
   /**
    * The folder that all processes of the run share. It holds `journal`, with one `JournalEntry` per line, and the copies of files.
    * `server-<port>` has the pid of the process that listens on that port, and `socket-<inode>` is the same for a Unix socket.
+   * `process-<pid>` stands for a process that the tests have started.
    */
   readonly folder: string;
   /** If false, the tests have their real effects, and only the forks that run attempts are sealed. */

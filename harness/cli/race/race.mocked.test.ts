@@ -234,6 +234,7 @@ describe("race", () => {
     const { status, out } = await race(result);
     expect(status).toBe(expected);
     expect(out).toContain("problem" in result ? inconclusive.sentence : "interrupted");
+    expect(read("reports/summary.json").includes(inconclusive.sentence)).toBe("problem" in result);
   });
 
   it("prints only the document with --reporter json", async () => {

@@ -24,7 +24,7 @@ export function guessRoute(method: string, url: string): string {
 
 export const pathIn = (url: string): string => url.replace(/[?#].*/s, "");
 
-function parseJson(text: string): unknown {
+export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

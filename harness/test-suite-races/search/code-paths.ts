@@ -109,14 +109,12 @@ export class CodePaths {
   /** The paths beyond the budget of their route. */
   private readonly surplus = new Set<CodePath>();
   private readonly isFirstPass: boolean;
+  private readonly maxPaths: number;
 
   /** In a first pass, a route has fewer paths, and each is raced in only one state. */
   constructor(isFirstPass = false) {
     this.isFirstPass = isFirstPass;
-  }
-
-  private get maxPaths(): number {
-    return this.isFirstPass ? maxPathsInFirstPass : maxPathsPerRoute;
+    this.maxPaths = isFirstPass ? maxPathsInFirstPass : maxPathsPerRoute;
   }
 
   of(request: Pick<Request, "call" | "activity">): CodePath {

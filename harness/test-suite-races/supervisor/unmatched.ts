@@ -2,17 +2,10 @@
 
 import type { Snapshot } from "../../check/checkers/instruments.ts";
 import { isNamed } from "../../races/settings.ts";
+import { parseJson } from "../search/captured.ts";
 
 /** The rows of a table have the same columns, but documents and JSON values may differ. */
 const maxRows = 50;
-
-function parsed(text: string): unknown {
-  try {
-    return /^[[{]/.test(text) ? JSON.parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 export class UnmatchedNames {
   readonly names: Set<string>;
@@ -30,7 +23,7 @@ export class UnmatchedNames {
   see(path: string, value: unknown): void {
     for (const name of this.names) if (isNamed([name], path)) this.names.delete(name);
     if (this.names.size === 0) return;
-    const data = typeof value === "string" ? parsed(value) : value;
+    const data = typeof value === "string" ? parseJson(value) : value;
     if (Array.isArray(data)) for (const item of data) this.see(path, item);
     else if (typeof data === "object" && data !== null)
       for (const [key, field] of Object.entries(data)) this.see(`${path}.${key}`, field);

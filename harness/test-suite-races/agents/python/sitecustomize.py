@@ -7,18 +7,13 @@ def _start():
     from importlib.machinery import PathFinder
     from importlib.util import module_from_spec
 
-    if os.environ.get("SEEDQUAKE_RACE") and sys.version_info >= (3, 9):
+    modules = {"SEEDQUAKE_RACE": "seedquake_agent", "SEEDQUAKE_RACE_SETUP": "seedquake_setup"}
+    name = next((module for variable, module in modules.items() if os.environ.get(variable)), None)
+    if name is not None and sys.version_info >= (3, 9):
         # The package's folder gets no __pycache__.
         previous, sys.dont_write_bytecode = sys.dont_write_bytecode, True
         try:
-            import seedquake_agent
-        finally:
-            sys.dont_write_bytecode = previous
-        seedquake_agent.install()
-    elif os.environ.get("SEEDQUAKE_RACE_SETUP") and sys.version_info >= (3, 9):
-        previous, sys.dont_write_bytecode = sys.dont_write_bytecode, True
-        try:
-            __import__("seedquake_setup").install()
+            __import__(name).install()
         finally:
             sys.dont_write_bytecode = previous
 
