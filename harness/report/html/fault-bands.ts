@@ -3,6 +3,7 @@
 import { faults } from "../../faults/index.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { isHiddenId, withRoundedShares } from "../cause/unnamed.ts";
 import { visible } from "../words/text.ts";
 import type { FaultBand } from "./model.ts";
 
@@ -23,7 +24,8 @@ export function faultBands(run: TracedRun): FaultBand[] {
     const doc = faults.find(({ word }) => word === planned)?.doc;
     bands.push({
       id,
-      what: visible(what),
+      ...(isHiddenId(run, id) && { isUnnamed: true }),
+      what: visible(withRoundedShares(what)),
       ...(doc === undefined ? {} : { means: doc }),
       ...(where === undefined ? {} : { where }),
       fromUs: atUs,

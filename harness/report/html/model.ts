@@ -156,6 +156,8 @@ export interface NoReturnCurve {
 /** The start and end of a fault. They are equal for a momentary fault. */
 export interface FaultBand {
   readonly id: string;
+  /** The id was generated, and means nothing to the reader. */
+  readonly isUnnamed?: true;
   readonly what: string;
   /** What such a fault does, in a sentence. */
   readonly means?: string;

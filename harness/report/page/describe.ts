@@ -14,6 +14,11 @@ function wordsOf(record: TraceRecord, operations: Operations): EventWords {
 
 /** The label beside a record's symbol. A fact is shortened, from "term {term: 2}" to "term 2". */
 export function label(record: TraceRecord, operations: Operations): string {
+  // The story and the event's panel say where in its handler a node crashed.
+  if (record.kind === "crash") {
+    const { cut: _place, ...crash } = record;
+    return wordsOf(crash, operations).label;
+  }
   if (record.kind !== "fact") return wordsOf(record, operations).label;
   const own = fields(record.data ?? {}).map(([name, value]) => `${name === record.name ? "" : `${name} `}${formatData(value)}`);
   return `${record.name} ${own.join(", ")}`.trim();

@@ -72,7 +72,7 @@ describe("lanes", () => {
     expect(brief(leaderSpans(view(), [], held))).toEqual(["n3 holder 0-5"]);
   });
 
-  it("show spares and removed servers, unless the protocol's own orders may have added a spare", () => {
+  it("show spares and removed servers, and with a protocol's own orders a spare until its first message", () => {
     const { add, view } = recording();
     add(10, "n1", { kind: "order", order: "add-server n3", by: "add-1" });
     add(20, "n1", { kind: "fact", name: "server-added", data: { server: "n3" } });
@@ -84,6 +84,8 @@ describe("lanes", () => {
       "n2 removed 30-50",
     ]);
     add(50, "n1", { kind: "order", order: "grow", by: "operate-1" });
-    expect(brief(nonMemberSpans(view()))).toEqual(["n2 removed 30-50"]);
+    add(60, "n3", { kind: "deliver", from: "n1", channel: "message", message: {} });
+    add(70, "", { kind: "heal" });
+    expect(brief(nonMemberSpans(view()))).toEqual(["n3 spare 0-60", "n2 removed 30-70"]);
   });
 });

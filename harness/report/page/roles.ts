@@ -45,12 +45,12 @@ export function leaderSpans(view: View, states: readonly NodeState[], held: read
 }
 
 /**
- * A spare is no member until the operator asks to add it, and a server from when its removal is confirmed. Empty if the run has a protocol's
- * own orders, which may change the members unseen, or if its first events are not on the page.
+ * A spare is no member until the operator asks to add it, and a server from when its removal is confirmed. A protocol's own orders may add
+ * a spare unseen, so with those it is marked only until its first message arrives. Spares are not marked if the first events are not on the page.
  */
 export function nonMemberSpans({ lanes, laneOf, records, endUs }: View): Span[] {
   const orders = records.filter((record) => record.kind === "order");
-  const isComplete = records[0]?.n === 1 && orders.every(({ order }) => /^(?:add|remove)-server \S|^SIGTERM$/.test(order));
+  const areKnown = orders.every(({ order }) => /^(?:add|remove)-server \S|^SIGTERM$/.test(order));
   const confirmed = (name: string): (readonly [string, number])[] =>
     records.flatMap((record) =>
       record.kind === "fact" && record.name === name ? [[String(Object(record.data).server), record.atUs] as const] : [],
@@ -61,7 +61,9 @@ export function nonMemberSpans({ lanes, laneOf, records, endUs }: View): Span[] 
   };
   const added = confirmed(confirmations.add);
   const spares = lanes.flatMap(({ id, kind }) => {
-    if (kind !== "spare" || !isComplete) return [];
+    if (kind !== "spare" || records[0]?.n !== 1) return [];
+    if (!areKnown)
+      return span(id, 0, records.find((record) => record.kind === "deliver" && record.node === id)?.atUs ?? endUs, "spare");
     const askedUs = orders.find(({ order }) => order === `add-server ${id}`)?.atUs ?? endUs;
     const addedUs = added.find(([server]) => server === id)?.[1] ?? endUs;
     return [...span(id, 0, askedUs, "not a member"), ...span(id, askedUs, addedUs, "addition not confirmed")];

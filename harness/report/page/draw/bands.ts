@@ -26,7 +26,7 @@ export function drawBands(
   x: (us: number) => number,
 ): void {
   for (const [row, strip] of strips.entries()) {
-    for (const [i, { id, what, where, fromUs, toUs }] of strip.entries()) {
+    for (const [i, { id, isUnnamed, what, where, fromUs, toUs }] of strip.entries()) {
       const [from, to] = [x(fromUs), Math.max(x(fromUs) + 2, x(toUs))];
       if (to < gutter || from > width) continue;
       const y = ticksHeight + row * stripHeight;
@@ -42,12 +42,12 @@ export function drawBands(
       line(pen, from, y, from, height);
       if (toUs > fromUs) line(pen, to, y, to, height);
       pen.setLineDash([]);
-      // The label of a momentary fault may extend to the next fault.
+      // The label may extend to the next fault.
       const start = Math.max(from, gutter);
       const next = strip[i + 1];
       const end = next === undefined ? width : Math.min(width, Math.max(gutter, x(next.fromUs)));
-      const room = Math.min(Math.max(to - start, 150), end - start - 4);
-      const name = fitLabel(pen, `${id}: ${what}${where === undefined ? "" : ` (${where})`}`, id, room - 8);
+      const whole = `${isUnnamed ? "" : `${id}: `}${what}${where === undefined ? "" : ` (${where})`}`;
+      const name = fitLabel(pen, whole, isUnnamed ? what.split(/[: ]/)[0]! : id, end - start - 12);
       pen.fillStyle = colours.ink;
       if (name !== "") pen.fillText(name, start + 4, y + (stripHeight - 3) / 2);
     }

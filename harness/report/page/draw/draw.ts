@@ -16,6 +16,7 @@ import { drawFolds, drawLanes } from "./lanes.ts";
 import { drawMessage } from "./messages.ts";
 import { font, line } from "./pen.ts";
 import { drawOperation, drawSign } from "./signs.ts";
+import { drawStepNumbers } from "./step-numbers.ts";
 
 export interface Scene extends Frame {
   readonly view: View;
@@ -83,7 +84,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   const segments = isDense ? [] : drawMessages(scene, surface, sheet, isFolded);
   if (isDense) drawDensity(scene, surface, sheet, shown);
   const spots = drawEvents(scene, surface, sheet, isDense ? shown.filter(({ kind }) => lasting.has(kind)) : shown);
-  drawBadges(scene, surface, sheet);
+  drawStepNumbers(view, scene.steps, surface, sheet);
   drawMoments(scene, surface, sheet);
   // Last, so that nothing covers them.
   drawOperations(scene, surface, sheet, true);
@@ -101,8 +102,9 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
       pen.stroke();
     }
   }
-  // For tests: the positions of the labels.
-  Object.assign(pen.canvas, { labels: sheet.labels.draw(surface) });
+  // For tests: the positions of the labels and of the closed folds.
+  const folds = closed.map(({ fromUs, toUs }) => ({ fromUs, from: x(fromUs), to: x(toUs) }));
+  Object.assign(pen.canvas, { labels: sheet.labels.draw(surface), folds });
   drawGutter(scene, surface, () => drawNames(scene, surface, lanes, y));
   return (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined);
 }
@@ -231,49 +233,6 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
   }
   pen.globalAlpha = 1;
   return spots;
-}
-
-/** The numbers of the story's steps. Numbers that are too close are merged: "8-9". */
-function drawBadges({ view, steps }: Scene, { colours }: Surface, { x, y, rowOf, labels }: Sheet): void {
-  const lanes = new Map<number, { x: number; numbers: number[] }[]>();
-  const found = [...steps].map(([n, step]) => ({ step, record: view.records[view.placeOf.get(n) ?? -1] }));
-  for (const { step, record } of found.sort((a, b) => (a.record?.atUs ?? 0) - (b.record?.atUs ?? 0))) {
-    const lane = record === undefined ? undefined : view.laneOf.get(record.node);
-    if (record === undefined || lane === undefined || !rowOf.has(lane)) continue;
-    const at = x(record.atUs);
-    const badges = lanes.get(lane) ?? [];
-    lanes.set(lane, badges);
-    const last = badges.at(-1);
-    if (last !== undefined && at - last.x < 12 + 9 * last.numbers.length) last.numbers.push(step);
-    else badges.push({ x: at, numbers: [step] });
-  }
-  for (const [lane, badges] of lanes)
-    for (const badge of badges)
-      labels.add({
-        text: formatStepNumbers(badge.numbers),
-        x: badge.x,
-        y: y(lane) - 16,
-        colour: colours.accent,
-        weight: 0,
-        centred: true,
-        badge: true,
-        else: [
-          [0, -16],
-          [0, 16],
-        ],
-      });
-}
-
-/** "8-9", "3, 5" */
-export function formatStepNumbers(numbers: readonly number[]): string {
-  const all = [...new Set(numbers)].sort((a, b) => a - b);
-  const runs: [number, number][] = [];
-  for (const number of all) {
-    const last = runs.at(-1);
-    if (last !== undefined && last[1] === number - 1) last[1] = number;
-    else runs.push([number, number]);
-  }
-  return runs.map(([from, to]) => (from === to ? String(from) : `${from}-${to}`)).join(", ");
 }
 
 const signs: ReadonlySet<TraceRecord["kind"]> = new Set([

@@ -66,8 +66,11 @@ export class Labels {
       for (const [dx, dy] of [[0, 0] as const, ...(label.else ?? [])]) {
         const middle = label.x + dx + (label.centred === true ? 0 : half);
         const angle = label.angle ?? 0;
-        const x = angle === 0 ? Math.max(this.left + size.w + 2, Math.min(this.right - size.w - 2, middle)) : middle;
-        if (x < this.left || x > this.right || Math.abs(x - middle) > (label.anchored === true ? 12 : size.w * 2 + 4)) continue;
+        const reach = size.w * Math.abs(Math.cos(angle)) + size.h * Math.abs(Math.sin(angle)) + gap;
+        const x = Math.max(this.left + reach, Math.min(this.right - reach, middle));
+        // A turned label lies along its arrow, so it cannot move inwards.
+        const maxShift = angle !== 0 ? 0 : label.anchored === true ? 12 : size.w * 2 + 4;
+        if (x > this.right || Math.abs(x - middle) > maxShift) continue;
         const box = { text: label.text, colour: label.colour, x, y: label.y + dy, ...size, angle };
         if (placed.some((other) => overlap(box, other))) continue;
         placed.push(box);

@@ -9,7 +9,9 @@ import { line } from "./pen.ts";
 
 const bandHeight = 14;
 /** A span that is narrower, in pixels, gets no label. */
-const minLabelled = 30;
+const minLabelled = 10;
+/** How far a label moves along its span with each try, in pixels. */
+const labelStep = 10;
 
 export function drawLanes(spans: readonly Span[], surface: Surface, { x, y, rowOf, labels, gutter }: Sheet): void {
   const { pen, width, colours } = surface;
@@ -38,12 +40,10 @@ export function drawLanes(spans: readonly Span[], surface: Surface, { x, y, rowO
     if (what === "no member") stroke(from, to, at, colour, 1, [1, 4]);
     else if (what !== "leader") stroke(from, to, at, colour, 2, what === "down" ? [2, 6] : [8, 4]);
     if (to - from < minLabelled) continue;
-    // The numbers of steps are above the lane too, so the label may move along its span.
-    const shifts = Array.from(
-      { length: Math.floor((to - from) / minLabelled) - 1 },
-      (_, i) => [(i + 1) * minLabelled, 0] as const,
-    );
-    labels.add({ text, x: from + 6, y: at - 14, colour, weight: 2, else: shifts });
+    // The numbers of steps are above the lane too, so the label may move along its span, or below the lane.
+    const along = Array.from({ length: Math.floor((to - from) / labelStep) }, (_, i) => i * labelStep);
+    const shifts = [0, 29].flatMap((dy) => along.map((dx) => [dx, dy] as const));
+    labels.add({ text, x: from + 2, y: at - 14, colour, weight: 0.8, else: shifts });
   }
 }
 
@@ -60,17 +60,9 @@ export function drawFolds(folds: readonly FoldedStretch[], { pen, height, colour
       pen.stroke();
     }
     if (to - from < 10) continue;
+    const label = { x: (from + to) / 2, y: (top + height) / 2, colour: colours.faint, centred: true, angle: -Math.PI / 2 };
     const shown = cut(text, Math.min(40, Math.floor((height - top) / 8)));
     const room = (height - top) / 2 - shown.length * 3.5;
-    labels.add({
-      text: shown,
-      x: (from + to) / 2,
-      y: (top + height) / 2,
-      colour: colours.faint,
-      weight: 2.5,
-      centred: true,
-      angle: -Math.PI / 2,
-      else: [-1, 1, -0.5, 0.5].map((share) => [0, share * room] as const),
-    });
+    labels.add({ ...label, text: shown, weight: 0.9, else: [-1, 1, -0.5, 0.5].map((share) => [0, share * room] as const) });
   }
 }

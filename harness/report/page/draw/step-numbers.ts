@@ -1,0 +1,57 @@
+/** Draws the numbers of the story's steps in the diagram: above the lane of their node, or above all lanes for a fault. */
+
+import type { Surface } from "../board.tsx";
+import type { View } from "../view.ts";
+import type { Sheet } from "./frame.ts";
+
+/** `steps`: the number of each step, by its records. Numbers that are too close are merged: "8-9". */
+export function drawStepNumbers(
+  view: View,
+  steps: ReadonlyMap<number, number>,
+  { colours }: Surface,
+  { x, y, rowOf, top, labels }: Sheet,
+): void {
+  const rows = new Map<number, { x: number; numbers: number[] }[]>();
+  const found = [...steps].flatMap(([n, step]) => {
+    const record = view.records[view.placeOf.get(n) ?? -1];
+    return record === undefined ? [] : [{ step, record }];
+  });
+  for (const { step, record } of found.sort((a, b) => a.record.atUs - b.record.atUs)) {
+    const lane = view.laneOf.get(record.node);
+    if (lane === undefined ? record.kind !== "fault" : !rowOf.has(lane)) continue;
+    const [at, row] = [x(record.atUs), lane === undefined ? top - 5 : y(lane) - 16];
+    const badges = rows.get(row) ?? [];
+    rows.set(row, badges);
+    const last = badges.at(-1);
+    if (last !== undefined && at - last.x < (widthOf(last.numbers) + widthOf([step])) / 2) last.numbers.push(step);
+    else badges.push({ x: at, numbers: [step] });
+  }
+  for (const [row, badges] of rows)
+    for (const badge of badges)
+      labels.add({
+        text: formatStepNumbers(badge.numbers),
+        x: badge.x,
+        y: row,
+        colour: colours.accent,
+        weight: 0,
+        centred: true,
+        badge: true,
+        // Onto the lane. Further up or down it would seem to belong to another node.
+        else: [[0, 16]],
+      });
+}
+
+/** Of a badge with its margin, in pixels. It is rather too large. */
+const widthOf = (numbers: readonly number[]): number => 13 + 7 * formatStepNumbers(numbers).length;
+
+/** "8-9", "3, 5" */
+function formatStepNumbers(numbers: readonly number[]): string {
+  const all = [...new Set(numbers)].sort((a, b) => a - b);
+  const runs: [number, number][] = [];
+  for (const number of all) {
+    const last = runs.at(-1);
+    if (last !== undefined && last[1] === number - 1) last[1] = number;
+    else runs.push([number, number]);
+  }
+  return runs.map(([from, to]) => (from === to ? String(from) : `${from}-${to}`)).join(", ");
+}
