@@ -32,7 +32,7 @@ const groups = [
   // Takes many seconds, or needs a program such as a database server.
   { name: "slow", include: named(".slow.test.ts"), exclude: ["**/node_modules/**", ...realTime] },
   { name: "slow-live", include: realTime },
-  { name: "browser", include: ["harness/dev/testing/browser.ts"] },
+  { name: "browser", include: ["harness/dev/testing/browser/*.browser.ts"], globalSetup: "harness/dev/testing/browser/setup.ts" },
   // These three install from npm.
   { name: "package", include: ["harness/dev/testing/installed.ts"] },
   {

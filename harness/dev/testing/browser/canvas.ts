@@ -39,6 +39,11 @@ export const labelsOf = async (page: Page, where: string): Promise<Box[]> => {
   await settled(page);
   return (await page.evaluate(`document.querySelector("${where} canvas")?.labels ?? []`)) as Box[];
 };
+/** The closed folds of the diagram: their start in time, and their edges in pixels. */
+export const foldsOf = async (page: Page): Promise<{ fromUs: number; from: number; to: number }[]> => {
+  await settled(page);
+  return page.evaluate(`document.querySelector("#diagram canvas").folds`);
+};
 /** `--bad` of the light theme. */
 export const red = { hex: "#b81f00", rgb: "rgb(184, 31, 0)" };
 /** The red labels of operations on a canvas. */

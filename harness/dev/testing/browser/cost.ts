@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect } from "vitest";
 
 import { diagram, settled } from "./canvas.ts";
-import { shots } from "./pages.ts";
+import { shots } from "./examples.ts";
 import { open } from "./tabs.ts";
 
 /** What a page costs its own thread, with the whole run in view. */

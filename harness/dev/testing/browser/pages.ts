@@ -1,7 +1,6 @@
 /** Writes the HTML pages that the browser tests open: counterexamples of many kinds, histories, a suite and a long run. */
 
-import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { protocols } from "../../../../protocols/index.ts";
 import { runInProcess } from "../../../campaign/in-process.ts";
@@ -20,41 +19,14 @@ import { prepare } from "../../../run/prepare.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { type Catalogue, loadScenario } from "../../../scenario/index.ts";
 import { workloads } from "../../../workloads/index.ts";
-
-const root = join(import.meta.dirname, "../../../..");
-export const shots = join(root, "reports", "browser");
-export const folder = mkdtempSync(join(tmpdir(), "seedquake-pages-"));
+import { examples, folder, root } from "./examples.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
-/** Kept counterexamples, of most kinds of violations and faults; the first five are looked at closely. */
-export const examples = [
-  "mutants-raft-vote-not-persisted-50",
-  "mutants-raft-half-is-a-quorum-1",
-  "mutants-raft-figure-8-2",
-  "mutants-raft-late-answers-59",
-  "mutants-raft-truncation-not-synced-120",
-  "abd-register-disks.from-a-backup-2",
-  "ben-or-lies.equivocates-2",
-  "chubby-late-write.lock-delay-too-short-1",
-  "claims-asynchronous-backup-loses-nothing-6",
-  "claims-raft-leader-may-read-alone.reads-alone-23",
-  "claims-redis-setnx-is-a-lock-7",
-  "lock-redis-nap.as-in-the-article-7",
-  "lock-token-holder-dies.as-in-the-article-1",
-  "load-balancer-articles.ring-of-the-dead-1",
-  "multi-paxos-lease.no-lease-at-all-1",
-  "mutants-floodset-one-round.one-delay-a-round-1",
-  "paxos-slow-links.never-waits-longer-1",
-  "primary-backup-alone.syncs-that-lie-2",
-  "redlock-clock-jump.wall-clock-1",
-  "two-phase-commit-dies-knowing.tells-before-it-logs-1",
-] as const;
-const kept = join(import.meta.dirname, "../released", "counterexamples");
+const kept = join(root, "harness/dev/testing/released/counterexamples");
 
-/** The failure's page of each mutant, and the suite's. */
-export const pages = new Map<string, string>();
-
-export function writePages(): void {
+/** Returns the path of each page, by its name. */
+export function writePages(): ReadonlyMap<string, string> {
+  const pages = new Map<string, string>();
   const [script, style] = ["page.js", "page.css"].map((name) =>
     readFileSync(join(root, "dist", "harness", "report", "page", name), "utf8"),
   );
@@ -71,15 +43,14 @@ export function writePages(): void {
     const own = readdirSync(out).find((entry) => entry.startsWith(name));
     pages.set(name, join(out, own!, "report.html"));
   }
-  const stale = loadScenario(staleRead, "scenarios/stale.yaml", catalogue);
-  const unshrunk = reportedRun(stale, runTraced(prepare(stale, catalogue), 1));
-  pages.set("stale", join(writeRun(out, unshrunk, { ...setting(catalogue, "reports"), page }), "report.html"));
-  const long = loadScenario(longRun, "scenarios/long.yaml", catalogue);
-  const told = reportedRun(long, runTraced(prepare(long, catalogue), 1));
-  pages.set("long", join(writeRun(out, told, { ...setting(catalogue, "reports"), page }), "report.html"));
-
+  for (const [name, text] of Object.entries({ stale: staleRead, long: longRun, members })) {
+    const scenario = loadScenario(text, `scenarios/${name}.yaml`, catalogue);
+    const unshrunk = reportedRun(scenario, runTraced(prepare(scenario, catalogue), 1));
+    pages.set(name, join(writeRun(out, unshrunk, { ...setting(catalogue, "reports"), page }), "report.html"));
+  }
   for (const [name, text] of Object.entries({ recorded, failedWrite, farApart, crowded }))
     pages.set(name, writePage(join(out, `${name}.html`), historyHtml(judgeHistory(text), page)));
+  return pages;
 }
 
 function judgeHistory(text: string): RecordedHistory {
@@ -109,6 +80,19 @@ workload: { key-value: { operations: 60, within: 8s } }
 faults:
   - { name: cut, partition: leader, with: one client, at: 1s..3s, for: 2s..4s }
 check: [linearizable]
+`;
+
+const members = `
+protocol: raft
+options: { membership: single-server }
+nodes: 3
+spare: 1
+clients: 1
+workload: { key-value: { operations: 2, within: 3s } }
+faults:
+  - { add-server: n4, at: 1s }
+  - { remove-server: n3, at: 1500ms }
+  - { crash: n2, at: 2s, back-after: 300ms }
 `;
 
 /** An operation that takes 5 ms, as two lines of a history. */

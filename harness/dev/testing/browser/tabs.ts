@@ -1,10 +1,11 @@
 /** Starts Chromium, and opens pages in tabs that record their console, their requests and the texts on their canvases. */
 
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
 
-import { pages } from "./pages.ts";
+import { afterAll, beforeAll, vi } from "vitest";
+import { folder, listOfPages, pathOf } from "./examples.ts";
 
 const executable = process.env["SEEDQUAKE_CHROMIUM"] ?? "/usr/bin/chromium";
 export const missing = existsSync(executable)
@@ -14,12 +15,34 @@ if (missing !== undefined) console.warn(`skipped: ${missing}`);
 
 let browser: Browser;
 
-export async function launchBrowser(): Promise<void> {
-  browser = await chromium.launch({ executablePath: executable, args: ["--no-sandbox", "--disable-gpu"] });
+/**
+ * The first test file writes the pages, and files in other workers wait for it. setup.ts cannot do this, because the stack traces of
+ * vitest's main process do not give the source lines of a run.
+ */
+async function providePages(): Promise<void> {
+  // This returns a path only to the caller that creates the folder.
+  if (mkdirSync(folder, { recursive: true }) === undefined) {
+    await vi.waitUntil(() => existsSync(listOfPages), { timeout: 900_000, interval: 200 });
+    return;
+  }
+  let pages: ReadonlyMap<string, string> = new Map();
+  try {
+    pages = (await import("./pages.ts")).writePages();
+  } finally {
+    writeFileSync(listOfPages, JSON.stringify(Object.fromEntries(pages)));
+  }
 }
 
-export async function closeBrowser(): Promise<void> {
-  await browser?.close();
+/** Keeps a browser open during the tests of a `describe`. */
+export function useBrowser(): void {
+  beforeAll(async () => {
+    await providePages();
+    browser = await chromium.launch({ executablePath: executable, args: ["--no-sandbox", "--disable-gpu"] });
+  });
+  afterAll(async () => {
+    idleTabs.length = 0;
+    await browser?.close();
+  });
 }
 
 interface Opened {
@@ -71,7 +94,7 @@ export async function release(page: Page): Promise<void> {
   for (const event of ["console", "pageerror", "request"]) page.removeAllListeners(event);
   await page.mouse.move(0, 0);
   // A local file, because about:blank may get another process.
-  await page.goto(pathToFileURL(pages.get("blank")!).href);
+  await page.goto(pathToFileURL(pathOf("blank")).href);
   idleTabs.push(page);
 }
 
@@ -87,7 +110,7 @@ export async function open(name: string, how: How = {}): Promise<Opened> {
   });
   page.on("pageerror", (error) => complaints.push(`error: ${error.message}`));
   page.on("request", (request) => {
-    if (request.url().split("#")[0] !== pathToFileURL(pages.get(name)!).href && !request.url().startsWith("data:"))
+    if (request.url().split("#")[0] !== pathToFileURL(pathOf(name)).href && !request.url().startsWith("data:"))
       complaints.push(`asked for ${request.url()}`);
   });
   const session = await page.context().newCDPSession(page);
@@ -96,7 +119,7 @@ export async function open(name: string, how: How = {}): Promise<Opened> {
     const { metrics } = await session.send("Performance.getMetrics");
     return metrics.find((metric) => metric.name === "TaskDuration")!.value * 1000;
   };
-  await page.goto(`${pathToFileURL(pages.get(name)!).href}${how.at ?? ""}`);
+  await page.goto(`${pathToFileURL(pathOf(name)).href}${how.at ?? ""}`);
   await page.locator("h1").waitFor();
   if (name !== "suite") await page.locator("canvas[data-window]").first().waitFor();
   return { page, complaints, worked };

@@ -1,0 +1,67 @@
+/** The clients' history on a page: contradicting operations, failed ones, and recorded histories. */
+
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { brokenWords, labelsOf, red, redOperations, textsOf } from "./canvas.ts";
+import { late, shots } from "./examples.ts";
+import { missing, open, release, useBrowser } from "./tabs.ts";
+
+describe.skipIf(missing !== undefined)("the history", () => {
+  useBrowser();
+
+  it.each([
+    "stale",
+    late,
+  ])("opens on the operations that contradict each other, red and labelled in every view: %s", async (name) => {
+    const { page } = await open(name);
+    const disputed = (await page.locator("#history ol.links strong").allTextContents()).sort();
+    expect(disputed.length).toBeGreaterThan(0);
+    expect(textsOf(await redOperations(page, "#history"))).toEqual(disputed);
+    expect(textsOf(await redOperations(page, "#diagram"))).toEqual(disputed);
+    const history = (await page.locator("#history canvas").boundingBox())!;
+    expect(history.y + history.height).toBeLessThan(800);
+    const step = page.locator(".steps .disputed .text").last();
+    expect(await step.evaluate((element) => element.ownerDocument.defaultView.getComputedStyle(element).color)).toBe(red.rgb);
+    expect(await page.evaluate(brokenWords)).toEqual([]);
+    await page.screenshot({ path: join(shots, `first-screen-${name}.png`) });
+    await release(page);
+  });
+
+  it("shows contradicting operations on the first screen, however far apart they are", async () => {
+    const { page } = await open("farApart");
+    const labels = await redOperations(page, "#history");
+    expect(textsOf(labels)).toEqual(expect.arrayContaining(["read -> 1000001", expect.stringContaining("write 1000002")]));
+    const { y: top } = (await page.locator("#history canvas").boundingBox())!;
+    expect(Math.max(...labels.map(({ y }) => top + y))).toBeLessThan(780);
+    await page.screenshot({ path: join(shots, "far-apart.png") });
+    await release(page);
+  });
+
+  it("draws and counts a failed operation, and calls no ordinary response an outage", async () => {
+    const { page } = await open("failedWrite");
+    expect(textsOf(await labelsOf(page, "#history"))).toContain("write 2 -> failed");
+    expect(await page.locator("#history > summary").innerText()).toContain("3 operations");
+    const measures = await page.locator("#measures").innerText();
+    expect(measures).toContain("2 of 3 succeeded");
+    expect(measures).not.toMatch(/outage|messages/i);
+    await page.screenshot({ path: join(shots, "failed-write.png"), fullPage: true });
+    await release(page);
+  });
+
+  it("draws the history with what no order explains", async () => {
+    const { page } = await open(late);
+    await page.getByRole("button", { name: "what cannot be explained" }).click();
+    expect(await page.locator("#history .panel").innerText()).toContain("no ordering explains its response");
+    await page.locator("#history").screenshot({ path: join(shots, "history.png") });
+    await release(page);
+  });
+
+  it("draws a recorded history with its nemesis's lines, and leaves out what it does not have", async () => {
+    const { page, complaints } = await open("recorded");
+    expect(await page.locator("h1").innerText()).toContain("not linearizable");
+    for (const absent of ["#story", "#diagram", "#follow"]) expect(await page.locator(absent).count()).toBe(0);
+    await page.screenshot({ path: join(shots, "recorded.png"), fullPage: true });
+    expect(complaints).toEqual([]);
+    await release(page);
+  });
+});

@@ -1,0 +1,57 @@
+/** The index of a suite, and the links between its pages. */
+
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, it } from "vitest";
+import { brokenWords } from "./canvas.ts";
+import { examples, folder, pathOf, quorum, shots } from "./examples.ts";
+import { missing, open, release, useBrowser } from "./tabs.ts";
+
+describe.skipIf(missing !== undefined)("the index", () => {
+  useBrowser();
+
+  it("gives a verdict at most two lines in the index, and folds the rest", async () => {
+    const { page } = await open("suite");
+    const cells = page.locator(".suite td:has(.verdict)");
+    expect(Math.max(...(await cells.allInnerTexts()).map((text) => text.trim().split(/\n+/).length))).toBe(2);
+    await cells.first().getByText("details").click();
+    expect(await cells.first().innerText()).toContain("expects");
+    expect(await page.evaluate(brokenWords)).toEqual([]);
+    await release(page);
+  });
+
+  it("leads from failure to failure, and back to all", async () => {
+    const { page } = await open(quorum);
+    const ways = page.locator(".ways a");
+    expect(await ways.allInnerTexts()).toEqual(["all reports", "previous failure", "next failure"]);
+    for (const way of await ways.all()) {
+      const address = new URL((await way.getAttribute("href"))!, pathToFileURL(pathOf(quorum)));
+      expect(existsSync(address)).toBe(true);
+    }
+    await release(page);
+  });
+
+  it("lists a suite, searches it, and leads to each failure", { tags: "gate" }, async () => {
+    const { page, complaints } = await open("suite");
+    expect(await page.locator(".suite tbody tr").count()).toBe(examples.length);
+    expect(await page.locator("h2").first().innerText()).toMatch(/^raft \d+ as expected$/);
+    expect(await page.locator("#others li").count()).toBe(3);
+    await page.getByLabel("search").fill("figure-8");
+    expect(await page.locator(".suite tbody tr").count()).toBe(1);
+    await page.screenshot({ path: join(shots, "suite.png"), fullPage: true });
+    const link = await page.locator(".failure a").first().getAttribute("href");
+    expect(existsSync(join(folder, "reports", link!))).toBe(true);
+    expect(complaints).toEqual([]);
+    await release(page);
+  });
+
+  it("gives the sentences of the index the whole width of a phone", async () => {
+    const { page } = await open("suite", { phone: true });
+    const failure = (await page.locator(".suite .failure").first().boundingBox())!;
+    expect(failure.width).toBeGreaterThan(340);
+    expect(failure.x + failure.width).toBeLessThanOrEqual(390);
+    await page.screenshot({ path: join(shots, "phone-index.png") });
+    await release(page);
+  });
+});
