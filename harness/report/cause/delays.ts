@@ -32,7 +32,7 @@ export function meanwhileText(trace: readonly TraceRecord[], delay: TraceRecord)
       all("deliver").map((one) => `${messageName(one)} from ${one.from}`),
     ),
     ...listed(
-      "delays others at",
+      "has another goroutine delayed at",
       all("delay").map(({ line }) => visible(line)),
     ),
     ...listed(

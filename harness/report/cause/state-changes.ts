@@ -1,7 +1,7 @@
 /** What each event changed in the state of its node, and which earlier event had set what it changed. */
 
 import { places } from "../../run/failure/diff.ts";
-import { inspectFailed, type NodeState, type TraceRecord } from "../../sim/model/trace.ts";
+import type { InspectFailed, NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import { cut, formatData, visible } from "../words/text.ts";
 
 export interface StateChange {
@@ -64,6 +64,8 @@ export function stateChanges(
   }
   return changes;
 }
+
+const inspectFailed: InspectFailed = "inspect() failed";
 
 /** Says why a story shows no changes of a node, if its `inspect()` threw. */
 export function missingStateSentence(states: readonly NodeState[]): string | undefined {

@@ -6,15 +6,32 @@
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { type Group, withFaults } from "./groups.ts";
+import type { Site } from "./strategy.ts";
+import { crowds } from "./swarm.ts";
 
 export const itemsPerRun = { min: 2, max: 5 } as const;
+/** One seed in so many has only delays of goroutines. A race within a node needs requests that meet, which outages prevent. */
+const onlyDelaysEvery = 5;
 
-/** Removes the faults of all but a few of these groups. Other faults of the plan stay. */
-export function keepFewItems(plan: Plan, groups: readonly Group[], chance: Chance): Plan {
-  const kept = chance.some(groups, Math.min(groups.length, chance.between(itemsPerRun.min, itemsPerRun.max)));
+/** Removes the faults of the other groups. Faults that are in no group stay. */
+function keep(plan: Plan, groups: readonly Group[], kept: readonly Group[]): Plan {
   const removed = new Set(groups.flatMap((group) => (kept.includes(group) ? [] : group.faults)));
   return withFaults(
     plan,
     plan.faults.filter((fault) => !removed.has(fault)),
   );
+}
+
+/** Keeps a few of these groups, chosen at random. */
+export function keepFewItems(plan: Plan, groups: readonly Group[], chance: Chance): Plan {
+  return keep(plan, groups, chance.some(groups, Math.min(groups.length, chance.between(itemsPerRun.min, itemsPerRun.max))));
+}
+
+/** Keeps those of the groups that only delay goroutines, and makes them frequent. Undefined for most seeds, and if there are none. */
+export function onlyDelays(site: Site, plan: Plan, groups: readonly Group[], chance: Chance, seed: number): Plan | undefined {
+  const delays = groups.filter(
+    ({ item }) => site.traits(item.fault).delaysGoroutines === true && !("inside" in Object(item.item)),
+  );
+  if (seed % onlyDelaysEvery !== 0 || delays.length === 0 || groups.length <= itemsPerRun.max) return undefined;
+  return crowds(site, keep(plan, groups, delays), chance, { leftOut: 0, asGenerated: 0, short: false });
 }

@@ -8,7 +8,7 @@ import { burstAfterRareEvent } from "./extra-clients/bursts.ts";
 import { fewFaults } from "./extra-clients/few-faults.ts";
 import { placeClients } from "./extra-clients/placement.ts";
 import { fates } from "./fates.ts";
-import { keepFewItems } from "./few-items.ts";
+import { keepFewItems, onlyDelays } from "./few-items.ts";
 import { groupFaults } from "./groups.ts";
 import { loseChange } from "./membership/lost-change.ts";
 import { shutDownRemoved } from "./membership/shut-down.ts";
@@ -55,6 +55,9 @@ function programMixture(site: Site, mixFaults: Transform): Transform {
   return (plan, chance, seed) => {
     const sparing = new Chance("few items", seed);
     const tolerated = groupFaults(site, plan).groups.filter(({ item }) => item.isOptional === true);
+    // Every fifth seed may have extra clients instead.
+    const delayed = onlyDelays(site, plan, tolerated, sparing, seed + 3);
+    if (delayed !== undefined) return delayed;
     if (tolerated.length === 0 || sparing.odds(50)) return mixFaults(plan, chance, seed);
     const mixed = mixFaults(keepFewItems(plan, tolerated, sparing), chance, seed);
     return isLoadOpen && sparing.odds(33) ? burstAfterRareEvent(site, mixed, sparing, seed) : mixed;

@@ -190,7 +190,7 @@ export type TraceRecord = RecordBase &
   );
 
 /** The only field of a node's state while its `inspect()` throws. Its value is the error's message. */
-export const inspectFailed = "inspect() failed";
+export type InspectFailed = "inspect() failed";
 
 /** The fields of a node's `inspect()` that changed with a handler. */
 export interface NodeState {

@@ -1,7 +1,7 @@
 /** What nodes report through `inspect()` after each handler, as the fields that changed. Kept only beside a trace. */
 
 import type { NodeIdentity } from "../model/node-identity.ts";
-import { inspectFailed, type NodeState } from "../model/trace.ts";
+import type { InspectFailed, NodeState } from "../model/trace.ts";
 import type { Recorder } from "./recorder.ts";
 
 export class StateHistory {
@@ -44,7 +44,7 @@ function fieldsOf(inspect: () => unknown): Readonly<Record<string, unknown>> {
     const hasFields = typeof state === "object" && state !== null && !Array.isArray(state);
     return hasFields ? (state as Readonly<Record<string, unknown>>) : { state };
   } catch (error) {
-    return { [inspectFailed]: error instanceof Error ? error.message : String(error) };
+    return { ["inspect() failed" satisfies InspectFailed]: error instanceof Error ? error.message : String(error) };
   }
 }
 

@@ -95,7 +95,9 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
       });
   };
 
-  const interrupted = new Set(trace.flatMap((one) => (one.kind === "crash" && one.cut ? [`${one.node} ${one.atUs}`] : [])));
+  const interrupted = new Set(
+    trace.flatMap((one) => ((one.kind === "crash" && one.cut) || one.kind === "delay" ? [`${one.node} ${one.atUs}`] : [])),
+  );
   const isInterrupted = ({ node, atUs }: TraceRecord): boolean => interrupted.has(`${node} ${atUs}`);
 
   const factCounts = groupBy(
@@ -149,7 +151,7 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
       ...(facts.length + changes.length === 0 ? writesOf(effects) : []),
       ...sendsOf(effects, facts.length > 0 || record.kind === "invoke"),
     ];
-    // A crash may have come before its first effect.
+    // A crash or a delay may have come before its first effect.
     const isIdle = effects.length === 0 && changes.length === 0 && !isInterrupted(record);
     // The timers of a program have no names.
     const isSilent = record.kind === "fact" || (record.kind === "timer" && record.name === "");
