@@ -47,8 +47,16 @@ export function withFittingRemedy(finding: SuiteFinding): SuiteFinding {
   if (violation.family !== "checker" || violation.data === undefined) return finding;
   const { remedy: _, ...data } = violation.data;
   const conflicts = conflictsIn(finding);
+  // A SELECT lists the rows that it locks as written. A request that locks them already needs no such advice.
+  const locks = ({ table, first }: (typeof conflicts)[number]): boolean =>
+    finding.statements.some(
+      ({ statement: { operation, verb, writes } }) =>
+        operation === first.operation && verb === "SELECT" && writes?.includes(table),
+    );
   const outdated = conflicts.filter(({ table, first }) => first.writes?.includes(table) !== true);
-  const overwritten = outdated.filter(({ table, second }) => second.verb !== "INSERT" && second.writes?.includes(table));
+  const overwritten = outdated.filter(
+    (one) => one.second.verb !== "INSERT" && one.second.writes?.includes(one.table) && !locks(one),
+  );
   const fitting = { "lost update": overwritten, "check then update": overwritten, "check then insert": outdated };
   const isUnfit = Object.entries(fitting).some(([pattern, some]) => pattern === data["pattern"] && some.length === 0);
   return isUnfit && conflicts.length > 0 ? { ...finding, violation: { ...violation, data } } : finding;

@@ -40,6 +40,7 @@ it("names a cause of a failed command only if its error shows one", () => {
     expect(failed("Error: no fixture", databases)).toBe(
       "nothing was raced: the test command exited with code 1 (Error: no fixture)",
     );
+  expect(failed("ModuleNotFoundError: No module named 'x'")).not.toContain("--host");
   expect(failed("Error: getaddrinfo ENOTFOUND pg")).toContain("--host");
   expect(failed('error: relation "orders" does not exist', ["postgres"])).toContain("--setup");
 });

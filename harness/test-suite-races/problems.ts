@@ -13,7 +13,7 @@ import { remedyFor } from "./unsealed-run.ts";
 
 const otherWays = "`npx seedquake record` takes requests from any client, and `npx seedquake init` finds them without tests";
 
-const connectionError = /connect|refused|\bhost|ENOTFOUND|EAI_AGAIN|ENETUNREACH|P1001/i;
+const connectionError = /connect|refused|\bhost|\bENOTFOUND|EAI_AGAIN|ENETUNREACH|P1001/i;
 const missingSchema = /does(?: not|n't) exist|no such (?:table|column)|unknown (?:table|column)/i;
 
 /** What to do when the tests reach none of our databases. */
@@ -55,7 +55,7 @@ function whyNothingWasWritten(options: SuiteOptions, outcome: TestRunOutcome): s
   if (writeRequests === 0 && testCount === 0)
     return `no test of a supported runner ran: seedquake follows jest, vitest, mocha, Jasmine, node:test, pytest and unittest. For other languages, ${otherWays}`;
   if (writeRequests === 0)
-    return `${countOf(testCount, "test")} ran, and none sent a write request to an app; choose the integration tests. Otherwise ${otherWays}`;
+    return `${countOf(testCount, "test")} ran, and none sent a write request to an app; choose the integration tests. Under Python, seedquake sees only the test clients of Django, Flask and Starlette. Otherwise ${otherWays}`;
   if (databases.length === 0)
     return `the tests send requests but connect to no database, so they probably mock it; choose tests that use a real one. Otherwise ${otherWays}`;
   return `the tests sent requests to ${countOf(writeRequests, "write route")}, and none succeeded and changed a database`;

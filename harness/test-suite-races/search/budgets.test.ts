@@ -45,6 +45,12 @@ describe("the code paths of a route", () => {
     expect(paths.notes(() => true)).toEqual([expect.stringContaining("45 requests of POST /a")]);
   });
 
+  it("are listed with the reason if they gave no verdict", () => {
+    const paths = new CodePaths();
+    paths.of(requestOf("test", "a")).failures.push("it got 500");
+    expect(paths.notes(() => true)).toEqual([expect.stringContaining("1 code path of POST /a: it got 500")]);
+  });
+
   it("are listed if there are too many", () => {
     const paths = new CodePaths();
     const requests = Array.from({ length: 19 }, (_, i) => requestOf("test", `table${i}`));

@@ -57,7 +57,8 @@ export class CodePath {
   isRaced = false;
   /** Its requests only empty the database. */
   isReset = false;
-  failures = 0;
+  /** For each of its requests that gave no verdict, the reason. */
+  readonly failures: string[] = [];
   /** The outcomes that a second copy has had in the states that were raced. */
   readonly repetitions = new Set<string>();
   /** The input by which the app recognizes a repetition. */
@@ -91,7 +92,7 @@ export class CodePath {
     // A loop in one test would use up the probes. Where no test is known, all requests have the same.
     const isLoop = testKey === this.latestTest && test.name !== "";
     const isAdmitted = !this.isRaced
-      ? this.failures < maxFailures
+      ? this.failures.length < maxFailures
       : isNew
         ? this.probes.ofNewForms++ < maxProbesOfNewForms
         : !isLoop && this.probes.ofKnownForms++ < maxProbes;
@@ -143,12 +144,14 @@ export class CodePaths {
         .join(", ");
     };
     const all = [...this.all.values()];
+    const failed = all.filter((path) => !path.isRaced && !path.isReset && !this.surplus.has(path));
+    const reasonOf = ({ failures: [first = "their requests could not be repeated"] }: CodePath): string => first;
     const lists = [
       [listOf(this.surplus, () => 1, "code path"), `only ${this.maxPaths} paths of a route are raced; run fewer tests at a time`],
-      [
-        listOf(all, (path) => Number(!path.isRaced && !path.isReset && !this.surplus.has(path)), "code path"),
-        "their requests could not be repeated, or gave no verdict",
-      ],
+      ...[...new Set(failed.map(reasonOf))].map((why) => [
+        listOf(failed, (path) => Number(reasonOf(path) === why), "code path"),
+        why,
+      ]),
       [
         listOf(all, ({ isRaced, leftOut }) => (isRaced ? leftOut : 0), "request"),
         "their code paths were raced in the states of earlier requests; run a test by itself to race it in its own state",

@@ -213,7 +213,7 @@ export class SuiteSearch {
     const first = yield* isProbe ? serially([call, call]) : sendAlone();
     const reason = whyNotRepeated(first);
     if (reason !== undefined) {
-      path.failures++;
+      path.failures.push(reason);
       if (isProbe) path.leftOut++;
       return reason;
     }
@@ -238,7 +238,7 @@ export class SuiteSearch {
     const isNewPath = !path.isRaced;
     const { pairs } = yield* this.search(request, [...own, ...(yield* this.partnerGroups(request, path, before, true))], path);
     path.isRaced ||= !isOnlyPartner && ["held", "failed"].includes(pairs[0]!.status);
-    if (!path.isRaced) path.failures++;
+    if (!path.isRaced) path.failures.push(pairs[0]?.reason ?? "it gave no verdict");
     if (isNewPath && !this.isNarrow) yield* checkAlone(this.runner, this.findings, call, alone.state!);
     return undefined;
   }

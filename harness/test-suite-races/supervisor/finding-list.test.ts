@@ -61,6 +61,12 @@ describe("the findings of a route", () => {
     const remedies = listOf(strong, raceOf("other", wrongData, "tags", 20, "INSERT")).map((one) => Object(one).data.remedy);
     expect(remedies).toEqual(["lock", undefined]);
   });
+
+  it("have no remedy if the request locks the row before it writes", () => {
+    const [race, statements] = strong;
+    const lock = { atUs: 2.5, statement: { operation: "o1", verb: "SELECT", reads: ["notes"], writes: ["notes"] } };
+    expect(Object(listOf([race, statements.toSpliced(3, 0, lock as never)])[0]).data.remedy).toBeUndefined();
+  });
 });
 
 describe("the effects of a finding", () => {
