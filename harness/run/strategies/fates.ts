@@ -1,5 +1,6 @@
 /**
  * Delays, duplicates or drops single messages. They are chosen by type, so that a rare message is hit as often as a heartbeat.
+ * Those of a program are also chosen by the type that they react to: the first append of a new leader differs from all others only in that.
  */
 
 import type { Params, PlannedFault } from "../../faults/fault.ts";
@@ -11,13 +12,15 @@ import type { Chance } from "./chance.ts";
 import { holds } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import { generateMoment } from "./profile.ts";
-import type { Site, Strategy } from "./strategy.ts";
+import { isProgram, type Site, type Strategy } from "./strategy.ts";
 
 /** The id prefix of the faults that this strategy adds. */
 const fateName = "fate";
 
 /** The duration of a link fault that is meant for a single send. */
 const momentUs = 1;
+/** The same for all that a program sends in reaction to a message, which takes it some time. */
+const reactionUs = 1_000;
 const allPpm = 1_000_000;
 const minLateUs = 1_000;
 
@@ -31,20 +34,24 @@ export const fates: Strategy = (site) => (plan, chance) => {
   const { scenario } = site;
   const profile = site.profile();
   const servers = new Set(scenario.servers.map(({ id }) => id));
-  const sends = profile.kinds.filter(({ what, at }) => what === "send" && [...at.keys()].some((node) => servers.has(node)));
+  const triggers: readonly string[] = isProgram(site) ? ["send", "receive"] : ["send"];
+  const kinds = profile.kinds.filter(
+    ({ what, at }) => triggers.includes(what) && [...at.keys()].some((node) => servers.has(node)),
+  );
   const held = holds(site);
   const words = wordsOf(scenario, held);
-  if (sends.length === 0 || words.length === 0) return plan;
+  if (kinds.length === 0 || words.length === 0) return plan;
   const faults: PlannedFault[] = [];
   let losses = site.usesTcp === true ? maxLosses(scenario.weather.lossPpm) : messages;
   for (let i = 1; i <= messages; i++) {
-    const kind = chance.pick(sends);
+    const kind = chance.pick(kinds);
     const by = chance.pick([...kind.at.keys()].filter((node) => servers.has(node)));
     const what = fateOf(site, chance.pick(words), by, held, chance);
     if (what === undefined) continue;
     const moment = generateMoment("before", kind, by, profile.runs, chance);
     if (what.fault === "loss" && losses-- <= 0) continue;
-    faults.push({ id: `${fateName}.${i}`, fault: what.fault, params: what.params, atUs: 0, moment, forUs: momentUs });
+    const forUs = kind.what === "send" ? momentUs : reactionUs;
+    faults.push({ id: `${fateName}.${i}`, fault: what.fault, params: what.params, atUs: 0, moment, forUs });
   }
   return withFaults(plan, [...plan.faults, ...faults]);
 };

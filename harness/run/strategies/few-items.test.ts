@@ -34,3 +34,12 @@ test("the faults that its scenario lists are not thinned out", () => {
   const own = itemsOf("program", "tolerated, { name: own, pause: any, every: 100ms..200ms, for: 10ms }");
   expect(own.filter((items) => items.has("own")).length).toBeGreaterThanOrEqual(30);
 });
+
+test("only a program has messages disturbed for the message that they react to", () => {
+  const triggersOf = (protocol: string) => {
+    const text = `protocol: ${protocol}\nstrategy: fates\nnetwork: { loss: 1% }\nworkload: { ${register.workloads[0]}: { operations: 10, within: 1s } }`;
+    const { faults: planned } = prepare(loadScenario(text, "x.yaml", catalogue), catalogue).plan(1);
+    return [...new Set(planned.map(({ moment }) => moment?.what))].sort();
+  };
+  expect([triggersOf("program"), triggersOf("abd-register")]).toEqual([["receive", "send"], ["send"]]);
+});

@@ -18,7 +18,7 @@ import { extendOutage, keepServersAway, loneOutage, outageAlone } from "./outage
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
 import { addFaultsAfterRareEvents } from "./rare-events.ts";
-import type { Site, Strategy, Transform } from "./strategy.ts";
+import { isProgram, type Site, type Strategy, type Transform } from "./strategy.ts";
 import { briefly, type Crowd, crowds } from "./swarm.ts";
 
 /**
@@ -45,8 +45,6 @@ const combination: Strategy = (site) => {
     return burst.odds(75) ? burstAfterRareEvent(site, mixed, burst, seed) : mixed;
   };
 };
-
-const isProgram = ({ hasProcesses, usesTcp }: Site): boolean => hasProcesses === true && usesTcp !== true;
 
 /** Under all tolerated faults at once, about a fifth of the operations of a Raft library succeed. So half of the runs have only a few kinds. */
 function programMixture(site: Site, mixFaults: Transform): Transform {

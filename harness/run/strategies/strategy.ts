@@ -44,6 +44,11 @@ export interface Site {
   dryWithoutBug(seed: number, plan: Plan, observer: Observer): void;
 }
 
+/** Whether the nodes are processes that exchange messages, as Maelstrom's do. */
+export function isProgram({ hasProcesses, usesTcp }: Site): boolean {
+  return hasProcesses === true && usesTcp !== true;
+}
+
 /** Transforms the plan that the scenario generates for this seed. */
 export type Transform = (plan: Plan, chance: Chance, seed: number) => Plan;
 

@@ -9,9 +9,13 @@ import { prepare } from "../../prepare.ts";
 import { itemOf } from "../groups.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
-const world = { ...simulated, hasProcesses: true as const, goRoles: register.roles.map(({ name }) => name) };
+const world = { ...simulated, goRoles: register.roles.map(({ name }) => name) };
 const small = { ...register, name: "small", world };
-const complete = { ...register, name: "complete", world: { ...world, hasCompleteServers: true as const } };
+const complete = {
+  ...register,
+  name: "complete",
+  world: { ...world, hasProcesses: true as const, hasCompleteServers: true as const },
+};
 const catalogue = { protocols: [small, complete], workloads, faults };
 
 function plans(protocol: string, items: string, count: number) {
