@@ -4,7 +4,7 @@ import type { PairCoverage } from "../check/coverage.ts";
 import { keyOfPair, mergeFindings } from "./findings.ts";
 import type { SuiteResult } from "./result.ts";
 
-export type Searched = Pick<SuiteResult, "findings" | "dataTables" | "testsWithRequests" | "coverage" | "uncalled" | "attempts">;
+export type Searched = Omit<SuiteResult, "tests" | "problem" | "notes" | "isInterrupted">;
 
 /** A pair counts by its most telling result. `pairs`: by `keyOfPair`. */
 export function addPair(pairs: Map<string, PairCoverage>, pair: PairCoverage): void {
@@ -31,6 +31,7 @@ export function joinRuns(runs: readonly Searched[]): Searched {
     findings,
     dataTables,
     testsWithRequests: runs.flatMap((run) => run.testsWithRequests),
+    cutShort: runs.flatMap((run) => run.cutShort),
     coverage: { operations: [...operations.values()], pairs: [...pairs.values()], faultPoints: 0, findings: findings.length },
     uncalled: uncalled?.filter((route) => others.every((list) => list.includes(route))),
     attempts: runs.reduce((sum, run) => sum + run.attempts, 0),

@@ -131,7 +131,7 @@ async function search(
   if (!isFirstPass || first.stoppedBy !== undefined || first.error !== undefined || first.evidence.databases.length === 0)
     return first;
   const second = await run(false);
-  const both = { ...second, ...joinRuns([first, second]), hasFirstPass: true };
+  const both = { ...second, ...joinRuns([first, second]), cutShort: second.cutShort, hasFirstPass: true };
   if (second.stoppedBy === undefined) return both;
   const routes = racedIn(first).filter((route) => !racedIn(second).includes(route));
   const left = `all but the first attempts of ${testsLeftBy(second)}${routes.length === 0 ? "" : `, and so of ${routes.join(", ")}`}`;

@@ -87,8 +87,6 @@ export interface SuiteFinding {
   readonly tables: readonly string[];
   /** All tables that differ from the closest serial ordering. */
   readonly differing?: readonly string[] | undefined;
-  /** The table that is all its evidence, so that `ignore` would hide it. */
-  readonly onlyTable?: string | undefined;
   /** Identifies the check that both requests have passed, although one fails it in every serial ordering. */
   readonly bypassedCheck?: string | undefined;
   /** Equal for findings in which the same statements write what differs. */
@@ -112,6 +110,8 @@ export interface SuiteResult {
   readonly dataTables: readonly string[];
   /** For each run of the test command, in which alone requests can meet: the tests that have sent a request, and have not failed. */
   readonly testsWithRequests: readonly (readonly Test[])[];
+  /** The routes of which a budget has left out schedules or code paths, so a race that was not found may still be there. */
+  readonly cutShort: readonly string[];
   readonly tests: {
     readonly count: number;
     /** They failed after attempts, and pass without. */
@@ -132,7 +132,7 @@ export interface SuiteResult {
 export interface SuiteListener {
   /** What the commands print. */
   output(text: string): void;
-  progress(state: { readonly tests: number; readonly routes: number; readonly raced: number; readonly current?: string }): void;
+  progress(state: { readonly tests: number; readonly attempts: number; readonly current?: string | undefined }): void;
   /** A confirmed finding. A warning is not announced, even if later tests show that its table holds data. */
   finding(finding: SuiteFinding): void;
 }

@@ -54,9 +54,14 @@ export class RaceBaseline {
     return finding.effects.filter((effect) => !this.entries.some((entry) => this.accepts(entry, finding, effect)));
   }
 
-  /** The entries that were tested, and not found. A warning counts as found, since a few tests may not show that its table holds data. */
+  /** The entries that were tested in full, and not found. */
   get fixed(): BaselineEntry[] {
-    return this.entries.filter((entry) => this.wasTested(entry) && !this.isFound(entry, this.result.findings));
+    return this.notFound.filter((entry) => !this.isCutShort(entry));
+  }
+
+  /** The entries that were not found, but whose route has reached a budget. */
+  get undecided(): BaselineEntry[] {
+    return this.notFound.filter((entry) => this.isCutShort(entry));
   }
 
   /** The entries for the failing findings, and those about which this run says nothing. Notes stay. */
@@ -74,6 +79,15 @@ export class RaceBaseline {
       }),
     );
     return [...kept, ...found];
+  }
+
+  /** A warning counts as found, since a few tests may not show that its table holds data. */
+  private get notFound(): BaselineEntry[] {
+    return this.entries.filter((entry) => this.wasTested(entry) && !this.isFound(entry, this.result.findings));
+  }
+
+  private isCutShort({ signature }: BaselineEntry): boolean {
+    return this.result.cutShort.includes(signature!);
   }
 
   /** An entry of an earlier release names no tests, so only its route can be checked. */

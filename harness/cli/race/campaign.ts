@@ -86,7 +86,7 @@ function failureOf(invocation: Invocation, finding: SuiteFinding, seed: number):
       raceFile: raceFileText({ ...invocation, race }),
       conflict: conflictingStatementsOf(finding),
       cause: [...new Set(finding.effects.map(({ name }) => name))],
-      onlyTable: finding.onlyTable,
+      onlyTable: finding.tables.length === 1 ? finding.tables[0] : undefined,
     },
   };
 }

@@ -1,7 +1,7 @@
 /** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
 
 import type { Failure } from "../../campaign/campaign.ts";
-import { describeSignature } from "../../report/baseline.ts";
+import { type BaselineEntry, describeSignature } from "../../report/baseline.ts";
 import { headlineFor } from "../../report/cause/index.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import { missingLines } from "../../report/missing.ts";
@@ -23,6 +23,10 @@ export interface RaceReport {
   /** The findings that fail the command, and those that the baseline lists. */
   readonly failing: readonly ReportedFinding[];
   readonly known: readonly Failure[];
+  /** The findings that this run has added to the baseline. */
+  readonly added?: readonly ReportedFinding[];
+  /** The entries of the baseline that were not found, by a search that a budget has cut short. */
+  readonly undecided?: readonly BaselineEntry[];
   /** Those effects of a finding that the baseline lacks. Absent without a baseline. */
   readonly newEffectsOf?: (finding: SuiteFinding) => readonly RouteEffect[];
   /** The file with the output of the tests. */
@@ -67,7 +71,11 @@ function findingLines([first, ...others]: readonly ReportedFinding[], report: Ra
   return [title, "", ...lines.map((line) => line && indent + line), ""];
 }
 
-function verdictOf({ result: { isInterrupted, problem }, known }: RaceReport, races: number): readonly [Style, string] {
+function verdictOf(
+  { result: { isInterrupted, problem }, known, added = [] }: RaceReport,
+  races: number,
+): readonly [Style, string] {
+  if (added.length > 0) return ["yellow", `! ${count(races, "race")} found, and added to the baseline`];
   if (races > 0) return ["red", `\u2717 ${count(races, "race")} found${isInterrupted ? "; interrupted" : ""}`];
   if (isInterrupted) return ["yellow", "! interrupted"];
   if (problem !== undefined) return ["yellow", problem.kind === "set-up" ? "? the tests could not be run" : "? inconclusive"];
@@ -75,7 +83,7 @@ function verdictOf({ result: { isInterrupted, problem }, known }: RaceReport, ra
 }
 
 export function consoleText(report: RaceReport, setting: Setting): string {
-  const { result, summary, failing, known, log, wallMs } = report;
+  const { result, summary, failing, added = [], known, undecided = [], log, wallMs } = report;
   const { paint, out, baseline, verbose = false, width = Number.POSITIVE_INFINITY } = setting;
   const wrap = (text: string, head = ""): string[] => wrapped(visible(text), head, `${head.replace(/./g, " ")}  `, width);
   const listed = (items: readonly string[], head: string): string[] => {
@@ -83,7 +91,7 @@ export function consoleText(report: RaceReport, setting: Setting): string {
     const left = items.length - shown.length;
     return [...shown.flatMap((item) => wrap(item, head)), ...(left > 0 ? [`  and ${left} more: --verbose lists them`] : [])];
   };
-  const groups = groupByCause(failing, ({ finding }) => finding);
+  const groups = groupByCause([...failing, ...added], ({ finding }) => finding);
   const [style, verdict] = verdictOf(report, groups.length);
   const notes = groupNotes(summary.notes);
   const sections = [
@@ -97,6 +105,11 @@ export function consoleText(report: RaceReport, setting: Setting): string {
       ...(baseline?.fixed ?? []).flatMap((entry) =>
         wrap(
           `no longer found: ${describeSignature(entry)}: ${entry.check}; \`race --update-baseline\` removes it from ${baseline!.file}`,
+        ),
+      ),
+      ...undecided.flatMap((entry) =>
+        wrap(
+          `not found, but its route has reached a budget: ${describeSignature(entry)}; if you have fixed it, delete it from ${baseline!.file}`,
         ),
       ),
     ],

@@ -97,6 +97,7 @@ const clean = {
   findings: [],
   dataTables: [],
   testsWithRequests: [[test]],
+  cutShort: [],
   coverage: coverageOf(pay, refund),
   uncalled: [],
   tests,
@@ -190,7 +191,7 @@ describe("race", () => {
       const text = `SELECT ${"a_column, ".repeat(20)} b FROM settings WHERE id = ${i}`;
       return { ...statements[0]!, atUs: i, statement: { ...statements[0]!.statement, text, reads: ["settings"] } };
     });
-    const { out } = await race({ findings: [findingOf(pay, { statements: [...others, ...statements], onlyTable: "payments" })] });
+    const { out } = await race({ findings: [findingOf(pay, { statements: [...others, ...statements], tables: ["payments"] })] });
     expect(out.slice(out.indexOf("\u2717"), out.indexOf("report.html")).split("\n").length).toBeLessThan(24);
     expect(out).toContain("--ignore payments");
     const [, below] = read("reports/race-POST-orders-id-pay/story.txt").split("add a unique constraint");
@@ -223,6 +224,18 @@ describe("race", () => {
       for (const report of [out, read("reports/summary.json")]) expect(report).toContain(text);
     expect((await race(result, "--fail-on", "extra-rows")).status).toBe(1);
     expect(options().settings.allow).toEqual(["server-errors", "status-differences"]);
+  });
+
+  it("names the statuses and the test of a race in which only they differ, and announces a long finding whole", async () => {
+    const sentence = `both requests ${"x".repeat(300)} got 200; one after the other, the second gets 404`;
+    const violation = { ...findingOf(pay).violation, sentence };
+    vi.mocked(raceTests).mockImplementationOnce(async (_, listener) => {
+      listener.finding(findingOf(pay, { violation }));
+      return { ...clean, findings: [findingOf(pay, { severity: "status-differences", violation })] };
+    });
+    const { out, err } = await race({});
+    expect(out).toContain(`In ${test.file} > ${test.name}: ${sentence}`);
+    expect(err).toContain(`found: ${sentence}`);
   });
 
   it.each([
@@ -354,7 +367,13 @@ describe("race", () => {
 
 it("knows a finding of the baseline by its check, route and effect", async () => {
   const [known, baseline] = [{ findings: [findingOf(pay)] }, ["--baseline", "known.json"]];
-  expect((await race(known, ...baseline, "--update-baseline")).status).toBe(0);
+  const recorded = await race(known, ...baseline, "--update-baseline");
+  expect(recorded.status).toBe(0);
+  expect(recorded.out).toMatch(/INSERT INTO payments.*report\.html.*1 race found, and added to the baseline/s);
+  expect(recorded.out).not.toMatch(/no new race|listed in|in the baseline/);
+  expect((await race(known, ...baseline, "--update-baseline")).out).toMatch(/listed in.*no new race found/s);
+  const { out } = await race({ cutShort: [pay] }, ...baseline, "--update-baseline");
+  expect(out).toContain(`not found, but its route has reached a budget: ${pay}`);
   const written = read("known.json");
   expect((await race(known, ...baseline, "--bail")).status).toBe(0);
   expect([pay, refund].map((route) => isNew(findingOf(route), options().bail!.known))).toEqual([false, true]);

@@ -69,15 +69,16 @@ export class RaceReports {
     const compare = (): RaceBaseline => new RaceBaseline(this.baselineEntries, result, found, isPartial);
     const isComplete = !result.isInterrupted && result.problem === undefined;
     const isUpdated = flags.updateBaseline === true && isComplete;
-    const changes = isUpdated ? gate.update([], { scenario: campaignName, entries: compare().updated }) : [];
-    const baseline = compare();
-    const newEffectsOf = (finding: SuiteFinding) => baseline.newEffectsOf(finding);
+    const before = compare();
+    const changes = isUpdated ? gate.update([], { scenario: campaignName, entries: before.updated }) : [];
+    const newEffectsOf = (finding: SuiteFinding) => before.newEffectsOf(finding);
     const reported = reportedFindings(invocation, result, campaign);
-    const failing = reported.filter(({ finding }) => newEffectsOf(finding).length > 0);
-    const known = reported.filter((one) => !failing.includes(one)).map((one) => one.reported.failure!);
+    const fresh = reported.filter(({ finding }) => newEffectsOf(finding).length > 0);
+    const [added, failing] = isUpdated ? [fresh, []] : [[], fresh];
+    const known = reported.filter((one) => !fresh.includes(one)).map((one) => one.reported.failure!);
     const file = gate.setting([]).baseline?.file;
-    const isAccepted = isComplete && known.length > 0 && failing.length === 0;
-    const { fixed } = baseline;
+    const isAccepted = isComplete && reported.length > 0 && failing.length === 0;
+    const { fixed, undecided } = compare();
     const suite: Suite = { campaigns: [campaign], baseSeed: 1, interrupted: result.isInterrupted, wallMs: Math.round(wallMs) };
     // The tests may have written a report of their own meanwhile.
     const folder = folderToWrite(this.folder);
@@ -88,7 +89,17 @@ export class RaceReports {
     };
     writeReports(folder, suite, setting);
 
-    const report = { result, summary: summaryOf(invocation, result), failing, known, newEffectsOf, log, wallMs };
+    const report = {
+      result,
+      summary: summaryOf(invocation, result),
+      failing,
+      added,
+      known,
+      undecided,
+      newEffectsOf,
+      log,
+      wallMs,
+    };
     // The reporters for people lay out scenarios and seeds, which a test suite does not have.
     const render = (reporter: Reporter, how: Setting): string =>
       reporter.live === undefined ? reporter.render(suite, how) : consoleText(report, how);

@@ -7,7 +7,7 @@ import { groupByCause } from "../../test-suite-races/causes.ts";
 import { raceTests, SandboxError } from "../../test-suite-races/race-tests.ts";
 import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "../../test-suite-races/result.ts";
 import { countOf } from "../../text/count.ts";
-import { cut, visible } from "../../text/data.ts";
+import { visible } from "../../text/data.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
 import { Status } from "../run/status.ts";
 import { complain } from "../terminal.ts";
@@ -17,7 +17,6 @@ import { chooseIsolation } from "./isolation.ts";
 import { fails } from "./summary.ts";
 
 const logEveryMs = 30_000;
-const maxSentenceLength = 300;
 
 function hasStartScript(): boolean {
   try {
@@ -44,7 +43,8 @@ export async function runTests(
     folder: process.cwd(),
     isIsolated,
   };
-  const [status, abort, beganMs] = [new Status(), new AbortController(), performance.now()];
+  // The number of tests is unknown until they end, so there is no bar.
+  const [status, abort, beganMs] = [new Status("{what}"), new AbortController(), performance.now()];
   let latest = "waiting for the first test";
   let hasLog = true;
   const announced: SuiteFinding[] = [];
@@ -57,16 +57,16 @@ export async function runTests(
         complain(`${log} is incomplete: ${(error as Error).message}`);
       }
     },
-    progress({ tests, routes, raced, current }) {
-      latest = `${countOf(tests, "test")}, ${raced} of ${countOf(routes, "route")} raced${current ? `; racing ${visible(current)}` : ""}`;
-      status.show("", raced, Math.max(1, routes), undefined, () => latest);
+    progress({ tests, attempts, current }) {
+      latest = `${countOf(tests, "test")} finished, ${countOf(attempts, "attempt")} so far${current ? `; racing ${visible(current)}` : ""}`;
+      status.show("", 0, 1, undefined, () => latest);
     },
     finding(finding) {
       if (search.isReplay || !fails(invocation, finding)) return;
       if (groupByCause([...announced, finding], (one) => one).length === announced.length) return;
       announced.push(finding);
       status.clear();
-      complain(`found: ${cut(visible(finding.violation.sentence), maxSentenceLength)}`);
+      complain(`found: ${visible(finding.violation.sentence)}`);
     },
   };
   const timer = setInterval(() => {

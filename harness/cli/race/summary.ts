@@ -46,6 +46,7 @@ export function summaryOf(invocation: Invocation, result: SuiteResult): Summary 
       f: violation.code ?? race.route,
       sentence: violation.sentence,
       impact: { severity, tables },
+      test: testName(race.test),
     }));
   const routesByReason = new Map<string, string[]>();
   for (const { name, status, reason = "no reason is known" } of coverage.operations) {

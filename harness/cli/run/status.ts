@@ -10,15 +10,18 @@ import { complain } from "../terminal.ts";
 const logEveryMs = 30_000;
 
 export class Status {
-  private readonly bar =
-    process.stdout.isTTY && process.env["CI"] === undefined
-      ? new SingleBar({ format: "{title}{bar} {what}", clearOnComplete: true, hideCursor: true, barsize: 20 })
-      : undefined;
+  private readonly bar: SingleBar | undefined;
   private shown = false;
   private loggedMs = Number.NEGATIVE_INFINITY;
   private latest: string | undefined;
   /** By the scenario's name. */
   private readonly searches = new Map<string, string>();
+
+  /** `format`: that of cli-progress. */
+  constructor(format = "{title}{bar} {what}") {
+    const isWatched = process.stdout.isTTY && process.env["CI"] === undefined;
+    this.bar = isWatched ? new SingleBar({ format, clearOnComplete: true, hideCursor: true, barsize: 20 }) : undefined;
+  }
 
   get isShown(): boolean {
     return this.shown;

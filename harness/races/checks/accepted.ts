@@ -8,6 +8,8 @@ export interface AcceptedFinding {
   readonly f: string;
   readonly sentence: string;
   readonly impact: Impact;
+  /** The test that has sent the request. A scenario has none. */
+  readonly test?: string;
 }
 
 const routesOf = (findings: readonly AcceptedFinding[]): string[] => [...new Set(findings.map(({ f }) => nameOf(f)))];
@@ -25,10 +27,12 @@ export function describeAccepted(
       const operations = routesOf(findings.filter(({ impact }) => impact.tables.includes(table))).join(", ");
       return `warning: a race leaves an extra row in ${table} (${operations}). That is harmless in an audit log or a table of sessions, but not in an outbox; to hide this, ${ignoring(table)}`;
     }),
-    ...routesOf(of("status-differences")).map((route) =>
-      warning(
-        `in a race of ${route}, only the statuses differ from a serial ordering. That is harmless unless the request uses something up, such as a ticket`,
-      ),
-    ),
+    ...routesOf(of("status-differences")).map((route) => {
+      const { sentence, test } = of("status-differences").find(({ f }) => nameOf(f) === route)!;
+      const example = test === undefined ? "" : `. In ${test}: ${sentence}`;
+      return warning(
+        `in a race of ${route}, only the statuses differ from a serial ordering. That is harmless unless the request uses something up, such as a ticket${example}`,
+      );
+    }),
   ];
 }

@@ -27,10 +27,27 @@ export interface Explanation {
 
 const maxValues = 3;
 const maxRows = 5;
+const maxPayloadLength = 60;
 
 /** A message names several requests, so their UUIDs are shortened. The story has them whole. */
-const describeRequest = ({ operation }: ObservedRequest): string =>
-  describeCall(operation.input as Call, 60).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi, "$1~$2");
+const describeInput = (call: Call): string =>
+  describeCall(call, maxPayloadLength).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi, "$1~$2");
+const describeRequest = ({ operation }: ObservedRequest): string => describeInput(operation.input as Call);
+const isLong = (payload: unknown): boolean => formatData(payload).length > maxPayloadLength;
+
+/** Describes requests that overlapped. A payload that will be truncated begins with the fields in which they differ. */
+export function describeCalls(calls: readonly Call[]): string[] {
+  return calls.map((call) => {
+    const part = call.body === undefined ? "form" : "body";
+    const payload = call[part];
+    if (!isRecord(payload) || !isLong(payload)) return describeInput(call);
+    const differing = Object.entries(payload).filter(([name, value]) =>
+      calls.some((other) => JSON.stringify(Object(other[part])[name]) !== JSON.stringify(value)),
+    );
+    return describeInput({ ...call, [part]: { ...Object.fromEntries(differing), ...payload } });
+  });
+}
+
 const describeStatus = ({ response }: ObservedRequest): string =>
   response === undefined ? "no response" : response.hasErrors === true ? "errors" : String(response.status);
 const shown = (value: unknown, width = 60): string => (value === undefined ? "nothing" : cut(formatData(value), width));
@@ -62,12 +79,12 @@ function describeOverlap(group: readonly ObservedRequest[]): string {
   if (jobs.length > 0)
     return `${describeOverlap(group.filter((one) => !jobs.includes(one)))} while ${listed(jobs.map(describeRequest))} ran`;
   if (group.length === 1) return `${describeRequest(first)} got ${describeStatus(first)}`;
+  const texts = describeCalls(group.map(({ operation }) => operation.input as Call));
   if (!group.every((one) => describeStatus(one) === describeStatus(first)))
-    return `${listed(group.map((one) => `${describeRequest(one)} got ${describeStatus(one)}`))} at the same time`;
+    return `${listed(group.map((one, i) => `${texts[i]} got ${describeStatus(one)}`))} at the same time`;
   const all = group.length === 2 ? "both" : `all ${group.length}`;
-  if (group.every((one) => describeRequest(one) === describeRequest(first)))
-    return `${all} requests ${describeRequest(first)} got ${describeStatus(first)}`;
-  return `${listed(group.map(describeRequest))} ${group.length === 2 ? "both" : "all"} got ${describeStatus(first)}`;
+  if (new Set(texts).size === 1) return `${all} requests ${texts[0]} got ${describeStatus(first)}`;
+  return `${listed(texts)} ${group.length === 2 ? "both" : "all"} got ${describeStatus(first)}`;
 }
 
 /** The row as it was found and as it should be. */

@@ -31,8 +31,6 @@ export interface Finding {
   readonly cause?: Cause | undefined;
   /** For wrong data, with `judgesByEffect`. */
   readonly effects?: RaceEffects | undefined;
-  /** The table that is all its evidence, so that ignoring the table would hide it. */
-  readonly onlyTable?: string | undefined;
 }
 
 export interface FindingsContext {
@@ -150,8 +148,8 @@ export class Findings {
       // The shorter plan may lack the final read that shows the harm.
       const isAsSerious = this.listOf(again) === this.all || this.listOf(found) === this.accepted;
       if (one.length < plan.length && !isAsSerious) continue;
-      const { kind, sentence, impact, cause, effects, onlyTable } = again;
-      const finding = { kind, f: found.f, sentence, plan: one, impact, cause, effects, onlyTable };
+      const { kind, sentence, impact, cause, effects } = again;
+      const finding = { kind, f: found.f, sentence, plan: one, impact, cause, effects };
       if (!this.has(finding)) {
         this.listOf(finding).push(finding);
         if (isUrgent && this.listOf(finding) === this.all) this.context.announce?.(again.violation, one);
@@ -261,8 +259,6 @@ export class Findings {
       const serials = verdict.attempts.map(({ serial }) => serial);
       const bypassedCheck = bypassedCheckOf(execution, serials);
       const tables = [...new Set(differences.flatMap(({ store, source }) => (store === undefined ? [] : [source])))];
-      // Without its extra rows, a race in which a status differs too would only be a warning.
-      const isInTables = impact.tables.length > 0 || differences.every(({ store }) => store === "sql" || store === "command");
       return {
         kind: "wrong-data",
         f,
@@ -276,7 +272,6 @@ export class Findings {
           wrongWrites: wrongWritesOf(activitiesIn(plan, execution)[0]?.steps ?? [], differences, activitiesIn(plan, serials[0]!)),
         },
         effects: judgesByEffect ? yield* effectsOf(observed, verdict.attempts, bypassedCheck !== undefined, checker) : undefined,
-        onlyTable: isInTables && tables.length === 1 ? tables[0] : undefined,
       };
     }
     if (verdict.kind !== "explained") return describeVerdict(verdict);

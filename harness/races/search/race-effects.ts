@@ -1,11 +1,16 @@
 /** Names what a race leaves wrong, by table, column and kind. The names hold no values and no statements, so they outlast changes to the code. */
 
+import querystring from "node:querystring";
+import type { RequestStep } from "../../check/checkers/instruments.ts";
+import type { Call } from "../call.ts";
 import { refusedIn } from "../checks/causes.ts";
 import type { Observed } from "../checks/observed.ts";
 import type { Attempt, SerialChecker } from "../checks/serial-checker.ts";
 import { isExtraRow, writesTo } from "../checks/severity.ts";
 import { appendsAmount, appendsNoAmount, tableUsesOf, type Write } from "../checks/table-roles.ts";
 import type { Difference } from "../compare/generated-values.ts";
+import { rowsOf } from "../compare/tables.ts";
+import { scalarsOf } from "../compare/values.ts";
 import type { Experiment } from "../runner/runner.ts";
 import type { Execution } from "../runner/sequence.ts";
 
@@ -21,8 +26,41 @@ export const duplicateIn = (table: string): string => `duplicate in ${table}`;
 /** The effects, if every appended row counts. */
 export const allNamesOf = ({ names, appendedTables }: RaceEffects): string[] => [...names, ...appendedTables.map(duplicateIn)];
 
-function effectOf(difference: Difference, breaksLimit: boolean): string {
-  const { store, source, kind, field } = difference;
+/** What the requests have sent, and what the tables that they have read hold, in lower case. */
+function testDataOf({ execution: { attempts, activities, state } }: Observed): string[] {
+  const sent = [...attempts.values()].map(({ input }) => {
+    const { f, url, headers = {}, body, form } = input as Call;
+    const [path = "", query] = url.split("?");
+    const parameters = path.split("/").filter((segment) => !f.split(/[ /#]/).includes(segment));
+    const credentials = Object.entries(headers).flatMap(([name, value]) =>
+      name === "content-type" ? [] : value.split(/;\s*/).map((part) => part.replace(/^\w+[ =]/, "")),
+    );
+    return [
+      parameters.map((one) => querystring.unescape(one)),
+      [...new URLSearchParams(query).values()],
+      credentials,
+      body,
+      form,
+    ];
+  });
+  const read = new Set([...activities.values()].flatMap(({ steps }) => steps.flatMap(({ reads }) => reads)));
+  const rows = [...read].map((table) => rowsOf(state?.tables[table]));
+  const values = [...scalarsOf([sent, rows]).values()].flat();
+  return values.flatMap((value) => (typeof value === "string" && /\p{L}/u.test(value) ? [value.toLowerCase()] : []));
+}
+
+/** A Redis key or the URL of a call may hold a value of the test, which may differ in the next run: "redis cart:alice" is "redis cart:*". */
+function withoutTestData(source: string, observed: Observed): string {
+  const [, start, variable] = /^(redis |[^/]*\/)(.*)$/s.exec(source) ?? [];
+  if (variable === undefined) return source;
+  const values = testDataOf(observed).filter((value) => variable.toLowerCase().includes(value));
+  const patterns = values.sort((a, b) => b.length - a.length).map((value) => value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+  const words = new RegExp(`(?<![\\p{L}\\d])(?:${patterns.join("|")})(?![\\p{L}\\d])`, "giu");
+  return values.length === 0 ? source : start + variable.replace(words, "*");
+}
+
+function effectOf(difference: Difference, source: string, breaksLimit: boolean): string {
+  const { store, kind, field } = difference;
   // The port of a stub server differs from run to run.
   if (store === "call") return `${isExtraRow(difference) ? "repeated" : "missing"} call to ${source.replace(/:\d+/, "")}`;
   if (kind === "length" && field === "") return isExtraRow(difference) ? duplicateIn(source) : `missing row in ${source}`;
@@ -31,17 +69,17 @@ function effectOf(difference: Difference, breaksLimit: boolean): string {
   return `${breaksLimit ? "wrong value" : "lost update"} in ${source}${column && `.${column}`}`;
 }
 
-/** The table in which each refused request last saw something that the others write. */
-function limitedTablesOf({ execution }: Observed, orderings: readonly Execution[]): string[] {
-  const written = [...execution.activities.values()].flatMap(({ steps }) => steps.flatMap(({ writes }) => writes));
-  return orderings.flatMap((serial) => {
-    const steps = serial.activities.get(refusedIn(serial, execution)!)?.steps ?? [];
-    // What it still writes, such as the time of the last visit, follows the check.
-    const checks = steps.filter(
-      ({ verb, writes, error, matchesNoRow }) => verb === "SELECT" || writes.length === 0 || error || matchesNoRow,
-    );
-    return checks.flatMap(({ reads, writes }) => [...reads, ...writes]).findLast((table) => written.includes(table)) ?? [];
-  });
+/**
+ * The table in which a request with these steps last saw something that the race writes. Unlike the set of all conflicting tables, that
+ * does not depend on the hold, and stays the same when a middleware or an audit log is added.
+ */
+function lastSeenTableOf({ execution }: Observed, steps: readonly RequestStep[] = []): string[] {
+  const written = [...execution.activities.values()].flatMap((activity) => activity.steps.flatMap(({ writes }) => writes));
+  // What it still writes, such as the time of the last visit, follows the check.
+  const checks = steps.filter(
+    ({ verb, writes, error, matchesNoRow }) => verb === "SELECT" || writes.length === 0 || error || matchesNoRow,
+  );
+  return checks.flatMap(({ reads, writes }) => [...reads, ...writes].filter((table) => written.includes(table))).slice(-1);
 }
 
 /** Such as "deadlock in accounts, items". */
@@ -71,11 +109,18 @@ export function* effectsOf(
     if (alone.every((write) => write === undefined || isHarmless(write))) records.add(table);
   }
   const isRecord = (one: Difference): boolean => records.has(one.source) && (one.kind === "value" || isExtraRow(one));
-  const appendedTables = stored.filter((one) => isRecord(one) && isExtraRow(one)).map(({ source }) => source);
+  const nameOf = (source: string): string => withoutTestData(source, observed);
+  const appendedTables = stored.filter((one) => isRecord(one) && isExtraRow(one)).map(({ source }) => nameOf(source));
   // A log quotes the wrong values of other tables, so its contents count only if nothing else differs.
   const counted = stored.every(isRecord) && appendedTables.length === 0 ? stored : stored.filter((one) => !isRecord(one));
-  const serials = attempts.map(({ serial }) => serial);
-  const limit = breaksLimit ? [inTables("broken limit", limitedTablesOf(observed, serials))] : [];
-  const names = [...limit, ...counted.map((one) => effectOf(one, breaksLimit))];
-  return { names: names.length + appendedTables.length > 0 ? [...new Set(names)].sort() : ["wrong response"], appendedTables };
+  const seenBy = ({ activities }: Execution, id: string | undefined): string[] =>
+    lastSeenTableOf(observed, activities.get(id!)?.steps).map(nameOf);
+  const limited = attempts.flatMap(({ serial }) => seenBy(serial, refusedIn(serial, observed.execution)));
+  const names = [
+    ...(breaksLimit ? [inTables("broken limit", limited)] : []),
+    ...counted.map((one) => effectOf(one, nameOf(one.source), breaksLimit)),
+  ];
+  if (names.length + appendedTables.length > 0) return { names: [...new Set(names)].sort(), appendedTables };
+  const misread = differences.flatMap((one) => (one.store === undefined ? seenBy(observed.execution, one.id) : []));
+  return { names: [inTables("wrong response", misread)], appendedTables };
 }

@@ -30,12 +30,12 @@ export function conflictLines({ conflict = [] }: FromTest, { violation }: Traced
   return ["", ...statements, ...adviceLines(adviceOf(violation), width)];
 }
 
-/** Empty unless one table is all the evidence. */
+/** Empty unless rows that the requests append to one table are all the evidence. */
 export function ignoreLines({ onlyTable }: FromTest, width: number): string[] {
   if (onlyTable === undefined) return [];
   return [
     `ignore    --ignore ${visible(shellQuote(onlyTable))}`,
-    ...wrapped("if the rows of this table may be inexact", " ".repeat(10), " ".repeat(10), width),
+    ...wrapped("if an extra row in this table does no harm", " ".repeat(10), " ".repeat(10), width),
   ];
 }
 

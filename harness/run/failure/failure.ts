@@ -63,7 +63,7 @@ export interface FromTest {
   readonly conflict?: readonly { readonly client: string; readonly text: string; readonly site?: string | undefined }[];
   /** Its effects, which identify it together with its route. */
   readonly cause?: string[] | undefined;
-  /** The table that is all the evidence. */
+  /** The table whose appended rows are all the evidence. */
   readonly onlyTable?: string | undefined;
 }
 

@@ -56,6 +56,7 @@ describe("the code paths of a route", () => {
     const requests = Array.from({ length: 19 }, (_, i) => requestOf("test", `table${i}`));
     expect(admitted(paths, requests).filter(Boolean)).toHaveLength(16);
     expect(paths.notes(() => true)).toEqual([expect.stringContaining("3 code paths of POST /a")]);
+    expect(paths.surplusRoutes).toContain("POST /a");
   });
 });
 

@@ -118,6 +118,10 @@ export class CodePaths {
     this.maxPaths = isFirstPass ? maxPathsInFirstPass : maxPathsPerRoute;
   }
 
+  get surplusRoutes(): string[] {
+    return [...this.surplus].map(({ route }) => route);
+  }
+
   of(request: Pick<Request, "call" | "activity">): CodePath {
     const key = pathKeyOf(request);
     const known = this.all.get(key);

@@ -80,10 +80,10 @@ export class SuiteSearch {
   /** By route: the requests that may exhaust their pool, which only a replay tries. */
   readonly bursts = new Map<string, SavedRace>();
   readonly reads = new Reads();
+  readonly paths: CodePaths;
   hasSentBursts = false;
   private readonly runner: SuiteRunner;
   private readonly options: SearchOptions;
-  private readonly paths: CodePaths;
   private readonly partners = new Partners();
   private readonly refusals = new Refusals();
   /** The routes with all their statements, for `activities`. */
@@ -355,7 +355,7 @@ export class SuiteSearch {
       if (isUnrelated && pair.status === "held") this.partners.missed(route, pair.second);
       addPair(this.pairs, isUnrelated && pair.status === "held" ? { ...pair, status: "not-tried", reason: noCommonRow } : pair);
     }
-    if (races.cutShortBy === "budget") this.cutShort.add(route);
+    if (races.cutShortBy === "budget") for (const { first, second } of pairs) this.cutShort.add(first).add(second);
     return races;
   }
 

@@ -91,6 +91,13 @@ describe("the effects of a finding", () => {
       ] as never)[1];
     expect([deadlock("a", "b"), deadlock("b", "a")]).toEqual(Array(2).fill("deadlock in a, b"));
   });
+
+  it("name the table at which a request without a response waits", () => {
+    const statements = [{ statement: { writes: ["audit"] } }, { statement: { writes: ["a"], blocked: true } }] as never;
+    expect(judge(raceOf("", wrongData, "notes", 5), { kind: "no-response", effects: undefined }, statements)[1]).toBe(
+      "no response in a",
+    );
+  });
 });
 
 it("places a statement at its first line outside shared helpers", () => {

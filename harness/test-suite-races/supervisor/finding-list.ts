@@ -7,6 +7,7 @@ import { allNamesOf, inTables } from "../../races/search/race-effects.ts";
 import { withFittingRemedy } from "../causes.ts";
 import { mergeFindings, routeEffectsOf } from "../findings.ts";
 import type { SuiteFinding, SuiteOptions, TimedStatement } from "../result.ts";
+import { burstVariation } from "../search/pools.ts";
 import type { ConfirmedRace, SuiteSearch } from "../search/search.ts";
 
 type Search = Pick<SuiteSearch, "tableRoles">;
@@ -18,7 +19,7 @@ function effectNamesOf({ kind, impact, effects }: Finding, statements: readonly 
   if (impact.severity !== "wrong-data") return ["server error"];
   const waiting = statements.filter(({ statement }) => statement.blocked === true || isDeadlock(statement));
   const tables = waiting.flatMap(({ statement }) => statement.writes ?? []);
-  return [kind === "no-response" ? "no response" : inTables("deadlock", tables)];
+  return [inTables(kind === "no-response" ? "no response" : "deadlock", tables)];
 }
 
 export class FindingList {
@@ -57,21 +58,21 @@ export class FindingList {
       const output = isRecord(operation.output) ? withoutCookies(operation.output) : operation.output;
       return { ...operation, input, output } as typeof operation;
     });
-    const { impact, cause, effects, onlyTable } = finding;
+    const { impact, cause, effects } = finding;
     const logTables = Object.keys(roles).filter((table) => roles[table] === "log");
     const dataTables = impact.tables.filter((table) => impact.shown?.[table] === "history" && (roles[table] ?? "log") !== "log");
     const saved = { ...race, logTables, dataTables };
     // A second session stays harmless although a log-out deletes from its table.
     const mayBeData = (table: string): boolean => !/sessions|visits/.test(impact.shown?.[table] ?? "");
+    const names = race.variation === burstVariation ? ["exhausted pool"] : effectNamesOf(finding, statements);
     return {
       severity: severityOf(impact, roles),
-      effects: routeEffectsOf({ violation, race: saved }, effectNamesOf(finding, statements)),
+      effects: routeEffectsOf({ violation, race: saved }, names),
       appendedTables: effects?.appendedTables.filter(mayBeData) ?? [],
       tables: impact.tables,
       differing: cause?.tables,
       bypassedCheck: cause?.bypassedCheck,
       wrongWrites: cause?.wrongWrites,
-      onlyTable,
       violation,
       race: saved,
       history,

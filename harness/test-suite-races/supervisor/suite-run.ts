@@ -182,13 +182,7 @@ export class SuiteRun {
       const hasHung =
         watchdog.hasHung(log, cost, nowMs) || this.seal?.isStuck(log.testCount + cost, this.outputLines, nowMs) === true;
       if (!this.isStopped && hasHung) this.stop("hang");
-      const operations = log.operations([...search.pairs.values()], "");
-      const raced = operations.filter(({ status }) => status === "exercised").length;
-      const current = interceptor.racing;
-      this.emit({
-        kind: "progress",
-        state: { tests: log.testCount, routes: operations.length, raced, ...(current && { current }) },
-      });
+      this.emit({ kind: "progress", state: { tests: log.testCount, attempts: cost, current: interceptor.racing } });
     }, progressEveryMs);
     const ended = this.start(
       "the test command",
@@ -266,6 +260,7 @@ export class SuiteRun {
       findings,
       dataTables: this.findings.dataTables,
       testsWithRequests: [[...log.senders].flatMap(([key, test]) => (log.failed.has(key) ? [] : [test]))],
+      cutShort: [...search.cutShort, ...search.paths.surplusRoutes],
       coverage: { operations, pairs, faultPoints: 0, findings: findings.length },
       uncalled: log.uncalled(),
       notes: [
