@@ -1,6 +1,5 @@
 /** Names what a race leaves wrong, by table, column and kind. The names hold no values and no statements, so they outlast changes to the code. */
 
-import querystring from "node:querystring";
 import type { RequestStep } from "../../check/checkers/instruments.ts";
 import type { Call } from "../call.ts";
 import { refusedIn } from "../checks/causes.ts";
@@ -35,13 +34,8 @@ function testDataOf({ execution: { attempts, activities, state } }: Observed): s
     const credentials = Object.entries(headers).flatMap(([name, value]) =>
       name === "content-type" ? [] : value.split(/;\s*/).map((part) => part.replace(/^\w+[ =]/, "")),
     );
-    return [
-      parameters.map((one) => querystring.unescape(one)),
-      [...new URLSearchParams(query).values()],
-      credentials,
-      body,
-      form,
-    ];
+    const inUrl = new URLSearchParams([...parameters.map((one) => `=${one}`), query].join("&"));
+    return [[...inUrl.values()], credentials, body, form];
   });
   const read = new Set([...activities.values()].flatMap(({ steps }) => steps.flatMap(({ reads }) => reads)));
   const rows = [...read].map((table) => rowsOf(state?.tables[table]));
