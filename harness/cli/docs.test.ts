@@ -26,7 +26,7 @@ it("documents every command, with options that exist", async () => {
     .join("")
     .matchAll(/npx seedquake (\w+)([^\n`]*)/g)) {
     const known = await optionsOf(command!);
-    for (const [option] of rest!.replace(/"[^"]*"| #.*/g, "").matchAll(/(?<= )--[\w-]+/g))
+    for (const [option] of rest!.replace(/"[^"]*"| #.*| -- .*/g, "").matchAll(/(?<= )--[\w-]+/g))
       if (!known.has(option)) wrong.push(line);
   }
   for (const section of text.split(/^### /m).slice(1)) {

@@ -16,7 +16,7 @@ it.each(readdirSync(guides).filter((name) => name.endsWith(".md")))("%s uses com
     const { out } = await type(guides, command!, "--help");
     expect(out, line).toContain(`seedquake ${command}`);
     const known = [...out.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map(([, option]) => option);
-    const used = rest!.replace(/"[^"]*"/g, "").match(/(?<= )--[\w-]+/g) ?? [];
+    const used = rest!.replace(/"[^"]*"| -- .*/g, "").match(/(?<= )--[\w-]+/g) ?? [];
     expect(known, line).toEqual(expect.arrayContaining(used));
   }
 });

@@ -274,3 +274,6 @@ export function lineOfError(error: unknown): string | undefined {
 }
 
 const ours = /\/harness\/(?:app-common|nodejs-host|simulated-(?:apps|databases)|sim)\/(?!.*\.test\.)/;
+
+/** Under a debugger, the first line of a module has seedquake's wrapper, then this comment, and then the user's code. */
+export const endOfWrapper = "/* end of wrapper */";

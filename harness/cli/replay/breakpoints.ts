@@ -2,7 +2,7 @@
 
 import { type Debugger, Session } from "node:inspector";
 import { fileURLToPath } from "node:url";
-import { isOwnProgramFile } from "../../nodejs-host/places.ts";
+import { endOfWrapper, isOwnProgramFile } from "../../nodejs-host/places.ts";
 import type { Context, Node, NodeId, Protocol } from "../../protocol.ts";
 import { type Catalogue, worldOf } from "../../scenario/catalogue.ts";
 
@@ -17,8 +17,8 @@ const handlers = [
   "onDisconnect",
 ] as const satisfies readonly (keyof Node)[];
 
-/** V8's time to set and remove breakpoints grows with the cube of their number in one function, and a module's top level can be very long. */
-const maxAtTopLevel = 100;
+/** V8's time to set and remove breakpoints grows with the cube of their number in one function, which can be a whole bundle. */
+const maxPerFunction = 100;
 
 export interface Pausing {
   /** The catalogue to run with. */
@@ -101,24 +101,31 @@ class Breakpoints {
     Reflect.deleteProperty(globalThis, name);
   }
 
-  /** At every position, since an app may also continue after an `await`. */
-  private setInScript(script: Debugger.ScriptParsedEventDataType): void {
-    const keyOf = ({ lineNumber, columnNumber }: Debugger.BreakLocation): string => `${lineNumber}:${columnNumber}`;
-    const skipped = new Set(this.positionsIn(script, { onlyTopLevel: true }).slice(maxAtTopLevel).map(keyOf));
-    for (const location of this.positionsIn(script, { onlyTopLevel: false }))
-      if (!skipped.has(keyOf(location))) this.session.post("Debugger.setBreakpoint", { location }, () => {});
+  /** At the first positions of every function, and not only at its start, since an app may also continue after an `await`. */
+  private setInScript({ scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
+    const keyOf = ({ lineNumber, columnNumber }: Debugger.Location): string => `${lineNumber}:${columnNumber}`;
+    let columnNumber = 0;
+    this.session.post("Debugger.getScriptSource", { scriptId }, (error, result) => {
+      if (error === null) columnNumber = Math.max(0, result.scriptSource.indexOf(endOfWrapper));
+    });
+    // The last two lines have the rest of the wrapper: see nodejs-host/modules/code.ts.
+    const end = { scriptId, lineNumber: endLine - 1, columnNumber: 0 };
+    const seen = new Set<string>();
+    for (const first of this.positions({ start: { scriptId, lineNumber: 0, columnNumber }, end })) {
+      if (seen.has(keyOf(first))) continue;
+      const own = [first, ...this.positions({ start: first, end, restrictToFunction: true })];
+      for (const [i, location] of own.entries()) {
+        if (i < maxPerFunction && !seen.has(keyOf(location))) this.session.post("Debugger.setBreakpoint", { location }, () => {});
+        seen.add(keyOf(location));
+      }
+    }
   }
 
-  /** Without the first line and the last two, which have seedquake's wrapper: see nodejs-host/modules/code.ts. */
-  private positionsIn(
-    { scriptId, endLine }: Debugger.ScriptParsedEventDataType,
-    { onlyTopLevel }: { readonly onlyTopLevel: boolean },
-  ): Debugger.BreakLocation[] {
+  private positions(range: Debugger.GetPossibleBreakpointsParameterType): Debugger.BreakLocation[] {
     const positions: Debugger.BreakLocation[] = [];
-    const end = { scriptId, lineNumber: endLine - 1, columnNumber: 0 };
-    for (let start: Debugger.Location | undefined = { scriptId, lineNumber: 1 }; start !== undefined; ) {
+    for (let start: Debugger.Location | undefined = range.start; start !== undefined; ) {
       const before = positions.length;
-      this.session.post("Debugger.getPossibleBreakpoints", { start, end, restrictToFunction: onlyTopLevel }, (error, result) => {
+      this.session.post("Debugger.getPossibleBreakpoints", { ...range, start }, (error, result) => {
         if (error === null) positions.push(...result.locations);
       });
       // V8 returns at most 1,000 positions at once.

@@ -1,10 +1,11 @@
 /** replay --until: what had happened by then, and a debugger that stops there. */
 
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { command, type } from "../../dev/testing/command.ts";
 import { firstStop } from "../../dev/testing/debugger.ts";
 
@@ -79,6 +80,17 @@ describe("replay --until --inspect-brk", () => {
     const [url, line] = (await debug(counter, await timeOf(event))).place!;
     expect(fileURLToPath(url)).toBe(join(root, "scenarios/apps/counter", file));
     expect(readFileSync(new URL(url), "utf8").split("\n")[line - 1]).toContain(statement);
+  });
+
+  it("pauses in a bundle that is one line, and one long function", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "seedquake-debug-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const respond = `({ src, dest, body }) => console.log(JSON.stringify({ src: dest, dest: src, body: { type: body.type + "_ok", echo: body.echo, in_reply_to: body.msg_id } }))`;
+    const serve = `require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => (${respond})(JSON.parse(line)));`;
+    writeFileSync(join(folder, "echo.cjs"), `(() => { ${"Math.abs(1); ".repeat(3_000)}${serve} })();`);
+    writeFileSync(join(folder, "echo.yaml"), "program: ./echo.cjs\nnodes: 1\nworkload: { echo: { operations: 10, within: 1s } }");
+    const { place } = await debug(["replay", join(folder, "echo.yaml"), "--seed", "1", "--out", folder], "300ms");
+    expect(place).toEqual([expect.stringMatching(/echo\.cjs$/), 1]);
   });
 
   it("pauses in a file that the app loads after the moment", async () => {

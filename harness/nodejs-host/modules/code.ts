@@ -5,7 +5,7 @@ import inspector from "node:inspector";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
 import { outsideProcess } from "../app-process.ts";
-import { mapComment, noteSource } from "../places.ts";
+import { endOfWrapper, mapComment, noteSource } from "../places.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import { hashOfCode } from "./outline.ts";
@@ -145,7 +145,7 @@ export class Code {
     const [text, lineOffset] =
       inspector.url() === undefined
         ? [`${head}\n${body}`, -1]
-        : [`${head}${body}\n${map === undefined ? "" : mapComment(map)}`, 0];
+        : [`${head}${endOfWrapper}${body}\n${map === undefined ? "" : mapComment(map)}`, 0];
     // An import() that was not translated throws in such a function, where it would otherwise load a real module.
     const compiled = compileFunction(text, ["__globals", "__own"], { filename: file, lineOffset }) as Compiled;
     if (this.compiled.size < 100_000) this.compiled.set(source, compiled);

@@ -9,7 +9,8 @@ import { itemOf } from "./groups.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
 const program = { ...register, name: "program", world: { ...simulated, hasProcesses: true as const } };
-const catalogue = { protocols: [register, program], workloads, faults };
+const goProgram = { ...program, name: "go", world: { ...program.world, goRoles: register.roles.map(({ name }) => name) } };
+const catalogue = { protocols: [register, program, goProgram], workloads, faults };
 
 /** For each of 40 seeds, the items of the scenario that its plan has. */
 function itemsOf(protocol: string, items: string): Set<string>[] {
@@ -28,6 +29,13 @@ test("a program has about half as many runs with many kinds of tolerated fault",
   );
   expect(ofProgram!.length / ofProtocol!.length).toBeGreaterThan(0.3);
   expect(ofProgram!.length / ofProtocol!.length).toBeLessThan(0.7);
+});
+
+test("some runs of a Go program have only delays, and the faults that its scenario lists", () => {
+  const runs = itemsOf("go", "tolerated, { name: own, pause: any, at: 100ms, for: 10ms }");
+  const onlyDelays = runs.filter((items) => items.size > 1 && [...items].every((id) => id === "own" || id.includes("delay")));
+  expect(onlyDelays.length).toBeGreaterThanOrEqual(4);
+  expect(onlyDelays.every((items) => items.has("own"))).toBe(true);
 });
 
 test("the faults that its scenario lists are not thinned out", () => {

@@ -32,6 +32,6 @@ export function onlyDelays(site: Site, plan: Plan, groups: readonly Group[], cha
   const delays = groups.filter(
     ({ item }) => site.traits(item.fault).delaysGoroutines === true && !("inside" in Object(item.item)),
   );
-  if (seed % onlyDelaysEvery !== 0 || delays.length === 0 || groups.length <= itemsPerRun.max) return undefined;
+  if (seed % onlyDelaysEvery !== 0 || delays.length === 0) return undefined;
   return crowds(site, keep(plan, groups, delays), chance, { leftOut: 0, asGenerated: 0, short: false });
 }

@@ -48,17 +48,13 @@ const combination: Strategy = (site) => {
 
 /** Under all tolerated faults at once, about a fifth of the operations of a Raft library succeed. So half of the runs have only a few kinds. */
 function programMixture(site: Site, mixFaults: Transform): Transform {
-  // Limits and alerts are about the load that the scenario states.
-  const isLoadOpen = site.scenario.limits.length === 0 && site.scenario.observe === undefined;
   return (plan, chance, seed) => {
     const sparing = new Chance("few items", seed);
     const tolerated = groupFaults(site, plan).groups.filter(({ item }) => item.isOptional === true);
-    // Every fifth seed may have extra clients instead.
-    const delayed = onlyDelays(site, plan, tolerated, sparing, seed + 3);
-    if (delayed !== undefined) return delayed;
-    if (tolerated.length === 0 || sparing.odds(50)) return mixFaults(plan, chance, seed);
-    const mixed = mixFaults(keepFewItems(plan, tolerated, sparing), chance, seed);
-    return isLoadOpen && sparing.odds(33) ? burstAfterRareEvent(site, mixed, sparing, seed) : mixed;
+    return (
+      onlyDelays(site, plan, tolerated, sparing, seed) ??
+      mixFaults(sparing.odds(50) ? plan : keepFewItems(plan, tolerated, sparing), chance, seed)
+    );
   };
 }
 

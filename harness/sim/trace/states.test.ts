@@ -96,7 +96,7 @@ describe("the states in a trace", () => {
   it("survive an inspect() that cannot be asked: it throws, reaches for ctx, or for the clock on the wall", () => {
     for (const [look, why] of [
       [() => Number.parseFloat("x").toFixed(1000), /toFixed/],
-      [(node: Counter) => node.context.nodes(), /ctx.nodes was used in inspect/],
+      [(node: Counter) => node.context.fact("seen", {}), /ctx.fact was used in inspect/],
       [(node: Counter) => node.context.disk.read("term"), /ctx.disk.read was used in inspect/],
     ] as const) {
       const cluster = counting(look);

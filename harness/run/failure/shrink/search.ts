@@ -145,11 +145,11 @@ export class Search {
     return true;
   }
 
-  /** The search may go back to a larger candidate, or trade one part for another. The reported size never grows. */
+  /** The search may go back to a larger candidate. The reported number of parts never grows. */
   private reportProgress(): void {
     const { plan } = this.candidate;
     const [operations, faults] = [plan.operations.length, plan.faults.filter(({ fault }) => fault !== "bias").length];
-    if (operations <= this.smallest.operations && faults <= this.smallest.faults) this.smallest = { operations, faults };
+    if (operations + faults < this.smallest.operations + this.smallest.faults) this.smallest = { operations, faults };
     this.watch.progress?.(this.runs, this.smallest.operations, this.smallest.faults);
   }
 

@@ -12,7 +12,7 @@ export const serverMixture: Strategy = (site) => {
   const [usual, placed, fated] = [mixture(site), places(site), fates(site)];
   return (plan, chance, seed) => {
     const { groups } = groupFaults(site, plan);
-    const delayed = onlyDelays(site, plan, groups, chance, seed);
+    const delayed = groups.length > itemsPerRun.max ? onlyDelays(site, plan, groups, chance, seed) : undefined;
     if (delayed !== undefined) return delayed;
     if (groups.length <= itemsPerRun.min || chance.odds(10)) return usual(plan, chance, seed);
     const few = keepFewItems(plan, groups, chance);
