@@ -1,27 +1,48 @@
 /** Lists and replaces the values that a request carries, wherever they are: in its path, its query, its fields or its headers. */
 
-import type { Call } from "../../races/call.ts";
+import { type Call, isRecord, pathOf } from "../../races/call.ts";
 import { fieldsOf, pathIn, withFields } from "./captured.ts";
-import { mapValues, parametersOf, queryOf } from "./references.ts";
 
 export interface Input {
   readonly part: "path" | "query" | "field" | "header";
-  /** For a parameter of the path, the route up to it. */
+  /** For a parameter of the path, the route up to it, without the names of parameters. */
   readonly name: string;
   readonly value: string | number;
 }
 
+/** Applies `change` to each text and number, with the name of its field. */
+export function mapValues(value: unknown, change: (value: string | number, name: string) => unknown, name = ""): unknown {
+  if (Array.isArray(value)) return value.map((item) => mapValues(item, change, name));
+  if (isRecord(value)) return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapValues(item, change, key)]));
+  return typeof value === "string" || typeof value === "number" ? change(value, name) : value;
+}
+
+function decode(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
+  }
+}
+
 /** The request with the result of `change` in place of each value. A part in which nothing changes stays the same, byte for byte. */
 export function mapInputs(call: Call, change: (input: Input) => string | number): Call {
-  const segments = pathIn(call.url).split("/");
-  for (const { at, prefix, value } of parametersOf(call)) {
-    const changed = String(change({ part: "path", name: prefix, value }));
-    if (changed !== value) segments[at] = encodeURIComponent(changed);
-  }
+  const [pattern, path] = [
+    pathOf(call)
+      .replace(/#.*|(?<=\{)[^}]*/g, "")
+      .split("/"),
+    pathIn(call.url),
+  ];
+  const segments = path.split("/").map((segment, at) => {
+    if (!pattern[at]?.includes("{")) return segment;
+    const changed = String(change({ part: "path", name: pattern.slice(0, at + 1).join("/"), value: decode(segment) }));
+    return changed === decode(segment) ? segment : encodeURIComponent(changed);
+  });
+  const ownQuery = new URLSearchParams(call.url.slice(path.length));
   const mapTexts = (part: Input["part"], entries: Iterable<[string, string]>): [string, string][] =>
     [...entries].map(([name, value]) => [name, String(change({ part, name, value }))]);
-  const query = String(new URLSearchParams(mapTexts("query", queryOf(call))));
-  const url = segments.join("/") + (query === String(queryOf(call)) ? call.url.slice(pathIn(call.url).length) : `?${query}`);
+  const query = String(new URLSearchParams(mapTexts("query", ownQuery)));
+  const url = segments.join("/") + (query === String(ownQuery) ? call.url.slice(path.length) : `?${query}`);
   const fields = fieldsOf(call);
   const changedFields = mapValues(fields, (value, name) => change({ part: "field", name, value })) as typeof fields;
   const headers = call.headers && Object.fromEntries(mapTexts("header", Object.entries(call.headers)));
@@ -40,10 +61,12 @@ export function inputsOf(call: Call): Input[] {
 
 export const isSamePlace = (one: Input, other: Input): boolean => one.part === other.part && one.name === other.name;
 
+export const isSameInput = (one: Input, other: Input): boolean => isSamePlace(one, other) && one.value === other.value;
+
 /** The request with each of these inputs replaced. A number stays a number. */
 export function withInputs(call: Call, changes: readonly (readonly [from: Input, to: string | number])[]): Call {
   return mapInputs(call, (input) => {
-    const to = changes.find(([from]) => isSamePlace(from, input) && from.value === input.value)?.[1] ?? input.value;
+    const to = changes.find(([from]) => isSameInput(from, input))?.[1] ?? input.value;
     return typeof input.value === "number" && Number.isFinite(Number(to)) ? Number(to) : String(to);
   });
 }

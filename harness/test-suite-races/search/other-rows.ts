@@ -3,34 +3,27 @@
 import type { Snapshot } from "../../check/checkers/instruments.ts";
 import type { Call } from "../../races/call.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
-import { type Input, inputsOf, isSameOperation, withInputs } from "./inputs.ts";
-import { type KnownRequest, type Reference, rowsNamedBy } from "./references.ts";
-import { recordsOf } from "./used-rows.ts";
+import { inputsOf, isSameInput, isSameOperation, withInputs } from "./inputs.ts";
+import { type KnownRequest, maxInputs, type Reference, rowsNamedBy } from "./references.ts";
+import { recordsOf, tablesIn } from "./used-rows.ts";
 
-/** An input that identifies a row. */
-interface NamedRow extends Omit<Reference, "name" | "value"> {
-  readonly input: Input;
-}
-
-const maxInputs = 20;
 const siblingsPerRow = 2;
 
 /** A small id occurs in several tables. Rows that the request has changed come first, then those of the tables that it writes. */
-export function namedRowsOf({ call, activity, references }: KnownRequest, before: Snapshot, after: Snapshot): NamedRow[] {
-  const { reads, writes } = footprintOf(activity);
-  const tables = [...new Set([...reads, ...writes])];
+export function namedRowsOf({ call, activity, references }: KnownRequest, before: Snapshot, after: Snapshot): Reference[] {
+  const [{ writes }, tables] = [footprintOf(activity), tablesIn(activity)];
   const inputs = inputsOf(call).filter(({ part }) => part !== "header");
-  const named = inputs.slice(0, maxInputs).flatMap((input): NamedRow[] => {
-    const encoded = references.filter(({ value, encode }) => encode !== undefined && value === input.value);
+  const named = inputs.slice(0, maxInputs).flatMap((input): Reference[] => {
+    const encoded = references.filter((one) => one.encode !== undefined && isSameInput(one.input, input));
     return [...rowsNamedBy(String(input.value), tables, before), ...encoded].map((found) => ({ ...found, input }));
   });
-  const scoreOf = ({ input, table, column, row }: NamedRow): number => {
+  const scoreOf = ({ input, table, column, row }: Reference): number => {
     const text = JSON.stringify(row);
     const remaining = (after.tables[table]?.rows ?? []).filter((one) => one.includes(String(row[column])));
     return (
       8 * Number(!remaining.some((one) => JSON.stringify(JSON.parse(one)) === text)) +
       4 * Number(input.part === "path") +
-      2 * Number(references.some((one) => one.table === table && one.value === String(input.value))) +
+      2 * Number(references.some((one) => one.table === table && isSameInput(one.input, input))) +
       Number(writes.includes(table)) +
       Number(column === before.tables[table]!.key) / 2
     );
@@ -46,7 +39,7 @@ export interface Sibling {
 }
 
 /** The other rows of its table, the most similar first. A shared value counts for more in a column with more values, such as an owner. */
-function similarRows({ table, column, row }: NamedRow, state: Snapshot): { value: string; shared: string[] }[] {
+function similarRows({ table, column, row }: Reference, state: Snapshot): { value: string; shared: string[] }[] {
   const rows = recordsOf(state, table);
   const textOf = (value: unknown): string => JSON.stringify(value ?? null);
   const weights = new Map(Object.keys(row).map((name) => [name, new Set(rows.map((one) => textOf(one[name]))).size]));
@@ -61,7 +54,7 @@ function similarRows({ table, column, row }: NamedRow, state: Snapshot): { value
 }
 
 /** The likeliest to be accepted first. */
-export function siblingsOf(call: Call, named: readonly NamedRow[], state: Snapshot): Sibling[] {
+export function siblingsOf(call: Call, named: readonly Reference[], state: Snapshot): Sibling[] {
   const taken = (table: string): string[] => named.flatMap((one) => (one.table === table ? [String(one.row[one.column])] : []));
   // Each input counts with its likeliest table.
   const likeliest = named.filter((one, i) => named.findIndex(({ input }) => input === one.input) === i);
@@ -78,7 +71,7 @@ export function siblingsOf(call: Call, named: readonly NamedRow[], state: Snapsh
 }
 
 /** The request with two values swapped that name different rows of one table, as the two accounts of a transfer do. */
-export function swappedCallOf(call: Call, named: readonly NamedRow[]): Call | undefined {
+export function swappedCallOf(call: Call, named: readonly Reference[]): Call | undefined {
   for (const one of named)
     for (const other of named) {
       const [a, b] = [one.input, other.input];

@@ -9,6 +9,7 @@ import { keyOfPair } from "../findings.ts";
 import { pathKeyOf } from "./code-paths.ts";
 import { isSameOperation } from "./inputs.ts";
 import { type KnownRequest, transplant } from "./references.ts";
+import { tablesIn } from "./used-rows.ts";
 
 export interface Partner {
   readonly from: KnownRequest;
@@ -70,9 +71,7 @@ export class Partners {
 
   /** The tables that the known requests have used. */
   get tables(): string[] {
-    return [...this.known.values()].flatMap(({ activity }) =>
-      activity.steps.flatMap(({ reads, writes }) => [...reads, ...writes]),
-    );
+    return [...this.known.values()].flatMap(({ activity }) => tablesIn(activity));
   }
 
   /** The first request of each code path, and of each combination of it with other statements, can be a partner of later ones. */

@@ -1,16 +1,16 @@
 /** Finds the rows that a request names, so that it can be sent in another test with the ids and credentials of that test. */
 
-import type { Snapshot } from "../../check/checkers/instruments.ts";
-import { type Call, isRecord, pathOf } from "../../races/call.ts";
-import { isIdName, looksVolatile, nounOf } from "../../races/names.ts";
-import { type CapturedRequest, fieldsOf, pathIn, withFields } from "./captured.ts";
-import { lookedUpValuesOf, type Row, recordsOf, usedRowsOf } from "./used-rows.ts";
+import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
+import type { Call } from "../../races/call.ts";
+import { looksVolatile } from "../../races/names.ts";
+import { type Experiment, execute } from "../../races/runner/runner.ts";
+import { type CapturedRequest, fieldsOf } from "./captured.ts";
+import { type Input, inputsOf, isSameInput, isSamePlace, withInputs } from "./inputs.ts";
+import { lookedUpValuesOf, looksUp, type Row, recordsOf, tablesIn, usedRowsOf } from "./used-rows.ts";
 
-/** A value of a request that identifies a row. */
+/** An input of a request that identifies a row. */
 export interface Reference {
-  /** The name of the parameter or field, and the value as text. */
-  readonly name: string;
-  readonly value: string;
+  readonly input: Input;
   readonly table: string;
   readonly column: string;
   readonly row: Row;
@@ -23,47 +23,12 @@ export interface KnownRequest extends Omit<CapturedRequest, "before"> {
   readonly references: readonly Reference[];
 }
 
-/** Applies `change` to each text and number, with the name of its field. */
-export function mapValues(value: unknown, change: (value: string | number, name: string) => unknown, name = ""): unknown {
-  if (Array.isArray(value)) return value.map((item) => mapValues(item, change, name));
-  if (isRecord(value)) return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapValues(item, change, key)]));
-  return typeof value === "string" || typeof value === "number" ? change(value, name) : value;
-}
+type Candidate = Omit<Reference, "input">;
 
-function decode(segment: string): string {
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
-}
-
-interface Parameter {
-  /** Its position among the segments of the path. */
-  readonly at: number;
-  /** The route up to it, without the names of parameters. */
-  readonly prefix: string;
-  /** The segment before it, such as "orders". */
-  readonly name: string;
-  readonly value: string;
-}
-
-export function parametersOf(call: Call): Parameter[] {
-  const [pattern, path] = [pathOf(call).replace(/#.*/, "").split("/"), pathIn(call.url).split("/")];
-  return path.flatMap((segment, at) => {
-    if (!pattern[at]?.includes("{")) return [];
-    const prefix = pattern
-      .slice(0, at + 1)
-      .join("/")
-      .replace(/\{[^}]*\}/g, "{}");
-    return [{ at, prefix, name: path[at - 1]!, value: decode(segment) }];
-  });
-}
-
-export const queryOf = ({ url }: Call): URLSearchParams => new URLSearchParams(/\?(.*)/s.exec(url)?.[1] ?? "");
+export const maxInputs = 20;
 
 /** The rows of these tables that have the value as their key, or that alone have it in another column, unless it is a mere number. */
-export function rowsNamedBy(value: string, tables: readonly string[], state: Snapshot): Omit<Reference, "name" | "value">[] {
+export function rowsNamedBy(value: string, tables: readonly string[], state: Snapshot): Candidate[] {
   return tables.flatMap((table) => {
     const { key, rows = [] } = state.tables[table] ?? {};
     const matches = rows
@@ -89,56 +54,80 @@ function valuesInside(text: string, lookedUp: ReadonlySet<string>): { inner: str
   });
 }
 
-/**
- * An input names a row if the request has looked that row up by it. A plain number equals some key by chance, so it must also be in the
- * path or have the name of an id. Where several tables have such a row, the names and then the statements decide.
- */
-export function referencesOf({ call, activity, before }: CapturedRequest): Reference[] {
-  const { steps } = activity;
-  const tables = [...new Set(steps.flatMap(({ reads, writes }) => [...reads, ...writes]))];
-  const lookedUp = lookedUpValuesOf(activity, before);
-  const inputs = parametersOf(call).map(({ name, value }) => ({ name, value, mayBeId: true }));
-  const add = (input: string | number, name: string): void => {
-    const value = String(input);
-    inputs.push({
-      name,
-      value,
-      mayBeId: isIdName(name) || looksVolatile(value) || (lookedUp.has(value) && !/^\d*$/.test(value)),
-    });
-  };
-  for (const [name, value] of queryOf(call)) add(value, name);
-  mapValues(fieldsOf(call), add);
-  inputs.sort((a, b) => Number(b.mayBeId) - Number(a.mayBeId));
-  return inputs.slice(0, 20).flatMap(({ name, value, mayBeId }): Reference[] => {
-    const plain = mayBeId ? rowsNamedBy(value, tables, before) : [];
-    // A text that reaches the database as it is, such as the title "part-1", has not been decoded.
-    const mayBeEncoded = plain.length === 0 && !/^[-\d.]*$/.test(value) && !steps.some(({ text }) => text.includes(value));
-    const encoded = (mayBeEncoded ? valuesInside(value, lookedUp) : []).flatMap(({ inner, encode }) =>
-      rowsNamedBy(inner, tables, before).map((one) => ({ ...one, encode })),
-    );
-    const isUsed = (table: string, row: Row): boolean =>
-      usedRowsOf(activity, table, [row]).length > 0 ||
-      steps.some(({ text, reads, writes }) => [...reads, ...writes].includes(table) && text.includes(value));
-    const scoreOf = ({ table, column, row }: (typeof plain)[number]): number =>
-      4 * Number(isNamedAfter(name, table)) + 2 * Number(column === before.tables[table]!.key) + Number(isUsed(table, row));
-    const [best] = [...plain, ...encoded].sort((a, b) => scoreOf(b) - scoreOf(a));
-    return best === undefined ? [] : [{ ...best, name, value }];
-  });
+/** The rows that an input may name, the likeliest first. `lookedUp`: what `lookedUpValuesOf` returns for the request. */
+function candidatesOf({ part, value: input }: Input, { activity, before }: CapturedRequest, lookedUp: Set<string>): Candidate[] {
+  const [value, tables] = [String(input), tablesIn(activity)];
+  const isKey = ({ table, column }: Candidate): boolean => column === before.tables[table]!.key;
+  const isLookedUp = ({ table, column, row }: Candidate): boolean => looksUp(activity, row[column], table, column);
+  // Neither a part of the path nor a random text equals a stored value by chance.
+  const mayName = (one: Candidate): boolean =>
+    part === "path" || isLookedUp(one) || (!/^\d+$/.test(value) && (isKey(one) || looksVolatile(value)));
+  const plain = rowsNamedBy(value, tables, before).filter(mayName);
+  // A text that reaches the database as it is, such as the title "part-1", has not been decoded.
+  const mayBeEncoded = plain.length === 0 && !/^[-\d.]*$/.test(value) && !activity.steps.some(({ text }) => text.includes(value));
+  const encoded = (mayBeEncoded ? valuesInside(value, lookedUp) : []).flatMap(({ inner, encode }) =>
+    rowsNamedBy(inner, tables, before).map((one) => ({ ...one, encode })),
+  );
+  const scoreOf = (one: Candidate): number => 2 * Number(isKey(one)) + Number(isLookedUp(one));
+  return [...plain, ...encoded].sort((a, b) => scoreOf(b) - scoreOf(a));
 }
 
-/** As "order_id" and "orders" are after the table "shop_order". */
-const isNamedAfter = (name: string, table: string): boolean =>
-  nounOf(table).endsWith(nounOf(name.replace(/[_-]?ids?$/i, "")) || "-");
+/**
+ * A number equals some key by chance, as a quantity of 1 does. So the request is sent with another number in this input, which shows the
+ * table in which it is looked up. If the request is refused before that, the lookup of the input's own row is missing.
+ */
+function* probe(call: Call, activity: Activity, input: Input, candidates: readonly Candidate[]): Experiment<string | undefined> {
+  const [{ row, column, encode = String }] = candidates as [Candidate];
+  let number = Number(row[column]) + 1;
+  while (looksUp(activity, number)) number++;
+  const actions = [{ id: "o1", call: withInputs(call, [[input, encode(String(number))]]) }];
+  const varied = (yield* execute({ actions, last: [] }, { isTrial: true })).activities.get("o1");
+  if (varied === undefined || !looksUp(varied, number)) return undefined;
+  const isMissing = (one: Candidate): boolean => !looksUp(varied, one.row[one.column], one.table, one.column);
+  return (candidates.find((one) => looksUp(varied, number, one.table, one.column)) ?? candidates.find(isMissing))?.table;
+}
 
-/** The row that `own` names in this table, or else one that such a row refers to, one that it has used, or the last one. */
-function counterpartOf({ table, column }: Reference, own: KnownRequest, state: Snapshot): { value: unknown; isShared: boolean } {
-  const named = own.references.find((one) => one.table === table);
-  if (named !== undefined) return { value: named.row[column], isShared: true };
+/** An input names a row if the request has looked that row up by it. `probed`: the results of earlier probes, to which this adds. */
+export function* referencesOf(request: CapturedRequest, probed: Map<string, string | undefined>): Experiment<Reference[]> {
+  const { call, activity, before } = request;
+  const lookedUp = lookedUpValuesOf(activity, before);
+  const isLikely = ({ value }: Input): number => Number(lookedUp.has(String(value)) || looksVolatile(value));
+  const inputs = inputsOf(call).filter(({ part }) => part !== "header");
+  const references: Reference[] = [];
+  for (const input of inputs.sort((a, b) => isLikely(b) - isLikely(a)).slice(0, maxInputs)) {
+    const candidates = candidatesOf(input, request, lookedUp);
+    const numeric = candidates.filter(
+      ({ row, column, table }) => /^\d{1,9}$/.test(String(row[column])) && looksUp(activity, row[column], table, column),
+    );
+    const isId = input.part === "path" || candidates[0]?.encode !== undefined;
+    const key = JSON.stringify([call.f, input.part, input.name, numeric.map(({ table }) => table)]);
+    const needsProbe = numeric.length > Number(isId);
+    if (needsProbe && !probed.has(key)) probed.set(key, yield* probe(call, activity, input, numeric));
+    const best = numeric.find(({ table }) => table === probed.get(key)) ?? (needsProbe && !isId ? undefined : candidates[0]);
+    if (best !== undefined) references.push({ ...best, input });
+  }
+  return references;
+}
+
+/**
+ * The row that `own` names in the table of this reference of `other`, or else one that such a row refers to, one that it has used, or the
+ * last one. A column refers to the table if it holds a random id, or if `other` has looked rows up in it by its own id.
+ */
+function counterpartOf(reference: Reference, other: Activity, own: KnownRequest, state: Snapshot) {
+  const { table, column } = reference;
   const rows = recordsOf(state, table);
   const key = state.tables[table]?.key ?? column;
-  const cells = own.references.flatMap(({ row }) => Object.entries(row));
-  const linked = new Set(cells.flatMap(([name, value]) => (looksVolatile(value) || isNamedAfter(name, table) ? [value] : [])));
-  const row = rows.find((one) => linked.has(one[key])) ?? usedRowsOf(own.activity, table, rows).at(-1);
+  const refersTo = (row: Row): boolean =>
+    own.references.some((one) =>
+      Object.entries(one.row).some(
+        ([name, value]) =>
+          name !== one.column &&
+          value === row[key] &&
+          (looksVolatile(value) || looksUp(other, reference.row[key], one.table, name)),
+      ),
+    );
+  const named = own.references.find((one) => one.table === table)?.row;
+  const row = named ?? rows.find(refersTo) ?? usedRowsOf(own.activity, table, rows).at(-1);
   return { value: (row ?? rows.at(-1))?.[column], isShared: row !== undefined };
 }
 
@@ -151,35 +140,24 @@ export function transplant(
   own: KnownRequest,
   state: Snapshot,
 ): { readonly call: Call; readonly sharesRow: boolean } | undefined {
+  const [ownInputs, ownFields = {}] = [inputsOf(own.call), fieldsOf(own.call)];
+  const changes: [Input, string | number][] = [];
   let sharesRow = false;
-  let isComplete = true;
-  const translate = <Value extends string | number>(value: Value, name: string): string | number => {
-    const reference = other.references.find((one) => one.name === name && one.value === String(value));
-    if (reference === undefined) return value;
-    const found = counterpartOf(reference, own, state);
-    sharesRow ||= found.isShared;
-    isComplete &&= found.value != null;
-    return typeof value === "number" ? Number(found.value) : (reference.encode ?? String)(String(found.value));
-  };
-  const segments = pathIn(other.call.url).split("/");
-  const ownSegments = pathIn(own.call.url).split("/");
-  for (const { at, prefix, name, value } of parametersOf(other.call)) {
-    const isShared = parametersOf(own.call).some((one) => one.prefix === prefix);
-    const translated = isShared ? value : translate(value, name);
-    sharesRow ||= isShared;
-    if (isShared || translated !== value) segments[at] = isShared ? ownSegments[at]! : encodeURIComponent(translated);
+  for (const input of inputsOf(other.call)) {
+    const shared = input.part === "path" ? ownInputs.find((one) => isSamePlace(one, input)) : undefined;
+    const reference = other.references.find((one) => isSameInput(one.input, input));
+    if (shared !== undefined) {
+      changes.push([input, shared.value]);
+      sharesRow = true;
+    } else if (reference !== undefined) {
+      const { value, isShared } = counterpartOf(reference, other.activity, own, state);
+      if (value == null) return undefined;
+      changes.push([input, (reference.encode ?? String)(String(value))]);
+      sharesRow ||= isShared;
+    } else if (input.part === "field" && looksVolatile(input.value) && looksVolatile(ownFields[input.name]))
+      // A token that both carry in the same field, and that names no row, is a credential.
+      changes.push([input, String(ownFields[input.name])]);
   }
-  const query = new URLSearchParams(
-    [...queryOf(other.call)].map(([name, value]): [string, string] => [name, String(translate(value, name))]),
-  );
   const { "content-type": _, ...credentials } = own.call.headers ?? {};
-  const headers = { ...other.call.headers, ...credentials };
-  const call = { ...other.call, url: segments.join("/") + (query.size > 0 ? `?${query}` : ""), headers };
-  const [fields, ownFields = {}] = [fieldsOf(call), fieldsOf(own.call)];
-  // A token that both carry in the same field, and that names no row, is a credential too.
-  const isCredential = (value: unknown, name: string): boolean =>
-    looksVolatile(value) && looksVolatile(ownFields[name]) && !other.references.some((one) => one.name === name);
-  const changed = mapValues(fields, (value, name) => (isCredential(value, name) ? ownFields[name] : translate(value, name)));
-  if (!isComplete) return undefined;
-  return { call: JSON.stringify(changed) === JSON.stringify(fields) ? call : withFields(call, changed as Row), sharesRow };
+  return { call: withInputs({ ...other.call, headers: { ...other.call.headers, ...credentials } }, changes), sharesRow };
 }

@@ -39,7 +39,7 @@ export function* findKey(
   if (first === repeated) return undefined;
   const lookUps = twice.activities.get("o2")?.steps.map(({ text }) => text) ?? [];
   const scoreOf = ({ part, name, value }: Input): number => {
-    if (part === "header" ? standardHeader.test(name) : references.some((one) => one.value === String(value))) return 0;
+    if (part === "header" ? standardHeader.test(name) : references.some(({ input }) => input.value === value)) return 0;
     if (typeof value !== "string" || freshValue(value, 1) === value) return 0;
     // The app may store only a hash of a header, so one that no statement shows is still tried.
     return 4 * Number(lookUps.some((text) => text.includes(value))) + 2 * Number(stored.has(value)) + Number(part === "header");

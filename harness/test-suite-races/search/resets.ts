@@ -5,6 +5,7 @@ import type { Call } from "../../races/call.ts";
 import { footprintOf } from "../../races/search/conflicts.ts";
 import type { CapturedRequest } from "./captured.ts";
 import { inputsOf } from "./inputs.ts";
+import { tablesIn } from "./used-rows.ts";
 
 export const resetReason = "it only empties the database";
 
@@ -28,8 +29,7 @@ function onlyEmptiesTables(activity: Activity): boolean {
   const first = steps.findIndex((step) => step.emptiesTable);
   if (first < 0 || steps.slice(0, first).some((step) => step.writes.length === 0)) return false;
   const emptied = steps.flatMap((step) => (step.emptiesTable ? step.writes : []));
-  const { reads, writes } = footprintOf(activity);
-  return [...reads, ...writes].every((table) => emptied.includes(table));
+  return tablesIn(activity).every((table) => emptied.includes(table));
 }
 
 /** A user who deletes their account may also leave the database empty, but is logged in. */

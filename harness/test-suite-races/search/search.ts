@@ -90,6 +90,7 @@ export class SuiteSearch {
   private readonly shapes = new Set<string>();
   /** What the refused requests that were raced have written. A middleware may write the same for every route. */
   private readonly refusedWrites = new Set<string>();
+  private readonly probedInputs = new Map<string, string | undefined>();
   private activities: (readonly [route: string, Activity])[] = [];
   private recent: { readonly call: Call; readonly test: Test }[] = [];
   /** The state that is being searched. `sources`: where each of its plans came from, by their last request. */
@@ -218,7 +219,7 @@ export class SuiteSearch {
       return reason;
     }
     const activity = first.activities.get("o1")!;
-    const request: KnownRequest = { call, test, activity, references: referencesOf(captured) };
+    const request: KnownRequest = { call, test, activity, references: yield* referencesOf(captured, this.probedInputs) };
     if (!this.options.isReplay && activity.nestsConnections === true) this.planBurst(captured);
     if (isProbe && path.repetitions.has(outcomeIn(first, "o2")))
       return yield* this.addToPath(request, path, before, first.state!);

@@ -10,6 +10,8 @@ export const recordsOf = ({ tables }: Snapshot, table: string): Row[] => rowsOf(
 
 const tablesOf = ({ reads, writes }: RequestStep): string[] => [...reads, ...writes];
 
+export const tablesIn = ({ steps }: Activity): string[] => [...new Set(steps.flatMap(tablesOf))];
+
 /** Drivers send a UUID with or without its dashes. */
 const normalize = (value: unknown): string =>
   String(value)
@@ -43,10 +45,20 @@ export function usedRowsOf({ steps }: Activity, table: string, rows: readonly Ro
     .flatMap((step) => selectedBy(step, table, rows) ?? []);
 }
 
+/** Whether the request selects rows by this value, in any table and column unless they are given. Without SQL, only its reads show that. */
+export function looksUp({ steps }: Activity, value: unknown, table?: string, column?: string): boolean {
+  const isMatch = ([name, other]: Condition): boolean => name !== "" && name === (column ?? name) && other === normalize(value);
+  return steps.some((step) => {
+    if (table !== undefined && !tablesOf(step).includes(table)) return false;
+    if (step.conditions === undefined) return step.writes.length === 0 && step.text.split(/[^\w@.+-]+/).includes(String(value));
+    return (table === undefined ? tablesOf(step) : [table]).some((one) => conditionsOn(step, one).some(isMatch));
+  });
+}
+
 /** The values by which the request has looked rows up, as the rows have them. */
-export function lookedUpValuesOf({ steps }: Activity, state: Snapshot): Set<string> {
-  const values = [...new Set(steps.flatMap(tablesOf))].flatMap((table) => {
-    const conditions = steps.flatMap((step) => (tablesOf(step).includes(table) ? conditionsOn(step, table) : []));
+export function lookedUpValuesOf(activity: Activity, state: Snapshot): Set<string> {
+  const values = tablesIn(activity).flatMap((table) => {
+    const conditions = activity.steps.flatMap((step) => (tablesOf(step).includes(table) ? conditionsOn(step, table) : []));
     const named = conditions.filter(([column]) => column !== "");
     return (named.length === 0 ? [] : recordsOf(state, table)).flatMap((row) =>
       named.flatMap((condition) => (meets(row, condition) ? [String(row[condition[0]])] : [])),

@@ -10,10 +10,10 @@ import { hasEffect } from "../../races/requests/trials.ts";
 import { type Experiment, execute } from "../../races/runner/runner.ts";
 import { type Execution, responseTo } from "../../races/runner/sequence.ts";
 import { fieldsOf, withFields } from "./captured.ts";
-import { type Input, otherValue } from "./inputs.ts";
+import { type Input, mapValues, otherValue } from "./inputs.ts";
 import { namedRowsOf, siblingsOf, swappedCallOf } from "./other-rows.ts";
 import { serially, type Variation } from "./plans.ts";
-import { type KnownRequest, mapValues } from "./references.ts";
+import type { KnownRequest } from "./references.ts";
 import { findKey, withFreshKey } from "./repetition-keys.ts";
 
 /** A limit is found if the request is refused after at most this many successes. */
@@ -136,7 +136,7 @@ export class Variations {
     const { call, references } = this.request;
     const fields = fieldsOf(call) ?? {};
     const isStored = (value: string | number, name: string): boolean =>
-      this.written.has(String(value)) && !references.some((one) => one.name === name && one.value === String(value));
+      this.written.has(String(value)) && !references.some(({ input }) => input.name === name && input.value === value);
     const change = (value: string | number, name: string): unknown => (isStored(value, name) ? otherValue(value, nth) : value);
     const changed = { ...fields, ...Object.fromEntries(names.map((name) => [name, mapValues(fields[name], change, name)])) };
     return JSON.stringify(changed) === JSON.stringify(fields) ? undefined : withFields(call, changed);
