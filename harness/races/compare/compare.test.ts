@@ -109,3 +109,20 @@ it("takes a salted hash for generated although its salt has no digit or its base
   for (const other of [user("QwErTyUiOpAsDfGhJk", "aB3/E5gH7jK9mN1p+3sT5v", "md5"), user("none", "none")])
     expect(differing(base, varied, other)).toEqual(["users: token"]);
 });
+
+it.each([
+  ["/#/#", "/#/#/#"],
+  ["uploads/#", "uploads/#/deleted"],
+  ["uploads/#.png", "uploads/#.thumb.png"],
+  ["uploads/#.png", "uploads/#.jpg"],
+  ["owner #", "owner nobody.example.org"],
+])("tells %s from %s, where # is a generated id", (text, other) => {
+  for (const idOf of [
+    (digit: string) => `${digit}0`.repeat(12),
+    (digit: string) => "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replaceAll("x", digit),
+  ]) {
+    const file = (path: string, digit: string) => execution({ files: [{ path: path.replaceAll("#", idOf(digit)) }] });
+    expect(differing(file(text, "a"), file(text, "b"), file(text, "c"))).toEqual([]);
+    expect(differing(file(text, "a"), file(text, "b"), file(other, "c"))).toEqual(["files: path"]);
+  }
+});

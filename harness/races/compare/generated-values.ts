@@ -5,11 +5,10 @@
 
 import { warning } from "../../text/notes.ts";
 import { type Call, isRead, isSuccess, outcomeClassOf } from "../call.ts";
-import { withoutVolatile } from "../names.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { type NamePattern, namePatternsOf, withJoinedTables } from "./generated-names.ts";
-import { areEqualBy, type Rule, type Span, templateOf } from "./rules.ts";
+import { areEqualBy, type Rule, type Span, sharedShapeOf, templateOf } from "./rules.ts";
 import { differencesOfTables, type TableDifference } from "./tables.ts";
 import {
   type ComparedScalar,
@@ -121,8 +120,8 @@ const strictness: readonly Rule["kind"][] = ["time", "reference", "stamped", "nu
 const variations = [1, 2, 3, 4];
 /** A place with more kinds of text is not compared. */
 const maxTemplates = 50;
-/** A longer text, such as a page, is compared by its own shape, since matching another could take long. */
-const maxShape = { length: 2_000, tokens: 8 };
+/** A longer text, such as a page, gets no shape, since each is kept whole. */
+const maxShapeLength = 2_000;
 
 const responsePlaceOf = (f: string): string => `the response to ${f}`;
 
@@ -272,12 +271,10 @@ export class GeneratedValues {
 
   private learnShape(difference: Difference): void {
     const rule = this.rules.get(placeOf(difference));
-    const shape = withoutVolatile(String(difference.found));
-    if (rule === undefined || !["stamped", "numbered", "templated"].includes(rule.kind)) return;
-    const shapes = new Set([...(rule.shapes ?? []), shape]);
-    const tokens = shape.split("<token>").length - 1;
-    if (tokens > 0 && tokens <= maxShape.tokens && shape.length <= maxShape.length && shapes.size <= maxTemplates)
-      this.rules.set(placeOf(difference), { ...rule, shapes: [...shapes] });
+    const [found, expected] = [String(difference.found), String(difference.expected)];
+    if (rule === undefined || !["stamped", "numbered", "templated"].includes(rule.kind) || found.length > maxShapeLength) return;
+    const shapes = new Set([...(rule.shapes ?? []), sharedShapeOf(found, expected) ?? []].flat());
+    if (shapes.size > 0 && shapes.size <= maxTemplates) this.rules.set(placeOf(difference), { ...rule, shapes: [...shapes] });
   }
 
   /** Gives the place the strictest rule under which both values are equal. `table`: the one whose key changed in the same way. */

@@ -3,7 +3,7 @@
  * between two executions of one ordering.
  */
 
-import { isTimeNumber, withoutVolatile } from "../names.ts";
+import { isTimeNumber, withoutTimes, withoutVolatile } from "../names.ts";
 import type { ComparedScalar } from "./values.ts";
 
 /**
@@ -25,7 +25,7 @@ export type Rule = (
   readonly followsSequence?: true;
   /** A response has one of a few words here, by chance. */
   readonly isChoice?: true;
-  /** For a text: where its tokens have been, as `withoutVolatile` marks them. */
+  /** For a text: where its random characters have been, as `sharedShapeOf` marks them. */
   readonly shapes?: readonly string[];
   /** For the keys of an object: those that are not generated. */
   readonly fixedKeys?: readonly string[];
@@ -56,13 +56,28 @@ function matches(template: Template, text: string): boolean {
   );
 }
 
+/** Stands for one random character in a shape. */
+const wildcard = "\0";
+const minRandomLength = 16;
+
 /**
- * Whether the text has a token wherever the shape has one. A random salt lacks a digit now and then, and base64 has a "/" or "+" at a
- * random place, so its own shape may differ from that of the values from which the rule was learned.
+ * The text with wildcards for the words that differ from the other. A random salt lacks a digit now and then, and base64 has a "/" or "+"
+ * at a random place, so `withoutVolatile` does not always recognize them. Undefined unless only long words of a fixed length differ.
  */
+export function sharedShapeOf(text: string, other: string): string | undefined {
+  const [own, others] = [withoutTimes(text), withoutTimes(other)];
+  const shape = own
+    .replace(/[A-Za-z\d]+|[+/.]/g, (word, at: number) => (others.startsWith(word, at) ? word : wildcard.repeat(word.length)))
+    .replace(/(?<=\0)[+/.](?=\0)/g, wildcard);
+  const lengths = (shape.match(/\0+/g) ?? []).map(({ length }) => length);
+  return lengths.length > 0 && lengths.every((length) => length >= minRandomLength) && hasShape(other, shape) ? shape : undefined;
+}
+
 function hasShape(text: string, shape: string): boolean {
-  const parts = shape.split(/<token>(?:[+/.]+<token>)*/).map((part) => part.replace(/[^\w\s]/g, "\\$&"));
-  return new RegExp(`^${parts.join("[A-Za-z\\d+/.]{16,}")}$`).test(withoutVolatile(text).replaceAll("<token>", "x".repeat(16)));
+  const own = withoutTimes(text);
+  const matches = (letter: string, i: number): boolean =>
+    letter === shape[i] || (shape[i] === wildcard && /[A-Za-z\d+/.]/.test(letter));
+  return own.length === shape.length && own.split("").every(matches);
 }
 
 /** The wall clock at the beginning and at the end of an execution, in ms since 1970. */
