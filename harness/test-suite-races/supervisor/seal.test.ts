@@ -139,6 +139,19 @@ for (const [language, command, isMissing] of [
     expect(fs.existsSync(seal.settings.folder)).toBe(false);
   });
 
+for (const [program, source] of [
+  ["$NODE", "console.log(String(process.pid)); setTimeout(() => {}, 5000)"],
+  ["python3", "import os, time; os.write(1, b'%d' % os.getpid()); time.sleep(5)"],
+] as const)
+  it.skipIf(program === "python3" && lacks("python3"))(
+    `lets the tests stop a ${program} process that their shell has started`,
+    () => {
+      const script = `child_process.exec("${program} server; $NODE -e 0").stdout.on("data", (pid) => process.kill(Number(pid)))`;
+      const project = projectWith({ server: source });
+      expect(runSealed(project, node(script)).close().blocked).toEqual([]);
+    },
+  );
+
 it("restores nothing unless a file has changed since the first attempt", () => {
   const after = (change: string) => {
     const folder = newFolder();

@@ -104,7 +104,10 @@ export function guardPrograms(agent: string): void {
     signalling(pid, signal);
     return call();
   });
-  if (isSealed) keepAgentInThreads(agent);
+  if (!isSealed) return;
+  // A shell may have started this process.
+  announceProcess(process.pid);
+  keepAgentInThreads(agent);
 }
 
 /** A thread may be given an environment of its own too. */

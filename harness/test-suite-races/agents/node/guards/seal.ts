@@ -61,7 +61,10 @@ export function isServerOfTests(address: number | string): boolean {
 }
 
 /** Lets the processes of the tests send signals to one that they have started. */
-export const announceProcess = (pid: number | undefined): void => writeFileSync(sharedPath(`process-${pid}`), "");
+export function announceProcess(pid: number | undefined): void {
+  // A process may outlive the run.
+  if (existsSync(settings.seal!.folder)) writeFileSync(sharedPath(`process-${pid}`), "");
+}
 
 export const isProcessOfTests = (pid: number): boolean =>
   pid === process.pid || pid === process.ppid || existsSync(sharedPath(`process-${pid}`));

@@ -8,6 +8,7 @@ def install():
     network.install()
     files.install()
     seal.record_checkpoints()
+    seal.announce_process()
     imports.when_imported(
         {
             "_pytest.config": runners.hook_pytest,

@@ -99,6 +99,13 @@ def announce_server(listener):
         pass
 
 
+def announce_process():
+    """Lets the processes of the tests send signals to this one."""
+    if is_whole_run:
+        with suppress(OSError):
+            write_shared(f"process-{getpid()}")
+
+
 def is_server_of_tests(address):
     try:
         kill(int(read_shared(_server_file(address)) or ""), 0)
