@@ -118,7 +118,7 @@ export class RaceBaseline {
       return cause!.filter((one) => one === conflict).length >= Math.max(1, found.length);
     };
     // Of a race between two routes, the statements of only one are known. Those of the other must at least name the table.
-    const tablesIn = (conflict: string): string[] => conflict.split(/,? /).filter((word) => !/^(?:[A-Z]+|then)$/.test(word));
+    const tablesIn = (conflict: string): string[] => conflict.split(", then ").flatMap((one) => one.split(/,? /).slice(1));
     const isOnListedTable = (conflict: string): boolean =>
       tablesIn(conflict.split(", then ")[0]!).some((table) => cause!.flatMap(tablesIn).includes(table));
     const matches = (one: SuiteFinding): boolean =>

@@ -438,6 +438,11 @@ describe("a second finding on a route", () => {
     expect((await race({ findings: [first] }, ...baseline)).out).toContain("entries of an earlier release");
     await race({ findings: [first] }, ...baseline, "--update-baseline");
     expect([await statusOf(first), await statusOf(lostCents)]).toEqual([0, 1]);
+    writeFileSync(
+      "known.json",
+      JSON.stringify({ format: 1, failures: [{ ...entry, cause: ["SELECT ORDERS, then INSERT ORDERS"] }] }),
+    );
+    expect(await statusOf(mirrored(movedTo("orders.py", "ORDERS")))).toBe(0);
   });
 
   it("is accepted by a baseline of 0.4.0, whose note an update keeps", async () => {

@@ -4,12 +4,16 @@ import { executionOf, type Sketch } from "../testing/executions.ts";
 import { effectsOf } from "./race-effects.ts";
 
 /** Each statement is a verb and a table. */
-function namesOf(difference: object, statements: string[], sketch: Sketch = { requests: [{}] }) {
+function executionWith(statements: string[], sketch: Sketch = { requests: [{}] }) {
   const steps = statements.map((text) => {
     const [verb, table] = text.split(" ");
     return { verb, reads: verb === "INSERT" ? [] : [table], writes: verb === "SELECT" ? [] : [table] };
   });
-  const execution = { ...executionOf(sketch), activities: new Map([["o1", { steps }]]) };
+  return { ...executionOf(sketch), activities: new Map([["o1", { steps }]]) };
+}
+
+function namesOf(difference: object, statements: string[], sketch?: Sketch) {
+  const execution = executionWith(statements, sketch);
   const attempt = { serial: execution, differences: [{ kind: "value", field: "", found: 1, expected: 2, ...difference }] };
   return Object(effectsOf({ execution } as never, [attempt as never], false, undefined as never).next().value).names;
 }
@@ -45,6 +49,13 @@ it("names a wrong response by its table, also after a middleware and an audit lo
   expect(versions.flatMap((statements) => namesOf({ id: "o1", source: "POST /orders" }, statements))).toEqual(
     ["tickets", "tickets", "seats"].map((table) => `wrong response in ${table}`),
   );
+});
+
+it("names a broken limit by the table of its check, whatever the error page reads", () => {
+  const execution = executionWith(["SELECT users", "SELECT seats", "INSERT seats", "UPDATE users"]);
+  const serial = executionWith(["SELECT users", "SELECT seats", "SELECT users"], { requests: [{ status: 409 }] });
+  const { value } = effectsOf({ execution } as never, [{ serial, differences: [] } as never], true, undefined as never).next();
+  expect(value).toMatchObject({ names: ["broken limit in seats"] });
 });
 
 it("describes long requests by the fields in which they differ", () => {

@@ -11,7 +11,6 @@ import type { Difference } from "../compare/generated-values.ts";
 import { rowsOf } from "../compare/tables.ts";
 import { scalarsOf } from "../compare/values.ts";
 import type { Experiment } from "../runner/runner.ts";
-import type { Execution } from "../runner/sequence.ts";
 
 export interface RaceEffects {
   /** Such as "lost update in cards.cents". Baselines store these texts, so their wording must not change. */
@@ -67,13 +66,25 @@ function effectOf(difference: Difference, source: string, breaksLimit: boolean):
  * The table in which a request with these steps last saw something that the race writes. Unlike the set of all conflicting tables, that
  * does not depend on the hold, and stays the same when a middleware or an audit log is added.
  */
-function lastSeenTableOf({ execution }: Observed, steps: readonly RequestStep[] = []): string[] {
+function lastSeenTableOf({ execution }: Observed, steps: readonly RequestStep[]): string[] {
   const written = [...execution.activities.values()].flatMap((activity) => activity.steps.flatMap(({ writes }) => writes));
   // What it still writes, such as the time of the last visit, follows the check.
   const checks = steps.filter(
     ({ verb, writes, error, matchesNoRow }) => verb === "SELECT" || writes.length === 0 || error || matchesNoRow,
   );
   return checks.flatMap(({ reads, writes }) => [...reads, ...writes].filter((table) => written.includes(table))).slice(-1);
+}
+
+/** The steps of a refused request that it also makes when it is accepted. Those for its error page are left out. */
+function sharedStepsOf(refused: readonly RequestStep[], accepted: readonly RequestStep[]): RequestStep[] {
+  let next = 0;
+  return refused.filter((step) => {
+    const at = accepted.findIndex(
+      (other, i) => i >= next && String([other.verb, other.reads]) === String([step.verb, step.reads]),
+    );
+    next = Math.max(next, at + 1);
+    return at >= 0;
+  });
 }
 
 /** Such as "deadlock in accounts, items". */
@@ -107,14 +118,17 @@ export function* effectsOf(
   const appendedTables = stored.filter((one) => isRecord(one) && isExtraRow(one)).map(({ source }) => nameOf(source));
   // A log quotes the wrong values of other tables, so its contents count only if nothing else differs.
   const counted = stored.every(isRecord) && appendedTables.length === 0 ? stored : stored.filter((one) => !isRecord(one));
-  const seenBy = ({ activities }: Execution, id: string | undefined): string[] =>
-    lastSeenTableOf(observed, activities.get(id!)?.steps).map(nameOf);
-  const limited = attempts.flatMap(({ serial }) => seenBy(serial, refusedIn(serial, observed.execution)));
+  const stepsOf = (id: string, { activities } = observed.execution): readonly RequestStep[] => activities.get(id)?.steps ?? [];
+  const seenIn = (steps: readonly RequestStep[]): string[] => lastSeenTableOf(observed, steps).map(nameOf);
+  const limited = attempts.flatMap(({ serial }) => {
+    const id = refusedIn(serial, observed.execution);
+    return id === undefined ? [] : seenIn(sharedStepsOf(stepsOf(id, serial), stepsOf(id)));
+  });
   const names = [
     ...(breaksLimit ? [inTables("broken limit", limited)] : []),
     ...counted.map((one) => effectOf(one, nameOf(one.source), breaksLimit)),
   ];
   if (names.length + appendedTables.length > 0) return { names: [...new Set(names)].sort(), appendedTables };
-  const misread = differences.flatMap((one) => (one.store === undefined ? seenBy(observed.execution, one.id) : []));
+  const misread = differences.flatMap((one) => (one.store === undefined ? seenIn(stepsOf(one.id)) : []));
   return { names: [inTables("wrong response", misread)], appendedTables };
 }
