@@ -12,3 +12,7 @@ it.each([
     expected.match(/\S+/g) ?? [],
   );
 });
+
+it("reads the parameters of a prepared statement in MySQL", () => {
+  expect(conditionsOf("UPDATE t SET a = ?, b = '?' WHERE n > ? AND `id` = ?", "mysql", ["1", "2", "3"])).toEqual([["id", "3"]]);
+});

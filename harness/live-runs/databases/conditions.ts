@@ -7,12 +7,13 @@ const maxConditions = 200;
 
 /**
  * The comparisons for equality after the first WHERE, including those by IN and ANY. For an INSERT, all its values, without a column.
- * `parameters`: the values of $1, $2 and so on; undefined for NULL.
+ * `parameters`: the values of $1, $2 and so on, or of MySQL's question marks; undefined for NULL.
  */
 export function conditionsOf(sql: string, dialect: Dialect, parameters: readonly (string | undefined)[] = []): Condition[] {
   const conditions: Condition[] = [];
   let isInsert: boolean | undefined;
   let isInWhere = false;
+  let placeholders = 0;
   let [previous, name] = ["", ""];
   /** The column with which the next values are compared. */
   let column: string | undefined;
@@ -21,9 +22,11 @@ export function conditionsOf(sql: string, dialect: Dialect, parameters: readonly
     const token = kind === "symbol" ? sql[start]! : kind === "word" ? word : "";
     if (kind === "word") isInsert ??= word === "insert";
     isInWhere ||= token === "where";
-    if (kind === "string" || kind === "number") {
+    const isPlaceholder = dialect === "mysql" && token === "?";
+    if (kind === "string" || kind === "number" || isPlaceholder) {
       const literal = sql.slice(start, end);
-      const value = previous === "$" ? parameters[Number(literal) - 1] : literal.replace(/^E?'|'$/gi, "").replaceAll("''", "'");
+      const position = isPlaceholder ? ++placeholders : previous === "$" ? Number(literal) : undefined;
+      const value = position !== undefined ? parameters[position - 1] : literal.replace(/^E?'|'$/gi, "").replaceAll("''", "'");
       const target = isInsert === true ? "" : column;
       // PostgreSQL writes an array as {1,2}.
       const items = value !== undefined && /^\{[^:]*\}$/.test(value) ? (value.match(/[^{},"]+/g) ?? []) : [value];

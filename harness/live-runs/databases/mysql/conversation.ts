@@ -63,7 +63,7 @@ export class MysqlConversation implements Conversation {
     return messages.length === 0 ? pieces : [...pieces, { bytes: Buffer.concat(messages) }];
   }
 
-  private begin({ sql, text, verb }: MysqlStatement): NonNullable<ClientPiece["statement"]> {
+  private begin({ sql, parameters, text, verb }: MysqlStatement): NonNullable<ClientPiece["statement"]> {
     const shape = shapeOf(sql, "mysql");
     // A driver may send several statements as one, such as "BEGIN; UPDATE ...".
     const isControl = controlVerbs.includes(verb) && !/;\s*\S|\bselect\b/i.test(shape);
@@ -74,7 +74,12 @@ export class MysqlConversation implements Conversation {
     return {
       description: { language: "sql", verb, text, ...(clauses && { clauses }) },
       shape,
-      conditions: () => conditionsOf(sql, "mysql"),
+      conditions: () =>
+        conditionsOf(
+          sql,
+          "mysql",
+          parameters.map((value) => value?.toString()),
+        ),
       touchesData: !isControl && !isPing,
     };
   }

@@ -22,6 +22,8 @@ import {
 export interface MysqlStatement {
   /** Whole, and with its placeholders. */
   readonly sql: string;
+  /** The values of its placeholders. */
+  readonly parameters: Row;
   /** For display, with its parameters. */
   readonly text: string;
   /** Its first word in capitals. START TRANSACTION is "BEGIN". */
@@ -252,5 +254,5 @@ function statementOf(sql: string, parameters: Row): MysqlStatement {
     token === "?" && next < parameters.length ? valueText(parameters[next++]!) : token,
   );
   const verb = /^[\s(]*([a-z]+)/i.exec(tidy)?.[1]?.toUpperCase() ?? "";
-  return { sql, text: cut(filled, longestText), verb: verb === "START" ? "BEGIN" : verb };
+  return { sql, parameters, text: cut(filled, longestText), verb: verb === "START" ? "BEGIN" : verb };
 }
