@@ -171,10 +171,10 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     expectPassingTests(run, 6);
     const own = run.findings.filter(({ race, severity }) => race.partner === undefined && severity === "wrong-data");
     expect(own.map(({ race, violation }) => [race.route, race.variation, violation.sentence])).toEqual([
-      ["POST /first", "copy", expect.stringContaining("users")],
       ["POST /second", "copy", expect.stringContaining("balance")],
-      ["POST /second", "copy", expect.stringContaining("users")],
       ["POST /wrong-password", "a refused request is sent twice", expect.stringContaining("balance")],
+      ["POST /first", "copy", expect.stringContaining("users")],
+      ["POST /second", "copy", expect.stringContaining("users")],
       ["POST /charge", "reverse order", expect.stringContaining("500")],
     ]);
     expect(run.notes.filter((note) => note.includes("retried"))).toEqual([expect.stringMatching(/POST \/refund .* 2 calls/)]);
