@@ -40,8 +40,10 @@ export class SetupGuard {
   async watch(command: Child): Promise<void> {
     const { ports, file } = this.settings;
     const list = serverLister();
+    // A guard creates the file a moment before it writes to it.
+    const refusal = (): string => (existsSync(file) ? readFileSync(file, "utf8").split("\n", 1)[0]! : "");
     let seen: ForeignServer | undefined;
-    while (command.pid !== undefined && seen === undefined && !existsSync(file)) {
+    while (command.pid !== undefined && seen === undefined && refusal() === "") {
       const held = (await list(command.pid)).find(
         ({ service, address, port }) => service && !(/^(?:127\.0\.0\.1|\[::1\]):/.test(address) && ports.includes(port!)),
       );
@@ -49,8 +51,8 @@ export class SetupGuard {
       else seen = { kind: held.service!, address: held.address };
     }
     await command.kill();
-    const line = existsSync(file) ? readFileSync(file, "utf8").split("\n", 1)[0] : undefined;
-    if (line) {
+    const line = refusal();
+    if (line !== "") {
       const { kind, address } = JSON.parse(line) as ForeignServer;
       throw new Error(
         `--setup was stopped before it could use the ${kind} server at ${address}, which is not seedquake's; ${advice}`,
