@@ -13,3 +13,9 @@ it("tells a warning from before the last wait apart from the last words of a pro
   expect(limitOf(output.newLines, undefined)).toBeUndefined();
   expect(limitOf(output.lastLines, undefined)).toContain("a child process (git)");
 });
+
+it("hides the kernel's random addresses in a stack trace, and nowhere else", () => {
+  const output = new Output({ id: "n1", print() {} } as unknown as ProcessHost);
+  output.stderr.write(Buffer.from("main.(*T).run({0x7fffa4bb5f31?, 0xc000056e40}, ...)\nstored id 0x7fffa4bb5f31\n"));
+  expect(output.lastLines).toEqual(["main.(*T).run({0x7xxxxxxxxxxx?, 0xc000056e40}, ...)", "stored id 0x7fffa4bb5f31"]);
+});

@@ -10,6 +10,14 @@ const maxKeptLines = 20_000;
 /** How many lines from before its last wait may still say why a process has failed. */
 const earlierLines = 5;
 
+/** A line of a Go stack trace with the arguments of a call, or with the registers of a frame. */
+const frameLine = /^\S{1,500}\([0-9a-fx{}?,._ ]*\)$| sp=0x[0-9a-f]+ /;
+
+/** The kernel chooses the addresses of the initial stack, which has the program's arguments, at random. They must not reach the trace. */
+function withoutRandomAddresses(line: string): string {
+  return frameLine.test(line) ? line.replace(/\b0x7[0-9a-f]{11}\b/g, "0x7xxxxxxxxxxx") : line;
+}
+
 export class Output {
   readonly stdout: LineOutput;
   readonly stderr: LineOutput;
@@ -44,7 +52,8 @@ export class Output {
     this.stderr.flush();
   }
 
-  private print(line: string): void {
+  private print(printed: string): void {
+    const line = withoutRandomAddresses(printed);
     this.bytes += line.length + 1;
     if (this.bytes > maxOutputBytes) throw new CannotHostError(`${this.host.id} ${reasons.output}`);
     if (this.lastLines.push(line) > 2 * maxKeptLines) {

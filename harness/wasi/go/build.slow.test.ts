@@ -162,7 +162,8 @@ test("the other changes stay if only the delay points do not compile", async () 
   const script = `for one; do case "$one" in *overlay.json) grep -q seedquake_points "$one" && exit 1 ;; esac; done`;
   writeFileSync(join(wrapper, "go"), `#!/bin/sh\n${script}\nexec "${go}" "$@"\n`, { mode: 0o755 });
   vi.stubEnv("PATH", `${wrapper}:${process.env["PATH"]}`);
-  const { notes, hasDelayPoints, file } = await buildPackage(folderWith({ "go.mod": goMod, "main.go": main }), wasip1);
+  const polling = "package main\n\nfunc main() {\n\tselect {\n\tcase <-make(chan int):\n\tdefault:\n\t}\n}\n";
+  const { notes, hasDelayPoints, file } = await buildPackage(folderWith({ "go.mod": goMod, "main.go": polling }), wasip1);
   expect(notes).toEqual([
     expect.stringMatching(/do not all apply to go[\w.]+, so goroutines are never delayed.*`tolerated` has no/),
   ]);
