@@ -1,7 +1,7 @@
 /** Says where the values of two members differ. */
 
 import { splitValue } from "./promise.ts";
-import { longest, type Sighting, textOf } from "./sightings.ts";
+import { entriesOf, longest, type Sighting, textOf } from "./sightings.ts";
 
 /** How many equal characters are shown before the first difference. */
 const beforeDifference = 40;
@@ -21,7 +21,7 @@ export function describeDifference(name: string, usual: Sighting, odd: Sighting)
 
 /** Descends through objects and maps, but not lists, in which one missing item moves all later ones. */
 function firstDifference(one: unknown, other: unknown): { keys: readonly string[]; values: readonly [unknown, unknown] } {
-  const [ours, theirs] = [entriesOf(one), entriesOf(other)];
+  const [ours, theirs] = [childrenOf(one), childrenOf(other)];
   const key =
     ours && theirs && [...ours.keys(), ...theirs.keys()].find((name) => textOf(ours.get(name)) !== textOf(theirs.get(name)));
   if (key === undefined) return { keys: [], values: [one, other] };
@@ -29,10 +29,9 @@ function firstDifference(one: unknown, other: unknown): { keys: readonly string[
   return { keys: [key, ...keys], values };
 }
 
-function entriesOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
+function childrenOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof Set) return undefined;
-  const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
-  return new Map(entries.map(([key, inner]) => [typeof key === "string" ? key : textOf(key), inner]));
+  return new Map(entriesOf(value));
 }
 
 /** Shortens two texts to the part around their first difference. */

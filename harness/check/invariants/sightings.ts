@@ -21,11 +21,14 @@ export function textOf(value: unknown): string {
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(textOf).join(", ")}]`;
   if (value instanceof Set) return `[${[...value].map(textOf).sort().join(", ")}]`;
-  const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
-  const fields = entries.flatMap(([key, inner]) =>
-    inner === undefined ? [] : [`${typeof key === "string" ? key : textOf(key)}: ${textOf(inner)}`],
-  );
+  const fields = entriesOf(value).flatMap(([key, inner]) => (inner === undefined ? [] : [`${key}: ${textOf(inner)}`]));
   return `{ ${fields.sort().join(", ")} }`;
+}
+
+/** The entries of a map or the fields of an object, with each key as a text. */
+export function entriesOf(value: object): [string, unknown][] {
+  if (!(value instanceof Map)) return Object.entries(value);
+  return [...value].map(([key, inner]) => [typeof key === "string" ? key : textOf(key), inner]);
 }
 
 /** The most characters of a value that a message shows. */

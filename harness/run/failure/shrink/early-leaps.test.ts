@@ -8,7 +8,7 @@ import { prepare } from "../../prepare.ts";
 import { runOnce } from "../../simulate.ts";
 import { shrink } from "./shrink.ts";
 
-/** Any run with a restart could fail, but only one in five does, and every change to the run decides that anew. */
+/** Any run with a restart could fail, but only one in five does, and any change to the run can alter the result. */
 const chaotic = {
   ...{ name: "chaotic", description: "", paper: "", transport: "datagram", workloads: ["echo"], mutants: [] },
   roles: [{ name: "server", default: 1, min: 1 }],
