@@ -8,29 +8,31 @@ import { formatCost, measurePage } from "./cost.ts";
 import { figure8, late, quorum, shots, vote } from "./examples.ts";
 import { missing, open, release, useBrowser } from "./tabs.ts";
 
+/** The length of the time interval that the diagram shows, once it has stopped moving. */
+async function shownTime(page: Parameters<typeof windowOf>[0]): Promise<number> {
+  await settled(page);
+  const [from, to] = await windowOf(page);
+  return to - from;
+}
+
 describe.skipIf(missing !== undefined)("the diagram", () => {
   useBrowser();
 
   it("zooms and moves by buttons, keys, wheel and mouse", async () => {
     const { page } = await open(late);
-    const width = async (): Promise<number> => {
-      await settled(page);
-      const [from, to] = await windowOf(page);
-      return to - from;
-    };
-    const first = await width();
+    const first = await shownTime(page);
     await page.locator("#diagram").getByLabel("zoom in").click();
-    const second = await width();
+    const second = await shownTime(page);
     expect(second).toBeLessThan(first);
     await diagram(page).focus();
     await page.keyboard.press("+");
-    const third = await width();
+    const third = await shownTime(page);
     expect(third).toBeLessThan(second);
     await diagram(page).hover();
     await page.keyboard.down("Control");
     await page.mouse.wheel(0, -200);
     await page.keyboard.up("Control");
-    expect(await width()).toBeLessThan(third);
+    expect(await shownTime(page)).toBeLessThan(third);
     const [before] = await windowOf(page);
     const box = (await diagram(page).boundingBox())!;
     await page.mouse.move(box.x + 600, box.y + 100);
@@ -40,17 +42,12 @@ describe.skipIf(missing !== undefined)("the diagram", () => {
     await settled(page);
     expect((await windowOf(page))[0]).toBeLessThan(before);
     await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
-    expect(await width()).toBeGreaterThan(first - 1);
+    expect(await shownTime(page)).toBeGreaterThan(first - 1);
     await release(page);
   });
 
   it("zooms in when two fingers part, and out when they meet", async () => {
     const { page } = await open(late);
-    const width = async (): Promise<number> => {
-      await settled(page);
-      const [from, to] = await windowOf(page);
-      return to - from;
-    };
     await diagram(page).scrollIntoViewIfNeeded();
     const box = (await diagram(page).boundingBox())!;
     const fingers = await page.context().newCDPSession(page);
@@ -67,12 +64,12 @@ describe.skipIf(missing !== undefined)("the diagram", () => {
       }
       await fingers.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
     };
-    const first = await width();
+    const first = await shownTime(page);
     await pinch(60, 90, 130, 180);
-    const second = await width();
+    const second = await shownTime(page);
     expect(second).toBeLessThan(first * 0.6);
     await pinch(180, 130, 90, 60);
-    expect(await width()).toBeGreaterThan(second * 1.5);
+    expect(await shownTime(page)).toBeGreaterThan(second * 1.5);
     await release(page);
   });
 
