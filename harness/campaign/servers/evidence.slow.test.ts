@@ -44,7 +44,7 @@ const app = (fields = ""): string => `import { defineApp } from "seedquake/app";
 let firstMs;
 export default defineApp({
   roles: { store: { go: ".", ports: { http: 8080 }, ${fields} } },
-  facts: { restored: /restoring/, compacted: /compacting/ },
+  facts: { restored: /restoring/, compacted: /compacting/, spoiled: /bad checksum/ },
   async operate(op, { signal }) {
     const early = Date.now() < (firstMs ??= Date.now()) + 2000 ? "&early" : "";
     const all = await (await fetch("http://store:8080/?append=" + (op.value ?? "") + early, { signal })).json();
@@ -68,12 +68,16 @@ describe("a Go server", { timeout: 300_000 }, () => {
     );
 
   it("shows what a pass has tested, and writes a profile that Go reads", async () => {
-    const { status, said } = await run(scenario("pass", cut, "reach: [main.restore]"), "--runs", "2");
+    const { status, said } = await run(
+      scenario("pass", cut, "reach: [main.restore]", "invariants: [{ never: spoiled }]"),
+      "--runs",
+      "2",
+    );
     expect(status, said).toBe(0);
     expect(said).toMatch(/\d+% of operations succeeded, compacted never, restored 2 times/);
     expect(said).toContain("never ran: main.compact ");
     expect(said).toContain("faults that the scenario does not have: kill, pause");
-    expect(said).toContain("facts that never occurred: compacted");
+    expect(said).toMatch(/facts that never occurred: compacted(?!, spoiled)/);
     const shares = execFileSync("go", ["tool", "cover", "-func", "reports/pass-coverage/coverage.out"], {
       cwd: folder,
       encoding: "utf8",

@@ -12,7 +12,7 @@ export function untestedNotes(
   { effects, metrics, valid }: Pick<Campaign, "effects" | "metrics" | "valid">,
 ): string[] {
   if (metrics.facts === undefined || valid === 0) return [];
-  const { faults, servers, outOfReach = {} } = scenario;
+  const { faults, servers, outOfReach = {}, promises = [] } = scenario;
   const effective = faults.filter(({ id }) => (effects[id]?.effective ?? 0) > 0);
   // A delay may end with a kill or a power cut.
   const tested = new Set(effective.flatMap(({ fault, item }) => [fault, Object(item).inside]));
@@ -23,7 +23,8 @@ export function untestedNotes(
   const absent = expected.filter(
     (word) => !listed.has(word) && !tested.has(word) && (word !== "partition" || servers.length > 1),
   );
-  const missed = Object.keys(metrics.facts).filter((name) => metrics.facts![name] === 0 && !Object.hasOwn(outOfReach, name));
+  const unwanted = new Set([...Object.keys(outOfReach), ...promises.flatMap((one) => ("never" in one ? one.never : []))]);
+  const missed = Object.keys(metrics.facts).filter((name) => metrics.facts![name] === 0 && !unwanted.has(name));
   return [
     ...(absent.length === 0 ? [] : [`faults that the scenario does not have: ${absent.join(", ")}`]),
     ...(ineffective.length === 0 ? [] : [`faults that had no effect in any run: ${ineffective.join(", ")}`]),

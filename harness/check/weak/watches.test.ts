@@ -33,6 +33,7 @@ describe("the checker of watches accepts", () => {
     ["a write of unknown outcome", [[put(1)[0], undefined, "info"], put(2), watch(0), poll(event(1), event(2))]],
     ["a deletion, in Go's form too", [[{ f: "delete", key: "k" }, null], watch(0), poll({ revision: 4, key: "k" })]],
     ["a watch that is ended by a compaction", [...three, watch(10), poll({ compacted: true })]],
+    ["a compaction of a change that it lacks", [...three, watch(10), poll(event(1), { compacted: 12 })]],
     ["a gap after a poll that failed", [...three, watch(10), [poll()[0], undefined, "info"], poll(event(3))]],
   ])("%s", (_name, steps) => {
     expect(checkWatches(historyOf(steps))).toMatchObject({ verdict: "valid", anomalies: [] });
@@ -57,6 +58,8 @@ describe("the checker of watches rejects", () => {
     ["progress before its changes", "early-progress", [...three, watch(10), poll({ progress: 30 }, event(1))]],
     ["progress over a change that never comes", "early-progress", [...three, watch(10), poll(event(1), { progress: 20 })]],
     ["a change that progress has covered", "early-progress", [put(1), watch(null), poll({ progress: 10 }, event(1))]],
+    ["a compaction at its start", "needlessly-ended", [...three, watch(20), poll({ compacted: 20 })]],
+    ["a compaction of what it has got", "needlessly-ended", [...three, watch(10), poll(event(1), event(2), { compacted: 21 })]],
     ["a value that nobody wrote", "unexpected", [watch(0), poll(event(1))]],
     ["a value before its write", "unexpected", [watch(0), poll(event(1)), put(1)]],
     ["a write that was refused", "unexpected", [[put(1)[0], undefined, "fail"], watch(0), poll(event(1))]],

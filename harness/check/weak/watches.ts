@@ -14,8 +14,11 @@ export interface WatchEvent {
   readonly value: unknown;
 }
 
-/** `progress`: all changes up to this revision have been delivered. `compacted`: the watch has ended, as its changes are gone. */
-export type Notification = WatchEvent | { readonly progress: number } | { readonly compacted: true };
+/**
+ * `progress`: all changes up to this revision have been delivered. `compacted`: the watch has ended, as the changes before this revision are
+ * gone. It is `true` if the server does not tell the revision.
+ */
+export type Notification = WatchEvent | { readonly progress: number } | { readonly compacted: number | true };
 
 /** A change, and the first operation that showed it. */
 interface Change extends WatchEvent {
@@ -34,7 +37,7 @@ export function readNotifications(result: unknown): readonly Notification[] | un
   if (!Array.isArray(items)) return undefined;
   const read = items.flatMap((item): Notification[] => {
     const { revision, key, value = null, progress, compacted } = Object(item);
-    if (compacted === true) return [{ compacted }];
+    if (compacted === true || isRevision(compacted)) return [{ compacted }];
     if (isRevision(progress)) return [{ progress }];
     return isRevision(revision) && typeof key === "string" ? [{ revision, key, value }] : [];
   });
@@ -42,7 +45,7 @@ export function readNotifications(result: unknown): readonly Notification[] | un
 }
 
 function notificationsOf(poll: Placed): readonly Notification[] {
-  const expected = "a poll to return a list of { revision, key, value }, { progress } or { compacted: true }";
+  const expected = "a poll to return a list of { revision, key, value }, { progress } or { compacted }";
   return readNotifications(poll.output) ?? refuse(poll, expected, poll.output);
 }
 
@@ -146,7 +149,7 @@ function streamOf(polls: readonly Placed[]): Stream {
     .slice(0, failed < 0 ? undefined : failed)
     .flatMap((poll) => notificationsOf(poll).map((item) => ({ item, poll })));
   const ended = all.findIndex(({ item }) => "compacted" in item);
-  return ended < 0 ? all : all.slice(0, ended);
+  return ended < 0 ? all : all.slice(0, ended + 1);
 }
 
 /** A notification that its watch must not have got. In the sentence, T1 is the watch, T2 the poll and T3 the witness. */
@@ -170,6 +173,11 @@ function firstFlaw(watch: Placed, stream: Stream, changes: readonly Change[]): F
       poll,
       ...(witness && witness !== poll && { witness }),
     });
+    if ("compacted" in item) {
+      const next = Math.max(isRevision(from) ? from : 0, last + 1);
+      if (item.compacted === true || item.compacted > next) return undefined;
+      return flaw("needlessly-ended", `was ended in T2 for a compaction at ${item.compacted}, but needed nothing before ${next}`);
+    }
     const missed = changes.find(({ revision }) => revision >= due);
     const what = missed && `revision ${missed.revision}, ${describe(missed)}`;
     if ("progress" in item) {
@@ -182,7 +190,7 @@ function firstFlaw(watch: Placed, stream: Stream, changes: readonly Change[]): F
       progress = Math.max(progress, item.progress);
       continue;
     }
-    const { revision } = item as WatchEvent;
+    const { revision } = item;
     const got = `got revision ${revision} in T2`;
     if (missed !== undefined && missed.revision < revision) {
       if (revisions.includes(missed.revision, i)) return flaw("reordered", `${got}, before revision ${missed.revision}`);

@@ -32,7 +32,7 @@ function acknowledged(earlier: readonly EarlierOperation[]): number[] {
 const notificationsIn = ({ op, outcome, output }: EarlierOperation): readonly Notification[] =>
   op.f === "poll" && outcome === "ok" ? (readNotifications(output) ?? []) : [];
 
-/** What is known of the latest watch of a client. `next`: the revision at which it would resume. */
+/** What is known of the latest watch of a client. `next`: the revision at which it would resume, which after a compaction is the oldest one. */
 function latestWatch(client: NodeId, earlier: readonly EarlierOperation[]) {
   const own = earlier.filter((one) => one.client === client && (one.op.f === "watch" || one.op.f === "poll"));
   const since = own.slice(
@@ -42,14 +42,15 @@ function latestWatch(client: NodeId, earlier: readonly EarlierOperation[]) {
     ),
   );
   const notifications = since.flatMap(notificationsIn);
-  const isCompacted = notifications.some((one) => "compacted" in one);
-  const reach = reachOf(notifications);
   const opened = since[0]?.op;
+  const ended = notifications.find((one) => "compacted" in one);
+  if (ended !== undefined) return { opened, isOpen: false, next: ended.compacted === true ? null : ended.compacted };
+  const reach = reachOf(notifications);
   const from = (opened?.["from"] ?? null) as number | null;
   return {
     opened,
-    isOpen: opened !== undefined && !isCompacted && since.every(({ outcome }) => outcome === "ok"),
-    next: isCompacted ? null : reach < 0 ? from : Math.max(reach + 1, from ?? 0),
+    isOpen: opened !== undefined && since.every(({ outcome }) => outcome === "ok"),
+    next: reach < 0 ? from : Math.max(reach + 1, from ?? 0),
   };
 }
 
@@ -75,14 +76,26 @@ function resolve(op: Op, client: NodeId, earlier: readonly EarlierOperation[]): 
 const withoutProgress = (planned: PlannedOperation): PlannedOperation =>
   planned.op["progress"] === true ? { ...planned, op: { ...planned.op, progress: false } } : planned;
 
+/** These clients keep their watch until it fails, as most applications do. Otherwise no watch would outlast an outage of its server. */
+function keepWatches(plan: readonly PlannedOperation[], clients: readonly NodeId[]): PlannedOperation[] {
+  return plan.map((planned) => {
+    if (planned.op.f !== "watch" || !clients.includes(planned.client)) return planned;
+    return { ...planned, op: { f: "poll", progress: planned.op["progress"] } };
+  });
+}
+
 const maxShown = 6;
+
+function describeNotification(one: Notification): string {
+  if ("revision" in one) return String(one.revision);
+  if ("progress" in one) return `progress ${one.progress}`;
+  return one.compacted === true ? "compacted" : `compacted at ${one.compacted}`;
+}
 
 function describeNotifications(result: unknown): string {
   const notifications = readNotifications(result);
   if (notifications === undefined) return show(result);
-  const words = notifications.map((one) =>
-    "revision" in one ? String(one.revision) : "progress" in one ? `progress ${one.progress}` : "compacted",
-  );
+  const words = notifications.map(describeNotification);
   if (words.length <= maxShown) return words.join(", ") || "nothing";
   return [...words.slice(0, maxShown / 2), "...", ...words.slice(-maxShown / 2)].join(", ");
 }
@@ -137,8 +150,12 @@ export const watch: Workload<Settings> = {
       if (f === "delete") return { f, key: `k${key}` };
       return f === "watch" ? { f, start, progress } : { f, progress };
     });
-    // A request for progress can hide a bug, by moving the point at which a watch resumes.
-    return fc.tuple(plans, fc.boolean()).map(([plan, hasProgress]) => (hasProgress ? plan : plan.map(withoutProgress)));
+    const keepers = fc.subarray([...clients], { maxLength: clients.length - 1 });
+    return fc.tuple(plans, keepers, fc.boolean()).map(([drawnPlan, keeping, hasProgress]) => {
+      const plan = keepWatches(drawnPlan, keeping);
+      // A request for progress can hide a bug, by moving the point at which a watch resumes.
+      return hasProgress ? plan : plan.map(withoutProgress);
+    });
   },
   resolve,
   /** What the open watch still has, and then a resumed one, which must reach the last acknowledged change. */

@@ -35,11 +35,12 @@ export default defineApp({
   description: "etcd as a key-value store",
   roles: { etcd },
   client: { go: "./client" },
-  maintenance: ["compact", "delete-and-compact", "defragment", "snapshot", "transfer-leadership", "lease"],
+  maintenance: ["compact", "delete-and-compact", "defragment", "snapshot", "transfer-leadership", "lease", "scan"],
   facts: {
     leader: /became leader at term (?<term>\d+)/,
     "applies-snapshot": /"applying snapshot"/,
     change: /^revision (?<revision>\d+) sets (?<what>.*)/,
+    "key-outlives-lease": /has outlived its lease/,
     seen: /^sees revision (?<revision>\d+)/,
   },
   timeoutMs: 500,

@@ -7,6 +7,7 @@ faults: [tolerated]
 invariants:
   - { agree: change.what, per: revision }
   - { only-grows: seen.revision }
+  - { never: key-outlives-lease }
 runs: 20
 cases:
   three-members: {}

@@ -4,12 +4,15 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"log"
 	"math/rand"
 	"net"
 	"slices"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
@@ -21,6 +24,7 @@ var maintenance = map[string]func(ctx context.Context, etcd *clientv3.Client, ad
 	"snapshot":            snapshot,
 	"transfer-leadership": transferLeadership,
 	"lease":               lease,
+	"scan":                scan,
 }
 
 // Compacts the history up to the present revision.
@@ -83,20 +87,59 @@ func transferLeadership(ctx context.Context, etcd *clientv3.Client, address stri
 	return nil, errors.New("there is no leader")
 }
 
-// Attaches a key to a short lease and renews that. Half of the leases are revoked, and the others expire.
+// Reads some keys as they were a few revisions ago. The scenario compares them with what the writers were told.
+func scan(ctx context.Context, etcd *clientv3.Client, _ string) (any, error) {
+	all, err := etcd.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if err != nil {
+		return nil, err
+	}
+	revision := max(1, all.Header.Revision-rand.Int63n(10))
+	past, err := etcd.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithRev(revision), clientv3.WithLimit(rand.Int63n(5)))
+	if err != nil {
+		return nil, err
+	}
+	for _, one := range past.Kvs {
+		log.Printf("revision %d sets %s to %s", one.ModRevision, one.Key, one.Value)
+	}
+	return revision, nil
+}
+
+var heldLease clientv3.LeaseID
+
+func keyOf(lease clientv3.LeaseID) string {
+	return fmt.Sprintf("lease-%x", lease)
+}
+
+// Ends the last lease of this client, then attaches a key to a new one and renews that.
 func lease(ctx context.Context, etcd *clientv3.Client, _ string) (any, error) {
+	if heldLease != clientv3.NoLease {
+		if err := endLease(ctx, etcd, heldLease); err != nil {
+			return nil, err
+		}
+	}
 	granted, err := etcd.Grant(ctx, 1)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := etcd.Put(ctx, "leased", "0", clientv3.WithLease(granted.ID)); err != nil {
+	heldLease = granted.ID
+	if _, err := etcd.Put(ctx, keyOf(heldLease), "0", clientv3.WithLease(heldLease)); err != nil {
 		return nil, err
 	}
-	if _, err := etcd.KeepAliveOnce(ctx, granted.ID); err != nil || rand.Intn(2) == 0 {
-		return nil, err
-	}
-	_, err = etcd.Revoke(ctx, granted.ID)
+	_, err = etcd.KeepAliveOnce(ctx, heldLease)
 	return nil, err
+}
+
+// Whether the lease is revoked now or has expired, its key must be gone. As a waiter for a lock does, this also watches the key meanwhile.
+func endLease(ctx context.Context, etcd *clientv3.Client, lease clientv3.LeaseID) error {
+	etcd.Watch(ctx, keyOf(lease), clientv3.WithPrevKV())
+	if _, err := etcd.Revoke(ctx, lease); err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
+		return err
+	}
+	left, err := etcd.Get(ctx, keyOf(lease))
+	if err == nil && len(left.Kvs) > 0 {
+		log.Printf("the key %s has outlived its lease", keyOf(lease))
+	}
+	return err
 }
 
 func peerURL(server string) string {

@@ -64,7 +64,7 @@ func (w *watch) collect(responses clientv3.WatchChan) {
 
 func notificationsOf(next clientv3.WatchResponse) (all []response) {
 	if next.CompactRevision != 0 {
-		return []response{{"compacted": true}}
+		return []response{{"compacted": next.CompactRevision}}
 	}
 	if next.IsProgressNotify() {
 		return []response{{"progress": next.Header.Revision}}
