@@ -132,7 +132,12 @@ export function faultKinds(
       { name: "half-open", disconnect: "any", heard: "one", ...rarely },
       { name: "udp-duplicates", duplicate: "all", clients: "keep", late: percent(0, 30, latestCopyUs), ...outage },
     ),
-    when(hasCompleteServers, { name: "late-packets", "slow-lane": "all", share: "2%..20%", extra: "2ms..30ms", ...outage }),
+    when(
+      hasCompleteServers,
+      { name: "late-packets", "slow-lane": "all", share: "2%..20%", extra: "2ms..30ms", ...outage },
+      // A server that falls behind can mislead only those clients that still reach it.
+      { name: "isolation-from-peers", partition: "any", clients: "keep", ...sometimes, for: percent(5, 40) },
+    ),
     when(
       !usesTcp && system.transport === "datagram",
       { name: "reordering", "slow-lane": "all", clients: "keep", extra: percent(0, 10), ...outage },

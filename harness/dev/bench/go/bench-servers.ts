@@ -22,6 +22,8 @@ interface Search {
 }
 
 const lostDeletion = /gap: The watch .* but never revision \d+, the deletion/;
+/** The client library of 3.5.6 also repeats one change, when it reconnects after a progress notification. */
+const backInTime = /(?:duplicated|reordered|before-start): The watch (?:(?!progress).)*? (?:after|although).*applies-snapshot/;
 const lostStream = /liveness is violated|records-kept is violated/;
 
 const searches: readonly Search[] = [
@@ -30,7 +32,7 @@ const searches: readonly Search[] = [
     release: "3.5.6",
     name: "snapshots",
     added: "{ app: ./small-segments.app.ts, workload: { watch: { operations: 300, within: 5s } } }",
-    symptoms: { 15220: /early-progress: /, 18089: lostDeletion, 15271: /(?:duplicated|reordered|before-start): The watch/ },
+    symptoms: { 15220: /early-progress: /, 18089: lostDeletion, 15271: backInTime },
   },
   { example: "etcd", release: "3.5.17", name: "one-member-watches", symptoms: { 19179: lostDeletion } },
   { example: "nats", release: "2.12.1", name: "always-sync", symptoms: { 7458: /has a deadlock/ } },
@@ -57,7 +59,7 @@ const searches: readonly Search[] = [
   },
 ];
 
-const seedsPerCommand = 8;
+const seedsPerCommand = 12;
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { minutes: { type: "string", default: "5" } } });
 

@@ -1,4 +1,7 @@
-/** Adds the maintenance operations that an app declares to a plan. Each kind is in half of the runs, as it may hide a bug as well as cause one. */
+/**
+ * Adds the maintenance operations that an app declares to a plan. They may hide a bug as well as cause one. So a quarter of the runs have
+ * none, and each kind is in half of the others.
+ */
 
 import type { NodeId } from "../../../protocol.ts";
 import { maintenanceOperation } from "../../../workloads/servers/maintenance.ts";
@@ -11,7 +14,7 @@ const maxOfOneKind = 50;
 
 export function addMaintenance(names: readonly string[], clients: readonly NodeId[], plan: Plan, chance: Chance): Plan {
   const { operations } = plan;
-  if (names.length === 0 || operations.length === 0) return plan;
+  if (names.length === 0 || operations.length === 0 || chance.odds(25)) return plan;
   const kinds = names.flatMap((name) => {
     if (chance.odds(50)) return [];
     const count = Math.min(maxOfOneKind, Math.ceil((operations.length * chance.pick(percents)) / 100));

@@ -39,7 +39,7 @@ describe("the default strategy for complete servers", () => {
 
   test("leaves out no kind of fault in a campaign", () => {
     const all = (protocol: string) => [...new Set(itemsOf(protocol).flatMap((items) => [...items]))].sort();
-    expect(all("complete")).toEqual([...all("small"), "tolerated-late-packets"].sort());
+    expect(all("complete")).toEqual([...all("small"), "tolerated-late-packets", "tolerated-isolation-from-peers"].sort());
   });
 
   test("gives most fifth seeds nothing but delays", () => {

@@ -13,7 +13,7 @@ import (
 
 func main() {
 	wal.SegmentSizeBytes = 4096
-	config := "SnapshotCatchUpEntries: 10\nexperimental-compaction-batch-limit: 2\n"
+	config := "SnapshotCatchUpEntries: 3\nexperimental-compaction-batch-limit: 2\n"
 	for _, flag := range os.Args[1:] {
 		config += strings.Replace(flag[2:], "=", ": ", 1) + "\n"
 	}
