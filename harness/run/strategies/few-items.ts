@@ -27,6 +27,17 @@ export function keepFewItems(plan: Plan, groups: readonly Group[], chance: Chanc
   return keep(plan, groups, chance.some(groups, Math.min(groups.length, chance.between(itemsPerRun.min, itemsPerRun.max))));
 }
 
+/**
+ * Keeps the groups that damage stored data, and one or two others. Undefined for a third of the runs, and if there are none. A server has
+ * many kinds of file, so damage needs more runs than other faults, and it shows only after a restart or an election.
+ */
+export function keepDamage(site: Site, plan: Plan, groups: readonly Group[], chance: Chance): Plan | undefined {
+  const damaging = groups.filter(({ item }) => site.traits(item.fault).destroysState === true);
+  if (damaging.length === 0 || chance.odds(33)) return undefined;
+  const others = groups.filter((group) => !damaging.includes(group));
+  return keep(plan, groups, [...damaging, ...chance.some(others, Math.min(others.length, chance.between(1, 2)))]);
+}
+
 /** Keeps those of the groups that only delay goroutines, and makes them frequent. Undefined for most seeds, and if there are none. */
 export function onlyDelays(site: Site, plan: Plan, groups: readonly Group[], chance: Chance, seed: number): Plan | undefined {
   const delays = groups.filter(

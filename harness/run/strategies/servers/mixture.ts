@@ -3,7 +3,7 @@
 import { isBusySeed } from "../../../scenario/plan/sizes.ts";
 import { Chance } from "../chance.ts";
 import { fates } from "../fates.ts";
-import { itemsPerRun, keepFewItems, onlyDelays } from "../few-items.ts";
+import { itemsPerRun, keepDamage, keepFewItems, onlyDelays } from "../few-items.ts";
 import { groupFaults } from "../groups.ts";
 import { mixture } from "../mixture.ts";
 import { places } from "../places.ts";
@@ -42,7 +42,7 @@ const faultMixture: Strategy = (site) => {
     const delayed = groups.length > itemsPerRun.max ? onlyDelays(site, plan, groups, chance, seed) : undefined;
     if (delayed !== undefined) return delayed;
     if (groups.length <= itemsPerRun.min || chance.odds(10)) return usual(plan, chance, seed);
-    const few = keepFewItems(plan, groups, chance);
+    const few = keepDamage(site, plan, groups, chance) ?? keepFewItems(plan, groups, chance);
     let made = crowds(site, few, chance, { leftOut: 0, asGenerated: 20, short: chance.odds(75) });
     if (chance.odds(25)) made = fated(made, chance, seed);
     return chance.odds(40) ? placed(made, chance, seed) : made;

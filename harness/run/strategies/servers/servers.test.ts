@@ -52,6 +52,16 @@ describe("the default strategy for complete servers", () => {
     expect(isOnlyDelays.filter((is, i) => is && (i + 1) % 5 !== 0).length).toBeLessThan(7);
   });
 
+  test("gives damage a larger share of the runs than another item", () => {
+    const items = [
+      "{ name: rot, bit-rot: any, beyond: true, every: 100ms..200ms }",
+      "{ name: mine, pause: any, every: 100ms..200ms, for: 10ms }",
+    ];
+    const all = plans("complete", `tolerated, ${items.join()}`, 100);
+    const countWith = (item: string) => all.filter(({ faults }) => faults.some(({ id }) => itemOf(id) === item)).length;
+    expect(countWith("rot") - countWith("mine")).toBeGreaterThan(15);
+  });
+
   test("keeps a fault that has a time of its own", () => {
     for (const plan of plans("complete", "tolerated, { name: mine, pause: any, at: 100ms, for: 10ms }", 30))
       expect(plan.faults.filter(({ id }) => id === "mine")).toMatchObject([{ atUs: 100_000 }]);
