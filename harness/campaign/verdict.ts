@@ -228,8 +228,11 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
   if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)
     return { code: "not-answered", reason: `none of ${countOf(asked, "operation")} succeeded, so the runs show nothing` };
-  if (prepared.world.hasCompleteServers && scenario.require.answeredPpm === 0 && asked > 0 && ppmOf(ok, asked) < minSuccessPpm) {
-    const share = ok === 0 ? `none of ${countOf(asked, "operation")}` : `only ${ok} of ${asked} operations`;
+  // A client that waits does not get to all of its planned operations.
+  const invoked = ok + fail + totals.operations.info;
+  const hasFewSuccesses = asked > 0 && (ok === 0 || ppmOf(ok, invoked) < minSuccessPpm);
+  if (prepared.world.hasCompleteServers && scenario.require.answeredPpm === 0 && hasFewSuccesses) {
+    const share = ok === 0 ? `none of ${countOf(asked, "operation")}` : `only ${ok} of ${invoked} operations`;
     const advice = "let `ready` wait until the servers work, give the workload more time, or use fewer faults";
     return { code: "not-answered", reason: `${share} succeeded, so the runs show too little; ${advice}` };
   }

@@ -1,6 +1,6 @@
 /** The campaign of a counterexample or a regression whose executables, libraries or processor are not those with which it was saved. */
 
-import { changesNote, changesSince, describeSearch } from "../../run/failure/nearby.ts";
+import { changesNote, changesSince, describeSearch, whyUnsearched } from "../../run/failure/nearby.ts";
 import type { Run } from "../../run/run.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
@@ -30,14 +30,14 @@ export async function withNearbySearch(
   if (campaign.runs === 0 || (exact !== undefined && changes === undefined)) return campaign;
   if (campaign.invalid > 0) return changes === undefined ? campaign : withNotes(campaign, changesNote(changes));
   const search = await unlessHung(executor.submit({ kind: "nearby", scenario, exact }));
-  if (search === undefined) {
-    const reason = "the search near the saved plan did not finish, and a single run with changed inputs shows too little";
+  const reason = whyUnsearched(search);
+  if (reason !== undefined) {
     const isInterrupted = options.interrupted?.() === true;
     const verdict = isInterrupted ? "interrupted" : "unknown";
     const noted = changes === undefined ? campaign : withNotes(campaign, changesNote(changes));
     return { ...noted, verdict, code: isInterrupted ? "interrupted" : "not-judged", reason };
   }
-  if (search.changes === undefined) return campaign;
+  if (search?.changes === undefined) return campaign;
   const alone = { ...options, journal: undefined, gather: false, shard: undefined };
   const result = search.found === undefined ? campaign : await run(search.found.scenario, alone);
   return withNotes(result, `${changesNote(search.changes)}; ${describeSearch(search)}`);

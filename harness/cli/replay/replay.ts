@@ -16,7 +16,7 @@ import { shrinkCommand } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
-import { changesNote, changesSince, describeSearch } from "../../run/failure/nearby.ts";
+import { changesNote, changesSince, describeSearch, whyUnsearched } from "../../run/failure/nearby.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import { withSecrets } from "../../run/secrets.ts";
@@ -160,7 +160,7 @@ interface NearReplay extends Replayed {
   readonly seed: number;
   /** Which inputs have changed since the counterexample was saved, and what the nearby runs have shown. */
   readonly changed?: string;
-  /** The search of nearby runs did not finish, so a pass says too little. */
+  /** The search of nearby runs did not finish or none of them passed, so a pass says too little. */
   readonly isUnsearched?: boolean;
 }
 
@@ -178,7 +178,7 @@ async function runAgainOrNearby(
   if (saved.bare.violation !== undefined) return { ...saved, changed: changesNote(changes) };
   const search = await unlessHung(executor.submit({ kind: "nearby", scenario, exact: saved.bare }));
   const changed = `${changesNote(changes)}; ${search === undefined ? "the search of nearby runs did not finish" : describeSearch(search)}`;
-  if (search?.found === undefined) return { ...saved, changed, isUnsearched: search === undefined };
+  if (search?.found === undefined) return { ...saved, changed, isUnsearched: whyUnsearched(search) !== undefined };
   const nearby = { scenario: search.found.scenario, seed: search.found.scenario.explicit!.seed };
   return { ...(await runAgain(executor, nearby.scenario, nearby.seed, catalogue, options)), ...nearby, changed };
 }

@@ -313,7 +313,6 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     stopLogging?.();
     await executor.close();
     status.clear();
-    interrupts.release();
   });
   if ("stale" in suite) {
     complain(suite.stale, "other-digest");
@@ -333,6 +332,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   else write(text);
   for (const reporter of beside) process.stdout.write(reporter.render(suite, how));
   if (beside.length > 0) summarize(process.env, suite, { ...how, paint: noPaint });
+  interrupts.release();
   for (const line of known) note(line);
   if (flags.updateBaseline === true && stopped())
     complain("the baseline was not updated, because the run was interrupted", "interrupted");

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { run, trace, traceOf } from "../testing/sample.ts";
-import { traceLine, traceLines } from "./trace.ts";
+import { maxTracedBytes, traceLine, traceLines } from "./trace.ts";
 
 it("writes one record a line, in order, which reads back as it was", () => {
   const lines = traceLines(run).trimEnd().split("\n");
@@ -21,4 +21,12 @@ it("names a record's fields in one order, however it was built", () => {
 it("writes bigints so that they can be distinguished from numbers", () => {
   const record = traceOf([[0, "n1", { kind: "fact", name: "commit", data: { index: 12n } }]])[0]!;
   expect(traceLine(record)).toContain('"data":{"index":{"$bigint":"12"}}');
+});
+
+it("keeps the beginning and the length of a server's large write", () => {
+  const value = { at: 7, bytes: "x".repeat(5_000) };
+  const large = { ...run, trace: traceOf([[0, "n1", { kind: "append", log: "/data/db", index: 0, value }]]) };
+  const ofServer = traceLines({ ...large, activity: { facts: {}, logPatterns: [], workUs: 0 } });
+  expect(JSON.parse(ofServer).value).toEqual({ at: 7, bytes: "x".repeat(maxTracedBytes), length: 5_000 });
+  expect(JSON.parse(traceLines(large)).value).toEqual(value);
 });

@@ -5,6 +5,21 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { RunFile } from "../reporter.ts";
 import { json } from "../words/text.ts";
 
+/** The most bytes of one write or TCP segment of a complete server that trace.jsonl keeps. */
+export const maxTracedBytes = 256;
+
+/** `value` with the beginning of its `bytes`, and their whole `length`. */
+function withFewBytes(value: unknown): unknown {
+  const { bytes } = Object(value);
+  if (typeof bytes !== "string" || bytes.length <= maxTracedBytes) return value;
+  return { ...Object(value), bytes: bytes.slice(0, maxTracedBytes), length: bytes.length };
+}
+
+function shortRecord(record: TraceRecord): TraceRecord {
+  if (record.kind === "append") return { ...record, value: withFewBytes(record.value) };
+  return "tcp" in record ? { ...record, message: withFewBytes(record.message) } : record;
+}
+
 /** One record; what all records have comes first and in this order, then the record's own fields by name. */
 export function traceLine(record: TraceRecord): string {
   const { n, atUs, node, kind, cause } = record;
@@ -14,7 +29,8 @@ export function traceLine(record: TraceRecord): string {
 }
 
 export function traceLines(run: TracedRun): string {
-  return run.trace.map((record) => `${traceLine(record)}\n`).join("");
+  const records = run.activity === undefined ? run.trace : run.trace.map(shortRecord);
+  return records.map((record) => `${traceLine(record)}\n`).join("");
 }
 
 export const traceFile: RunFile = { name: "trace.jsonl", render: ({ run }) => traceLines(run) };

@@ -102,10 +102,11 @@ export function campaignLine(
 }
 
 /** What a pass of complete servers rests on: "48% of operations succeeded", "leader 37 times". */
-function serverFigures({ operations: { asked, ok }, metrics: { facts } }: Campaign): string[] {
+function serverFigures({ operations: { ok, fail, info }, metrics: { facts } }: Campaign): string[] {
   if (facts === undefined) return [];
+  const invoked = ok + fail + info;
   const counts = Object.entries(facts).map(([name, times]) => `${visible(name)} ${times === 0 ? "never" : count(times, "time")}`);
-  return [...(asked === 0 ? [] : [`${percent(ok, asked)} of operations succeeded`]), ...counts];
+  return [...(invoked === 0 ? [] : [`${percent(ok, invoked)} of operations succeeded`]), ...counts];
 }
 
 /** The exhaustive search replaces the scenario's planned faults with its own crashes and late messages. */

@@ -62,6 +62,14 @@ export function searchNearby(prepared: Prepared, task: NearbyTask): NearbySearch
   return search;
 }
 
+/** Why a saved plan that passes with changed inputs shows too little; undefined if the search supports that pass, or has found a failure. */
+export function whyUnsearched(search: NearbySearch | undefined): string | undefined {
+  const consequence = "and a single run with changed inputs shows too little";
+  if (search === undefined) return `the search near the saved plan did not finish, ${consequence}`;
+  const hasNoPass = search.runs > 0 && search.passed === 0 && search.found === undefined;
+  return hasNoPass ? `no run near the saved plan passed, ${consequence}` : undefined;
+}
+
 export const changesNote = (changes: string): string => `changed since this counterexample was saved: ${changes}`;
 
 /** What a search has shown, as a sentence without its full stop. */

@@ -31,7 +31,7 @@ function cpuSecondsOf(pid: number): number {
   }
 }
 
-/** A command that is already writing its reports no longer catches SIGINT, and would die without them. */
+/** A command that has not begun its runs, or has written its reports, does not catch SIGINT. */
 function interrupt(pid: number): void {
   const caught = /^SigCgt:\s*(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1];
   if ((BigInt(`0x${caught}`) & (1n << BigInt(constants.signals.SIGINT - 1))) !== 0n) process.kill(pid, "SIGINT");

@@ -22,7 +22,7 @@ function matches(pattern: string, importPath: string): boolean {
 export function coveredLinux(patterns: readonly string[]): GoTarget<Covered> {
   return {
     ...simulatedLinux,
-    name: "covered",
+    name: ["covered", ...patterns].join(" "),
     async compile(build, settings, list) {
       const listed = await list(["list", "-e", "-deps", "-f", format]);
       const packages = listed.split("\n").flatMap((line) => (line === "" ? [] : [line.split("\t") as [string, string, string]]));
