@@ -1,6 +1,7 @@
 /** A run with what reports need beside it: its scenario, its origin, and the folder of its report. */
 
 import type { Campaign, Failure } from "../campaign/campaign.ts";
+import { faultCount } from "../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -107,6 +108,14 @@ export function judgedTrace({ trace, violation }: TracedRun): readonly TraceReco
   ];
 }
 
+/** The plan of a server may have far more operations than its clients get to. */
+function invokedText({ activity, violation, plan, history, maintenance = [] }: TracedRun): string {
+  if (activity === undefined || violation === undefined) return "";
+  const planned = new Set(plan.operations.map(({ id }) => id));
+  const invoked = [...history, ...maintenance].filter(({ id, invokedAtUs }) => planned.has(id) && invokedAtUs <= violation.atUs);
+  return invoked.length === planned.size ? "" : ` (${invoked.length} before the violation)`;
+}
+
 /**
  * The heading of every text report on a run: its name, what went wrong (by default the checker's sentence), and its
  * size.
@@ -123,8 +132,8 @@ export function heading({ origin, scenario, run, failure }: ReportedRun, headlin
     [
       count(scenario.servers.length, "node"),
       count(scenario.clients.length, "client"),
-      count(plan.operations.length, "operation"),
-      count(plan.faults.length, "fault"),
+      `${count(plan.operations.length, "operation")}${invokedText(run)}`,
+      count(faultCount(plan), "fault"),
       `digest ${digest}`,
     ].join(", "),
     ...(failure?.unconfirmed === true ? ["not replayed, because the search was interrupted; replay it to see its story"] : []),

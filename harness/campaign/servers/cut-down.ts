@@ -9,6 +9,7 @@ import type { FailureTask } from "../../run/failure/failure.ts";
 import type { CutResult } from "../../run/failure/shrink/cut-tasks.ts";
 import { afterSuccess, type Belief, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
 import type { Best } from "../../run/failure/shrink/search.ts";
+import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { ServerTotals } from "../../run/metrics/servers.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "../dispatch.ts";
@@ -58,8 +59,8 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
   let belief = firstBelief(current(), first.lossy);
   let pending: { readonly result: Pending<CutResult | undefined>; readonly ifRejected: Belief }[] = [];
   while (!isOver()) {
-    const { operations, faults } = best.candidate.plan;
-    dispatch.onCut?.({ seed: run.seed, runs, operations: operations.length, faults: faults.length });
+    const { plan } = best.candidate;
+    dispatch.onCut?.({ seed: run.seed, runs, operations: plan.operations.length, faults: faultCount(plan) });
     while (pending.length < Math.max(1, dispatch.workers)) {
       const next = nextCut(current(), pending.at(-1)?.ifRejected ?? belief);
       if (next === undefined) break;

@@ -75,3 +75,11 @@ test("goroutines of dependencies and text of the program are left out", () => {
   const foreign = goroutine(1, "chan send", "0x0", 1, "google.golang.org/grpc@v1.2.3/server.go");
   expect(read(["locks are fine", "goroutine 9 [chan send]:"], foreign)).toEqual({ groups: [], cycle: [], omitted: 0 });
 });
+
+test("a writer that waits for a reader does not count as holding the lock", () => {
+  const { groups } = read(goroutine(1, "sync.RWMutex.RLock", "0x10 0x11", 1), goroutine(2, "sync.RWMutex.Lock", "0x10 0x10", 2));
+  expect(groups.map(({ waits, holds }) => [waits, holds])).toEqual([
+    ["for a lock", "read"],
+    ["for a read lock", "queue"],
+  ]);
+});

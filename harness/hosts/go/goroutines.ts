@@ -83,6 +83,11 @@ function findHolders(all: readonly Goroutine[]): Map<Goroutine, readonly Gorouti
   );
 }
 
+function howHeld({ reason, wanted }: Goroutine, holders: readonly Goroutine[]): GoroutineGroup["holds"] {
+  if (reason === "sync.RWMutex.Lock") return "read";
+  return holders.some((one) => one.reason === "sync.RWMutex.Lock" && one.wanted === wanted) ? "queue" : undefined;
+}
+
 /**
  * A server has hundreds of idle goroutines. So those that wait as idle ones do are shown only if none waits for a lock, and then only
  * the newest, which serve the latest requests.
@@ -115,11 +120,13 @@ export function readGoroutines(lines: readonly string[], sources: GoSources): Wa
     const members = all.filter((one) => keys.get(one) === key);
     const [first] = members as [Goroutine];
     const held = holders.get(first);
+    const holds = held && howHeld(first, held);
     return {
       count: members.length,
       waits: waits[first.reason]?.words ?? otherWaits[first.reason] ?? `(${first.reason})`,
       stack: first.stack.map(({ name, line }) => ({ name, line })),
       ...(held && { holders: keysOf(held).flatMap((one) => (shown.includes(one) ? shown.indexOf(one) : [])) }),
+      ...(holds && { holds }),
     };
   });
   return { groups, cycle: cycle.map((_, i) => i), omitted: own.filter((one) => !shown.includes(keys.get(one)!)).length };

@@ -11,6 +11,8 @@ import { diskModelSentence } from "./disk-model.ts";
 import { goroutineStory } from "./goroutines.ts";
 import { headline } from "./headline.ts";
 import { type Departure, findDeparture } from "./right-code.ts";
+import { roomIn } from "./servers/room.ts";
+import { serverSteps } from "./servers/steps.ts";
 import { sliceSteps } from "./slice/index.ts";
 import { type Section, stallOf } from "./stall/index.ts";
 import { missingStateSentence } from "./state-changes.ts";
@@ -28,10 +30,9 @@ export interface Cause extends Advice {
   readonly race?: readonly [string, string];
   /** A few sentences after the steps, above all on how the most similar passing run differs from this one. */
   readonly nearest?: string;
+  /** Only for complete servers: as much of the last output of the nodes that failed as the story has room for. */
+  readonly output?: readonly string[];
 }
-
-/** The steps of a server take so many lines that, with the headline and the remarks, its story has 40. */
-const [minStepLines, maxStepLines] = [12, 31];
 
 /**
  * Explains the violation of a run, or returns undefined if it has none. `wording` describes operations and messages. For a
@@ -43,15 +44,13 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, 
   if (summary === undefined) return undefined;
   const { operations, culprit } = summary;
   const stall = stallOf(run, operations);
+  const hasServers = run.activity !== undefined;
   const goroutines = goroutineStory(run, stall?.suspect);
   // A server shows no state, and its segments say nothing to a reader.
-  const sections = [...goroutines.sections, ...(run.activity === undefined ? (stall?.sections ?? []) : [])];
-  const otherLines = sections.reduce((sum, { lines }) => sum + 2 + 2 * lines.length, lastLinesOf(run).length);
-  const maxLines = Math.max(minStepLines, maxStepLines - otherLines - Math.floor(summary.sentence.length / 120));
-  const app = run.world === "app" ? appStory(run, wording, { named: operations, culprit, isMinimal, maxLines }) : undefined;
-  const chosen =
-    app?.steps ?? sliceSteps(run, operationWords(run, wording), { operations, stall, isMinimal, correct: correctRun });
-  const steps = [...withVersionSteps(run, chosen).sort((a, b) => a.atUs - b.atUs || a.n - b.n), violationStep(run)];
+  const sections = [...goroutines.sections, ...(hasServers ? [] : (stall?.sections ?? []))];
+  const words = operationWords(run, wording);
+  const app = run.world === "app" ? appStory(run, wording, { named: operations, culprit, isMinimal }) : undefined;
+  const chosen = app?.steps ?? sliceSteps(run, words, { operations, stall, isMinimal, correct: correctRun });
   const departure = correctRun && findDeparture(correctRun, run);
   const { race, difference } = app ?? {};
   const remarks = [versionsSentence(run) ?? difference?.sentence, diskModelSentence(run), missingStateSentence(run.states)];
@@ -60,15 +59,23 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, 
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   const sentence = summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence;
   const findings = goroutines.sentence ?? stall?.sentence ?? "";
-  return {
+  const cause: Cause = {
     headline: findings === "" ? sentence : `${sentence.replace(/\.?$/, ".")} ${findings}`,
-    steps,
+    steps: [violationStep(run)],
     ...((stall !== undefined || sections.length > 0) && { sections }),
     ...(departure && { departure }),
     ...(race && { race }),
     ...(nearest !== undefined && { nearest }),
     ...adviceOf(run.violation),
   };
+  const complete = (steps: readonly CauseStep[]): CauseStep[] => [
+    ...withVersionSteps(run, steps).sort((a, b) => a.atUs - b.atUs || a.n - b.n),
+    ...cause.steps,
+  ];
+  if (!hasServers) return { ...cause, steps: complete(chosen) };
+  const room = roomIn({ ...cause, steps: complete([]) }, lastLinesOf(run));
+  const finding = { named: operations, wrong: app?.wrong, silent: goroutines.deadlocked ?? stall?.suspect };
+  return { ...cause, output: room.output, steps: complete(serverSteps(run, words, chosen, { ...finding, ...room, isMinimal })) };
 }
 
 /** A violation that was found after the run has no trace record. */

@@ -1,12 +1,14 @@
 /** The sections of a story that show which goroutines or threads wait on a node that is silent or deadlocked. */
 
 import type { TracedRun } from "../../run/run.ts";
-import type { GoroutineGroup, NodeGoroutines } from "../../sim/model/goroutines.ts";
+import { deadlockIn, type GoroutineGroup, type NodeGoroutines } from "../../sim/model/goroutines.ts";
 import { withoutImportPath } from "../words/events.ts";
 import { count, visible } from "../words/text.ts";
+import { fileWidth } from "../words/wrap.ts";
+import { sectionLines } from "./sections.ts";
 import type { Section } from "./stall/index.ts";
 
-const max = { nodes: 2, frames: 3, names: 6 } as const;
+const max = { nodes: 2, frames: 3, names: 4, lines: 15 } as const;
 
 /** The nodes whose goroutines belong in the story, those with a deadlock first. `suspect`: the node that a stall is blamed on. */
 function shownNodes({ goroutines = [], violation }: TracedRun, suspect: string | undefined): NodeGoroutines[] {
@@ -32,16 +34,24 @@ function waitOf(group: GoroutineGroup): string {
   const { threads, waits, stack } = group;
   const [who, verb] = [count(group.count, nounOf(group)), group.count === 1 ? "waits" : "wait"];
   if (threads === undefined) return `${who} ${verb} ${waits} in ${nameOf(group)}`;
-  const names = [...threads.slice(0, max.names).map(visible), ...(threads.length > max.names ? ["..."] : [])].join(", ");
+  // Threads without a name of their own share their last label.
+  const isComplete = threads.length <= max.names && (threads.length === group.count || !threads.at(-1)!.includes("#"));
+  const names = `${isComplete ? "" : "such as "}${threads.slice(0, max.names).map(visible).join(", ")}`;
   const place = stack.length === 0 ? "" : `${waits.startsWith("in ") ? ", called by" : " in"} ${nameOf(group)}`;
   return `${who} (${names}) ${verb} ${visible(waits)}${place}`;
 }
 
+function holdersText({ holders = [], holds }: GoroutineGroup, index: number): string {
+  if (holders.length === 0) return "";
+  const who = holders.map((holder) => (holder === index ? "itself" : `[${holder + 1}]`)).join(" and ");
+  if (holds === "queue") return `; it is queued behind the writer ${who}, which waits for the same lock`;
+  return `; the lock is held${holds === "read" ? " for reading" : ""} by ${who}`;
+}
+
 function describeGroup(group: GoroutineGroup, index: number): string {
-  const { stack, holders } = group;
+  const { stack } = group;
   const callers = stack.slice(1, max.frames).map((frame) => `, called by ${nameOf({ ...group, stack: [frame] })}`);
-  const heldBy = (holders ?? []).map((holder) => (holder === index ? "itself" : `[${holder + 1}]`)).join(" and ");
-  return `[${index + 1}] ${waitOf(group)}${callers.join("")}${heldBy && `; the lock is held by ${heldBy}`}`;
+  return `[${index + 1}] ${waitOf(group)}${callers.join("")}${holdersText(group, index)}`;
 }
 
 function describeCycle({ node, groups, cycle }: NodeGoroutines): string {
@@ -50,18 +60,41 @@ function describeCycle({ node, groups, cycle }: NodeGoroutines): string {
   return `${node} has a deadlock: ${first} waits for ${others.join(", which waits for ")}, which waits for the first.`;
 }
 
-/** `sentence` names a deadlock, and follows the headline. */
-export function goroutineStory(
-  run: TracedRun,
-  suspect: string | undefined,
-): { readonly sentence: string | undefined; readonly sections: readonly Section[] } {
-  const nodes = shownNodes(run, suspect);
-  const deadlocked = nodes.find(({ cycle }) => cycle.length > 0);
+function sectionOf({ node, groups, omitted }: NodeGoroutines, shown: number): Section {
+  const others = groups.slice(shown).reduce((sum, group) => sum + group.count, omitted);
   return {
-    sentence: deadlocked && describeCycle(deadlocked),
-    sections: nodes.map(({ node, groups, omitted }) => ({
-      title: `${groups[0]?.threads === undefined ? "Goroutines" : "Threads"} of ${node} that wait at the end`,
-      lines: [...groups.map(describeGroup), ...(omitted === 0 ? [] : [`and ${count(omitted, `other ${nounOf(groups[0]!)}`)}`])],
-    })),
+    title: `${groups[0]?.threads === undefined ? "Goroutines" : "Threads"} of ${node} that wait at the end`,
+    lines: [
+      ...groups.slice(0, shown).map(describeGroup),
+      ...(others === 0 ? [] : [`and ${count(others, `other ${nounOf(groups[0]!)}`)}`]),
+    ],
+  };
+}
+
+/** The sections of as many groups as the story of a server has room for. A cycle is never cut. */
+function sectionsOf(nodes: readonly NodeGoroutines[]): Section[] {
+  const withGroups = (shown: number): Section[] => nodes.map((one) => sectionOf(one, Math.max(shown, one.cycle.length)));
+  let shown = Math.max(0, ...nodes.map(({ groups }) => groups.length));
+  while (shown > 1 && sectionLines(withGroups(shown), fileWidth).length > max.lines) shown--;
+  return withGroups(shown);
+}
+
+export interface GoroutineStory {
+  /** The first node with a deadlock, and a sentence on that, which follows the headline. */
+  readonly deadlocked?: string;
+  readonly sentence?: string;
+  readonly sections: readonly Section[];
+}
+
+export function goroutineStory(run: TracedRun, suspect: string | undefined): GoroutineStory {
+  const nodes = shownNodes(run, suspect);
+  const [first] = nodes;
+  if (first === undefined || first.cycle.length === 0) return { sections: sectionsOf(nodes) };
+  const placesOf = (one: NodeGoroutines): string => String(deadlockIn([one])?.lines);
+  const same = nodes.slice(1).filter((one) => placesOf(one) === placesOf(first));
+  return {
+    deadlocked: first.node,
+    sentence: [describeCycle(first), ...same.map(({ node }) => `${node} has the same.`)].join(" "),
+    sections: sectionsOf(nodes.filter((one) => !same.includes(one))),
   };
 }

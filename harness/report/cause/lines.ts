@@ -7,6 +7,7 @@ import { ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
 import type { Cause } from "./cause.ts";
 import type { Departure } from "./right-code.ts";
+import { sectionLines } from "./sections.ts";
 import type { CauseStep } from "./step.ts";
 
 const styles: Partial<Record<CauseStep["weight"], Style>> = { violation: "red", fault: "yellow" };
@@ -52,14 +53,9 @@ export function causeLines(
     return style === undefined ? all : all.map((line) => paint(style, line));
   });
   const after = departure === undefined ? nearest : departureSentence(departure);
-  const conditions = sections.flatMap(({ title, lines: own }) => [
-    "",
-    `${title}:`,
-    ...own.flatMap((line) => wrapped(line, "  ", "    ", width)),
-  ]);
   return [
     ...lines,
-    ...conditions,
+    ...sectionLines(sections, width),
     ...(after === undefined ? [] : ["", ...wrapped(after, "", "", width)]),
     ...adviceLines(advice, width),
   ];

@@ -1,12 +1,12 @@
 /** The story of a run as text. The terminal, story.txt, JUnit and Markdown all print the steps that `causeFor` selects. */
 
-import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
+import { causeFor, causeLines, excerptLines, excerptsOf, maxStoryLines } from "../cause/index.ts";
 import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type RunFile, type Setting } from "../reporter.ts";
 import { correlationLines } from "../telemetry/index.ts";
 import { adviceLines, adviceOf } from "../words/findings.ts";
 import { count } from "../words/text.ts";
-import { wrapped } from "../words/wrap.ts";
+import { fileWidth, wrapped } from "../words/wrap.ts";
 import { allStatementLines, conflictLines, ignoreLines } from "./conflict.ts";
 import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
@@ -15,8 +15,6 @@ import { type StoryLine, weightOfRank } from "./story-lines.ts";
 
 export type Step = StoryLine;
 
-/** The wrap width of files, which are read in an editor or a browser. */
-const fileWidth = 120;
 /** So that an outline fits on one screen. */
 const maxOutlineSteps = 25;
 
@@ -32,7 +30,7 @@ export function storyLines(reported: ReportedRun, setting: Setting, width = file
   return [
     ...(cause === undefined ? adviceLines(adviceOf(violation), width) : ["", ...causeLines(cause, width, paint)]),
     ...ignore,
-    ...lastLinesOf(reported.run),
+    ...(cause?.output ?? lastLinesOf(reported.run)),
   ];
 }
 
@@ -68,8 +66,10 @@ export const storyFile: RunFile = {
       const outline = outlineLines(reported, setting);
       return [title, ...more, "", ...outline, "", ...analysisLines(reported), replayOf(reported, out), ""].join("\n");
     }
-    const excerpts = source === undefined ? [] : excerptsOf(cause, source);
-    return [
+    const hasServers = reported.run.activity !== undefined;
+    // The only line that the steps of a server mark is its write to a socket.
+    const excerpts = source === undefined || hasServers ? [] : excerptsOf(cause, source);
+    const story = [
       title,
       "",
       ...wrapped(cause.headline, "", "", fileWidth),
@@ -79,9 +79,9 @@ export const storyFile: RunFile = {
       `To reproduce: ${replayOf(reported, out)}`,
       "",
       ...(reported.failure?.fromTest === undefined ? [] : allStatementLines(reported.run, fileWidth)),
-      ...analysisLines(reported),
-      ...more,
-      "",
-    ].join("\n");
+    ];
+    const analysis = analysisLines(reported);
+    const hasRoom = !hasServers || story.length + analysis.length + more.length <= maxStoryLines;
+    return [...story, ...(hasRoom ? analysis : []), ...more, ""].join("\n");
   },
 };

@@ -18,6 +18,13 @@ const beat = (i: number): Records[number] => [
 const many = (n: number, make: (i: number) => Records[number]): Records => Array.from({ length: n }, (_, i) => make(i));
 
 describe("timeline.txt", () => {
+  it("gives a delay a whole row, so that its line is not cut off", () => {
+    const delay = { kind: "delay", line: "store/compact.go:88", operation: "Lock", forUs: 3_000, by: "delay-1" } as const;
+    expect(timeline(withTrace([[5, "n2", delay]]), scenario, words).at(-1)).toContain(
+      "n2 has a goroutine delayed for 3 ms at store/compact.go:88, before Lock",
+    );
+  });
+
   it("has a column for each node and client, and virtual time downwards", () => {
     expect(`\n${timeline(run, scenario, words).join("\n")}\n`).toMatchInlineSnapshot(`
       "

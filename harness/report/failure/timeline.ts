@@ -113,11 +113,14 @@ function rowsOf(trace: readonly TraceRecord[], grid: Grid, run: TracedRun, words
     cells = new Map();
   };
   for (const record of trace) {
-    const { sign, label } = eventWords(record, operations);
-    if (sign === "" || record.atUs !== atUs || cells.has(record.node)) close();
+    const { sign, label, text } = eventWords(record, operations);
+    // A column has no room for the line of a delay, or the path of a damaged file.
+    const isWide = record.kind === "delay" || (record.kind === "disk" && run.activity !== undefined);
+    if (sign === "" || isWide || record.atUs !== atUs || cells.has(record.node)) close();
     atUs = record.atUs;
     states.hear(record);
     if (sign === "") rows.push(lineRow(grid, atUs, label));
+    else if (isWide) rows.push(lineRow(grid, atUs, `${record.node} ${text}`));
     else cells.set(record.node, cellOf(record, `${sign} ${label}`));
   }
   close();

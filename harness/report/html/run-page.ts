@@ -1,6 +1,7 @@
 /** The data for the page of one run. */
 
 import type { Failure } from "../../campaign/campaign.ts";
+import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
@@ -107,7 +108,7 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
         small(before?.nodes, scenario.servers.length, "node"),
         small(before?.clients, scenario.clients.length, "client"),
         small(before?.operations, run.plan.operations.length, "operation"),
-        small(before?.faults, run.plan.faults.length, "fault"),
+        small(before?.faults, faultCount(run.plan), "fault"),
       ].join(", ") +
         (failure === undefined || isFromSearch(failure)
           ? ""

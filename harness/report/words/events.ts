@@ -112,11 +112,8 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       const { call } = record;
       const place = `for ${formatRoughDuration(record.forUs)} ${call ?? `at ${visible(record.line)}`}`;
       const who = record.thread === undefined ? "a goroutine" : `its thread ${visible(record.thread)}`;
-      return say(
-        "z",
-        `has ${who} delayed ${place}${call === undefined ? `, before ${record.operation}` : ""}`,
-        `delayed ${place}`,
-      );
+      const occasion = call === undefined ? `, before ${record.operation}`.replace("before the code after", "after") : "";
+      return say("z", `has ${who} delayed ${place}${occasion}`, `delayed ${place}`);
     }
     case "pause":
       return say("Z", "is paused");

@@ -2,6 +2,8 @@
 
 /** What a terminal shows without breaking lines itself. */
 export const usualWidth = 80;
+/** The width of files, which are read in an editor or a browser. */
+export const fileWidth = 120;
 
 /**
  * Wraps text at word boundaries. `first` prefixes the first line, and `hanging` the others. An overlong word gets its

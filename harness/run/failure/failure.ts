@@ -182,9 +182,9 @@ export function why(
   const isOver = (): boolean => runs > maxRuns || isOverdue?.() === true;
   const limited = <T>(work: () => T): T | undefined => watchingRuns({ ends: () => void runs++ }, () => stoppable(isOver, work));
   const needs = limited(() => necessity(prepared, catalogue, traced.violation!));
-  // Judging one future of a scripted run takes many runs, so those are played only on request.
+  // Judging one future of a scripted run takes many runs, and servers have time for too few to tell. So those are played only on request.
   const lost =
-    isBare || (prepared.workload.script !== undefined && futures === undefined)
+    isBare || ((prepared.workload.script !== undefined || traced.activity !== undefined) && futures === undefined)
       ? undefined
       : limited(() => noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures)));
   return {

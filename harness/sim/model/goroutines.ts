@@ -20,6 +20,8 @@ export interface GoroutineGroup {
   readonly stack: readonly GoFrame[];
   /** Only if they wait for a lock: the indexes of the groups that hold it. */
   readonly holders?: readonly number[];
+  /** "read": those hold it for reading. "queue": they only wait to write, which in Go blocks new readers and writers. */
+  readonly holds?: "read" | "queue";
 }
 
 export interface WaitingGoroutines {

@@ -7,7 +7,7 @@ import { eventWords, receiptText, shortSite, withShortIds } from "../../words/ev
 import { operationWords } from "../../words/operations.ts";
 import { cut } from "../../words/text.ts";
 import { faultSteps } from "../faults/steps.ts";
-import { servedText, withServerSteps } from "../servers/steps.ts";
+import { servedText } from "../servers/responses.ts";
 import type { CauseStep } from "../step.ts";
 import { type Act, actsOf } from "./acts.ts";
 import { chooseEvents } from "./choose-events.ts";
@@ -23,6 +23,8 @@ export interface AppStory {
   /** The headings of the two sides of a race. */
   readonly race: readonly [string, string] | undefined;
   readonly difference: Difference | undefined;
+  /** The operation whose response is wrong. */
+  readonly wrong: RecordedOperation | undefined;
 }
 
 const maxResent = 4;
@@ -34,12 +36,10 @@ interface AppOptions {
   readonly culprit: RecordedOperation | undefined;
   /** Whether shrinking has shown that the failure needs every fault. */
   readonly isMinimal: boolean;
-  /** For complete servers: how many lines the steps may take. */
-  readonly maxLines: number;
 }
 
-/** The steps are unsorted, and lack that of the violation. */
-export function appStory(run: TracedRun, words: Words, { named, culprit, isMinimal, maxLines }: AppOptions): AppStory {
+/** The steps are unsorted, and lack that of the violation. For complete servers, they are only those of the finding. */
+export function appStory(run: TracedRun, words: Words, { named, culprit, isMinimal }: AppOptions): AppStory {
   const operations = operationWords(run, words);
   const endUs = run.violation!.atUs;
   const acts = actsOf(run).filter(({ record }) => record.atUs <= endUs);
@@ -65,18 +65,20 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
   });
   const wrong = culprit ?? named.findLast(({ returnedAtUs }) => returnedAtUs === endUs);
   const served = (one: RecordedOperation): string =>
-    hasServers ? servedText(run, one, one !== wrong && named.includes(one)) : "";
+    hasServers ? servedText(run, one, one !== wrong && (named.includes(one) || named.length === 0)) : "";
   const common = [
     ...jobSteps,
     ...faults,
     ...chosen.operations.flatMap((one) =>
       operationSteps(run, words, one, sideOf(one.id), chosen.disturbed.has(one.id), served(one)),
     ),
-    ...shownMaintenance(run).flatMap((one) => operationSteps(run, words, one, -1, one.outcome === "info", served(one))),
+    ...(hasServers ? [] : shownMaintenance(run)).flatMap((one) =>
+      operationSteps(run, words, one, -1, one.outcome === "info", ""),
+    ),
     ...chosen.acts.map((act) => actStep(act, sideOf(act.owner))),
   ];
   const steps = hasServers
-    ? withServerSteps(run, operations, common, { named, wrong, isMinimal, maxLines })
+    ? common
     : [
         ...common,
         ...resent.slice(-maxResent),
@@ -90,6 +92,7 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
     steps: [...new Map(steps.map((step) => [step.n, { ...step, text: withShortIds(step.text) }])).values()],
     race: race && [heading(race[0]), heading(race[1])],
     difference,
+    wrong,
   };
 }
 

@@ -50,8 +50,8 @@ export function createdAs(id: string): string {
   return id.startsWith("/") ? id.replace(/ \(\d+\)(?=\/|$)/g, "") : id;
 }
 
-/** The path of a file at the time of a crash. It, or a directory above it, may have been renamed since it was created. */
-function pathOf(trace: Trace, crash: Crash, id: string): string {
+/** The path of a file just before a record of its node, such as a crash. It, or a directory above it, may have been renamed since it was created. */
+export function pathOf(trace: Trace, crash: TraceRecord, id: string): string {
   const { n, node } = crash;
   if (!id.startsWith("/")) return id;
   for (let i = n - 2; i >= 0; i--) {

@@ -4,12 +4,12 @@ import type { CallStack, PathLoss, StackFrame } from "../../../sim/model/servers
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type RecordOf, shortSite, withoutImportPath } from "../../words/events.ts";
 import { count, ms, visible } from "../../words/text.ts";
-import { durationText } from "../faults/crash.ts";
+import { durationText, pathOf } from "../faults/crash.ts";
 
 type Trace = readonly TraceRecord[];
 type Crash = RecordOf<"crash">;
 
-const max = { frames: 6, callers: 3, paths: 4, names: 4 } as const;
+const max = { frames: 6, callers: 3, paths: 3, names: 2 } as const;
 const stops = { "power-cut": "loses power", kill: "is killed", terminate: "stops after SIGTERM" } as const;
 /** A change of a file this long before a kill is no longer what the program was doing. */
 const recentUs = 20_000;
@@ -48,8 +48,8 @@ function lostWrites(trace: Trace, crash: Crash, { record: file, writes = [] }: P
 }
 
 /** The last write of a directory that changed this name. */
-function lostChange(trace: Trace, crash: Crash, { record: directory, path }: PathLoss): TraceRecord | undefined {
-  const name = path.split("/").findLast(Boolean)!;
+function lostChange(trace: Trace, crash: Crash, { record: directory, path }: PathLoss): RecordOf<"write"> | undefined {
+  const name = nameOf(path);
   const idIn = ({ value }: RecordOf<"write">): unknown => Object(Object(value)[name]).id;
   let found: RecordOf<"write"> | undefined;
   for (const record of before(trace, crash)) {
@@ -60,45 +60,84 @@ function lostChange(trace: Trace, crash: Crash, { record: directory, path }: Pat
   return found;
 }
 
-const nameChanges = {
-  missing: (path: string) => `created ${path}, but never synced its directory; it is gone`,
-  back: (path: string) => `removed or renamed ${path}, but never synced its directory; it is back`,
-  replaced: (path: string) => `replaced ${path}, but never synced its directory; the earlier file is back`,
-} as const;
+/** A loss with the records of what was lost, the first one first. */
+interface Loss extends PathLoss {
+  readonly records: readonly TraceRecord[];
+  /** For a rename that is undone: the path that the file had before it. */
+  readonly from?: string;
+}
 
-/** "wal.go:212 wrote 41 bytes to /data/wal/7.log, never synced; lost" */
-function lossText(trace: Trace, crash: Crash, loss: PathLoss, hasCallers: boolean): string {
-  const { what, bytes = 0 } = loss;
+const isOfName = ({ what }: PathLoss): boolean => what !== "lost" && what !== "torn";
+const nameOf = (path: string): string => path.split("/").findLast(Boolean)!;
+
+function withRecords(trace: Trace, crash: Crash, loss: PathLoss): Loss {
+  if (!isOfName(loss)) return { ...loss, records: lostWrites(trace, crash, loss) };
+  const change = lostChange(trace, crash, loss);
+  if (change === undefined) return { ...loss, records: [] };
+  const names: Record<string, unknown> = Object(change.value);
+  const { id } = Object(names[nameOf(loss.path)]);
+  if (loss.what === "back" || id === undefined) return { ...loss, records: [change] };
+  const from = `${pathOf(trace, change, id)}${loss.path.endsWith("/") ? "/" : ""}`;
+  // A link leaves the earlier name in place.
+  const hasOtherName = nameOf(from) !== nameOf(loss.path) && Object(names[nameOf(from)]).id !== id;
+  const isRename = hasOtherName || crash.losses!.some(({ what, path }) => what === "back" && path === from);
+  return { ...loss, records: [change], ...(isRename && { from }) };
+}
+
+/** Lost names first, since a program seldom expects them, and then the oldest writes. A rename is one loss. */
+function lossesOf(trace: Trace, crash: Crash): Loss[] {
+  const losses = (crash.losses ?? []).map((loss) => withRecords(trace, crash, loss));
+  const sinceUs = ({ records }: Loss): number => records[0]?.atUs ?? 0;
+  return losses
+    .filter(({ what, path }) => what !== "back" || !losses.some(({ from }) => from === path))
+    .sort((a, b) => Number(isOfName(b)) - Number(isOfName(a)) || sinceUs(a) - sinceUs(b));
+}
+
+/** Whether it lost something that the program had left unsynced for a while, and not only what it was just writing. */
+export function hasOldLoss(trace: Trace, crash: Crash): boolean {
+  return lossesOf(trace, crash).some(({ records }) => (records[0]?.atUs ?? 0) < crash.atUs);
+}
+
+function renameText({ path, from }: Loss): string {
+  const folderOf = (one: string): string => one.replace(/[^/]+\/?$/, "");
+  return visible(`${from} to ${folderOf(from!) === folderOf(path) ? nameOf(path) : path}`);
+}
+
+function changeText(loss: Loss): { readonly did: string; readonly result: string } {
+  const { what, from, bytes = 0 } = loss;
   const path = visible(loss.path);
-  const isOfName = what !== "lost" && what !== "torn";
-  const writes = isOfName ? [lostChange(trace, crash, loss) ?? []].flat() : lostWrites(trace, crash, loss);
-  const last = writes.at(-1);
-  const [frame] = ownFrames(last?.stack);
-  const who = last?.site === undefined ? visible(frame?.name ?? "it") : shortSite(last.site);
+  if (from !== undefined) return { did: `renamed ${renameText(loss)}`, result: "the rename is undone" };
+  if (what === "missing") return { did: `created ${path}`, result: "it is gone" };
+  if (what === "back") return { did: `removed ${path}`, result: "it is back" };
+  if (what === "replaced") return { did: `replaced ${path}`, result: "the earlier file is back" };
+  return { did: bytes === 0 ? `truncated ${path}` : `wrote ${count(bytes, "byte")} to ${path}`, result: what };
+}
+
+/** "wal.go:212 wrote 41 bytes to /data/wal/7.log at 5.000 ms, never synced; lost" */
+function lossText(crash: Crash, loss: Loss, hasCallers: boolean): string {
+  const { records } = loss;
+  const last = records.at(-1);
   const callers = ownFrames(last?.stack).slice(0, max.callers);
+  const who = last?.site === undefined ? visible(callers[0]?.name ?? "it") : shortSite(last.site);
   const where = hasCallers && callers.length > 1 ? ` (in ${callers.map(({ name }) => visible(name)).join(" < ")})` : "";
-  if (isOfName) return `${who} ${nameChanges[what](path)}${where}`;
-  const did = bytes === 0 ? `truncated ${path}` : `wrote ${count(bytes, "byte")} to ${path}`;
-  const when = writes[0] === undefined ? "" : ` ${writes.length > 1 ? "since" : "at"} ${ms(writes[0].atUs)} ms`;
-  const isSyncing = crash.cut === undefined && crash.stack !== undefined;
-  return `${who} ${did}${when}, ${isSyncing ? "not yet" : "never"} synced; ${what}${where}`;
+  const when = records[0] === undefined ? "" : ` ${records.length > 1 ? "since" : "at"} ${ms(records[0].atUs)} ms`;
+  // The program may have been about to sync, or waiting for that.
+  const isUnderWay = records[0]?.atUs === crash.atUs || crash.stack?.some(({ name }) => /sync$/i.test(name)) === true;
+  const unsynced = `${isOfName(loss) ? "its directory " : ""}${isUnderWay ? "not yet" : "never"} synced`;
+  const { did, result } = changeText(loss);
+  return `${who} ${did}${when}, ${unsynced}; ${result}${where}`;
 }
 
-function pathList(losses: readonly PathLoss[]): string {
-  const more = losses.length > max.names ? ` and ${losses.length - max.names} more` : "";
-  return `${losses
-    .slice(0, max.names)
-    .map(({ path }) => visible(path))
-    .join(", ")}${more}`;
-}
-
-/** The path of a file at the crash. `file` is its id, which is the path that it was created with. */
-function pathAt(trace: Trace, crash: Crash, file: string): string {
-  for (const record of before(trace, crash)) {
-    if (record.kind !== "write") continue;
-    for (const [name, entry] of Object.entries(Object(record.value))) if (Object(entry).id === file) return record.record + name;
-  }
-  return file;
+/** "the rename of /data/a to b is undone; unsynced changes are lost in /data/wal and 2 more" */
+function lossList(losses: readonly Loss[], maxNames: number): string {
+  const renames = losses.filter(({ from }) => from !== undefined).slice(0, 1);
+  const others = losses.filter((loss) => !renames.includes(loss));
+  const names = others.slice(0, maxNames).map(({ path }) => visible(path));
+  const more = others.length > maxNames ? ` and ${others.length - maxNames} more` : "";
+  return [
+    ...renames.map((loss) => `the rename of ${renameText(loss)} is undone`),
+    ...(others.length === 0 ? [] : [`unsynced changes are lost in ${names.join(", ")}${more}`]),
+  ].join("; ");
 }
 
 /** Where the program was, if that is known. */
@@ -113,7 +152,7 @@ function placeLines(trace: Trace, crash: Crash): string[] {
     if (record.stack === undefined) continue;
     const change =
       record.kind === "append"
-        ? `${"bytes" in Object(record.value) ? "writing to" : "resizing"} ${pathAt(trace, crash, record.log)}`
+        ? `${"bytes" in Object(record.value) ? "writing to" : "resizing"} ${pathOf(trace, crash, record.log)}`
         : undefined;
     const what = change ?? `changing ${record.kind === "write" ? record.record : "a file"}`;
     return [`after ${visible(what)} in ${stackText(record.stack, max.callers)}`, ...lines];
@@ -138,16 +177,16 @@ function delayedText(trace: Trace, crash: Crash): string {
 
 /** Without `isFull`, it is one sentence that only names the paths. */
 export function describeServerCrash(trace: Trace, crash: Crash, isFull: boolean): { text: string; details: string[] } {
-  const { how, why, losses = [] } = crash;
+  const { how, why } = crash;
+  const losses = lossesOf(trace, crash);
   const stop = how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how];
   const text = `${stop}${delayedText(trace, crash)}${durationText(trace, crash)}`;
-  if (!isFull)
-    return { text: losses.length === 0 ? text : `${text}; unsynced changes are lost in ${pathList(losses)}`, details: [] };
+  if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses, max.names)}`, details: [] };
   const others = losses.slice(max.paths);
   const details = [
     ...placeLines(trace, crash),
-    ...losses.slice(0, max.paths).map((loss, i) => lossText(trace, crash, loss, i === 0 || losses.length === 2)),
-    ...(others.length === 0 ? [] : [`unsynced changes are also lost in ${pathList(others)}`]),
+    ...losses.slice(0, max.paths).map((loss, i) => lossText(crash, loss, i === 0 || losses.length === 2)),
+    ...(others.length === 0 ? [] : [`also, ${lossList(others, max.names)}`]),
   ];
   return { text, details };
 }

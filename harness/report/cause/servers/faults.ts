@@ -1,83 +1,42 @@
-/** The steps that a server's story can have for its faults, the most telling first. A fault that lost data outranks all others. */
+/** Sorts the faults of a server's run by what they can do to it, and ranks those of each kind. Delays of threads are ranked in delays.ts. */
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { eventWords, type OperationWords, type RecordOf, withoutImportPath } from "../../words/events.ts";
-import { count, formatRoughDuration, visible } from "../../words/text.ts";
-import { meanwhileText } from "../delays.ts";
+import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
+import { formatRoughDuration, visible } from "../../words/text.ts";
 import { durationText, endOfStop } from "../faults/crash.ts";
 import { effectsOfFaults, type FaultEffects } from "../faults/effects.ts";
 import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
-import { describeServerCrash } from "./crash.ts";
-import type { Focus } from "./focus.ts";
+import { type Clue, stepAt } from "./clue.ts";
+import { describeServerCrash, hasOldLoss } from "./crash.ts";
+import { type Focus, nearness } from "./focus.ts";
 
-export interface FaultStep {
-  /** The fault's word in scenarios, such as "partition". */
-  readonly word: string;
-  readonly step: CauseStep;
+export interface FaultClue extends Clue {
+  /** "damage" changes a disk. "outage" cuts off or stops a node for a while. "latency" only makes messages late. */
+  readonly kind: "damage" | "crash" | "outage" | "latency";
   /** For a crash: the same step with its details. */
   readonly full?: CauseStep;
+  /** Whether it lasts into the time in question. */
+  readonly isRelevant: boolean;
 }
 
-interface Candidate extends FaultStep {
-  readonly rank: number;
+interface Candidate extends Omit<FaultClue, "isRelevant"> {
   readonly nodes: readonly string[];
   readonly endUs: number;
 }
 
-/** The other terms of a score add up to less than the distance between the first of these and the last. */
-const ranks = { dataLoss: 11, crash: 7, other: 4, delay: 1 } as const;
-const maxLines = 3;
-/** With more faults than this, most delays do not matter, and neither does what happens during them. */
-const fewFaults = 5;
-
-const stepAt = ({ n, atUs }: TraceRecord, who: string, text: string): CauseStep => ({
-  n,
-  atUs,
-  who,
-  text,
-  changes: [],
-  weight: "fault",
-});
-
-function effectCandidate(run: TracedRun, record: TraceRecord, word: string, operations: OperationWords): Candidate {
-  const common = { word, nodes: [record.node], endUs: record.atUs };
+function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: TraceRecord, words: OperationWords): Candidate {
+  const endUs = endOfStop(run.trace, record)?.atUs ?? record.atUs;
+  const common = { word: begin?.fault ?? record.kind, source: `${id} ${record.n}`, nodes: [record.node], endUs };
   if (record.kind === "crash") {
-    const stepOf = (isFull: boolean): CauseStep => ({
-      ...stepAt(record, record.node, ""),
-      ...describeServerCrash(run.trace, record, isFull),
-    });
-    return { ...common, step: stepOf(false), full: stepOf(true), rank: record.losses?.length ? ranks.dataLoss : ranks.crash };
+    const stepOf = (isFull: boolean): CauseStep => ({ ...stepAt(record, ""), ...describeServerCrash(run.trace, record, isFull) });
+    return { ...common, kind: "crash", step: stepOf(false), full: stepOf(true) };
   }
-  const text = `${eventWords(withoutFaultIds(run, record), operations).text}${durationText(run.trace, record)}`;
-  const rank = record.kind === "disk" || record.kind === "wipe" ? ranks.dataLoss : ranks.other;
-  return { ...common, endUs: endOfStop(run.trace, record)?.atUs ?? record.atUs, step: stepAt(record, record.node, text), rank };
-}
-
-/** All delays of one fault take one step. It stands at the longest, whose line comes first. */
-function delayCandidate(run: TracedRun, delays: readonly RecordOf<"delay">[], operations: OperationWords): Candidate {
-  const byLength = delays.toSorted((a, b) => b.forUs - a.forUs);
-  const longest = byLength[0]!;
-  const otherLines = [...new Set(byLength.map(({ line }) => line))].slice(1);
-  const more = otherLines.length > maxLines - 1 ? ` and ${otherLines.length - maxLines + 1} more` : "";
-  const others = otherLines.slice(0, maxLines - 1).map((line) => visible(line.replace(/^.*\//, "")));
-  const hasFewFaults = run.plan.faults.filter(({ fault }) => fault !== "bias").length <= fewFaults;
-  const meanwhile = hasFewFaults ? meanwhileText(run.trace, longest) : "";
-  const rest =
-    others.length === 0 ? meanwhile : `; others${longest.thread === undefined ? " at" : ":"} ${others.join(", ")}${more}`;
-  const times = delays.length > 1 && others.length === 0 ? ` (longest of ${delays.length})` : "";
-  return {
-    word: longest.thread === undefined ? "delay-goroutine" : "delay-thread",
-    step: stepAt(
-      longest,
-      longest.node,
-      `${eventWords({ ...longest, line: withoutImportPath(longest.line) }, operations).text}${times}${rest}`,
-    ),
-    rank: ranks.delay,
-    nodes: delays.map(({ node }) => node),
-    endUs: delays.at(-1)!.atUs,
-  };
+  const step = stepAt(record, `${eventWords(withoutFaultIds(run, record), words).text}${durationText(run.trace, record)}`);
+  if (record.kind === "disk" || record.kind === "wipe") return { ...common, kind: "damage", step };
+  // A clock stays wrong until its fault ends.
+  return { ...common, kind: "outage", step, endUs: record.kind === "clock" ? run.violation!.atUs : endUs };
 }
 
 /** A fault's item in the scenario, without the options that only say that it is whole, and with rounded times. */
@@ -89,53 +48,64 @@ function periodText(what: string): string {
 }
 
 /** A fault of the network, or another one that leaves no record on a node. */
-function periodCandidate(run: TracedRun, { end, messages, inputs }: FaultEffects, begin: RecordOf<"fault">): Candidate {
-  const endUs = end?.atUs ?? begin.atUs;
-  const lasted = endUs - begin.atUs > 1_000 ? `, for ${formatRoughDuration(endUs - begin.atUs)}` : "";
+function periodCandidate(run: TracedRun, { id, end, messages, inputs }: FaultEffects, begin: RecordOf<"fault">): Candidate {
+  const endUs = end?.atUs ?? run.violation!.atUs;
+  const lasted = end !== undefined && endUs - begin.atUs > 1_000 ? `, for ${formatRoughDuration(endUs - begin.atUs)}` : "";
+  const isLatency = messages.length > 0 && inputs.length === 0 && messages.every(({ fate }) => fate === "sent");
   return {
+    kind: isLatency ? "latency" : "outage",
     word: begin.fault ?? "fault",
-    step: stepAt(begin, "fault", `${periodText(withoutFaultIds(run, begin).what)}${lasted}`),
-    rank: ranks.other,
+    source: id,
+    step: stepAt(begin, `${periodText(withoutFaultIds(run, begin).what)}${lasted}`),
     nodes: [...messages.flatMap(({ node, to }) => [node, to]), ...inputs.map(({ node }) => node)],
-    endUs,
+    endUs: end === undefined && inputs.length > 0 ? inputs.at(-1)!.atUs : endUs,
   };
 }
 
-function candidatesOf(run: TracedRun, fault: FaultEffects, operations: OperationWords): Candidate[] {
-  const { begin, id } = fault;
+function candidatesOf(run: TracedRun, fault: FaultEffects, words: OperationWords): Candidate[] {
+  const { begin, id, atNodes } = fault;
   const isInTime = ({ atUs }: TraceRecord): boolean => atUs <= run.violation!.atUs;
   if (begin !== undefined && (!isInTime(begin) || isSearchFault(begin))) return [];
-  if (fault.atNodes.length === 0) return begin === undefined || run.effects[id] === 0 ? [] : [periodCandidate(run, fault, begin)];
-  const effects = fault.atNodes.filter(isInTime);
-  const delays = effects.filter((record) => record.kind === "delay");
-  const others = effects.filter(({ kind }) => kind !== "delay");
-  // A crash inside a delay names the delayed line itself.
-  const hasDelayStep = delays.length > (others.length > 0 ? 1 : 0);
-  return [
-    ...(hasDelayStep ? [delayCandidate(run, delays, operations)] : []),
-    ...others.map((record) => effectCandidate(run, record, begin?.fault ?? record.kind, operations)),
-  ];
+  if (atNodes.length === 0) return begin === undefined || run.effects[id] === 0 ? [] : [periodCandidate(run, fault, begin)];
+  const isEffect = (record: TraceRecord): boolean =>
+    record.kind !== "delay" && !(record.kind === "disk" && record.says.startsWith("is spared"));
+  return atNodes.filter((record) => isInTime(record) && isEffect(record)).map((one) => effectCandidate(run, fault, one, words));
 }
 
-export function rankFaults(run: TracedRun, operations: OperationWords, focus: Focus): FaultStep[] {
-  const scoreOf = ({ rank, nodes, step, endUs }: Candidate): number =>
-    rank +
-    (endUs >= focus.fromUs ? 3 : 0) +
-    (nodes.some((node) => focus.nodes.has(node)) ? 2 : 0) +
-    (nodes.includes(focus.suspect!) ? 1 : 0) +
-    // A fault that lasts through much of the time in question says more than a short one.
-    2 * Math.min(1, (3 * (Math.min(endUs, focus.toUs) - step.atUs)) / (focus.toUs - focus.fromUs + 1)) +
-    step.atUs / (focus.toUs + 1);
-  return effectsOfFaults(run.trace)
-    .flatMap((fault) => candidatesOf(run, fault, operations))
-    .sort((a, b) => scoreOf(b) - scoreOf(a));
-}
-
-/** "7 more faults (4 delay-goroutine, 3 partition), which timeline.txt lists" */
-export function omittedStep(omitted: readonly FaultStep[]): CauseStep {
-  const words = omitted.map(({ word }) => word);
-  const kinds = [...new Set(words)].map((word) => `${words.filter((one) => one === word).length} ${word}`);
-  const first = omitted.map(({ step }) => step).sort((a, b) => a.n - b.n)[0]!;
-  const text = `${count(omitted.length, "more fault")} from here on, which timeline.txt lists: ${kinds.join(", ")}`;
-  return { n: first.n, atUs: first.atUs, who: "fault", text, changes: [], weight: "fault" };
+/** The most telling first. `complaintAfter`: from 0 to 1, how unusual the log lines of a node are when it has come back from this crash. */
+export function rankFaults(
+  run: TracedRun,
+  words: OperationWords,
+  focus: Focus,
+  complaintAfter: (crash: TraceRecord) => number,
+): FaultClue[] {
+  const candidates = effectsOfFaults(run.trace)
+    .flatMap((fault) => candidatesOf(run, fault, words))
+    .sort((a, b) => a.step.n - b.step.n);
+  const crashScore = (crash: TraceRecord): number => {
+    if (crash.kind !== "crash") return 0;
+    const own = candidates.filter(({ kind, step }) => step.who === crash.node && (kind === "crash" || kind === "damage"));
+    const at = own.findIndex(({ step }) => step.n === crash.n);
+    return (
+      (hasOldLoss(run.trace, crash) ? 4 : 2 * Math.min(1, crash.losses?.length ?? 0)) +
+      4 * complaintAfter(crash) +
+      // A server reads a damaged file when it starts.
+      3 * Number(own[at - 1]?.kind === "damage") +
+      2 * Number(crash.node === focus.suspect && at === own.length - 1)
+    );
+  };
+  const scoreOf = ({ nodes, step, endUs }: Candidate): number => {
+    const shareOfFocus = (Math.min(endUs, focus.toUs) - Math.max(step.atUs, focus.fromUs)) / (focus.toUs - focus.fromUs + 1);
+    return (
+      crashScore(run.trace[step.n - 1]!) +
+      3 * Number(endUs >= focus.fromUs) +
+      Number(nodes.some((node) => focus.nodes.has(node))) +
+      Number(nodes.includes(focus.suspect!)) +
+      2 * Math.min(1, Math.max(0, 3 * shareOfFocus)) +
+      2 * nearness(focus, step.atUs, endUs)
+    );
+  };
+  return candidates
+    .map((one) => ({ ...one, score: scoreOf(one), isRelevant: one.endUs >= focus.fromUs }))
+    .sort((a, b) => b.score - a.score);
 }

@@ -1,59 +1,92 @@
-/** Where to look for the cause of a server's failure: between which times, and on which nodes. */
+/** Where to look for the cause of a server's failure: between which times, around which operations, and on which nodes. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { responseTo, writersDuring } from "./responses.ts";
+
+/** A time in which something went wrong. */
+export interface Moment {
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Absent for the instant of the violation. */
+  readonly operation?: RecordedOperation;
+}
 
 export interface Focus {
   /** From the first operation that the finding names, such as an acknowledged write, to the violation. */
   readonly fromUs: number;
   readonly toUs: number;
+  readonly moments: readonly Moment[];
   /** The server that gave the wrong response, or that the violation names. */
   readonly suspect: string | undefined;
   /** The suspect, and the servers that served or stored the other named operations. */
   readonly nodes: ReadonlySet<string>;
+  /** The numbers that the violation is about, such as a revision. */
+  readonly numbers: ReadonlySet<string>;
 }
 
-/** Without an operation to begin with, the cause is looked for in this last share of the run. */
+export interface Finding {
+  /** The operations that the finding uses, and the one among them whose response is wrong. */
+  readonly named: readonly RecordedOperation[];
+  readonly wrong: RecordedOperation | undefined;
+  /** The node that a stall is blamed on. */
+  readonly silent?: string | undefined;
+}
+
+/** Without an operation to begin with, the cause is looked for in this last share of the time before the failure. */
 const lastShare = 0.3;
+/** A longer list of numbers would match by chance. */
+const maxNumbers = 4;
 
-function recordsDuring({ trace }: TracedRun, { id }: RecordedOperation): readonly TraceRecord[] {
-  const isOwn = (record: TraceRecord, kind: string): boolean => record.kind === kind && "op" in record && record.op === id;
-  const [begin, end] = [trace.findIndex((one) => isOwn(one, "invoke")), trace.findIndex((one) => isOwn(one, "return"))];
-  return begin < 0 || end < 0 ? [] : trace.slice(begin, end);
+export const numbersIn = (text: string): string[] => text.match(/(?<![\w.:#])\d+(?![\w:]|\.\d| m?s\b)/g) ?? [];
+
+/** A checker quotes whole operations, and repeats outside the quotes what matters of them. */
+function numbersOf(sentence: string): ReadonlySet<string> {
+  const candidates = [sentence, sentence.replace(/"[^"]*"/g, "")].map((text) => new Set(numbersIn(text)));
+  return candidates.find(({ size }) => size <= maxNumbers) ?? new Set();
 }
 
-/** The server whose data the client received last before the operation ended. */
-export function responderOf(run: TracedRun, operation: RecordedOperation): string | undefined {
-  if (operation.outcome === "info") return undefined;
-  const last = recordsDuring(run, operation).findLast(
-    (record) => record.kind === "deliver" && record.node === operation.client && (record.tcp ?? "data") === "data",
-  );
-  return last?.kind === "deliver" ? last.from : undefined;
+export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
+
+/** A stall is noticed long after it began. These are the last success of the clients that wait, and the operation that each sent after its own. */
+export function onsetOfStall({ history }: TracedRun, open: readonly RecordedOperation[]): RecordedOperation[] {
+  const clients = [...new Set(open.map(({ client }) => client))];
+  const successes = history.filter(({ client, outcome }) => clients.includes(client) && outcome === "ok");
+  const failures = clients.flatMap((client) => {
+    const own = history.filter((one) => one.client === client);
+    return own[own.findLastIndex(({ outcome }) => outcome === "ok") + 1] ?? [];
+  });
+  return [...successes.toSorted((a, b) => a.returnedAtUs - b.returnedAtUs).slice(-1), ...failures];
 }
 
-/** The servers that wrote to a file while the operation was open, and those of them that synced such a file afterwards. */
-export function writersDuring(run: TracedRun, operation: RecordedOperation): { wrote: string[]; synced: string[] } {
-  const files = new Map<string, Set<string>>();
-  const synced = new Set<string>();
-  for (const record of recordsDuring(run, operation)) {
-    const { node } = record;
-    if (record.kind === "append" && record.log.startsWith("/")) files.set(node, (files.get(node) ?? new Set()).add(record.log));
-    else if (record.kind === "sync" && files.has(node) && (record.of === undefined || files.get(node)!.has(record.of)))
-      synced.add(node);
-  }
-  return { wrote: [...files.keys()].sort(), synced: [...synced].sort() };
-}
-
-/** `wrong`: the operation whose response is wrong. `named`: all that the finding uses. */
-export function focusOf(run: TracedRun, named: readonly RecordedOperation[], wrong: RecordedOperation | undefined): Focus {
-  const { atUs: toUs, data } = run.violation!;
-  const earlier = named.filter((one) => one !== wrong);
-  const suspect = typeof data?.["node"] === "string" ? data["node"] : wrong && responderOf(run, wrong);
-  const holders = earlier.flatMap((one) => [responderOf(run, one) ?? [], writersDuring(run, one).wrote].flat());
+export function focusOf(run: TracedRun, { named, wrong, silent }: Finding): Focus {
+  const { atUs: toUs, data, check, sentence } = run.violation!;
+  const isStall = check === "liveness" && named.length > 0;
+  const operations = isStall ? onsetOfStall(run, named) : named;
+  const moments = operations.map((operation): Moment => {
+    const endUs = endOf(operation) <= toUs ? endOf(operation) : operation.invokedAtUs;
+    return { fromUs: operation.invokedAtUs, toUs: endUs, operation };
+  });
+  const firstUs = Math.min(toUs, ...moments.map(({ fromUs }) => fromUs));
+  const earlier = isStall ? [] : named.filter((one) => one !== wrong);
+  const suspect = typeof data?.["node"] === "string" ? data["node"] : (silent ?? (wrong && responseTo(run, wrong)?.node));
+  const holders = earlier.flatMap((one) => [responseTo(run, one)?.node ?? [], writersDuring(run, one).wrote].flat());
   return {
-    fromUs: earlier.length === 0 ? toUs * (1 - lastShare) : Math.min(...named.map(({ invokedAtUs }) => invokedAtUs)),
+    fromUs: earlier.length === 0 ? firstUs * (1 - lastShare) : firstUs,
     toUs,
+    moments: moments.length === 0 ? [{ fromUs: toUs, toUs }] : moments,
     suspect,
     nodes: new Set([...(suspect === undefined ? [] : [suspect]), ...holders]),
+    numbers: isStall ? new Set() : numbersOf(sentence),
   };
+}
+
+/** How far a period is from the nearest moment; 0 if they overlap. */
+export function distanceUs({ moments }: Focus, fromUs: number, toUs = fromUs): number {
+  return Math.min(...moments.map((moment) => Math.max(0, moment.fromUs - toUs, fromUs - moment.toUs)));
+}
+
+/** 1 during a moment, and towards 0 far from all. */
+export function nearness(focus: Focus, fromUs: number, toUs = fromUs): number {
+  const scaleUs = 1 + Math.max(...focus.moments.map((moment) => moment.toUs)) / 20;
+  return 1 / (1 + distanceUs(focus, fromUs, toUs) / scaleUs);
 }

@@ -1,6 +1,6 @@
 /**
- * Ranks the log lines of a server's failure by their evidence: their level, a declared fact, a value of the violation, or a pattern that passing runs seldom or never
- * printed. A line without any is never shown. Among the others, those close to the failure come first.
+ * Ranks the log lines of a server's failure by their evidence: their level, a number of the violation, or a pattern that passing runs seldom
+ * printed. Those close to the failure or to a restart come first. The lines of declared facts are ranked by themselves.
  */
 
 import { shareOfRuns } from "../../../run/metrics/servers.ts";
@@ -12,7 +12,8 @@ import { cut, visible } from "../../words/text.ts";
 import { endOfStop } from "../faults/crash.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
-import type { Focus } from "./focus.ts";
+import { stepAt } from "./clue.ts";
+import { distanceUs, type Focus, nearness, numbersIn } from "./focus.ts";
 
 interface Line extends LogLine {
   readonly record: RecordOf<"log">;
@@ -21,13 +22,13 @@ interface Line extends LogLine {
   readonly fact: string | undefined;
 }
 
-/** A line needs an evidence of 1. A warning that every run prints has just that. */
-const weights = { error: 3, warning: 2, fact: 2.5, unseen: 2.5 } as const;
-/** How long before a crash or a wrong response, and after a restart, a line is still about it. */
+/** An evidence of 1 is weak, and counts only close to the failure. A warning that every run prints has that, as has any line if no passing runs are known. */
+const weights = { error: 3, warning: 2, unseen: 2.5, number: 1.5 } as const;
+/** How long around an operation, and after a restart, a line is still about it. */
 const nearUs = 300_000;
 /** With fewer passing runs, it means little that they lack a line. */
 const minRuns = 3;
-const max = { length: 170, lines: 30, ofSuspect: 2, numbers: 4 } as const;
+const max = { length: 165, lines: 30 } as const;
 
 /** The lines that programs printed, without stack traces and without what the machine logs for a fault. */
 function linesOf({ trace, goals }: TracedRun, untilUs = Number.POSITIVE_INFINITY): Line[] {
@@ -41,95 +42,107 @@ function linesOf({ trace, goals }: TracedRun, untilUs = Number.POSITIVE_INFINITY
   });
 }
 
-/** Whether a text has a number that the violation is about, such as a revision. A long list of numbers would match by chance. */
-function mentionsValueOf({ violation }: TracedRun): (text: string) => boolean {
-  const numbersIn = (text: string): string[] => text.match(/(?<![\w.:])\d{2,}(?![\w:]|\.\d| m?s\b)/g) ?? [];
-  const numbers = new Set(numbersIn(violation!.sentence));
-  return (text) => numbers.size > 0 && numbers.size <= max.numbers && numbersIn(text).some((number) => numbers.has(number));
-}
-
 /** How much a line says by itself. */
-function evidenceIn(run: TracedRun, lines: readonly Line[]): (line: Line) => number {
+function evidenceIn(run: TracedRun, focus: Focus, lines: readonly Line[]): (line: Line) => number {
   const { usualLogs, nearest, trace } = run;
-  const shareOf = usualLogs === undefined ? () => undefined : shareOfRuns(usualLogs);
+  const shareOf = usualLogs === undefined || usualLogs.runs < minRuns ? () => undefined : shareOfRuns(usualLogs);
   const beginsAt = trace.find(({ kind }) => kind === "fault" || kind === "invoke")?.n ?? 0;
   const ofStart = new Set(lines.filter(({ record }) => record.n < beginsAt).map(({ pattern }) => pattern));
   const ofNearest = nearest && new Set(linesOf(nearest.run).map(({ pattern }) => pattern));
-  const mentionsValue = mentionsValueOf(run);
-  return ({ level, pattern, fact, text }) => {
-    const ofContents = (fact === undefined ? 0 : weights.fact) + Number(mentionsValue(text));
+  return ({ level, pattern, text }) => {
+    // A single digit would match by chance.
+    const ofNumbers = numbersIn(text).some((number) => number.length > 1 && focus.numbers.has(number)) ? weights.number : 0;
     // Servers complain while they look for each other.
-    if (ofStart.has(pattern)) return ofContents;
+    if (ofStart.has(pattern)) return ofNumbers;
     const share = shareOf(pattern);
     const rarity = 1 - (share ?? 0);
-    const isUnseen = share === 0 && usualLogs!.runs >= minRuns;
     const ofLevel = level === "error" || level === "warning" ? weights[level] * (0.5 + 0.5 * rarity) : 0;
     const differs = ofNearest?.has(pattern) === false && rarity > 0 ? 1 : 0;
     // A line that a tenth of the passing runs print still sets this one apart.
-    const ofRarity = isUnseen ? weights.unseen : Math.min(1, rarity / 0.9) ** 2;
-    return (ofLevel + ofRarity + differs + ofContents) * (level === "debug" ? 0.5 : 1);
+    const ofRarity = share === 0 ? weights.unseen : Math.min(1, rarity / 0.9) ** 2;
+    return (ofLevel + ofRarity + differs + ofNumbers) * (level === "debug" ? 0.5 : 1);
   };
 }
 
-/** A factor for where and when a line was printed. `crashes`: those that the story shows. */
-function closenessIn(run: TracedRun, focus: Focus, crashes: readonly TraceRecord[]): (line: Line) => number {
-  const periods = crashes.flatMap((crash) => {
-    const restartUs = endOfStop(run.trace, crash)?.atUs ?? crash.atUs;
-    return [{ node: crash.node, fromUs: crash.atUs - nearUs, toUs: restartUs + nearUs }];
-  });
-  return ({ record: { node, atUs } }) => {
-    const isLast = atUs >= focus.toUs - nearUs;
-    const isAtCrash = periods.some((period) => period.node === node && period.fromUs <= atUs && atUs <= period.toUs);
-    const factors = [
-      atUs >= focus.fromUs ? 1 : 0.5,
-      focus.nodes.has(node) ? 1.2 : 1,
-      node === focus.suspect ? 1.2 : 1,
-      isLast || isAtCrash ? 1.5 : 1,
-      1 + (0.2 * atUs) / (focus.toUs + 1),
-    ];
-    return factors.reduce((product, factor) => product * factor);
+/** For a line: the crash from which its node has just come back. */
+function recoveriesIn({ trace }: TracedRun): (line: Line) => TraceRecord | undefined {
+  const crashes = trace
+    .filter(({ kind }) => kind === "crash")
+    .map((crash) => ({ crash, untilUs: (endOfStop(trace, crash) ?? crash).atUs + nearUs }));
+  return ({ record: { node, n, atUs } }) => {
+    const last = crashes.findLast(({ crash }) => crash.node === node && crash.n < n);
+    return last !== undefined && atUs <= last.untilUs ? last.crash : undefined;
   };
 }
 
 /** `same`: all lines of its pattern. */
-function stepOf({ record: { n, atUs, node }, level, text, fact }: Line, same: readonly Line[]): CauseStep {
-  const others = [...new Set(same.map(({ record }) => record.node))].filter((one) => one !== node).sort();
-  const repeats =
-    same.length === 1 || fact !== undefined
-      ? ""
-      : ` (${same.length} times${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
+function stepOf({ record, level, text, fact }: Line, same: readonly Line[] = []): CauseStep {
+  const others = [...new Set(same.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
+  const repeats = same.length < 2 ? "" : ` (${same.length} times${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
   const verb = level === "error" ? "logs an error" : level === "warning" ? "warns" : "logs";
-  const said = `${verb}${fact === undefined ? "" : ` [${visible(fact)}]`}: ${cut(visible(text), max.length)}${repeats}`;
-  return { n, atUs, who: node, text: said, changes: [], weight: "fact" };
+  const label = fact === undefined ? "" : ` [${visible(fact)}]`;
+  return stepAt(record, `${verb}${label}: ${cut(visible(text), max.length - repeats.length)}${repeats}`, "fact");
 }
 
-/** The most telling first, beginning with the last relevant lines of the server that gave the wrong response. */
-export function rankLogLines(run: TracedRun, focus: Focus, crashes: readonly TraceRecord[]): CauseStep[] {
-  const all = linesOf(run, focus.toUs);
-  const [evidenceOf, closenessOf] = [evidenceIn(run, all), closenessIn(run, focus, crashes)];
-  const byPattern = groupBy(all, ({ pattern }) => pattern);
-  const relevant = all.filter((line) => evidenceOf(line) >= 1);
-  // A line that is repeated many times is the noise of a lasting condition.
-  const scoreOf = (line: Line): number =>
-    (evidenceOf(line) * closenessOf(line)) / (1 + (31 - Math.clz32(byPattern.get(line.pattern)!.length)) / 4);
-  const scores = new Map(relevant.map((line) => [line, scoreOf(line)]));
-  const chosen: Line[] = [];
-  const choose = (line: Line): void => {
-    chosen.push(line);
-    scores.delete(line);
-    for (const [other, score] of scores) {
-      const isSameBurst = other.record.node === line.record.node && other.record.atUs === line.record.atUs;
-      // Each occurrence of a fact, such as a change of the leader, is an event of its own.
-      if (other.pattern !== line.pattern) scores.set(other, isSameBurst ? score * 0.9 : score);
-      else if (line.fact === undefined) scores.delete(other);
-      else scores.set(other, score * 0.7);
-    }
+/** Of each declared fact, those in the time in question and the last one before it, such as the election of the leader of that time. */
+function rankFacts(lines: readonly Line[], focus: Focus): Line[] {
+  const scored = [...groupBy(lines, ({ fact }) => fact!).values()].flatMap((same) => {
+    const before = same.findLast(({ record }) => record.atUs < focus.fromUs);
+    const scoreOf = (line: Line): number =>
+      nearness(focus, line.record.atUs) + Number(line.record.node === focus.suspect) + Number(line !== before);
+    return same
+      .filter((line) => line === before || line.record.atUs >= focus.fromUs)
+      .sort((a, b) => scoreOf(b) - scoreOf(a))
+      .map((line, i) => ({ line, score: scoreOf(line) - i }));
+  });
+  return scored.sort((a, b) => b.score - a.score).map(({ line }) => line);
+}
+
+export interface RankedLogs {
+  /** The most telling first, one of each pattern. */
+  readonly logs: readonly CauseStep[];
+  readonly facts: readonly CauseStep[];
+  /** From 0 to 1: how much the lines of a node say when it has come back from this crash. */
+  complaintAfter(crash: TraceRecord): number;
+}
+
+/** `output`: lines that the story has anyway. */
+export function rankLogLines(run: TracedRun, focus: Focus, output: readonly string[]): RankedLogs {
+  const clients = new Set(run.history.map(({ client }) => client));
+  // A client's lines repeat its operations.
+  const all = linesOf(run, focus.toUs).filter(({ record }) => !clients.has(record.node));
+  const [evidenceOf, recoveryOf] = [evidenceIn(run, focus, all), recoveriesIn(run)];
+  const plain = all.filter(({ fact }) => fact === undefined);
+  const byPattern = groupBy(plain, ({ pattern }) => pattern);
+  const scored = plain.flatMap((line) => {
+    const { node, atUs } = line.record;
+    const [evidence, crash] = [evidenceOf(line), recoveryOf(line)];
+    const isNear = crash !== undefined || distanceUs(focus, atUs) <= nearUs;
+    const isInFocus = atUs >= focus.fromUs && (focus.suspect === undefined || focus.nodes.has(node));
+    if (evidence < 1 || (evidence === 1 && !(isNear && isInFocus))) return [];
+    // A line that is repeated many times is the noise of a lasting condition.
+    const weight = evidence / (1 + Math.log2(byPattern.get(line.pattern)!.length) / 3);
+    const factors = [
+      atUs >= focus.fromUs ? 1 : 0.6,
+      focus.nodes.has(node) ? 1.2 : 1,
+      node === focus.suspect ? 1.3 : 1,
+      crash === undefined ? 1 : 1.5,
+      1 + nearness(focus, atUs) / 2,
+    ];
+    return [{ line, crash, weight, score: factors.reduce((product, factor) => product * factor, weight) }];
+  });
+  scored.sort((a, b) => b.score - a.score);
+  const printed = output.join("\n");
+  const best = [...groupBy(scored, ({ line }) => line.pattern).values()]
+    .map(([first]) => first!)
+    .filter(({ line }) => !printed.includes(visible(line.record.message)));
+  return {
+    logs: best.slice(0, max.lines).map(({ line }) => stepOf(line, byPattern.get(line.pattern))),
+    facts: rankFacts(
+      all.filter(({ fact }) => fact !== undefined),
+      focus,
+    ).map((line) => stepOf(line)),
+    complaintAfter: (crash) =>
+      Math.min(1, Math.max(0, ...best.filter((one) => one.crash === crash).map(({ weight }) => weight / weights.error))),
   };
-  for (let i = 0; i < max.ofSuspect; i++) {
-    const last = relevant.findLast((line) => line.record.node === focus.suspect && scores.has(line) && evidenceOf(line) > 1);
-    if (last !== undefined) choose(last);
-  }
-  while (chosen.length < max.lines && scores.size > 0)
-    choose([...scores].reduce((best, one) => (one[1] > best[1] ? one : best))[0]);
-  return chosen.map((line) => stepOf(line, byPattern.get(line.pattern)!));
 }

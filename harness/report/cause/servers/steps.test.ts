@@ -3,23 +3,77 @@ import { ServerTotals } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import { hashText } from "../../../sim/core/chance.ts";
 import { parseLogLine, patternOf } from "../../../text/log-lines.ts";
-import { withServerSteps } from "./steps.ts";
+import type { Op } from "../../../workloads/workload.ts";
+import { storyFile } from "../../failure/story.ts";
+import { reportedRun } from "../../reported-run.ts";
+import { scenario, setting, words } from "../../testing/sample.ts";
+
+type Fields = Record<string, unknown>;
 
 const log = (message: string, node = "kv1") => ({ kind: "log", node, message });
 const begin = (id: string, fault: string) => ({ kind: "fault", node: "", phase: "begin", id, fault, what: fault });
+const crash = (by: string, fields: Fields = {}) => [
+  begin(by, "power-cut"),
+  { kind: "crash", node: "kv1", how: "power-cut", lost: 0, torn: 0, by, losses: [], ...fields },
+  { kind: "restart", node: "kv1" },
+];
+const delay = (by: string, line: string, forUs = 1_000) => [
+  begin(by, "delay-goroutine"),
+  { kind: "delay", node: "kv1", line, operation: "Lock", forUs, by },
+];
+const invoke = (op: string, f: string, maintenance = false) => ({ kind: "invoke", node: "c1", op, input: { f, maintenance } });
+const respond = { kind: "send", node: "kv1", to: "c1", tcp: "data", fate: "sent", channel: "message", message: {} };
+const receive = (op: string, output?: unknown) => [
+  { kind: "deliver", node: "c1", from: "kv1", tcp: "data", channel: "message", message: {} },
+  { kind: "return", node: "c1", op, outcome: "ok", output },
+];
+const operation = (op: string, f: string, output?: unknown) => [
+  invoke(op, f, op.startsWith("m")),
+  respond,
+  ...receive(op, output),
+];
+const many = (count: number, make: (i: number) => readonly Fields[]): Fields[] =>
+  Array.from({ length: count }, (_, i) => make(i)).flat();
 
-/** The lines of the story of a run with these records, one every 10 ms. Each passing run has printed `usual`. */
-function story(records: readonly object[], usual: readonly string[] = [], maxLines = 30): string[] {
-  const trace = records.map((record, i) => ({ n: i + 1, atUs: 10_000 * i, cause: 0, ...record }));
+/** The story.txt of a run with these records, one every 10 ms. The finding names every operation but maintenance. Each passing run has printed `usual`. */
+function storyText(records: readonly Fields[], usual: readonly string[] = [], fields: Fields = {}): string {
+  const trace = records.map((record, i): Fields & { atUs: number } => {
+    const cause = record["kind"] === "deliver" ? records.lastIndexOf(respond, i) + 1 : 0;
+    return { n: i + 1, atUs: 10_000 * i, cause, ...record };
+  });
+  const operations = trace
+    .filter(({ kind }) => kind === "invoke")
+    .map(({ op, input, atUs }) => {
+      const { output, atUs: returnedAtUs } = trace.findLast((one) => one["op"] === op)!;
+      return { id: op, client: "c1", input: input as Op, outcome: "ok", output, invokedAtUs: atUs, returnedAtUs };
+    });
+  const history = operations.filter(({ input }) => input["maintenance"] !== true);
   const totals = new ServerTotals();
   const logPatterns = usual.map((line) => hashText(patternOf(parseLogLine(line))));
   for (let i = 0; i < 5; i++) totals.add({ facts: {}, logPatterns, workUs: 0 }, true);
-  const violation = { atUs: 10_000 * records.length, sentence: "c1 missed revision 57 at 80 ms" };
-  const run = { trace, violation, goals: ["leader"], effects: {}, plan: { faults: [] }, usualLogs: totals.usualLogs() };
-  const words = { asked: () => "", outcome: () => "" };
-  return withServerSteps(run as unknown as TracedRun, words, [], { named: [], wrong: undefined, isMinimal: false, maxLines })
-    .sort((a, b) => a.n - b.n)
-    .flatMap(({ text, details = [] }) => [text, ...details]);
+  const faults = trace.filter(({ kind }) => kind === "fault");
+  const run = {
+    ...{ world: "app", seed: 1, digest: "0", activity: {}, states: [], goals: ["leader"], effects: {}, trace, history },
+    maintenance: operations.filter((one) => !history.includes(one)),
+    violation: { check: "watches", atUs: trace.at(-1)!.atUs, sentence: "c1 missed revision 57 at 80 ms" },
+    judgements: [{ check: "watches", evidence: { core: history.map((_, i) => i) } }],
+    plan: { operations: operations.map(({ id, input }) => ({ id, op: input })), faults },
+    usualLogs: totals.usualLogs(),
+    ...fields,
+  };
+  const describe = ({ f }: Op, result: unknown): string => (result === undefined ? f : `${f} -> ${result}`);
+  return storyFile.render(reportedRun(scenario, run as unknown as TracedRun), {
+    ...setting,
+    words: () => ({ ...words, describe }),
+  })!;
+}
+
+/** The steps and their details, without times and nodes. */
+function story(records: readonly Fields[], usual: readonly string[] = []): string[] {
+  const steps = storyText(records, usual).split("\n\n")[2]!;
+  return steps
+    .split(/\n *(?:[\d.]+ ms {2}|- )/)
+    .map((step) => step.replace(/\s+/g, " ").replace(/^.*? ms (?=kv)|^ ?(?:kv1|c1|fault)? /, ""));
 }
 
 it("shows a log line for its level, its fact, its value or its novelty, and no other", () => {
@@ -33,7 +87,7 @@ it("shows a log line for its level, its fact, its value or its novelty, and no o
   const lines = story(
     [
       log("[ERR] no peer at 2"),
-      begin("pause-1", "pause"),
+      ...operation("o1", "put"),
       log("[ERR] no peer at 3"),
       log("[INF] loaded 80 keys"),
       log("[WRN] slow disk"),
@@ -41,11 +95,11 @@ it("shows a log line for its level, its fact, its value or its novelty, and no o
       { kind: "fact", node: "kv1", name: "leader", data: {} },
       log("[INF] compacted to 57"),
       log("[INF] skipping the snapshot"),
+      log("sees revision 57", "c1"),
     ],
     usual,
   );
-  expect(lines).toEqual([
-    "pause",
+  expect(lines.slice(1, -1)).toEqual([
     "warns: slow disk",
     "logs [leader]: elected in term 4",
     "logs: compacted to 57",
@@ -58,49 +112,117 @@ it("tells an early power cut that lost data in full, however many delays follow"
     { name: "os.File.Write", isLibrary: true },
     { name: "wal.Save", line: "wal/wal.go:212" },
   ];
-  const delays = Array.from({ length: 40 }, (_, i) => [
-    begin(`delay-${i}`, "delay-goroutine"),
-    { kind: "delay", node: "kv1", line: "kv.go:7", operation: "Lock", forUs: 1_000, by: `delay-${i}` },
+  const lines = story([
+    { kind: "append", node: "kv1", log: "/data/tmp", index: 3, value: {}, site: "wal/wal.go:212", stack },
+    ...crash("cut", {
+      cut: { handler: "timer", after: 3, of: 4 },
+      stack: [
+        { name: "os.Rename", isLibrary: true },
+        { name: "pebble.Open", line: "pebble/open.go:88" },
+      ],
+      losses: [{ path: "/data/wal/7.log", what: "lost", record: "/data/tmp", writes: [3], bytes: 41 }],
+    }),
+    ...many(40, (i) => delay(`delay-${i}`, "kv.go:7")),
   ]);
-  const lines = story(
-    [
-      { kind: "append", node: "kv2", log: "/data/tmp", index: 3, value: {}, site: "wal/wal.go:212", stack },
-      {
-        ...{
-          kind: "crash",
-          node: "kv2",
-          how: "power-cut",
-          lost: 1,
-          torn: 0,
-          by: "cut",
-          cut: { handler: "timer", after: 3, of: 4 },
-        },
-        stack: [
-          { name: "os.Rename", isLibrary: true },
-          { name: "pebble.Open", line: "pebble/open.go:88" },
-        ],
-        losses: [{ path: "/data/wal/7.log", what: "lost", record: "/data/tmp", writes: [3], bytes: 41 }],
-      },
-      ...delays.flat(),
-    ],
-    [],
-    10,
-  );
-  expect(lines.slice(0, 4)).toEqual([
-    "loses power",
+  expect(lines.slice(1, 4)).toEqual([
     "before os.Rename < pebble.Open (open.go:88)",
     "wal.go:212 wrote 41 bytes to /data/wal/7.log at 0.000 ms, never synced; lost",
-    "37 more faults from here on, which timeline.txt lists: 37 delay-goroutine",
+    "39 more faults from here on, which timeline.txt lists: 39 delay-goroutine",
   ]);
-  expect(lines.length).toBeLessThanOrEqual(10);
 });
+
+const names = (value: Fields) => ({ kind: "write", node: "kv1", record: "/data/", value, site: "db.go:9" });
 
 it("names a renamed file by its present path, and leaves out a stack without frames", () => {
   const lines = story([
-    { kind: "write", node: "kv1", record: "/data/", value: { wal: { id: "/data/wal.tmp" } } },
+    names({ wal: { id: "/data/wal.tmp" } }),
     { kind: "append", node: "kv1", log: "/data/wal.tmp", index: 0, value: { bytes: "a" }, stack: [{ name: "put" }] },
-    { ...begin("kill-1", "kill") },
-    { kind: "crash", node: "kv1", by: "kill-1", how: "kill", lost: 0, torn: 0, stack: [] },
+    ...crash("kill-1", { how: "kill", stack: [] }),
   ]);
-  expect(lines).toEqual(["is killed", "after writing to /data/wal in put"]);
+  expect(lines.slice(1, -1)).toEqual(["after writing to /data/wal in put"]);
+});
+
+it("says that a rename is undone, but does not take a link or a new file for one", () => {
+  const [db, temporary] = [{ id: "/data/db" }, { id: "/data/db.tmp" }];
+  const lossesAfter = (value: Fields, ...losses: readonly (readonly [string, string])[]): string[] =>
+    story([
+      names({ db, "db.tmp": temporary }),
+      names(value),
+      ...crash("cut", { losses: losses.map(([path, what]) => ({ path, what, record: "/data/" })) }),
+    ]).slice(1, -1);
+  expect(lossesAfter({ db: temporary }, ["/data/db.tmp", "back"], ["/data/db", "replaced"])).toEqual([
+    "db.go:9 renamed /data/db.tmp to db at 10.000 ms, its directory never synced; the rename is undone",
+  ]);
+  for (const id of ["/data/db", "/data/new (2)"])
+    expect(lossesAfter({ db, "db.tmp": temporary, new: { id } }, ["/data/new", "missing"])).toEqual([
+      "db.go:9 created /data/new at 10.000 ms, its directory never synced; it is gone",
+    ]);
+});
+
+it("says that a response had left before the crash, and counts no sync that came after it", () => {
+  const append = { kind: "append", node: "kv1", log: "/data/wal", index: 0, value: {} };
+  const sync = { kind: "sync", node: "kv1", of: "/data/wal" };
+  const lines = story([invoke("o1", "put"), append, respond, sync, ...crash("cut"), ...receive("o1"), ...operation("o2", "get")]);
+  expect(lines).toContain(
+    "put -> ok, from kv1, which sent it at 20.000 ms, before it went down; before that response, kv1 wrote to disk without a sync",
+  );
+});
+
+it("shows the delay that overlaps an operation of the finding, and no late messages", () => {
+  const lines = story([
+    ...many(10, (i) => delay(`early-${i}`, `early.go:${i}`, 5_000)),
+    begin("slow", "slow-link"),
+    invoke("o1", "put"),
+    ...delay("decisive", "store.go:17"),
+    { ...respond, by: ["slow"] },
+    respond,
+    ...receive("o1"),
+  ]);
+  expect(lines.filter((line) => /delayed|^slow|invokes/.test(line))).toEqual([
+    "invokes put",
+    "has a goroutine delayed for 1 ms at store.go:17, before Lock",
+  ]);
+});
+
+it("has 40 lines, with the damage, the restart that complains and the compaction of the missing revision", () => {
+  const noise = (from: number) =>
+    many(20, (i) => [
+      ...operation(`m${from + i}`, "compact", 100 + i),
+      ...crash(`cut-${from + i}`, { node: "kv2" }).slice(0, 2),
+      log(`[WRN] ${"abcdefghijklmnopqrst".slice(i)}x is ${"very ".repeat(30)}slow`, "kv3"),
+    ]);
+  const text = storyText([
+    begin("rot", "bit-rot"),
+    { kind: "disk", node: "kv1", by: "rot", says: "has a bit of /data/snap flipped, at byte 12 of 400" },
+    ...operation("o1", "delete"),
+    ...noise(0),
+    ...operation("m", "compact", 57),
+    ...crash("decisive"),
+    log("[ERR] the snapshot is corrupt"),
+    ...noise(100),
+    ...operation("o2", "poll"),
+  ]);
+  expect(text.trimEnd().split("\n").length).toBeGreaterThan(36);
+  expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(40);
+  expect(text).toMatch(/\/data\/snap flipped, at byte 12.*compact -> 57.*kv1 +loses power.*the snapshot is corrupt/s);
+});
+
+it("tells a writer that waits from one that holds the lock, and shows a deadlock of two nodes once", () => {
+  const group = (name: string, fields: Fields) => ({ count: 1, waits: "for a lock", stack: [{ name, line: "" }], ...fields });
+  const groups = [
+    group("write", { holders: [1], holds: "read" }),
+    group("read", { holders: [0], holds: "queue" }),
+    group("serve", { count: 31, threads: ["kv#7", "kv#8"] }),
+  ];
+  const goroutines = ["kv1", "kv2"].map((node) => ({ node, groups, cycle: [0, 1], omitted: 0 }));
+  const text = storyText([log("up")], [], { goroutines }).replace(/\s+/g, " ");
+  expect(text).toContain("in write; the lock is held for reading by [2]");
+  expect(text).toContain("in read; it is queued behind the writer [1]");
+  expect(text).toContain("31 threads (such as kv#7, kv#8)");
+  expect([text.includes("kv2 has the same."), text.includes("of kv2")]).toEqual([true, false]);
+});
+
+it("counts no bias as a fault, and says how many operations came before the violation", () => {
+  const plan = { operations: ["o1", "o2"].map((id) => ({ id, op: {} })), faults: [{ fault: "bias" }, { fault: "kill" }] };
+  expect(storyText(operation("o1", "put"), [], { plan })).toContain("2 operations (1 before the violation), 1 fault,");
 });

@@ -1,93 +1,152 @@
 /**
- * The steps that explain the failure of complete servers. Their trace has no statements and no state, so the evidence is in their faults and
- * their logs. These share the lines that the operations leave.
+ * The steps that explain the failure of complete servers. Their trace has no statements and no state, so the evidence is in their faults,
+ * their maintenance and their logs. Each kind is ranked by itself, and the kinds take turns until the story is full.
  */
 
-import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { faultCount } from "../../../run/failure/shrink/shrink.ts";
+import type { TracedRun } from "../../../run/run.ts";
 import type { OperationWords } from "../../words/events.ts";
+import { count } from "../../words/text.ts";
+import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
-import { type FaultStep, omittedStep, rankFaults } from "./faults.ts";
-import { focusOf, responderOf, writersDuring } from "./focus.ts";
+import type { Clue } from "./clue.ts";
+import { rankDelays } from "./delays.ts";
+import { type FaultClue, rankFaults } from "./faults.ts";
+import { type Finding, focusOf } from "./focus.ts";
 import { rankLogLines } from "./logs.ts";
+import { rankMaintenance, rankStallOperations, requestSteps } from "./operations.ts";
 
-/** The characters that a step has in a line of story.txt. */
-const textWidth = 96;
-/** Faults get this share of the free lines first, and later what the logs do not need. */
-const faultShare = 0.55;
-/** So many crashes are told in full. */
-const maxFullCrashes = 3;
-/** Of the other faults, more than these add nothing until shrinking has shown which are needed. */
-const maxMinor = { all: 6, ofKind: 3 } as const;
-/** The logs get this many lines even if everything else has used up the budget. */
-const minLogLines = 5;
-
-const linesOfText = (text: string): number => Math.ceil(text.length / textWidth);
-const linesOf = (steps: readonly CauseStep[]): number =>
-  steps.flatMap(({ text, details = [] }) => [text, ...details]).reduce((sum, text) => sum + linesOfText(text), 0);
-
-export interface ServerClues {
-  /** The operations that the finding uses, and the one among them whose response is wrong. */
-  readonly named: readonly RecordedOperation[];
-  readonly wrong: RecordedOperation | undefined;
+export interface ServerOptions extends Finding {
   /** Whether shrinking has shown that the failure needs every fault. */
   readonly isMinimal: boolean;
-  /** How many lines all steps may take. */
-  readonly maxLines: number;
+  /** Whether the story has room for these steps. */
+  readonly fits: (steps: readonly CauseStep[]) => boolean;
+  /** The lines of output that follow the steps, and need not be among them. */
+  readonly output: readonly string[];
 }
 
-/** ", from n2; meanwhile n1, n2 wrote to disk, and n2 synced": what follows the result of an operation. */
-export function servedText(run: TracedRun, operation: RecordedOperation, isEarlierWrite: boolean): string {
-  const responder = responderOf(run, operation);
-  if (responder === undefined) return "";
-  const { wrote, synced } = writersDuring(run, operation);
-  if (!isEarlierWrite || wrote.length === 0) return `, from ${responder}`;
-  const whoSynced =
-    synced.length === 0
-      ? " without a sync"
-      : synced.length === wrote.length
-        ? " and synced"
-        : `, and ${synced.join(", ")} synced`;
-  return `, from ${responder}; meanwhile ${wrote.join(", ")} wrote to disk${whoSynced}`;
+/** With no more faults than this, each is shown, whatever it did. */
+const fewFaults = 3;
+const all = Number.POSITIVE_INFINITY;
+
+/** Each turn tries the best steps of one kind, up to this many. `needed` has one step for each fault of a small plan. */
+const turns = [
+  ["operations", 8],
+  ["acts", 4],
+  ["stall", 2],
+  ["needed", all],
+  ["damage", 2],
+  ["crashes", 1],
+  ["fullCrashes", 1],
+  ["logs", 3],
+  ["facts", 2],
+  ["maintenance", 2],
+  ["crashes", 3],
+  ["outages", 1],
+  ["delays", 1],
+  ["fullCrashes", 2],
+  ["logs", 5],
+  ["damage", all],
+  ["maintenance", 4],
+  ["facts", 4],
+  ["outages", 3],
+  ["crashes", 5],
+  ["operations", all],
+  ["stall", 3],
+  ["delays", 4],
+  ["requests", 3],
+  ["logs", 8],
+  ["crashes", 8],
+  ["maintenance", 6],
+  ["acts", all],
+  ["fullCrashes", 3],
+  ["logs", 12],
+  ["outages", 4],
+  ["delays", 8],
+] as const;
+
+type Kind = (typeof turns)[number][0];
+
+const stepsOf = (clues: readonly Clue[]): CauseStep[] => clues.map(({ step }) => step);
+const firstOfEach = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
+  [...groupBy(items, keyOf).values()].map(([first]) => first!);
+
+/** "7 more faults from here on, which timeline.txt lists: 4 delay-goroutine, 3 partition" */
+function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], shown: ReadonlyMap<number, CauseStep>): CauseStep[] {
+  const [lostFaults, lostOperations] = [faults, maintenance].map((clues) =>
+    [...groupBy(clues, ({ source }) => source).values()]
+      .filter((own) => !own.some(({ step }) => shown.has(step.n)))
+      .map((own) => own.reduce((first, one) => (one.step.n < first.step.n ? one : first))),
+  ) as [Clue[], Clue[]];
+  const omitted = [...lostFaults, ...lostOperations];
+  if (omitted.length === 0) return [];
+  const totals = [
+    ...(lostFaults.length === 0 ? [] : [count(lostFaults.length, "more fault")]),
+    ...(lostOperations.length === 0 ? [] : [count(lostOperations.length, "more operation")]),
+  ];
+  const kinds = [...groupBy(omitted, ({ word }) => word)].map(([word, { length }]) => `${length} ${word}`);
+  const { n, atUs } = omitted.map(({ step }) => step).sort((a, b) => a.n - b.n)[0]!;
+  const text = `${totals.join(" and ")} from here on, which timeline.txt lists: ${kinds.join(", ")}`;
+  return [{ n, atUs, who: "", text, changes: [], weight: "fault" }];
 }
 
-/** Returns `given`, the steps of operations and facts, with those of faults and log lines. */
-export function withServerSteps(
+/** `given`: the steps of the operations and the facts that the finding uses, the most important first. The result is unsorted. */
+export function serverSteps(
   run: TracedRun,
-  operations: OperationWords,
+  words: OperationWords,
   given: readonly CauseStep[],
-  clues: ServerClues,
+  options: ServerOptions,
 ): CauseStep[] {
-  const focus = focusOf(run, clues.named, clues.wrong);
-  const ranked = rankFaults(run, operations, focus);
-  const faults = new Map<FaultStep, CauseStep>();
-  const logs: CauseStep[] = [];
-  // One line is kept for the faults that are left out.
-  const free = (): number =>
-    clues.maxLines - linesOf([...given, ...faults.values(), ...logs]) - Number(faults.size < ranked.length);
-
-  const addFaults = (reserved: number): void => {
-    for (const fault of ranked.filter((one) => !faults.has(one))) {
-      const isFirst = faults.size === 0;
-      const minor = [...faults.keys()].filter(({ full }) => full === undefined);
-      const hasEnough = minor.length >= maxMinor.all || minor.filter(({ word }) => word === fault.word).length >= maxMinor.ofKind;
-      if (!clues.isMinimal && fault.full === undefined && hasEnough) continue;
-      const hasFew = [...faults.values()].filter(({ details = [] }) => details.length > 0).length < maxFullCrashes;
-      const fits = (step: CauseStep): boolean => isFirst || linesOf([step]) <= free() - reserved;
-      if (fault.full !== undefined && hasFew && fits(fault.full)) faults.set(fault, fault.full);
-      else if (clues.isMinimal || fits(fault.step)) faults.set(fault, fault.step);
-      else return;
-    }
+  const focus = focusOf(run, options);
+  const isSmall = options.isMinimal || faultCount(run.plan) <= fewFaults;
+  const { logs, facts, complaintAfter } = rankLogLines(run, focus, options.output);
+  const faults = rankFaults(run, words, focus, complaintAfter);
+  const delays = rankDelays(run, words, focus, isSmall);
+  const maintenance = rankMaintenance(run, words, focus);
+  const ofKind = (kind: FaultClue["kind"]): FaultClue[] => faults.filter((fault) => fault.kind === kind);
+  const isStall = run.violation!.check === "liveness" && options.named.length > 0;
+  const relevantDelays = firstOfEach(
+    delays.filter(({ isRelevant }) => isRelevant),
+    ({ place }) => place,
+  );
+  const hasCrash = ofKind("crash").some(({ isRelevant }) => isRelevant);
+  const clients = new Set(run.history.map(({ client }) => client));
+  const hasPeers = run.trace.filter(({ kind, node }) => kind === "start" && !clients.has(node)).length > 1;
+  // A fact of a line follows it in the trace.
+  const isNew = ({ n }: CauseStep): boolean => !given.some((step) => step.n === n + 1 && step.weight === "fact");
+  const ranked: Record<Kind, readonly CauseStep[]> = {
+    // The headline of a stall describes the operations that were open at the end.
+    operations: given.filter(({ weight }) => weight === "operation").slice(0, isStall ? 1 : all),
+    acts: firstOfEach(
+      given.filter(({ weight }) => weight !== "operation"),
+      ({ who, text }) => `${who} ${text}`,
+    ),
+    stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
+    requests: requestSteps(run, words, focus, stepsOf([...ofKind("crash"), ...relevantDelays.slice(0, 1)])),
+    needed: isSmall ? stepsOf(firstOfEach([...faults, ...delays], ({ source }) => source)) : [],
+    damage: stepsOf(ofKind("damage")),
+    crashes: stepsOf(ofKind("crash")),
+    fullCrashes: faults.flatMap(({ full }) => full ?? []),
+    // The outage of a single server seldom does more than make its clients wait.
+    outages: stepsOf(ofKind("outage").filter(({ isRelevant }) => isRelevant)).slice(0, hasPeers ? all : 1),
+    // A crash is a likelier cause than a delay.
+    delays: stepsOf(relevantDelays).slice(0, hasCrash ? 1 : all),
+    maintenance: stepsOf(maintenance),
+    logs: logs.filter(isNew),
+    facts: facts.filter(isNew),
   };
-  addFaults(Math.floor(free() * (1 - faultShare)));
 
-  const crashes = [...faults.values()].map(({ n }) => run.trace[n - 1]!).filter(({ kind }) => kind === "crash");
-  for (const step of rankLogLines(run, focus, crashes)) {
-    // The fact of a line follows it in the trace.
-    if (given.some(({ n, weight }) => n === step.n + 1 && weight === "fact")) continue;
-    if (linesOf([step]) <= free() || linesOf(logs) < minLogLines) logs.push(step);
-  }
-  addFaults(0);
-
-  const omitted = ranked.filter((fault) => !faults.has(fault));
-  return [...given, ...faults.values(), ...logs, ...(omitted.length === 0 ? [] : [omittedStep(omitted)])];
+  const maintenanceInFocus = maintenance.filter(({ step }) => step.atUs >= focus.fromUs);
+  const withOmitted = (steps: ReadonlyMap<number, CauseStep>): CauseStep[] => [
+    ...omittedSteps([...faults, ...delays], maintenanceInFocus, steps),
+    ...steps.values(),
+  ];
+  let shown = new Map<number, CauseStep>();
+  for (const [kind, max] of turns)
+    for (const step of ranked[kind].slice(0, max)) {
+      if (shown.has(step.n) && kind !== "fullCrashes") continue;
+      const more = new Map(shown).set(step.n, step);
+      if (options.fits(withOmitted(more))) shown = more;
+    }
+  return withOmitted(shown);
 }

@@ -55,13 +55,15 @@ export function shrinkBudget(expected: boolean): number {
 /** A scripted plan is short, and judging one of its runs takes many others. Each candidate is charged for this many. */
 const runsPerJudgement = 40;
 
+/** A bias does not count, since it only picks among the delays that the network has anyway. */
+export const faultCount = (plan: Plan): number => plan.faults.filter(({ fault }) => fault !== "bias").length;
+
 export function sizes(scenario: Scenario, plan: Plan, run: Run): Sizes {
   return {
     nodes: scenario.servers.length,
     clients: scenario.clients.length,
     operations: plan.operations.length,
-    // A bias only picks among the delays that the network has anyway.
-    faults: plan.faults.filter(({ fault }) => fault !== "bias").length,
+    faults: faultCount(plan),
     events: run.events,
   };
 }

@@ -1,0 +1,16 @@
+/** A step that a server's story may have, if there is room for it. */
+
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { CauseStep } from "../step.ts";
+
+export interface Clue {
+  readonly step: CauseStep;
+  /** The word of its fault or operation in scenarios, such as "partition". */
+  readonly word: string;
+  /** The id of that fault or operation. */
+  readonly source: string;
+}
+
+export function stepAt({ n, atUs, node }: TraceRecord, text: string, weight: CauseStep["weight"] = "fault"): CauseStep {
+  return { n, atUs, who: node || "fault", text, changes: [], weight };
+}

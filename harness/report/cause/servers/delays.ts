@@ -1,0 +1,59 @@
+/** Ranks the delays of threads and goroutines. A run has hundreds, of which the decisive one usually overlaps an operation of the finding. */
+
+import type { TracedRun } from "../../../run/run.ts";
+import { eventWords, type OperationWords, type RecordOf, withoutImportPath } from "../../words/events.ts";
+import { meanwhileText } from "../delays.ts";
+import { groupBy } from "../group-by.ts";
+import { type Clue, stepAt } from "./clue.ts";
+import { distanceUs, type Focus } from "./focus.ts";
+
+type Delay = RecordOf<"delay">;
+
+export interface DelayClue extends Clue {
+  /** Whether it is close to a moment of the failure, or at a line that a waiting thread has on its stack. */
+  readonly isRelevant: boolean;
+  /** Its node and its line. */
+  readonly place: string;
+}
+
+/** The best delay of each fault at each line, the most telling first. `hasFewFaults`: what the node did meanwhile is worth its lines. */
+export function rankDelays(run: TracedRun, words: OperationWords, focus: Focus, hasFewFaults: boolean): DelayClue[] {
+  const delays = run.trace.filter((record): record is Delay => record.kind === "delay" && record.atUs <= focus.toUs);
+  const byLine = groupBy(delays, ({ node, line }) => `${node} ${line}`);
+  const stuckLines = new Set(
+    (run.goroutines ?? []).flatMap(({ node, groups, cycle }) =>
+      groups
+        .filter(({ holders }, i) => cycle.includes(i) || holders !== undefined)
+        .flatMap(({ stack }) => stack.map(({ line }) => `${node} ${line}`)),
+    ),
+  );
+  const judge = (delay: Delay) => {
+    const { node, line, atUs, forUs, call } = delay;
+    const isStuck = stuckLines.has(`${node} ${line}`);
+    const nearness = forUs / (forUs + 4 * distanceUs(focus, atUs, atUs + forUs));
+    // An operation that began before it and ended after it may have waited for it.
+    const isInside = focus.moments.some(({ fromUs, toUs }) => fromUs <= atUs && atUs + forUs <= toUs);
+    const factors = [
+      Math.log2(2 + forUs / 100),
+      isStuck ? 2 + nearness : nearness,
+      isInside ? 1.5 : 1,
+      call === undefined ? 2 : 1,
+      focus.nodes.size === 0 || focus.nodes.has(node) ? 1 : 0.5,
+      byLine.get(`${node} ${line}`)!.length ** -0.15,
+    ];
+    return { delay, score: factors.reduce((product, factor) => product * factor), isRelevant: isStuck || nearness >= 0.2 };
+  };
+  const ranked = delays.map(judge).sort((a, b) => b.score - a.score);
+  return [...groupBy(ranked, ({ delay }) => `${delay.by} ${delay.node} ${delay.line}`).values()].map(([best]): DelayClue => {
+    const { delay, isRelevant } = best!;
+    const { text } = eventWords({ ...delay, line: withoutImportPath(delay.line) }, words);
+    const meanwhile = hasFewFaults ? meanwhileText(run.trace, delay) : "";
+    return {
+      word: delay.thread === undefined ? "delay-goroutine" : "delay-thread",
+      source: delay.by,
+      step: stepAt(delay, `${text}${meanwhile}`),
+      isRelevant,
+      place: `${delay.node} ${delay.line}`,
+    };
+  });
+}

@@ -1,0 +1,84 @@
+/** The operations that a server's story can have besides those of the finding: maintenance, and the beginning of a stall. */
+
+import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { eventWords, type OperationWords } from "../../words/events.ts";
+import { cut } from "../../words/text.ts";
+import { groupBy } from "../group-by.ts";
+import type { CauseStep } from "../step.ts";
+import { type Clue, stepAt } from "./clue.ts";
+import { endOf, type Focus, nearness, numbersIn } from "./focus.ts";
+import { responseTo, servedText } from "./responses.ts";
+
+const longest = 95;
+
+/** One step: at its response if it has one before the violation, and otherwise at its request. */
+function clueOf(run: TracedRun, words: OperationWords, operation: RecordedOperation, remark = ""): Clue[] {
+  const own = run.trace.filter((record) => (record.kind === "invoke" || record.kind === "return") && record.op === operation.id);
+  const [begin, end] = own.filter(({ atUs }) => atUs <= run.violation!.atUs);
+  if (begin === undefined) return [];
+  const clueAt = (record: typeof begin, text: string, served = ""): Clue[] => [
+    {
+      word: operation.input.f,
+      source: operation.id,
+      step: stepAt(record, `${cut(text, longest)}${served}${remark}`, "operation"),
+    },
+  ];
+  if (end?.kind !== "return") return clueAt(begin, eventWords(begin, words).text);
+  if (end.outcome === "info") return clueAt(begin, `${eventWords(begin, words).text} ${words.outcome(end)}`);
+  return clueAt(end, eventWords(end, words).text, servedText(run, operation, false));
+}
+
+/** The most telling first. No checker names maintenance, but it often prepares a failure. One that was refused has changed nothing. */
+export function rankMaintenance(run: TracedRun, words: OperationWords, focus: Focus): Clue[] {
+  const begun = (run.maintenance ?? []).filter(({ outcome, invokedAtUs }) => outcome !== "fail" && invokedAtUs <= focus.toUs);
+  const crashes = run.trace.filter(({ kind }) => kind === "crash");
+  const scoreOf = (one: RecordedOperation): number => {
+    const endUs = Math.min(endOf(one), focus.toUs);
+    const hasNumber = numbersIn(JSON.stringify(one.output ?? "")).some((number) => focus.numbers.has(number));
+    const isInterrupted = crashes.some(({ atUs }) => one.invokedAtUs <= atUs && atUs <= endUs);
+    return (
+      4 * Number(hasNumber) +
+      2 * Number(endUs >= focus.fromUs) +
+      Number(isInterrupted) / 2 +
+      Number(focus.nodes.has(responseTo(run, one)?.node ?? "")) / 4 +
+      nearness(focus, one.invokedAtUs, endUs)
+    );
+  };
+  // Each further one of a kind says less.
+  const scored = [...groupBy(begun, ({ input }) => input.f).values()].flatMap((ofKind) =>
+    ofKind
+      .map((one) => ({ one, score: scoreOf(one) }))
+      .sort((a, b) => b.score - a.score)
+      .map(({ one, score }, i) => ({ one, score: score - i / 2 })),
+  );
+  return scored.sort((a, b) => b.score - a.score).flatMap(({ one }) => clueOf(run, words, one));
+}
+
+/** The requests of those operations of the finding during which one of these faults began. */
+export function requestSteps(
+  run: TracedRun,
+  words: OperationWords,
+  { moments }: Focus,
+  faults: readonly CauseStep[],
+): CauseStep[] {
+  return moments.flatMap(({ fromUs, toUs, operation }) => {
+    if (!faults.some(({ atUs }) => fromUs <= atUs && atUs < toUs)) return [];
+    const request = run.trace.find((record) => record.kind === "invoke" && record.op === operation?.id);
+    return request === undefined ? [] : [stepAt(request, cut(eventWords(request, words).text, longest), "operation")];
+  });
+}
+
+/** The last success before a stall, and the first operation that ended with each error after that. */
+export function rankStallOperations(run: TracedRun, words: OperationWords, { moments }: Focus): Clue[] {
+  const onset = moments.flatMap(({ operation }) => operation ?? []);
+  const success = onset.find(({ outcome }) => outcome === "ok");
+  const failures = run.history.filter(
+    ({ client, outcome, invokedAtUs }) =>
+      outcome !== "ok" && onset.some((one) => one !== success && one.client === client && one.invokedAtUs <= invokedAtUs),
+  );
+  const firsts = [...groupBy(failures, ({ reason = "" }) => reason.replace(/\d+/g, "")).values()].map(([first]) => first!);
+  return [
+    ...(success === undefined ? [] : clueOf(run, words, success, "; the clients that wait have no later success")),
+    ...firsts.flatMap((one) => clueOf(run, words, one)),
+  ];
+}
