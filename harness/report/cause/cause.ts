@@ -3,36 +3,22 @@
 import type { TracedRun } from "../../run/run.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
 import type { Words } from "../reporter.ts";
-import { type Advice, adviceOf } from "../words/findings.ts";
+import { adviceOf } from "../words/findings.ts";
 import { operationWords } from "../words/operations.ts";
 import { visible } from "../words/text.ts";
 import { appStory } from "./apps/steps.ts";
 import { diskModelSentence } from "./disk-model.ts";
 import { goroutineStory } from "./goroutines.ts";
 import { headline } from "./headline.ts";
-import { type Departure, findDeparture } from "./right-code.ts";
+import type { Cause } from "./model.ts";
+import { findDeparture } from "./right-code.ts";
 import { roomIn } from "./servers/room.ts";
 import { serverSteps } from "./servers/steps.ts";
 import { sliceSteps } from "./slice/index.ts";
-import { type Section, stallOf } from "./stall/index.ts";
+import { stallOf } from "./stall/index.ts";
 import { missingStateSentence } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
 import { versionsSentence, withVersionSteps } from "./versions.ts";
-
-export interface Cause extends Advice {
-  readonly headline: string;
-  readonly steps: readonly CauseStep[];
-  /** For a stall: the goroutines that wait, what each node was left with, and the exchanges that never end. */
-  readonly sections?: readonly Section[];
-  /** Where a mutant's run departs from that of the correct code. */
-  readonly departure?: Departure;
-  /** The headings of two operations that raced. Their steps have a `side`. */
-  readonly race?: readonly [string, string];
-  /** A few sentences after the steps, above all on how the most similar passing run differs from this one. */
-  readonly nearest?: string;
-  /** Only for complete servers: as much of the last output of the nodes that failed as the story has room for. */
-  readonly output?: readonly string[];
-}
 
 /**
  * Explains the violation of a run, or returns undefined if it has none. `wording` describes operations and messages. For a

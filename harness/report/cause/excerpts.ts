@@ -2,7 +2,7 @@
 
 import type { SourceLines } from "../reporter.ts";
 import { visible } from "../words/text.ts";
-import type { Cause } from "./cause.ts";
+import type { Cause } from "./model.ts";
 import type { Mark } from "./step.ts";
 
 export interface Excerpt extends Mark, SourceLines {

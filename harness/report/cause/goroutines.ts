@@ -1,7 +1,7 @@
 /** The sections of a story that show which goroutines or threads wait on a node that is silent or deadlocked. */
 
 import type { TracedRun } from "../../run/run.ts";
-import { deadlockIn, type GoroutineGroup, type NodeGoroutines } from "../../sim/model/goroutines.ts";
+import type { GoroutineGroup, NodeGoroutines } from "../../sim/model/goroutines.ts";
 import { withoutImportPath } from "../words/events.ts";
 import { count, visible } from "../words/text.ts";
 import { fileWidth } from "../words/wrap.ts";
@@ -90,7 +90,7 @@ export function goroutineStory(run: TracedRun, suspect: string | undefined): Gor
   const nodes = shownNodes(run, suspect);
   const [first] = nodes;
   if (first === undefined || first.cycle.length === 0) return { sections: sectionsOf(nodes) };
-  const placesOf = (one: NodeGoroutines): string => String(deadlockIn([one])?.lines);
+  const placesOf = ({ groups, cycle }: NodeGoroutines): string => String(cycle.map((i) => nameOf(groups[i]!)).sort());
   const same = nodes.slice(1).filter((one) => placesOf(one) === placesOf(first));
   return {
     deadlocked: first.node,

@@ -6,11 +6,12 @@ import type { ReportedRun } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { alertCause } from "../telemetry/alerts.ts";
 import { visible } from "../words/text.ts";
-import { type Cause, causeOf } from "./cause.ts";
+import { causeOf } from "./cause.ts";
+import type { Cause } from "./model.ts";
 
-export type { Cause } from "./cause.ts";
 export { type Excerpt, excerptLines, excerptsOf } from "./excerpts.ts";
 export { causeLines, departureSentence } from "./lines.ts";
+export type { Cause } from "./model.ts";
 export type { Departure } from "./right-code.ts";
 export { maxStoryLines } from "./servers/room.ts";
 export type { CauseStep } from "./step.ts";

@@ -5,7 +5,7 @@ import { shortSite } from "../words/events.ts";
 import { adviceLines } from "../words/findings.ts";
 import { ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
-import type { Cause } from "./cause.ts";
+import type { Cause } from "./model.ts";
 import type { Departure } from "./right-code.ts";
 import { sectionLines } from "./sections.ts";
 import type { CauseStep } from "./step.ts";

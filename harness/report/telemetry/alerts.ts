@@ -4,7 +4,7 @@ import type { AlertScore, Scores } from "../../alerts/monitoring/scores.ts";
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { formatTime } from "../../alerts/monitoring/story.ts";
 import type { TracedRun } from "../../run/run.ts";
-import type { Cause } from "../cause/cause.ts";
+import type { Cause } from "../cause/model.ts";
 import type { Paint } from "../reporter.ts";
 import { tableLines } from "../words/table.ts";
 import { count, visible } from "../words/text.ts";

@@ -11,8 +11,9 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { type Cause, causeOf } from "../../../report/cause/cause.ts";
+import { causeOf } from "../../../report/cause/cause.ts";
 import { causeLines } from "../../../report/cause/lines.ts";
+import type { Cause } from "../../../report/cause/model.ts";
 import { noPaint } from "../../../report/reporter.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { TracedRun } from "../../../run/run.ts";

@@ -14,3 +14,6 @@ export interface Clue {
 export function stepAt({ n, atUs, node }: TraceRecord, text: string, weight: CauseStep["weight"] = "fault"): CauseStep {
   return { n, atUs, who: node || "fault", text, changes: [], weight };
 }
+
+/** How often 1 can be doubled without exceeding `value`. Unlike a logarithm, it is the same on every machine. */
+export const doublings = (value: number): number => 31 - Math.clz32(Math.min(1 << 30, Math.max(1, value)));

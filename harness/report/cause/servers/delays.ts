@@ -4,7 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import { eventWords, type OperationWords, type RecordOf, withoutImportPath } from "../../words/events.ts";
 import { meanwhileText } from "../delays.ts";
 import { groupBy } from "../group-by.ts";
-import { type Clue, stepAt } from "./clue.ts";
+import { type Clue, doublings, stepAt } from "./clue.ts";
 import { distanceUs, type Focus } from "./focus.ts";
 
 type Delay = RecordOf<"delay">;
@@ -34,12 +34,12 @@ export function rankDelays(run: TracedRun, words: OperationWords, focus: Focus, 
     // An operation that began before it and ended after it may have waited for it.
     const isInside = focus.moments.some(({ fromUs, toUs }) => fromUs <= atUs && atUs + forUs <= toUs);
     const factors = [
-      Math.log2(2 + forUs / 100),
+      doublings(2 + forUs / 100) + forUs / (forUs + 100_000),
       isStuck ? 2 + nearness : nearness,
       isInside ? 1.5 : 1,
       call === undefined ? 2 : 1,
       focus.nodes.size === 0 || focus.nodes.has(node) ? 1 : 0.5,
-      byLine.get(`${node} ${line}`)!.length ** -0.15,
+      1 / (1 + doublings(byLine.get(`${node} ${line}`)!.length) / 8),
     ];
     return { delay, score: factors.reduce((product, factor) => product * factor), isRelevant: isStuck || nearness >= 0.2 };
   };

@@ -12,7 +12,7 @@ import { cut, visible } from "../../words/text.ts";
 import { endOfStop } from "../faults/crash.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
-import { stepAt } from "./clue.ts";
+import { doublings, stepAt } from "./clue.ts";
 import { distanceUs, type Focus, nearness, numbersIn } from "./focus.ts";
 
 interface Line extends LogLine {
@@ -121,10 +121,10 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
     const isInFocus = atUs >= focus.fromUs && (focus.suspect === undefined || focus.nodes.has(node));
     if (evidence < 1 || (evidence === 1 && !(isNear && isInFocus))) return [];
     // A line that is repeated many times is the noise of a lasting condition.
-    const weight = evidence / (1 + Math.log2(byPattern.get(line.pattern)!.length) / 3);
+    const weight = evidence / (1 + doublings(byPattern.get(line.pattern)!.length) / 3);
     const factors = [
       atUs >= focus.fromUs ? 1 : 0.6,
-      focus.nodes.has(node) ? 1.2 : 1,
+      focus.nodes.has(node) ? 1.5 : 1,
       node === focus.suspect ? 1.3 : 1,
       crash === undefined ? 1 : 1.5,
       1 + nearness(focus, atUs) / 2,

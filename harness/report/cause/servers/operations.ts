@@ -1,8 +1,8 @@
-/** The operations that a server's story can have besides those of the finding: maintenance, and the beginning of a stall. */
+/** The operations that a server's story can have besides those of the finding: maintenance, the beginning of a stall, and the rest of a small plan. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import { eventWords, type OperationWords } from "../../words/events.ts";
-import { cut } from "../../words/text.ts";
+import { cut, wordsOf } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { type Clue, stepAt } from "./clue.ts";
@@ -54,18 +54,33 @@ export function rankMaintenance(run: TracedRun, words: OperationWords, focus: Fo
   return scored.sort((a, b) => b.score - a.score).flatMap(({ one }) => clueOf(run, words, one));
 }
 
-/** The requests of those operations of the finding during which one of these faults began. */
+/** The requests of those operations of the finding during which one of these faults began, or another of them ended. */
 export function requestSteps(
   run: TracedRun,
   words: OperationWords,
   { moments }: Focus,
   faults: readonly CauseStep[],
 ): CauseStep[] {
+  const times = [...faults.map(({ atUs }) => atUs), ...moments.map(({ toUs }) => toUs)];
   return moments.flatMap(({ fromUs, toUs, operation }) => {
-    if (!faults.some(({ atUs }) => fromUs <= atUs && atUs < toUs)) return [];
+    if (!times.some((atUs) => fromUs < atUs && atUs < toUs)) return [];
     const request = run.trace.find((record) => record.kind === "invoke" && record.op === operation?.id);
     return request === undefined ? [] : [stepAt(request, cut(eventWords(request, words).text, longest), "operation")];
   });
+}
+
+/** For a shrunk plan: its other operations up to the violation. Those that share the most words with the finding's, such as a key, come first. */
+export function rankOtherOperations(run: TracedRun, words: OperationWords, focus: Focus): Clue[] {
+  const named = focus.moments.flatMap(({ operation }) => operation ?? []);
+  const namedWords = wordsOf(named.map(({ id }) => words.asked(id)).join(" "));
+  const scoreOf = (one: RecordedOperation): number =>
+    [...wordsOf(words.asked(one.id))].filter((word) => namedWords.has(word)).length +
+    4 * nearness(focus, one.invokedAtUs, Math.min(endOf(one), focus.toUs));
+  const planned = new Set(run.plan.operations.map(({ id }) => id));
+  return run.history
+    .filter((one) => planned.has(one.id) && !named.includes(one))
+    .sort((a, b) => scoreOf(b) - scoreOf(a))
+    .flatMap((one) => clueOf(run, words, one));
 }
 
 /** The last success before a stall, and the first operation that ended with each error after that. */

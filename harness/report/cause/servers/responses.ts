@@ -49,6 +49,7 @@ export function servedText(run: TracedRun, operation: RecordedOperation, isEarli
   const crashes = run.trace.filter(({ kind, n, atUs }) => kind === "crash" && n > response.n && atUs <= run.violation!.atUs);
   const outlives = crashes.some(({ node, atUs }) => node === response.node && atUs <= operation.returnedAtUs);
   const from = `, from ${response.node}${outlives ? `, which sent it at ${ms(response.atUs)} ms, before it went down` : ""}`;
-  // What was on the disk matters only after a crash.
-  return isEarlierWrite && crashes.length > 0 ? `${from}${storedText(run, operation)}` : from;
+  // What was on the disk matters only if a crash has lost something.
+  const hasLoss = crashes.some((crash) => crash.kind === "crash" && (crash.losses ?? []).length > 0);
+  return isEarlierWrite && hasLoss ? `${from}${storedText(run, operation)}` : from;
 }

@@ -2,8 +2,8 @@
 
 import { noPaint } from "../../reporter.ts";
 import { fileWidth, wrapped } from "../../words/wrap.ts";
-import type { Cause } from "../cause.ts";
 import { causeLines } from "../lines.ts";
+import type { Cause } from "../model.ts";
 import type { CauseStep } from "../step.ts";
 
 export const maxStoryLines = 40;

@@ -162,7 +162,15 @@ it("says that a rename is undone, but does not take a link or a new file for one
 it("says that a response had left before the crash, and counts no sync that came after it", () => {
   const append = { kind: "append", node: "kv1", log: "/data/wal", index: 0, value: {} };
   const sync = { kind: "sync", node: "kv1", of: "/data/wal" };
-  const lines = story([invoke("o1", "put"), append, respond, sync, ...crash("cut"), ...receive("o1"), ...operation("o2", "get")]);
+  const lines = story([
+    invoke("o1", "put"),
+    append,
+    respond,
+    sync,
+    ...crash("cut", { losses: [{ path: "/data/db", what: "lost", record: "/data/db" }] }),
+    ...receive("o1"),
+    ...operation("o2", "get"),
+  ]);
   expect(lines).toContain(
     "put -> ok, from kv1, which sent it at 20.000 ms, before it went down; before that response, kv1 wrote to disk without a sync",
   );

@@ -14,7 +14,7 @@ import { rankDelays } from "./delays.ts";
 import { type FaultClue, rankFaults } from "./faults.ts";
 import { type Finding, focusOf } from "./focus.ts";
 import { rankLogLines } from "./logs.ts";
-import { rankMaintenance, rankStallOperations, requestSteps } from "./operations.ts";
+import { rankMaintenance, rankOtherOperations, rankStallOperations, requestSteps } from "./operations.ts";
 
 export interface ServerOptions extends Finding {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -27,6 +27,8 @@ export interface ServerOptions extends Finding {
 
 /** With no more faults than this, each is shown, whatever it did. */
 const fewFaults = 3;
+/** A plan with no more operations than this has been shrunk, so most of them are needed. */
+const fewOperations = 15;
 const all = Number.POSITIVE_INFINITY;
 
 /** Each turn tries the best steps of one kind, up to this many. `needed` has one step for each fault of a small plan. */
@@ -55,6 +57,7 @@ const turns = [
   ["stall", 3],
   ["delays", 4],
   ["requests", 3],
+  ["others", 4],
   ["logs", 8],
   ["crashes", 8],
   ["maintenance", 6],
@@ -63,6 +66,7 @@ const turns = [
   ["logs", 12],
   ["outages", 4],
   ["delays", 8],
+  ["others", all],
 ] as const;
 
 type Kind = (typeof turns)[number][0];
@@ -123,6 +127,7 @@ export function serverSteps(
     ),
     stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
     requests: requestSteps(run, words, focus, stepsOf([...ofKind("crash"), ...relevantDelays.slice(0, 1)])),
+    others: run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
     needed: isSmall ? stepsOf(firstOfEach([...faults, ...delays], ({ source }) => source)) : [],
     damage: stepsOf(ofKind("damage")),
     crashes: stepsOf(ofKind("crash")),

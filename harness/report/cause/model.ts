@@ -1,0 +1,21 @@
+/** What a story consists of. */
+
+import type { Advice } from "../words/findings.ts";
+import type { Departure } from "./right-code.ts";
+import type { Section } from "./stall/index.ts";
+import type { CauseStep } from "./step.ts";
+
+export interface Cause extends Advice {
+  readonly headline: string;
+  readonly steps: readonly CauseStep[];
+  /** For a stall: the goroutines that wait, what each node was left with, and the exchanges that never end. */
+  readonly sections?: readonly Section[];
+  /** Where a mutant's run departs from that of the correct code. */
+  readonly departure?: Departure;
+  /** The headings of two operations that raced. Their steps have a `side`. */
+  readonly race?: readonly [string, string];
+  /** A few sentences after the steps, above all on how the most similar passing run differs from this one. */
+  readonly nearest?: string;
+  /** Only for complete servers: as much of the last output of the nodes that failed as the story has room for. */
+  readonly output?: readonly string[];
+}
