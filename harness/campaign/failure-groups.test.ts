@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { kindOf } from "../run/failure/violation-shape.ts";
+import { kindOf, shapeKey } from "../run/failure/violation-shape.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
@@ -32,6 +32,15 @@ describe("bugs", () => {
       [2, [], undefined],
     ]);
     expect(bugs.map(seedsOf)).toEqual([15, 1]);
+  });
+
+  it("are told apart by their cycles of locks, although stalls have one signature", () => {
+    const stalls = ["a.go:1 a.go:2", undefined, "a.go:1 a.go:2"].map((cycle, i) => ({
+      ...failure(i + 1, "liveness", []),
+      violation: { family: "liveness" as const, check: "liveness", sentence: "", atUs: 1, ...(cycle && { cycle }) },
+    }));
+    expect(new Set(stalls.map((one) => shapeKey(one.violation))).size).toBe(2);
+    expect(distinctBugs(stalls).map(({ seed, otherSeeds }) => [seed, ...otherSeeds])).toEqual([[1, 3], [2]]);
   });
 
   it("are searched in the first shapes of a check; the remaining seeds count towards the first", () => {

@@ -34,7 +34,7 @@ export function compareFailures(a: Failure, b: Failure): number {
   return Number(a.run.needsFirstStart === true) - Number(b.run.needsFirstStart === true) || a.seed - b.seed;
 }
 
-/** One failure for each signature or crash site: the first, with the seeds of the others. `failures` must be sorted by `compareFailures`. */
+/** One failure for each signature, crash site or cycle of locks: the first, with the seeds of the others. `failures` must be sorted by `compareFailures`. */
 export function distinctBugs(failures: readonly Failure[]): Failure[] {
   const bugs = new Map<string, Failure>();
   const signatures = new Map<string | undefined, string>();
@@ -42,15 +42,17 @@ export function distinctBugs(failures: readonly Failure[]): Failure[] {
     const site = crashSite(failure.violation);
     const signature = signatures.get(site) ?? failure.signature;
     if (site !== undefined) signatures.set(site, signature);
-    const known = bugs.get(signature);
+    // A deadlock must not hide another reason for which clients wait.
+    const key = `${signature} ${failure.violation.cycle ?? ""}`;
+    const known = bugs.get(key);
     if (known === undefined) {
-      bugs.set(signature, failure);
+      bugs.set(key, failure);
       continue;
     }
     const otherSeeds = lowestSeeds([...known.otherSeeds, failure.seed, ...failure.otherSeeds]);
     const more = seedsOf(known) + seedsOf(failure) - 1 - otherSeeds.length;
     const { moreSeeds: _more, ...rest } = known;
-    bugs.set(signature, { ...rest, otherSeeds, ...(more === 0 ? {} : { moreSeeds: more }) });
+    bugs.set(key, { ...rest, otherSeeds, ...(more === 0 ? {} : { moreSeeds: more }) });
   }
   return [...bugs.values()];
 }

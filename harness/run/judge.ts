@@ -177,6 +177,8 @@ function verdictOf(
   const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);
   // A client that waits for a deadlock is a violation of liveness, which baselines know by that name.
   const stuck = last.verdict === "valid" ? excused(deadlock.judge(recording), recording) : last;
+  if (stuck.verdict === "invalid" && recording.deadlock !== undefined)
+    return { ...stuck, violation: { ...stuck.violation, cycle: recording.deadlock.lines.toSorted().join(" ") } };
   if (stuck.verdict !== "valid") return stuck;
   if (plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
     return { verdict: "unknown", sentence: "no operation succeeded in this run, so it is inconclusive", code: "not-answered" };

@@ -19,5 +19,7 @@ export interface Violation {
   readonly data?: ViolationData;
   /** For an error in a handler: the line of source that it came from. */
   readonly site?: string;
+  /** For a stall: the source lines of a cycle of locks that the run ends in. */
+  readonly cycle?: string;
   readonly atUs: number;
 }

@@ -16,7 +16,8 @@ const shapeKeys = 64;
 
 /** Under which key a campaign counts a failing run until it is shrunk. */
 export function shapeKey(violation: Violation): string {
-  return `${kindOf(violation)}/${finish(hashText(crashSite(violation) ?? violationShape(violation))) % shapeKeys}`;
+  const shape = crashSite(violation) ?? violation.cycle ?? violationShape(violation);
+  return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
 }
 
 /**

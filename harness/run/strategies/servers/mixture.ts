@@ -3,13 +3,14 @@
 import { isBusySeed } from "../../../scenario/plan/sizes.ts";
 import { Chance } from "../chance.ts";
 import { fates } from "../fates.ts";
-import { itemsPerRun, keepDamage, keepFewItems, onlyDelays } from "../few-items.ts";
+import { itemsPerRun, keepFewItems, onlyDelays } from "../few-items.ts";
 import { groupFaults } from "../groups.ts";
 import { mixture } from "../mixture.ts";
 import { places } from "../places.ts";
 import type { Strategy } from "../strategy.ts";
 import { crowds } from "../swarm.ts";
 import { busyOperations, varyLatency, withHardlyAnyFault } from "./busy.ts";
+import { withMostlyDamage } from "./damage.ts";
 import { isLoadOpen, varyOperations } from "./operations.ts";
 import { interruptRecovery } from "./recovery.ts";
 
@@ -41,8 +42,10 @@ const faultMixture: Strategy = (site) => {
     const { groups } = groupFaults(site, plan);
     const delayed = groups.length > itemsPerRun.max ? onlyDelays(site, plan, groups, chance, seed) : undefined;
     if (delayed !== undefined) return delayed;
+    const damaged = withMostlyDamage(site, plan, chance);
+    if (damaged !== undefined) return damaged;
     if (groups.length <= itemsPerRun.min || chance.odds(10)) return usual(plan, chance, seed);
-    const few = keepDamage(site, plan, groups, chance) ?? keepFewItems(plan, groups, chance);
+    const few = keepFewItems(plan, groups, chance);
     let made = crowds(site, few, chance, { leftOut: 0, asGenerated: 20, short: chance.odds(75) });
     if (chance.odds(25)) made = fated(made, chance, seed);
     return chance.odds(40) ? placed(made, chance, seed) : made;

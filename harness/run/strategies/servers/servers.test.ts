@@ -17,7 +17,8 @@ const complete = {
   name: "complete",
   world: { ...world, hasProcesses: true as const, hasCompleteServers: true as const },
 };
-const catalogue = { protocols: [small, complete], workloads, faults };
+const repairing = { ...complete, name: "repairing", tolerates: () => ({ wiped: 0, damaged: 1 }) };
+const catalogue = { protocols: [small, complete, repairing], workloads, faults };
 
 function plans(protocol: string, items: string, count: number) {
   const text = `protocol: ${protocol}\nworkload: { ${register.workloads[0]}: { operations: 10, within: 1s } }\nfaults: [${items}]`;
@@ -52,14 +53,13 @@ describe("the default strategy for complete servers", () => {
     expect(isOnlyDelays.filter((is, i) => is && (i + 1) % 5 !== 0).length).toBeLessThan(7);
   });
 
-  test("gives damage a larger share of the runs than another item", () => {
-    const items = [
-      "{ name: rot, bit-rot: any, beyond: true, every: 100ms..200ms }",
-      "{ name: mine, pause: any, every: 100ms..200ms, for: 10ms }",
-    ];
-    const all = plans("complete", `tolerated, ${items.join()}`, 100);
-    const countWith = (item: string) => all.filter(({ faults }) => faults.some(({ id }) => itemOf(id) === item)).length;
-    expect(countWith("rot") - countWith("mine")).toBeGreaterThan(15);
+  test("gives a large share of the runs repeated damage to one server, if the cluster tolerates that", () => {
+    const damage = plans("repairing", "tolerated", 100).map(({ faults }) => faults.filter(({ fault }) => fault === "bit-rot"));
+    const repeated = damage.filter(
+      (all) => all.length >= 3 && new Set(all.map(({ params }) => String(params["nodes"]))).size === 1,
+    );
+    expect(repeated.length).toBeGreaterThan(25);
+    expect(repeated.filter((all) => all.every(({ atUs }) => atUs < 300_000)).length).toBeGreaterThan(10);
   });
 
   test("keeps a fault that has a time of its own", () => {
