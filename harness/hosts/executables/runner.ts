@@ -14,6 +14,7 @@ import { printing } from "../machine/printing.ts";
 import { executableCalls } from "./calls/table.ts";
 import { yieldTurn } from "./calls/thread-calls.ts";
 import { Breakpoints, delayedSignal } from "./delays/breakpoints.ts";
+import { LockPoints } from "./delays/lock-points.ts";
 import { ThreadDelays } from "./delays/thread-delays.ts";
 import { maxBusySeconds, maxResidentBytes, reasons } from "./limits.ts";
 import { type Access, type AddressSpace, AddressSpaces } from "./memory/address-space.ts";
@@ -22,7 +23,7 @@ import { PageCache } from "./memory/page-cache.ts";
 import { emulateInstruction } from "./processor/emulate.ts";
 import { stopAtSpinLoop } from "./processor/spin-loop.ts";
 import { pseudoSignals, registers, tickMs } from "./stub/protocol.ts";
-import type { Report } from "./stub/stub.ts";
+import type { Report, Turn } from "./stub/stub.ts";
 import { affinity } from "./stub/zygote.ts";
 import { endProcess } from "./tasks/exit.ts";
 import { stackBacking } from "./tasks/loader.ts";
@@ -73,6 +74,7 @@ export class Runner {
   private readonly pageCache: PageCache;
   private readonly delays: ThreadDelays;
   private readonly breakpoints: Breakpoints;
+  private readonly lockPoints: LockPoints;
   private readonly observer: CallObserver | undefined;
   private freeCalls = 0;
   /** On the monotonic clock: where the readings of the running thread end its turn, and how far they have come. */
@@ -84,6 +86,7 @@ export class Runner {
     this.pageCache = kernel.part(PageCache);
     this.delays = kernel.part(ThreadDelays);
     this.breakpoints = kernel.part(Breakpoints);
+    this.lockPoints = kernel.part(LockPoints);
     this.observer = observer;
   }
 
@@ -114,8 +117,8 @@ export class Runner {
     thread.load();
     if (!this.deliverSignals(thread)) return true;
     const { clock } = this.kernel;
-    this.beginTurn(thread);
-    const report = this.runPastBreakpoints(thread);
+    affinity()?.follow(thread.memory.stub);
+    const report = this.lockPoints.runTurn(thread, this.nextTurn(thread), () => this.runPastBreakpoints(thread));
     if (this.reportedNs !== clock.monotonicNs) clock.nowMs = (this.reportedNs - clock.bootNs) / 1e6;
     if (report === undefined) {
       yieldTurn(thread);
@@ -127,13 +130,11 @@ export class Runner {
   // Running
 
   /** The limits stay as they are while the thread is stopped and resumed for reasons that depend on the real clock. */
-  private beginTurn(thread: Thread): void {
+  private nextTurn(thread: Thread): Turn {
     const { monotonicNs: nowNs, epochSeconds, wallAheadNs } = this.kernel.clock;
     const step = stepNs * Math.min(maxSlowdown, 1 + (thread.clockCalls >> 3));
     this.limitNs = nowNs + clockReadingsPerTurn * step;
-    const turn = { tid: thread.tid, nowNs, limitNs: this.limitNs, stepNs: step, epochSeconds, wallAheadNs, spins: spinsPerTurn };
-    affinity()?.follow(thread.memory.stub);
-    thread.memory.stub.beginTurn(turn);
+    return { tid: thread.tid, nowNs, limitNs: this.limitNs, stepNs: step, epochSeconds, wallAheadNs, spins: spinsPerTurn };
   }
 
   private resume(thread: Thread, isOneInstruction: boolean): Report {

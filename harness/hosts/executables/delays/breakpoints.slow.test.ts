@@ -108,3 +108,23 @@ int main(void) { static _Atomic long sum; usleep(1000); int child = fork();
     expect(runWith([program], () => (left-- > 0 ? 100 : 0))).toMatchObject({ lines: result, asked: { length: 12 } });
   });
 });
+
+it.skipIf(!canRun("gcc"))("a line that runs during few of the faults counts as rare", () => {
+  const text = `#include <unistd.h>
+int main(void) { static _Atomic long often, once;
+  for (int i = 0; i < 10; i++) { usleep(2000); often++;
+    if (i == 7) once++; } }`;
+  const passesOf: Record<string, number> = {};
+  const rule = {
+    onDelay() {},
+    delayAt({ line, passes }: SitePass) {
+      passesOf[line] = passes;
+      return undefined;
+    },
+  };
+  const during = (cluster: Cluster): void => {
+    for (let ms = 0; ms < 30; ms++) cluster.at(cluster.nowUs + 1_000 * ms, () => cluster.delayGoroutines("delay", "n1", rule));
+  };
+  run([build("rare.c", text, "-g -O0")], { during });
+  expect(passesOf).toMatchObject({ "rare.c:3": 16, "rare.c:4": 2 });
+});

@@ -15,15 +15,21 @@ const delayedCalls = new Set(
 /** Threads without a name of their own are numbered up to this. A server may start one for each connection. */
 const maxNumber = 8;
 
-/** A line has a breakpoint only during a fault, so its passes are unknown. All count as having run this often. */
+/**
+ * A line has a breakpoint only during a fault, and loses it at its first hit, so its passes are unknown. One that has run during every fault
+ * counts as having run this often, and others in proportion.
+ */
 const assumedPasses = 16;
+
+/** A fault prefers points that have seldom run. With fewer points than this it would choose all of them, and only slow the program down. */
+const minCallPoints = 64;
 
 const never = (): boolean => false;
 
 /** Whether a thread waits because a fault delays it before its call. */
 export const isDelay = ({ isOver }: Blocked): boolean => isOver === never;
 
-/** Before or after a system call. */
+/** Before or after a system call, or before a lock function. */
 interface Point {
   readonly line: string;
   passes: number;
@@ -52,6 +58,9 @@ export class ThreadDelays {
   private readonly identities = new WeakMap<Thread, Identity>();
   private readonly labels = new Set<string>();
   private readonly lines = new Set<string>();
+  /** The epochs in which each line has run, and those in which any has. */
+  private readonly epochsOfLines = new Map<string, Set<number>>();
+  private readonly epochs = new Set<number>();
   private pointCount = 0;
 
   constructor(kernel: Kernel) {
@@ -62,6 +71,11 @@ export class ThreadDelays {
   /** See `epoch` of NodeDelays. */
   get epoch(): number {
     return this.faults.epoch;
+  }
+
+  /** Whether a fault may delay a thread at a lock function now. Source lines have the same locks, and tell the reader more. */
+  get asksAtLocks(): boolean {
+    return this.faults.epoch !== 0 && this.lines.size === 0;
   }
 
   /** Makes a thread wait before the call that it has begun. Returns false if it goes on at once. */
@@ -92,7 +106,15 @@ export class ThreadDelays {
   /** Like `at` of NodeDelays. */
   delayAtLine(thread: Thread, site: DelaySite): number | undefined {
     this.faults.ran(site);
-    return this.ask(site, assumedPasses, this.labelOf(thread));
+    const own = this.epochsOfLines.get(site.line) ?? new Set();
+    this.epochsOfLines.set(site.line, own.add(this.epoch));
+    this.epochs.add(this.epoch);
+    return this.ask(site, (assumedPasses * own.size) / this.epochs.size, this.siteCount, this.labelOf(thread));
+  }
+
+  /** The same before a lock function of the C library. */
+  delayAtLock(thread: Thread, lock: string): number | undefined {
+    return this.delayAtCall(thread, "before", lock);
   }
 
   /** What faults and stories call a thread. */
@@ -102,6 +124,11 @@ export class ThreadDelays {
 
   /** When the thread may go on, or undefined for at once. */
   private passCall(thread: Thread, side: "before" | "after", call: string): number | undefined {
+    const us = this.delayAtCall(thread, side, call);
+    return us ? this.kernel.nowMs + us / 1_000 : undefined;
+  }
+
+  private delayAtCall(thread: Thread, side: "before" | "after", call: string): number | undefined {
     const { group, label } = this.identityOf(thread);
     let point = group[side].get(call);
     if (point === undefined) {
@@ -113,12 +140,15 @@ export class ThreadDelays {
     point.passes++;
     if (this.faults.epoch === 0) return undefined;
     // Source lines are preferred, since they tell the reader more.
-    const us = this.ask({ line: point.line, operation: call, isOwn: this.lines.size === 0 }, point.passes, label);
-    return us ? this.kernel.nowMs + us / 1_000 : undefined;
+    const site = { line: point.line, operation: call, isOwn: this.lines.size === 0 };
+    return this.ask(site, point.passes, Math.max(minCallPoints, this.siteCount), label);
   }
 
-  private ask(site: DelaySite, passes: number, thread: string): number | undefined {
-    const siteCount = this.pointCount + this.lines.size;
+  private get siteCount(): number {
+    return this.pointCount + this.lines.size;
+  }
+
+  private ask(site: DelaySite, passes: number, siteCount: number, thread: string): number | undefined {
     return this.faults.at({ ...site, passes, siteCount, thread, threadCount: this.labels.size });
   }
 

@@ -63,7 +63,7 @@ export class AddressSpace implements Memory {
   private readonly usedSlots = new Set<number>();
   private nextAddress: number = layout.mappings.start;
   /** The functions that the hooks of the stub lead to. */
-  private hookTargets: number[] = [];
+  private hookTargets: { readonly address: number; readonly name: string }[] = [];
   private scansLeft = maxScans;
 
   constructor(kernel: Kernel, stub: Stub, regions = new Regions()) {
@@ -186,7 +186,7 @@ export class AddressSpace implements Memory {
     return true;
   }
 
-  /** Lets the calls that other files make of this file's lock function count as spins. Call it for what a loader has mapped. */
+  /** Lets the calls that other files make of this file's lock functions count as spins. Call it for what a loader has mapped. */
   hookLocks(region: Region): void {
     const contents = region.backing?.contents;
     if (contents === undefined) return;
@@ -194,13 +194,20 @@ export class AddressSpace implements Memory {
       const at = region.start + symbol.offset - region.offset;
       if (at < region.start || at + 8 > region.end) continue;
       const base = at - symbol.address;
-      if (!this.hookTargets.includes(base + symbol.value)) this.hookTargets.push(base + symbol.value);
-      const index = this.hookTargets.indexOf(base + symbol.value);
+      const target = base + symbol.value;
+      let index = this.hookTargets.findIndex(({ address }) => address === target);
+      if (index < 0) index = this.hookTargets.push({ address: target, name: symbol.name }) - 1;
       if (index >= hooks.count) continue;
       const { addresses } = this.stub;
-      this.stub.write(addresses.hookTargets + 8 * index, words(base + symbol.value));
+      this.stub.write(addresses.hookTargets + 8 * index, words(target));
       this.overwrite([at], words(addresses.hooks + hooks.bytes * index - base));
     }
+  }
+
+  /** The name of the lock function that a thread is about to enter, if it has stopped in a hook. */
+  lockAt(rip: number): string | undefined {
+    const index = Math.floor((rip - this.stub.addresses.hooks) / hooks.bytes);
+    return index < hooks.count ? this.hookTargets[index]?.name : undefined;
   }
 
   /** Writes the same bytes to several addresses of one private region, in ascending order, whatever its protection. */

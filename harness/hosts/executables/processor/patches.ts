@@ -8,10 +8,14 @@ import { hashOfContents } from "../files/hashes.ts";
 import { findPatches } from "./scan.ts";
 
 /** Raise it when the result for a file changes. */
-const version = 1;
+const version = 2;
 
-/** A symbol by which other files reach the function that locks a mutex. Its value is changed to lead through a hook of the stub. */
+/** Python's locks are semaphores. The stub has one more hook, for a C library that defines the first of these in two files. */
+const lockFunctions = ["pthread_mutex_lock", "sem_trywait", "sem_post"];
+
+/** A symbol by which other files reach a lock function. Its value is changed to lead through a hook of the stub. */
 export interface LockSymbol {
+  readonly name: string;
   /** The offset of its value in the file, and that value's address and contents before the file is moved. */
   readonly offset: number;
   readonly address: number;
@@ -44,11 +48,11 @@ function analyse(contents: Contents): Patches {
     });
     return found.map((at) => offset + at);
   });
-  const locks = elf.functions(SHT_DYNSYM).filter(({ name }) => name === "pthread_mutex_lock");
-  const lockSymbols = locks.flatMap(({ entryOffset, address: value }) => {
+  const locks = elf.functions(SHT_DYNSYM).filter(({ name }) => lockFunctions.includes(name));
+  const lockSymbols = locks.flatMap(({ name, entryOffset, address: value }) => {
     const offset = entryOffset + symbolLayout.value;
     const address = elf.addressOf(offset);
-    return address === undefined ? [] : { offset, address, value };
+    return address === undefined ? [] : { name, offset, address, value };
   });
   return { instructions, lockSymbols };
 }

@@ -46,12 +46,13 @@ export const reportLayout = {
   rip: 64,
   rsp: 72,
   nowNs: 80,
-  ticks: 88,
-  failure: 96,
-  stackLength: 104,
-  bufferAddress: 112,
-  bufferLength: 120,
-  bytes: 128,
+  spinsLeft: 88,
+  ticks: 96,
+  failure: 104,
+  stackLength: 112,
+  bufferAddress: 120,
+  bufferLength: 128,
+  bytes: 136,
 } as const;
 /** The first window begins this far below the stack pointer. */
 export const redZoneBytes = 128;

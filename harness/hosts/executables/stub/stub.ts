@@ -29,6 +29,8 @@ export interface Report {
   readonly rsp: number;
   /** The monotonic clock, which the program has moved by reading it. */
   readonly nowNs: number;
+  /** What remains of the `spins` of its turn. */
+  readonly spinsLeft: number;
   /** The CPU time of the real process so far. It differs between equal runs. */
   readonly ticks: number;
 }
@@ -223,6 +225,7 @@ export class Stub {
       rip: wordIn(bytes, reportLayout.rip),
       rsp: wordIn(bytes, reportLayout.rsp),
       nowNs: wordIn(bytes, reportLayout.nowNs),
+      spinsLeft: bytes.readInt32LE(reportLayout.spinsLeft),
       ticks: bytes.readUInt32LE(reportLayout.ticks),
     };
   }

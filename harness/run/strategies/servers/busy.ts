@@ -18,11 +18,14 @@ const minClients = 4;
 export function busyOperations(site: Site, plan: Plan, chance: Chance): Plan {
   const all = site.scenario.clients;
   const clients = chance.odds(70) ? all : chance.some(all, chance.between(Math.min(minClients, all.length), all.length));
-  const more = multiplyOperations(site, plan, chance.between(3, 8), chance, clients);
-  // The operations of a burst are due at once, so every client sends its own without a pause.
+  return inBursts(multiplyOperations(site, plan, chance.between(3, 8), chance, clients), chance);
+}
+
+/** The operations of a burst are due at once, so every client sends its own without a pause. */
+export function inBursts(plan: Plan, chance: Chance): Plan {
   const burstUs = Math.max(1, Math.floor(plan.healAtUs / chance.pick([1, 4, 16, 1_000])));
-  const operations = more.operations.map((one) => ({ ...one, atUs: one.atUs - (one.atUs % burstUs) }));
-  return { ...more, operations };
+  const operations = plan.operations.map((one) => ({ ...one, atUs: one.atUs - (one.atUs % burstUs) }));
+  return { ...plan, operations };
 }
 
 /** Removes all faults of `tolerated` but, in some runs, those of one item. */

@@ -13,11 +13,14 @@ import { busyOperations, varyLatency, withHardlyAnyFault } from "./busy.ts";
 import { withMostlyDamage } from "./damage.ts";
 import { isLoadOpen, varyOperations } from "./operations.ts";
 import { interruptRecovery } from "./recovery.ts";
+import { raceThreads } from "./thread-races.ts";
 
 export const serverMixture: Strategy = (site) => {
   const mixFaults = faultMixture(site);
   return (plan, chance, seed) => {
     const load = new Chance("load", seed);
+    const race = isLoadOpen(site) ? raceThreads(site, plan, new Chance("thread races", seed), seed) : undefined;
+    if (race !== undefined) return race;
     if (!isLoadOpen(site) || !isBusySeed(site.scenario, seed)) {
       const varied = varyOperations(site, plan, load);
       const recovery = new Chance("recovery", seed);

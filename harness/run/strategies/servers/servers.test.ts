@@ -126,6 +126,36 @@ describe("the operations of complete servers", () => {
   });
 });
 
+describe("runs for races between threads", () => {
+  const world = { ...complete.world, goRoles: [], executableRoles: complete.world.goRoles };
+  const ownCatalogue = { ...catalogue, protocols: [{ ...complete, world }] };
+  const racesOf = (settings: string, from = ownCatalogue) => {
+    const text = `protocol: complete\nworkload: { register: { operations: 10, within: 1s } }\n${settings}`;
+    const prepared = prepare(loadScenario(text, "x.yaml", from), from);
+    return Array.from({ length: 10 }, (_, i) => ({ seed: i + 1, ...prepared.plan(i + 1) })).filter(({ faults, healAtUs }) =>
+      faults.some(({ fault, atUs, forUs }) => fault.startsWith("delay-") && atUs === 0 && forUs === healAtUs),
+    );
+  };
+  const seedsOf = (settings: string) => racesOf(settings).map(({ seed }) => seed);
+
+  test("are more frequent with a lone server, unless it crashes", () => {
+    expect(seedsOf("nodes: 3\nfaults: [tolerated]")).toEqual([3]);
+    expect(seedsOf("nodes: 1\nfaults: [tolerated]")).toEqual([3, 8]);
+  });
+
+  test("have one short delay from the start, and the faults that the scenario lists", () => {
+    const [{ faults, operations } = expect.unreachable()] = racesOf("faults: [tolerated, { pause: any, at: 100ms, for: 10ms }]");
+    expect(faults.map(({ fault }) => fault)).toEqual(["delay-thread", "pause"]);
+    expect(faults[0]!.params["extraUs"]).toBeLessThanOrEqual(12_000);
+    expect(operations).toHaveLength(20);
+  });
+
+  test("need tolerated and an executable", () => {
+    expect(seedsOf("faults: [{ delay-thread: all, every: 100ms, for: 10ms }]")).toEqual([]);
+    expect(racesOf("faults: [tolerated]", catalogue as typeof ownCatalogue)).toEqual([]);
+  });
+});
+
 describe("faults during recovery", () => {
   const all = plans("complete", "tolerated", 100);
   const interrupted = all.filter(({ faults }) => faults.some(({ moment }) => moment?.what === "transfer"));

@@ -23,7 +23,7 @@ struct context { word flags, link, stack[3], r[23]; char *fp; };                
 struct info { int number, error, code, padding; word address; int call; unsigned arch; };    // The start of siginfo_t.
 struct command { word kind, a, b, c, d, e, f, g; };
 struct report {
-  word signal, number, args[6], rip, rsp, now, ticks, failure;
+  word signal, number, args[6], rip, rsp, now, spins_left, ticks, failure;
   word stack_length, buffer_address, buffer_length;
   char data[STACK_WINDOW + BUFFER_WINDOW];
 };
@@ -297,6 +297,7 @@ static void send_report(int signal, struct info *info, word *r) {
   report.rip = r[RIP];
   report.rsp = r[RSP];
   report.now = now;
+  report.spins_left = spins_left;
   report.ticks = ticks;
   report.failure = failure;
   send(&report, report.data - (char *)&report + report.stack_length + report.buffer_length);
