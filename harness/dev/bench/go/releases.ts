@@ -29,7 +29,10 @@ export function moduleFor(example: Example, release: string): string {
     cpSync(join(older, "nats-2.10.go"), join(folder, "client/read.go"));
     editFile(join(folder, "client/main.go"), (text) => text.replace("func readUpTo(", "func readBatch("));
   }
-  for (const command of [`mod init example.com/${example}-test`, `get -tool ${servers[example]}@v${release}`, "mod tidy"])
+  const commands = [`mod init example.com/${example}-test`, `get -tool ${servers[example]}@v${release}`];
+  // Older servers require a client library that lacks what the client uses.
+  if (example === "nats") commands.push("get github.com/nats-io/nats.go@v1.47.0");
+  for (const command of [...commands, "mod tidy"])
     execFileSync("go", command.split(" "), { cwd: folder, stdio: "pipe" });
   return folder;
 }
