@@ -32,7 +32,6 @@ export function moduleFor(example: Example, release: string): string {
   const commands = [`mod init example.com/${example}-test`, `get -tool ${servers[example]}@v${release}`];
   // Older servers require a client library that lacks what the client uses.
   if (example === "nats") commands.push("get github.com/nats-io/nats.go@v1.47.0");
-  for (const command of [...commands, "mod tidy"])
-    execFileSync("go", command.split(" "), { cwd: folder, stdio: "pipe" });
+  for (const command of [...commands, "mod tidy"]) execFileSync("go", command.split(" "), { cwd: folder, stdio: "pipe" });
   return folder;
 }

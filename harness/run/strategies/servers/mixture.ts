@@ -1,18 +1,20 @@
 /** The default strategy for complete servers. Most runs have only a few items of the scenario, each of them often. */
 
 import { isBusySeed } from "../../../scenario/plan/sizes.ts";
+import type { Plan } from "../../../worlds/scenario.ts";
 import { Chance } from "../chance.ts";
 import { fates } from "../fates.ts";
 import { itemsPerRun, keepFewItems, onlyDelays } from "../few-items.ts";
 import { groupFaults } from "../groups.ts";
 import { mixture } from "../mixture.ts";
 import { places } from "../places.ts";
-import type { Strategy } from "../strategy.ts";
+import type { Site, Strategy } from "../strategy.ts";
 import { crowds } from "../swarm.ts";
 import { busyOperations, varyLatency, withHardlyAnyFault } from "./busy.ts";
 import { withMostlyDamage } from "./damage.ts";
 import { isLoadOpen, varyOperations } from "./operations.ts";
 import { interruptRecovery } from "./recovery.ts";
+import { shiftMajority } from "./shifted-majority.ts";
 import { raceThreads } from "./thread-races.ts";
 
 export const serverMixture: Strategy = (site) => {
@@ -23,14 +25,19 @@ export const serverMixture: Strategy = (site) => {
     if (race !== undefined) return race;
     if (!isLoadOpen(site) || !isBusySeed(site.scenario, seed)) {
       const varied = varyOperations(site, plan, load);
-      const recovery = new Chance("recovery", seed);
-      return (recovery.odds(20) ? interruptRecovery(site, varied, recovery) : undefined) ?? mixFaults(varied, chance, seed);
+      return aimFaults(site, varied, new Chance("recovery", seed)) ?? mixFaults(varied, chance, seed);
     }
     const busy = busyOperations(site, plan, load);
     const tolerated = groupFaults(site, busy).groups.filter(({ item }) => item.isOptional === true);
     return varyLatency(site, onlyDelays(site, busy, tolerated, chance, seed) ?? withHardlyAnyFault(site, busy, chance), load);
   };
 };
+
+/** Undefined for most runs. */
+function aimFaults(site: Site, plan: Plan, chance: Chance): Plan | undefined {
+  if (chance.odds(20)) return interruptRecovery(site, plan, chance);
+  return chance.odds(20) ? shiftMajority(site, plan, chance) : undefined;
+}
 
 /** Other apps get varied operations only under `tolerated`. */
 export const appMixture: Strategy = (site) => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../../../protocols/index.ts";
 import { pickRange } from "../../../faults/delay-thread.ts";
+import type { PlannedFault } from "../../../faults/fault.ts";
 import { faults } from "../../../faults/index.ts";
 import { loadScenario } from "../../../scenario/index.ts";
 import { isBusySeed } from "../../../scenario/plan/sizes.ts";
@@ -8,6 +9,7 @@ import { workloads } from "../../../workloads/index.ts";
 import { simulated } from "../../../worlds/simulated.ts";
 import { prepare } from "../../prepare.ts";
 import { itemOf } from "../groups.ts";
+import { onlyTarget } from "./aim.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
 const world = { ...simulated, goRoles: register.roles.map(({ name }) => name) };
@@ -153,6 +155,36 @@ describe("runs for races between threads", () => {
   test("need tolerated and an executable", () => {
     expect(seedsOf("faults: [{ delay-thread: all, every: 100ms, for: 10ms }]")).toEqual([]);
     expect(racesOf("faults: [tolerated]", catalogue as typeof ownCatalogue)).toEqual([]);
+  });
+});
+
+describe("a shift of the majority", () => {
+  const targetOf = ({ params }: PlannedFault) => onlyTarget(params);
+  /** The plans in which two servers return just as two others leave. */
+  const shifts = (items: string) =>
+    plans("complete", items, 100).flatMap(({ faults }) => {
+      const atUs = faults.at(-1)?.atUs;
+      const returning = faults.filter((one) => one.atUs < atUs! && one.atUs + one.forUs! - 1 === atUs);
+      return returning.length === 2 ? { returning, atUs, later: faults.filter((one) => one.atUs === atUs) } : [];
+    });
+
+  test("takes away one minority and then another, and mostly crashes the server that stays", () => {
+    const all = shifts("tolerated");
+    expect(all.length).toBeGreaterThan(5);
+    for (const { returning, later } of all) {
+      expect(later.filter(({ forUs, atUs }) => forUs! > atUs / 4)).toHaveLength(2);
+      expect(new Set([...returning, ...later].map(targetOf)).size).toBe(2 + later.length);
+    }
+    expect(all.filter(({ later }) => later.length === 3).length).toBeGreaterThan(all.length / 2);
+  });
+
+  test("happens at a crash that the scenario lists", () => {
+    const all = shifts("tolerated, { name: mine, crash: n2, at: 400ms, for: 10ms }");
+    expect(all.length).toBeGreaterThan(5);
+    for (const { returning, later, atUs } of all) {
+      expect(atUs).toBe(400_000);
+      expect([...returning, ...later].map(targetOf).sort()).toEqual(["n1", "n2", "n3", "n4", "n5"]);
+    }
   });
 });
 
