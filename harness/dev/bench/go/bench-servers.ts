@@ -24,7 +24,6 @@ interface Search {
 const lostDeletion = /gap: The watch .* but never revision \d+, the deletion/;
 /** The client library of 3.5.6 also repeats one change, when it reconnects after a progress notification. */
 const backInTime = /(?:duplicated|reordered|before-start): The watch (?:(?!progress).)*? (?:after|although).*applies-snapshot/;
-const lostStream = /liveness is violated|records-kept is violated/;
 
 const searches: readonly Search[] = [
   {
@@ -49,13 +48,18 @@ const searches: readonly Search[] = [
     added: `{ env: { SYNC_INTERVAL: '"2m"' }, supports: [], faults: [tolerated, { power-cut: any, at: 5s..35s }] }`,
     symptoms: { 7567: /records-kept is violated.*lost: / },
   },
-  { example: "nats", release: "2.10.22", name: "always-sync", symptoms: { 4410: lostStream } },
+  {
+    example: "nats",
+    release: "2.10.22",
+    name: "always-sync",
+    symptoms: { 4410: /(?:liveness|records-kept) is violated.*Snapshot corrupt/ },
+  },
   {
     example: "nats",
     release: "2.10.22",
     name: "kills",
     added: "{ faults: [{ kill: any, every: 2s..8s }] }",
-    symptoms: { 6888: lostStream },
+    symptoms: { 6888: /(?:liveness|records-kept) is violated.*orphaned stream/ },
   },
 ];
 
