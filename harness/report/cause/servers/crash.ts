@@ -31,8 +31,8 @@ function stackText(stack: CallStack, frames: number): string {
   return [...library.map(({ name }) => visible(name)), ...ownFrames(stack).slice(0, frames).map(frameText)].join(" < ");
 }
 
-/** The records of the node before the crash, the latest first. */
-function* before(trace: Trace, { n, node }: Crash): Generator<TraceRecord> {
+/** The earlier records of the same node, the latest first. */
+function* before(trace: Trace, { n, node }: TraceRecord): Generator<TraceRecord> {
   for (let i = n - 2; i >= 0; i--) if (trace[i]!.node === node) yield trace[i]!;
 }
 
@@ -84,18 +84,24 @@ function withRecords(trace: Trace, crash: Crash, loss: PathLoss): Loss {
   return { ...loss, records: [change], ...(isRename && { from }) };
 }
 
-/** Lost names first, since a program seldom expects them, and then the oldest writes. A rename is one loss. */
+/** From what a program least expects. Most leave the removal of an obsolete file unsynced on purpose. */
+const severity = ["renamed", "replaced", "torn", "missing", "lost", "back"];
+const severityOf = ({ from, what }: Loss): number => severity.indexOf(from === undefined ? what : "renamed");
+
+/** The most severe first, and then the oldest. A rename is one loss. */
 function lossesOf(trace: Trace, crash: Crash): Loss[] {
   const losses = (crash.losses ?? []).map((loss) => withRecords(trace, crash, loss));
   const sinceUs = ({ records }: Loss): number => records[0]?.atUs ?? 0;
   return losses
     .filter(({ what, path }) => what !== "back" || !losses.some(({ from }) => from === path))
-    .sort((a, b) => Number(isOfName(b)) - Number(isOfName(a)) || sinceUs(a) - sinceUs(b));
+    .sort((a, b) => severityOf(a) - severityOf(b) || sinceUs(a) - sinceUs(b));
 }
 
-/** Whether it lost something that the program had left unsynced for a while, and not only what it was just writing. */
-export function hasOldLoss(trace: Trace, crash: Crash): boolean {
-  return lossesOf(trace, crash).some(({ records }) => (records[0]?.atUs ?? 0) < crash.atUs);
+/** Whether it tore a write, or lost something that the program had left unsynced for a while, and not only what it was just writing. */
+export function hasGraveLoss(trace: Trace, crash: Crash): boolean {
+  return lossesOf(trace, crash).some(
+    ({ what, records }) => what === "torn" || (what !== "back" && (records[0]?.atUs ?? 0) < crash.atUs),
+  );
 }
 
 function renameText({ path, from }: Loss): string {
@@ -113,17 +119,22 @@ function changeText(loss: Loss): { readonly did: string; readonly result: string
   return { did: bytes === 0 ? `truncated ${path}` : `wrote ${count(bytes, "byte")} to ${path}`, result: what };
 }
 
+/** Whether the program was in a sync, or has just made the change and sent no data since. */
+function mayBeSyncing(trace: Trace, crash: Crash, { records: [first] }: Loss): boolean {
+  if (crash.stack?.some(({ name }) => /sync$/i.test(name)) === true) return true;
+  if (first?.atUs !== crash.atUs) return false;
+  return !trace.slice(first.n, crash.n).some((one) => one.kind === "send" && one.node === crash.node && one.tcp === "data");
+}
+
 /** "wal.go:212 wrote 41 bytes to /data/wal/7.log at 5.000 ms, never synced; lost" */
-function lossText(crash: Crash, loss: Loss, hasCallers: boolean): string {
+function lossText(trace: Trace, crash: Crash, loss: Loss, hasCallers: boolean): string {
   const { records } = loss;
   const last = records.at(-1);
   const callers = ownFrames(last?.stack).slice(0, max.callers);
   const who = last?.site === undefined ? visible(callers[0]?.name ?? "it") : shortSite(last.site);
   const where = hasCallers && callers.length > 1 ? ` (in ${callers.map(({ name }) => visible(name)).join(" < ")})` : "";
   const when = records[0] === undefined ? "" : ` ${records.length > 1 ? "since" : "at"} ${ms(records[0].atUs)} ms`;
-  // The program may have been about to sync, or waiting for that.
-  const isUnderWay = records[0]?.atUs === crash.atUs || crash.stack?.some(({ name }) => /sync$/i.test(name)) === true;
-  const unsynced = `${isOfName(loss) ? "its directory " : ""}${isUnderWay ? "not yet" : "never"} synced`;
+  const unsynced = `${isOfName(loss) ? "its directory " : ""}${mayBeSyncing(trace, crash, loss) ? "not yet" : "never"} synced`;
   const { did, result } = changeText(loss);
   return `${who} ${did}${when}, ${unsynced}; ${result}${where}`;
 }
@@ -140,22 +151,37 @@ function lossList(losses: readonly Loss[], maxNames: number): string {
   ].join("; ");
 }
 
+/** "putting /data/7.log in place": what a write of a directory did, as far as its previous write shows. */
+function directoryChange(trace: Trace, write: RecordOf<"write">): string {
+  const folder = `${pathOf(trace, write, write.record.slice(0, -1))}/`;
+  for (const record of before(trace, write)) {
+    if (record.kind !== "write" || record.record !== write.record) continue;
+    const [was, is]: Record<string, unknown>[] = [Object(record.value), Object(write.value)];
+    const added = Object.keys(is!).filter((name) => Object(is![name]).id !== Object(was![name]).id);
+    // A power cut in between may have brought back or taken other names.
+    if (added.length === 1) return `putting ${folder}${added[0]} in place`;
+    break;
+  }
+  return `changing ${folder}`;
+}
+
 /** Where the program was, if that is known. */
-function placeLines(trace: Trace, crash: Crash): string[] {
+function placeLines(trace: Trace, crash: Crash, losses: readonly Loss[]): string[] {
   // A stack may have only frames of libraries, as in an interpreter.
   const place = stackText(crash.stack ?? [], max.frames);
   const lines = place === "" ? [] : [`${crash.cut === undefined ? "during" : "before"} ${place}`];
-  if (crash.how !== "kill") return lines;
-  // A kill loses no write, so what matters is the one that it follows.
+  if (crash.how !== "kill" && place !== "") return lines;
+  // A kill loses no write, so what matters is the one that it follows. That also stands in for a missing stack.
   for (const record of before(trace, crash)) {
     if (record.atUs < crash.atUs - recentUs || record.kind === "crash") break;
     if (record.stack === undefined) continue;
+    if (losses[0]?.records.at(-1) === record) break;
     const change =
       record.kind === "append"
         ? `${"bytes" in Object(record.value) ? "writing to" : "resizing"} ${pathOf(trace, crash, record.log)}`
         : undefined;
-    const what = change ?? `changing ${record.kind === "write" ? record.record : "a file"}`;
-    return [`after ${visible(what)} in ${stackText(record.stack, max.callers)}`, ...lines];
+    const what = change ?? (record.kind === "write" ? directoryChange(trace, record) : "changing a file");
+    return [`after ${visible(what)} in ${stackText(record.stack, max.callers + 1)}`, ...lines];
   }
   return lines;
 }
@@ -184,8 +210,8 @@ export function describeServerCrash(trace: Trace, crash: Crash, isFull: boolean)
   if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses, max.names)}`, details: [] };
   const others = losses.slice(max.paths);
   const details = [
-    ...placeLines(trace, crash),
-    ...losses.slice(0, max.paths).map((loss, i) => lossText(crash, loss, i === 0 || losses.length === 2)),
+    ...placeLines(trace, crash, losses),
+    ...losses.slice(0, max.paths).map((loss, i) => lossText(trace, crash, loss, i === 0 || losses.length === 2)),
     ...(others.length === 0 ? [] : [`also, ${lossList(others, max.names)}`]),
   ];
   return { text, details };

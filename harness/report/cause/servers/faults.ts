@@ -9,7 +9,7 @@ import { effectsOfFaults, type FaultEffects } from "../faults/effects.ts";
 import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
 import { type Clue, stepAt } from "./clue.ts";
-import { describeServerCrash, hasOldLoss } from "./crash.ts";
+import { describeServerCrash, hasGraveLoss } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
 
 export interface FaultClue extends Clue {
@@ -51,14 +51,16 @@ function periodText(what: string): string {
 function periodCandidate(run: TracedRun, { id, end, messages, inputs }: FaultEffects, begin: RecordOf<"fault">): Candidate {
   const endUs = end?.atUs ?? run.violation!.atUs;
   const lasted = end !== undefined && endUs - begin.atUs > 1_000 ? `, for ${formatRoughDuration(endUs - begin.atUs)}` : "";
-  const isLatency = messages.length > 0 && inputs.length === 0 && messages.every(({ fate }) => fate === "sent");
+  // Another fault may lose a message that this one has slowed.
+  const isLatency = inputs.length === 0 && messages.some(({ fate }) => fate === "sent");
   return {
     kind: isLatency ? "latency" : "outage",
     word: begin.fault ?? "fault",
     source: id,
     step: stepAt(begin, `${periodText(withoutFaultIds(run, begin).what)}${lasted}`),
     nodes: [...messages.flatMap(({ node, to }) => [node, to]), ...inputs.map(({ node }) => node)],
-    endUs: end === undefined && inputs.length > 0 ? inputs.at(-1)!.atUs : endUs,
+    // An order, such as SIGTERM, is over when it has been given.
+    endUs: messages.length === 0 && inputs.length > 0 ? inputs.at(-1)!.atUs : endUs,
   };
 }
 
@@ -87,7 +89,7 @@ export function rankFaults(
     const own = candidates.filter(({ kind, step }) => step.who === crash.node && (kind === "crash" || kind === "damage"));
     const at = own.findIndex(({ step }) => step.n === crash.n);
     return (
-      (hasOldLoss(run.trace, crash) ? 4 : 2 * Math.min(1, crash.losses?.length ?? 0)) +
+      (hasGraveLoss(run.trace, crash) ? 4 : 2 * Math.min(1, crash.losses?.length ?? 0)) +
       4 * complaintAfter(crash) +
       // A server reads a damaged file when it starts.
       3 * Number(own[at - 1]?.kind === "damage") +

@@ -28,7 +28,7 @@ const weights = { error: 3, warning: 2, unseen: 2.5, number: 1.5 } as const;
 const nearUs = 300_000;
 /** With fewer passing runs, it means little that they lack a line. */
 const minRuns = 3;
-const max = { length: 165, lines: 30 } as const;
+const max = { length: 165, weakLines: 3, firstLines: 40 } as const;
 
 /** The lines that programs printed, without stack traces and without what the machine logs for a fault. */
 function linesOf({ trace, goals }: TracedRun, untilUs = Number.POSITIVE_INFINITY): Line[] {
@@ -49,9 +49,10 @@ function evidenceIn(run: TracedRun, focus: Focus, lines: readonly Line[]): (line
   const beginsAt = trace.find(({ kind }) => kind === "fault" || kind === "invoke")?.n ?? 0;
   const ofStart = new Set(lines.filter(({ record }) => record.n < beginsAt).map(({ pattern }) => pattern));
   const ofNearest = nearest && new Set(linesOf(nearest.run).map(({ pattern }) => pattern));
-  return ({ level, pattern, text }) => {
-    // A single digit would match by chance.
-    const ofNumbers = numbersIn(text).some((number) => number.length > 1 && focus.numbers.has(number)) ? weights.number : 0;
+  return ({ level, pattern, text, record }) => {
+    // A single digit, or a line from before, would match by chance.
+    const hasNumber = numbersIn(text).some((number) => number.length > 1 && focus.numbers.has(number));
+    const ofNumbers = hasNumber && record.atUs >= focus.fromUs ? weights.number : 0;
     // Servers complain while they look for each other.
     if (ofStart.has(pattern)) return ofNumbers;
     const share = shareOf(pattern);
@@ -64,15 +65,18 @@ function evidenceIn(run: TracedRun, focus: Focus, lines: readonly Line[]): (line
   };
 }
 
-/** For a line: the crash from which its node has just come back. */
-function recoveriesIn({ trace }: TracedRun): (line: Line) => TraceRecord | undefined {
-  const crashes = trace
-    .filter(({ kind }) => kind === "crash")
-    .map((crash) => ({ crash, untilUs: (endOfStop(trace, crash) ?? crash).atUs + nearUs }));
-  return ({ record: { node, n, atUs } }) => {
-    const last = crashes.findLast(({ crash }) => crash.node === node && crash.n < n);
-    return last !== undefined && atUs <= last.untilUs ? last.crash : undefined;
-  };
+/** By line: the crash from which its node has just come back. A server may take seconds to start, so its first lines count too. */
+function recoveriesIn({ trace }: TracedRun, lines: readonly Line[]): ReadonlyMap<Line, TraceRecord> {
+  const recoveries = new Map<Line, TraceRecord>();
+  for (const crash of trace.filter(({ kind }) => kind === "crash")) {
+    const untilUs = (endOfStop(trace, crash) ?? crash).atUs + nearUs;
+    const later = lines.filter(({ record }) => record.node === crash.node && record.n > crash.n);
+    for (const [i, line] of later.entries()) {
+      if (i >= max.firstLines && line.record.atUs > untilUs) break;
+      recoveries.set(line, crash);
+    }
+  }
+  return recoveries;
 }
 
 /** `same`: all lines of its pattern. */
@@ -111,17 +115,19 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
   const clients = new Set(run.history.map(({ client }) => client));
   // A client's lines repeat its operations.
   const all = linesOf(run, focus.toUs).filter(({ record }) => !clients.has(record.node));
-  const [evidenceOf, recoveryOf] = [evidenceIn(run, focus, all), recoveriesIn(run)];
+  const [evidenceOf, recoveries] = [evidenceIn(run, focus, all), recoveriesIn(run, all)];
   const plain = all.filter(({ fact }) => fact === undefined);
   const byPattern = groupBy(plain, ({ pattern }) => pattern);
   const scored = plain.flatMap((line) => {
     const { node, atUs } = line.record;
-    const [evidence, crash] = [evidenceOf(line), recoveryOf(line)];
+    const [evidence, crash] = [evidenceOf(line), recoveries.get(line)];
     const isNear = crash !== undefined || distanceUs(focus, atUs) <= nearUs;
     const isInFocus = atUs >= focus.fromUs && (focus.suspect === undefined || focus.nodes.has(node));
     if (evidence < 1 || (evidence === 1 && !(isNear && isInFocus))) return [];
     // A line that is repeated many times is the noise of a lasting condition.
-    const weight = evidence / (1 + doublings(byPattern.get(line.pattern)!.length) / 3);
+    const repetition = 1 + doublings(byPattern.get(line.pattern)!.length) / 3;
+    // One with the address of a connection usually only echoes a fault.
+    const weight = evidence / repetition / (/\b\d+(?:\.\d+){3}:\d/.test(line.text) ? 2 : 1);
     const factors = [
       atUs >= focus.fromUs ? 1 : 0.6,
       focus.nodes.has(node) ? 1.5 : 1,
@@ -129,15 +135,18 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
       crash === undefined ? 1 : 1.5,
       1 + nearness(focus, atUs) / 2,
     ];
-    return [{ line, crash, weight, score: factors.reduce((product, factor) => product * factor, weight) }];
+    return [
+      { line, crash, weight, isWeak: evidence === 1, score: factors.reduce((product, factor) => product * factor, weight) },
+    ];
   });
   scored.sort((a, b) => b.score - a.score);
   const printed = output.join("\n");
   const best = [...groupBy(scored, ({ line }) => line.pattern).values()]
     .map(([first]) => first!)
     .filter(({ line }) => !printed.includes(visible(line.record.message)));
+  const surplus = new Set(best.filter(({ isWeak }) => isWeak).slice(max.weakLines));
   return {
-    logs: best.slice(0, max.lines).map(({ line }) => stepOf(line, byPattern.get(line.pattern))),
+    logs: best.filter((one) => !surplus.has(one)).map(({ line }) => stepOf(line, byPattern.get(line.pattern))),
     facts: rankFacts(
       all.filter(({ fact }) => fact !== undefined),
       focus,

@@ -44,8 +44,9 @@ function storyText(records: readonly Fields[], usual: readonly string[] = [], fi
   const operations = trace
     .filter(({ kind }) => kind === "invoke")
     .map(({ op, input, atUs }) => {
-      const { output, atUs: returnedAtUs } = trace.findLast((one) => one["op"] === op)!;
-      return { id: op, client: "c1", input: input as Op, outcome: "ok", output, invokedAtUs: atUs, returnedAtUs };
+      const end = trace.find((one) => one["kind"] === "return" && one["op"] === op);
+      const { outcome = "info", output, atUs: returnedAtUs = Number.POSITIVE_INFINITY }: Fields = end ?? {};
+      return { id: op, client: "c1", input: input as Op, outcome, output, invokedAtUs: atUs, returnedAtUs };
     });
   const history = operations.filter(({ input }) => input["maintenance"] !== true);
   const totals = new ServerTotals();
@@ -233,4 +234,27 @@ it("tells a writer that waits from one that holds the lock, and shows a deadlock
 it("counts no bias as a fault, and says how many operations came before the violation", () => {
   const plan = { operations: ["o1", "o2"].map((id) => ({ id, op: {} })), faults: [{ fault: "bias" }, { fault: "kill" }] };
   expect(storyText(operation("o1", "put"), [], { plan })).toContain("2 operations (1 before the violation), 1 fault,");
+});
+
+it("tells a torn write before removed files that are back, and the last change where the crash has no stack", () => {
+  const removed = ["a", "b", "c"].map((name) => ({ path: `/data/${name}`, what: "back", record: "/data/" }));
+  const lines = story([
+    names({ a: { id: "/data/a" } }),
+    { ...names({ a: { id: "/data/a" }, wal: { id: "/data/wal" } }), stack: [{ name: "db.Open", line: "open.go:8" }] },
+    ...crash("cut", { losses: [...removed, { path: "/data/log", what: "torn", record: "/data/log", bytes: 9 }] }),
+  ]);
+  expect(lines.slice(1, 3)).toEqual([
+    "after putting /data/wal in place in db.Open (open.go:8)",
+    "it wrote 9 bytes to /data/log, never synced; torn",
+  ]);
+});
+
+it("blames a stall on the server that the waiting client asks, and shows its last success", () => {
+  const request = { ...respond, node: "c1", to: "kv1" };
+  const stray = { kind: "deliver", node: "kv2", from: "c2", tcp: "data", channel: "message", message: {} };
+  const text = storyText([...operation("o1", "put"), stray, stray, invoke("o2", "get"), request, log("idle")], [], {
+    violation: { check: "liveness", atUs: 80_000, sentence: "" },
+  }).replace(/\s+/g, " ");
+  expect(text).toContain("kv1 is the server that c1 asked last, and last sent data to it at 10.000 ms.");
+  expect(text).toContain("put -> ok, from kv1; the clients that wait have no later success");
 });

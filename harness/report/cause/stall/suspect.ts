@@ -23,11 +23,23 @@ export function findSuspect(
   operations: readonly RecordedOperation[],
 ): Suspect | undefined {
   const { violation } = activity.run;
-  if (violation!.check === "liveness") return findSilent(activity, withoutResponse);
+  if (violation!.check === "liveness")
+    return activity.run.activity === undefined ? findSilent(activity, withoutResponse) : askedServer(activity, operations);
   if (violation!.family !== "invariant" && agree(activity, operations)) return undefined;
   const node = violation!.family === "invariant" ? namedServer(activity) : staleReplica(activity, operations);
   const lacksUpdates = violation!.family === "invariant" || ["lost", "too-low"].includes(violation!.code ?? "");
   return node === undefined ? undefined : { node, finding: lacksUpdates ? "is behind" : "has diverged" };
+}
+
+/** The data of complete servers is opaque, so it is not known which of it needs a response, unless a client waits for that. */
+function askedServer({ run: { trace }, down }: Activity, [open]: readonly RecordedOperation[]): Suspect | undefined {
+  const data = trace.filter((record) => record.kind === "send").filter(({ tcp }) => (tcp ?? "data") === "data");
+  const request = data.findLast(({ node }) => node === open?.client);
+  if (request === undefined || down.has(request.to)) return undefined;
+  const { node: client, to: node } = request;
+  const response = data.findLast((record) => record.node === node && record.to === client);
+  if (response === undefined) return { node, finding: `has sent no data to ${client}` };
+  return { node, finding: `is the server that ${client} asked last, and last sent data to it at ${ms(response.atUs)} ms` };
 }
 
 /** Whether every replica returned the same as the last reads that the violation names. An update is then lost everywhere. */
