@@ -59,7 +59,7 @@ const searches: readonly Search[] = [
     release: "2.10.22",
     name: "kills",
     added: "{ faults: [{ kill: any, every: 2s..8s }] }",
-    symptoms: { 6888: /(?:liveness|records-kept) is violated.*orphaned stream/ },
+    symptoms: { 6888: /liveness is violated.*no response from stream/ },
   },
 ];
 
