@@ -54,6 +54,14 @@ export function readTolerated(
         `${system.name} has "${word}" in doesNotTolerate, but there is no such fault; ${didYouMean(word, words)}`,
       );
 
+  const claim = file.supports?.indexOf("damaged-files") ?? -1;
+  if (claim >= 0 && cluster.hasDamagedFiles === true && cluster.bears?.damaged === 0)
+    report(
+      ["supports", claim],
+      "does-not-go-together",
+      "damaged-files means that a majority holds intact copies of the data, but the first role has fewer than three nodes; remove it, or add replicas",
+    );
+
   // A power cut of a real process is not offered, for example.
   const isOffered = (item: Item): boolean =>
     words.includes(wordOf(item)) && system.roles.every(({ name }) => worldOf(system).refuses(wordOf(item), name) === undefined);

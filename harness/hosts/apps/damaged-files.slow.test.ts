@@ -62,6 +62,12 @@ it("finds under tolerated that a server takes a damaged file for an empty one, a
   expect((await start("replay", /replay (reports\/\S+\.yaml)/.exec(said)![1]!).ended).said).toContain("the digest matches");
 });
 
+it("refuses the claim for a single server, which tolerated could not damage", async () => {
+  const { status, said } = await run(scenario(supports, "nodes: 1", "faults: [tolerated]"));
+  expect(status).toBe(2);
+  expect(said).toContain("the first role has fewer than three nodes");
+});
+
 it("refuses the options for files without that word", async () => {
   const { status, said } = await run(scenario("faults: [{ bit-rot: any, how: flip, beyond: true }]"));
   expect(status).toBe(2);

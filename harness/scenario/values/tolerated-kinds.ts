@@ -101,7 +101,7 @@ export function faultKinds(
   const damagedFiles = optIn(
     "damaged files",
     damaged > 0,
-    supports.includes("damaged-files") ? "nodes: 3" : "supports: [damaged-files]",
+    "supports: [damaged-files]",
     { name: "bit-rot", "bit-rot": firstRole, ...rarely },
     ...(supports.includes("persistence") ? [{ name: "bit-rot-restart", "bit-rot": firstRole, restart: true, ...sometimes }] : []),
   );

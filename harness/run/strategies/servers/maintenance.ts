@@ -1,6 +1,6 @@
 /**
  * Adds the maintenance operations that an app declares to a plan. They may hide a bug as well as cause one. So a quarter of the runs have
- * none, and each kind is in half of the others.
+ * none, and the others have about half of the kinds.
  */
 
 import type { NodeId } from "../../../protocol.ts";
@@ -8,18 +8,19 @@ import { maintenanceOperation } from "../../../workloads/servers/maintenance.ts"
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Chance } from "../chance.ts";
 
-/** How many there are of one kind, for 100 operations of the workload. */
+/** How many there are of one kind, for 100 operations of the workload. A shorter one has as many. */
 const percents = [1, 4, 10];
 const maxOfOneKind = 50;
 
 export function addMaintenance(names: readonly string[], clients: readonly NodeId[], plan: Plan, chance: Chance): Plan {
   const { operations } = plan;
   if (names.length === 0 || operations.length === 0 || chance.odds(25)) return plan;
-  const kinds = names.flatMap((name) => {
-    if (chance.odds(50)) return [];
-    const count = Math.min(maxOfOneKind, Math.ceil((operations.length * chance.pick(percents)) / 100));
-    return Array.from({ length: count }, () => name);
-  });
+  const repeated = (name: string): string[] => {
+    const count = Math.ceil((Math.max(100, operations.length) * chance.pick(percents)) / 100);
+    return Array.from({ length: Math.min(maxOfOneKind, count) }, () => name);
+  };
+  const drawn = names.flatMap((name) => (chance.odds(50) ? [] : repeated(name)));
+  const kinds = drawn.length > 0 ? drawn : repeated(chance.pick(names));
   // Each follows an operation of the workload, so it also falls into bursts.
   const after = kinds.map((name) => ({ name, place: chance.between(0, operations.length - 1), client: chance.pick(clients) }));
   let number = 0;
