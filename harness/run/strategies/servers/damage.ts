@@ -22,11 +22,13 @@ export function withMostlyDamage(site: Site, plan: Plan, chance: Chance): Plan |
   const kept = chance.some(others, Math.min(others.length, chance.between(1, 3)));
   const rest = crowds(site, keepGroups(plan, groups, kept), chance, { leftOut: 0, asGenerated: 50, short: true });
 
-  const damage = damaging.flatMap((item) => repeatDensely(site, { item, faults: [] }, plan.healAtUs, chance, true));
+  // A server that is restarted with each damage hardly ever leads, so some runs lack that item.
+  const chosen = chance.some(damaging, chance.between(1, damaging.length));
+  const damage = chosen.flatMap((item) => repeatDensely(site, { item, faults: [] }, plan.healAtUs, chance, true));
   // Damage to more servers than the cluster tolerates would be left out.
   const nodes = damage[0]?.params["nodes"] ?? [];
   // Early damage leaves time for its consequences.
-  const speedup = chance.pick([1, 4, 4]);
+  const speedup = chance.pick([1, 1, 4]);
   const aimed = damage.map((one) => ({ ...one, atUs: Math.floor(one.atUs / speedup), params: { ...one.params, nodes } }));
   return withFaults(rest, [...rest.faults, ...aimed]);
 }

@@ -60,8 +60,8 @@ describe("the default strategy for complete servers", () => {
     const repeated = damage.filter(
       (all) => all.length >= 3 && new Set(all.map(({ params }) => String(params["nodes"]))).size === 1,
     );
-    expect(repeated.length).toBeGreaterThan(25);
-    expect(repeated.filter((all) => all.every(({ atUs }) => atUs < 300_000)).length).toBeGreaterThan(10);
+    expect(repeated.length).toBeGreaterThan(15);
+    expect(repeated.filter((all) => all.every(({ atUs }) => atUs < 300_000)).length).toBeGreaterThan(4);
   });
 
   test("keeps a fault that has a time of its own", () => {
