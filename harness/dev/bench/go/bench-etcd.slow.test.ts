@@ -11,7 +11,7 @@ function excerptOf(output: string): string {
   const story = /^ {4}\S.* is violated \(seed[\s\S]*?^ {4}size .*/m.exec(output)![0].replace(/^ {4}/gm, "");
   const headline = story.slice(0, story.indexOf("\n\n"));
   const powerCut = /^.* loses power.*(?:\n {10}.*)*/m.exec(story)!;
-  const response = /^.* write .* -> ok.*/m.exec(story.slice(powerCut.index))![0];
+  const response = /^.* write .* -> ok.*(?:\n {10}.*)*/m.exec(story.slice(powerCut.index))![0];
   return [headline, "...", powerCut[0], "...", response, "...", story.split("\n").at(-1)].join("\n");
 }
 

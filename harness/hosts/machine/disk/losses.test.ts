@@ -25,12 +25,13 @@ it("tells lost writes from torn ones, and from those that survived in pieces", (
   const [synced, first, second] = [
     { at: 0, bytes: "aa" },
     { at: 2, bytes: "bbcc" },
-    { at: 6, bytes: "ddd" },
+    { at: 6, bytes: "ddd", oldSize: 6 },
   ];
   const lossesWith = (...kept: unknown[]) =>
     findLosses(disk(names, { "/data/tmp": [synced, first, second] }), disk(names, { "/data/tmp": [synced, ...kept] }), image);
   const common = { path: "/data/log", record: "/data/tmp" };
   expect(lossesWith({ at: 2, bytes: "bb" }, { at: 4, bytes: "cc" }, { ...second })).toEqual([]);
   expect(lossesWith(first)).toEqual([{ ...common, what: "lost", writes: [2], bytes: 3 }]);
+  expect(lossesWith(first, { at: 9, bytes: "" })).toEqual([{ ...common, what: "torn", writes: [2], bytes: 3 }]);
   expect(lossesWith({ at: 2, bytes: "b" })).toEqual([{ ...common, what: "torn", writes: [1, 2], bytes: 7 }]);
 });

@@ -11,6 +11,7 @@ interface Change {
   readonly at?: number;
   readonly bytes?: string;
   readonly size?: number;
+  readonly oldSize?: number;
 }
 
 /** Of a directory that is missing, only its own path is listed. */
@@ -44,12 +45,14 @@ function lostWrites(path: string, record: string, before: readonly Change[], aft
       else writes.push(index);
       continue;
     }
+    const firstPiece = next;
     let kept = 0;
     while (next < after.length && isPieceOf(after[next]!, change, kept)) kept += after[next++]!.bytes!.length;
     if (kept === change.bytes.length) continue;
     writes.push(index);
     bytes += change.bytes.length;
-    isTorn ||= kept > 0;
+    // An empty piece leaves the file's new size, so the append reads as zeroes.
+    isTorn ||= kept > 0 || (next > firstPiece && change.at! + change.bytes.length > change.oldSize!);
   }
   return writes.length === 0 ? [] : [{ path, what: isTorn ? "torn" : "lost", record, writes, bytes }];
 }
