@@ -35,6 +35,7 @@ var bug = os.Getenv("BUG")
 type request struct {
 	maelstrom.Message
 	deadline  time.Time
+	isStarted bool   // For a read, whether the library has it.
 	readIndex uint64 // For a read, the index to wait for, once the leader has confirmed it.
 }
 
@@ -69,6 +70,7 @@ func main() {
 				s.handle(<-inbox)
 			}
 		}
+		s.startReads()
 		s.respond()
 	}
 }
@@ -101,7 +103,7 @@ func (s *server) handle(m maelstrom.Message) {
 	status := s.raft.BasicStatus()
 	switch m.Body.Type {
 	case "read", "write", "cas", "add_server", "remove_server":
-		if status.Lead == raft.None || s.state.Removed[s.node.ID] {
+		if (status.Lead == raft.None && m.Body.Type != "read") || s.state.Removed[s.node.ID] {
 			s.node.Reply(m, maelstrom.Error(maelstrom.Unavailable, "this server has no leader"))
 		} else if m.Body.Server != "" && status.RaftState != raft.StateLeader {
 			go s.node.Forward(serverName(status.Lead), m)
@@ -127,7 +129,6 @@ func (s *server) submit(m maelstrom.Message) {
 			s.node.Reply(m, s.state.Read(m.Body.Key))
 			return
 		}
-		s.raft.ReadIndex(readContext(m))
 	case "write", "cas":
 		if err := s.raft.Propose(maelstrom.Must(json.Marshal(m))); err != nil {
 			s.node.Reply(m, maelstrom.Error(maelstrom.Unavailable, err.Error()))
@@ -135,6 +136,20 @@ func (s *server) submit(m maelstrom.Message) {
 		}
 	}
 	s.pending = append(s.pending, &request{Message: m, deadline: time.Now().Add(maelstrom.RequestTimeout)})
+}
+
+// startReads passes the pending reads to the library once there is a leader. A read waits for an election
+// instead of being refused, because otherwise few reads would reach a leader before its first commit.
+func (s *server) startReads() {
+	if s.raft.BasicStatus().Lead == raft.None {
+		return
+	}
+	for _, r := range s.pending {
+		if r.Body.Type == "read" && !r.isStarted {
+			r.isStarted = true
+			s.raft.ReadIndex(readContext(r.Message))
+		}
+	}
 }
 
 func readContext(m maelstrom.Message) []byte {
