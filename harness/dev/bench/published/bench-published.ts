@@ -1,7 +1,8 @@
 /**
  * npm run bench:published: searches released servers for published bugs, with one general scenario for each system, and then the
- * corrected releases. `-- postgresql` takes one row of rows.ts. `--minutes 5` limits the CPU time of each search and of each shrinking,
- * and `--corrected-minutes 1` that of the corrected release. Each story is printed, so that a reader can tell whether it is the listed bug.
+ * corrected releases. `-- postgresql` takes one row of rows.ts. `--minutes 5` limits the CPU time of each search,
+ * `--shrink-minutes 2` that of each shrinking, and `--corrected-minutes 1` that of the corrected release's search.
+ * Each story is printed, so that a reader can tell whether it is the listed bug.
  * The releases stay in reports/bench-published/. It needs micromamba, pip, Java, Maven and Debian 12's apt.
  */
 
@@ -12,7 +13,11 @@ import { prepareProject, type Search, search, shrinkAndReplay } from "./search.t
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { minutes: { type: "string", default: "5" }, "corrected-minutes": { type: "string" } },
+  options: {
+    minutes: { type: "string", default: "5" },
+    "shrink-minutes": { type: "string", default: "2" },
+    "corrected-minutes": { type: "string", default: "1" },
+  },
 });
 
 function refuse(message: string): never {
@@ -21,12 +26,14 @@ function refuse(message: string): never {
 }
 
 function secondsOf(option: keyof typeof values): number {
-  const minutes = values[option] ?? values.minutes;
+  const minutes = values[option];
   if (!/^\d+(?:\.\d+)?$/.test(minutes)) refuse(`expected a number such as 5 after --${option}, found "${minutes}"`);
   return 60 * Number(minutes);
 }
 
-const [maxCpuSeconds, correctedSeconds] = [secondsOf("minutes"), secondsOf("corrected-minutes")];
+const maxCpuSeconds = secondsOf("minutes");
+const shrinkSeconds = secondsOf("shrink-minutes");
+const correctedSeconds = secondsOf("corrected-minutes");
 const unknown = positionals.find((name) => !Object.hasOwn(rows, name));
 if (unknown !== undefined) refuse(`expected one of the rows ${Object.keys(rows).join(", ")}, found "${unknown}"`);
 
@@ -46,7 +53,8 @@ async function measureFaulty(row: Row): Promise<string[]> {
   const { found, others, runs, cpuSeconds } = await searchRelease(row, row.faulty, maxCpuSeconds);
   const spent = [String(runs), secondsText(cpuSeconds), String(others.length)];
   if (found === undefined) return [runs === 0 ? "not run" : "no", "", ...spent, "", ""];
-  const shrunk = await shrinkAndReplay(prepareProject(row, row.faulty), row, found.seed, maxCpuSeconds);
+  if (shrinkSeconds === 0) return ["yes", String(found.seed), ...spent, "not run", "not run"];
+  const shrunk = await shrinkAndReplay(prepareProject(row, row.faulty), row, found.seed, shrinkSeconds);
   console.log(shrunk.story);
   const after = shrunk.failure?.after;
   const size =

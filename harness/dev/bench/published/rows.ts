@@ -33,8 +33,6 @@ export interface Row {
   readonly corrected: Release;
   /** Matches the sentence of a violation that this bug can cause. It ends the search; only the story shows the cause. */
   readonly symptom: RegExp;
-  /** A fault that the corrected release does not tolerate either. A violation in a run that has it does not count as this bug. */
-  readonly otherCause?: string;
 }
 
 const lostRecord = /was acknowledged, but .* lacks it/;
@@ -46,8 +44,6 @@ export const rows: Readonly<Record<string, Row>> = {
     faulty: { version: "0.3.15" },
     corrected: { version: "0.3.17" },
     symptom: lostRecord,
-    // It never syncs its journal.
-    otherCause: "power-cut",
   },
   postgresql: {
     system: "postgresql",

@@ -62,13 +62,6 @@ async function run({ folder, scenario }: Project, flags: readonly string[], maxC
   return { output, cpuSeconds, runs: campaign?.runs ?? 0, failure: campaign?.failures[0] };
 }
 
-function isListed({ folder }: Project, { symptom, otherCause }: Row, failure: Failure): boolean {
-  if (!symptom.test(failure.violation.sentence)) return false;
-  return (
-    otherCause === undefined || !readFileSync(join(folder, failure.folder, "counterexample.yaml"), "utf8").includes(otherCause)
-  );
-}
-
 export interface Limits {
   readonly maxCpuSeconds: number;
   readonly maxRuns?: number;
@@ -84,7 +77,7 @@ export async function search(project: Project, row: Row, { maxCpuSeconds, maxRun
     cpuSeconds += spent.cpuSeconds;
     runs = failure?.seed ?? runs + spent.runs;
     if (failure === undefined) break;
-    if (isListed(project, row, failure)) return { runs, cpuSeconds, found: failure, others };
+    if (row.symptom.test(failure.violation.sentence)) return { runs, cpuSeconds, found: failure, others };
     others.push(failure);
   }
   return { runs, cpuSeconds, found: undefined, others };

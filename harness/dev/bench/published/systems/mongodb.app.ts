@@ -9,7 +9,7 @@ import { type Document, Long, UUID } from "bson";
 import { type CommandNode, defineApp } from "seedquake/app";
 import { command } from "./mongodb-wire.ts";
 
-const socketTimeoutMs = 500;
+const socketTimeoutMs = 300;
 const setupTimeoutMs = 20_000;
 
 const common = [

@@ -28,6 +28,8 @@ export default defineApp({
       },
     },
   },
+  // It never syncs its journal, which is the open issue #84.
+  doesNotTolerate: ["power-cut"],
   facts: { leader: /^leader in term (?<term>\d+)$/ },
   timeoutMs: 600,
   ready: (asked) => request(null, asked),
