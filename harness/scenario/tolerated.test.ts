@@ -5,6 +5,7 @@ import type { Protocol } from "../protocol.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce } from "../run/simulate.ts";
 import { workloads } from "../workloads/index.ts";
+import { simulated } from "../worlds/simulated.ts";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario } from "./index.ts";
 import { writeExplicit } from "./text/write.ts";
@@ -26,6 +27,17 @@ it.each<[string, Partial<Protocol>, Partial<Protocol>]>([
   ["pause", {}, { doesNotTolerate: ["pause"] }],
 ])("includes %s only if the protocol tolerates it", (word, tolerant, other) => {
   expect([wordsOf(tolerant).includes(word), wordsOf(other).includes(word)]).toEqual([true, false]);
+});
+
+it("leaves out a crash that an app does not tolerate, also inside a delay", () => {
+  const crashesOf = (doesNotTolerate: readonly string[]) => {
+    const world = { ...simulated, runs: "app", hasProcesses: true, executableRoles: [abd.roles[0]!.name] };
+    const catalogue = catalogueWith({ doesNotTolerate, world } as Partial<Protocol>);
+    const { faults } = loadScenario(`${text.replace("protocol", "app")}supports: [persistence]`, "a.yaml", catalogue);
+    return new Set(faults.flatMap(({ id }) => /kill|power-cut/.exec(id) ?? []));
+  };
+  expect(crashesOf([])).toEqual(new Set(["kill", "power-cut"]));
+  expect(crashesOf(["power-cut"])).toEqual(new Set(["kill"]));
 });
 
 it("lists the kinds of fault that it leaves out, each with its declaration", () => {

@@ -74,7 +74,7 @@ export function readTolerated(
   const kinds = faultKinds(system, file, cluster, withinUs).map((kind) => ({ ...kind, items: kind.items.filter(isOffered) }));
   const items = kinds
     .flatMap((kind) => (kind.undeclared === undefined ? kind.items : []))
-    .filter((item) => !doesNotTolerate.includes(wordOf(item)) && fitsCluster(item))
+    .filter((item) => !doesNotTolerate.some((word) => word === wordOf(item) || word === item["inside"]) && fitsCluster(item))
     .flatMap(
       (item) => readItem({ ...item, name: `tolerated-${item.name}` }, path, catalogue.faults, report, () => undefined) ?? [],
     )

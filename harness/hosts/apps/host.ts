@@ -71,6 +71,7 @@ export interface HostedApp {
   /** The names of its facts. */
   readonly facts: readonly string[];
   readonly maintenance: readonly string[];
+  readonly doesNotTolerate: readonly string[];
   readonly hosts: readonly HostName[];
   /** The project's folder, relative to the working directory. */
   readonly root: string;
@@ -406,6 +407,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
       invariants: [starts],
       goals: [...new Set([...hosted.facts, ...hosted.maintenance])],
       maintenance: hosted.maintenance,
+      doesNotTolerate: hosted.doesNotTolerate,
       // A fact named like a role gets no selector, so that the name still targets the role.
       selectors: Object.fromEntries(
         hosted.facts.filter((fact) => !hosted.roles.some(({ name }) => name === fact)).map((fact) => [fact, selectorOf(fact)]),

@@ -166,6 +166,7 @@ export async function prepareApp(
     roles,
     facts: Object.keys(definition.facts ?? {}),
     maintenance: maintenanceOf(name, definition),
+    doesNotTolerate: untoleratedOf(name, definition),
     hosts,
     root: relative(process.cwd(), root),
   };
@@ -219,6 +220,14 @@ function emptyFiles(paths: readonly string[], root: string, from: string): Start
     one.startsWith("/") ? one : posix.join(toSimulatedPath(resolve(from, one), root), one.endsWith("/") ? "/" : ""),
     Buffer.alloc(0),
   ]);
+}
+
+/** The scenario checks that these faults exist. `name`: that of the app. @throws BundleError */
+export function untoleratedOf(name: string, { doesNotTolerate = [] }: Pick<App, "doesNotTolerate">): readonly string[] {
+  if (Array.isArray(doesNotTolerate) && doesNotTolerate.every((one) => typeof one === "string")) return doesNotTolerate;
+  throw new BundleError(
+    `${name}: expected a list of faults as \`doesNotTolerate\`, found ${JSON.stringify(doesNotTolerate)}; write doesNotTolerate: ["power-cut"]`,
+  );
 }
 
 /** `name`: that of the app. @throws BundleError */
@@ -290,6 +299,7 @@ const appFields = [
   "setup",
   "operate",
   "maintenance",
+  "doesNotTolerate",
   "login",
   "accounts",
   "sign",

@@ -262,6 +262,8 @@ export interface App<Op = Operation, Session = unknown> {
    * the client gets it as `{ f: "compact" }`. No checker judges its result.
    */
   readonly maintenance?: readonly string[];
+  /** The faults that `faults: [tolerated]` leaves out, such as `["power-cut"]` for a server that survives a kill, but never syncs its files. */
+  readonly doesNotTolerate?: readonly string[];
   /**
    * For the workload `api`: signs a user up and logs in. It returns the headers that the user's requests then carry; cookies are kept
    * without that. It is run once for each user, and the requests that it made are sent in every run.

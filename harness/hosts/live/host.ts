@@ -30,6 +30,7 @@ export interface LiveApp extends Omit<AppFiles, "kept"> {
   /** The files whose values reports must not show. */
   readonly envFiles: readonly string[];
   readonly maintenance: readonly string[];
+  readonly doesNotTolerate: readonly string[];
   readonly facts: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
 }
 
@@ -168,6 +169,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     invariants: [starts],
     goals: [...new Set([...goals, ...app.maintenance])],
     maintenance: app.maintenance,
+    doesNotTolerate: app.doesNotTolerate,
     selectors: Object.fromEntries(
       goals.filter((fact) => !roles.some((role) => role.name === fact)).map((fact) => [fact, selectorOf(fact)]),
     ),

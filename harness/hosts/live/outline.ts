@@ -14,7 +14,7 @@ export interface RoleOutline
   readonly options?: PostgresOptions;
 }
 
-export interface Outline extends Pick<App, "description" | "timeoutMs" | "maintenance"> {
+export interface Outline extends Pick<App, "description" | "timeoutMs" | "maintenance" | "doesNotTolerate"> {
   readonly roles?: Readonly<Record<string, RoleOutline>>;
   readonly client?: RoleOutline;
   readonly needs: readonly Needs[];
@@ -26,12 +26,11 @@ export interface Outline extends Pick<App, "description" | "timeoutMs" | "mainte
 }
 
 export function outlineText(app: Partial<App> | undefined): string {
-  const { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation, maintenance } = app ?? {};
-  return JSON.stringify(
-    { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation, maintenance, needs: needsOf(app ?? {}) },
-    (_key, value: unknown) => {
-      if (value instanceof RegExp) return { source: value.source, flags: value.flags };
-      return typeof value === "function" ? true : value;
-    },
-  );
+  const { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation, maintenance, doesNotTolerate } =
+    app ?? {};
+  const fields = { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation, maintenance, doesNotTolerate };
+  return JSON.stringify({ ...fields, needs: needsOf(app ?? {}) }, (_key, value: unknown) => {
+    if (value instanceof RegExp) return { source: value.source, flags: value.flags };
+    return typeof value === "function" ? true : value;
+  });
 }

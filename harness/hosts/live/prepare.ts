@@ -9,7 +9,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
 import { defaultClientMs } from "../apps/host.ts";
-import { maintenanceOf, type PreparedApp } from "../apps/prepare.ts";
+import { maintenanceOf, type PreparedApp, untoleratedOf } from "../apps/prepare.ts";
 import { checkResponses } from "../apps/stubs/http-stub.ts";
 import type { App } from "../common/define.ts";
 import { ancestorsOf, isTooWide, isWithin } from "../common/paths.ts";
@@ -97,6 +97,7 @@ export async function prepareLive(name: string, path: string, definition?: App, 
     ),
     facts: app.facts ?? {},
     maintenance: maintenanceOf(name, app),
+    doesNotTolerate: untoleratedOf(name, app),
     bundle: appBundle.name,
     // From the working directory, so that the code is the same on every machine.
     from: relative(process.cwd(), from),
