@@ -311,6 +311,16 @@ static void locks(void) {
   closefrom(3);
 }
 
+static void uuids(void) {
+  char uuid[2][40] = {0};
+  for (int i = 0; i < 2; i++) CALL(read, open("/proc/sys/kernel/random/uuid", O_RDONLY), uuid[i], 39);
+  int end = 0;
+  sscanf(uuid[0], "%*8[0-9a-f]-%*4[0-9a-f]-4%*3[0-9a-f]-%*1[89ab]%*3[0-9a-f]-%*12[0-9a-f]%n", &end);
+  SHOW(end);
+  SHOW(strcmp(uuid[0], uuid[1]) != 0);
+  closefrom(3);
+}
+
 int main(int argc, char **argv) {
   begin(argv);
   paths();
@@ -318,5 +328,6 @@ int main(int argc, char **argv) {
   descriptors();
   random_files();
   locks();
+  uuids();
   CALL(sync);
 }

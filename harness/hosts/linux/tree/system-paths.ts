@@ -34,6 +34,14 @@ function randomDevice(path: string, minor: number): SystemPath {
   return { degree: "partial", note: "The bytes follow the seed.", device: options };
 }
 
+/** Of version 4 and variant 1, as RFC 9562 defines them. */
+function randomUuid(kernel: Kernel): string {
+  const bytes = kernel.randomBytes(16);
+  bytes[6] = 0x40 | (bytes[6]! & 0x0f);
+  bytes[8] = 0x80 | (bytes[8]! & 0x3f);
+  return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+}
+
 /** Servers look up the account without rights even when they cannot change to it. */
 function accounts(root: string, own: string, withoutRights: string): SystemPath {
   return lines(({ kernel }) => (kernel.legacy.fewSystemFiles ? [root, own] : [root, own, withoutRights]));
@@ -193,6 +201,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/sys/kernel/cap_last_cap": value(40),
   "/proc/sys/kernel/pid_max": value(2 ** 22),
   "/proc/sys/kernel/ngroups_max": value(65_536),
+  "/proc/sys/kernel/random/uuid": lines(({ kernel }) => [randomUuid(kernel)], "The bytes follow the seed."),
   "/proc/sys/net/core/somaxconn": value(4_096),
   "/proc/sys/vm/max_map_count": value(262_144),
   "/proc/sys/vm/overcommit_memory": value(1),
