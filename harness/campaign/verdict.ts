@@ -230,9 +230,11 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
     return { code: "not-answered", reason: `none of ${countOf(asked, "operation")} succeeded, so the runs show nothing` };
   // A client that waits does not get to all of its planned operations.
   const invoked = ok + fail + totals.operations.info;
-  const hasFewSuccesses = asked > 0 && (ok === 0 || ppmOf(ok, invoked) < minSuccessPpm);
+  const hasFewSuccesses =
+    asked > 0 && (ok === 0 || ppmOf(ok, invoked) < minSuccessPpm || ppmOf(ok, asked) < minPlannedSuccessPpm);
   if (prepared.world.hasCompleteServers && scenario.require.answeredPpm === 0 && hasFewSuccesses) {
-    const share = ok === 0 ? `none of ${countOf(asked, "operation")}` : `only ${ok} of ${invoked} operations`;
+    const share =
+      ok === 0 ? `none of ${countOf(asked, "operation")}` : `only ${ok} of ${asked} operations, of which ${invoked} were sent,`;
     const advice = "let `ready` wait until the servers work, give the workload more time, or use fewer faults";
     return { code: "not-answered", reason: `${share} succeeded, so the runs show too little; ${advice}` };
   }
@@ -245,9 +247,9 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   const optional = new Set(scenario.faults.flatMap(({ id, isOptional }) => (isOptional === true ? id : [])));
   if (optional.size > 0 && [...optional].every((id) => totals.effects.get(id)?.effective === 0))
     return { code: "no-effect", reason: "none of the tolerated faults had an effect: the campaign shows nothing about them" };
-  const { accepted, refused = 0 } = totals.metrics.metrics().membership ?? {};
-  if (optional.size > 0 && accepted === 0 && refused >= manyRefusals) {
-    const reason = `all ${refused} membership changes were refused: the campaign shows nothing about them; if the members are fixed, write \`supports\` without membership`;
+  const { accepted, refused = 0, open = 0 } = totals.metrics.metrics().membership ?? {};
+  if (optional.size > 0 && accepted === 0 && refused + open >= manyRefusals) {
+    const reason = `all ${refused + open} membership changes were refused${open === 0 ? "" : " or never confirmed"}: the campaign shows nothing about them; if the members are fixed, write \`supports\` without membership`;
     return { code: "no-effect", reason };
   }
   for (const [id, { planned, effective }] of totals.effects) {
@@ -265,6 +267,8 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
 
 /** A complete server that serves a smaller share of its operations is hardly tested. `require.answered` replaces this limit. */
 const minSuccessPpm = 50_000;
+/** The same for all planned operations, since a server that hangs gets few of them. */
+const minPlannedSuccessPpm = 20_000;
 
 /** In so few runs a repeated fault may not have had its turn. */
 const fewRuns = 10;

@@ -197,6 +197,9 @@ describe("an impossible partition is reported", () => {
     );
     expect(partition.check({ partition: "halves" }, cluster(1))[0]?.message).toContain("needs 2 servers or more");
     expect(partition.check({ partition: "any" }, cluster(1))[0]?.message).toContain("every server on one side");
+    const app = { ...cluster(1), usesTcp: true };
+    expect(partition.check({ partition: "any" }, app)).toEqual([]);
+    expect(partition.check({ partition: "any", clients: "keep" }, app)[0]?.message).toContain("cut off from nobody");
   });
 });
 

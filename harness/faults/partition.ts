@@ -50,6 +50,15 @@ export const partition: Fault<Item, Partition> = {
     const problems: Problem[] = typeof sides === "string" ? [{ path: ["partition"], code: "sides", message: sides }] : [];
     problems.push(...checkPlacement(item, cluster));
     if (problems.length > 0 || typeof sides === "string") return problems;
+    if (
+      item.clients === "keep" &&
+      cluster.servers.length === 1 &&
+      cluster.monitor === undefined &&
+      kindOf(item.partition) === "side"
+    )
+      return [
+        { path: ["clients"], code: "sides", message: "the only server would be cut off from nobody; remove `clients: keep`" },
+      ];
     return checkOptions(item);
   },
 

@@ -178,7 +178,7 @@ function verdictOf(
   // A client that waits for a deadlock is a violation of liveness, which baselines know by that name.
   const stuck = last.verdict === "valid" ? excused(deadlock.judge(recording), recording) : last;
   if (stuck.verdict === "invalid" && recording.deadlock !== undefined)
-    return { ...stuck, violation: { ...stuck.violation, cycle: recording.deadlock.lines.toSorted().join(" ") } };
+    return { ...stuck, violation: { ...stuck.violation, cycle: recording.deadlock.lines.join(" ") } };
   if (stuck.verdict !== "valid") return stuck;
   if (plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
     return { verdict: "unknown", sentence: "no operation succeeded in this run, so it is inconclusive", code: "not-answered" };

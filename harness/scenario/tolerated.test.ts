@@ -38,6 +38,24 @@ it("leaves out a crash that an app does not tolerate, also inside a delay", () =
   };
   expect(crashesOf([])).toEqual(new Set(["kill", "power-cut"]));
   expect(crashesOf(["power-cut"])).toEqual(new Set(["kill"]));
+  expect(crashesOf(["crash"])).toEqual(new Set(["kill"]));
+});
+
+it("has no kill in disguise if an app does not tolerate kills", () => {
+  const itemsOf = (doesNotTolerate: readonly string[]) => {
+    const catalogue = catalogueWith({
+      doesNotTolerate,
+      world: { ...simulated, runs: "app", refuses: () => undefined },
+    } as Partial<Protocol>);
+    const { faults } = loadScenario(
+      `${text.replace("protocol", "app")}supports: [persistence, damaged-files]`,
+      "a.yaml",
+      catalogue,
+    );
+    return faults.flatMap(({ id, item }) => (Object(item).restart || Object(item).grace ? id : []));
+  };
+  expect(itemsOf([])).toEqual(["tolerated-terminate", "tolerated-bit-rot-restart"]);
+  expect(itemsOf(["kill"])).toEqual([]);
 });
 
 it("lists the kinds of fault that it leaves out, each with its declaration", () => {

@@ -25,6 +25,19 @@ export interface Tolerated {
 
 const nothing: Tolerated = { items: [], notes: [] };
 
+/** Other words for the same fault. */
+const synonyms: Readonly<Record<string, string>> = { "power-cut": "crash", "delay-thread": "delay-goroutine" };
+
+/** The words under `doesNotTolerate` that rule this item out. */
+function wordsFor(item: Item): string[] {
+  const words = [wordOf(item), ...(typeof item["inside"] === "string" ? [item["inside"]] : [])];
+  if (item["restart"] === true) words.push("kill");
+  return words.flatMap((word) => [word, synonyms[word] ?? word]);
+}
+
+/** A short grace period of `terminate` may end in a kill. */
+const withUsualGrace = ({ grace: _grace, ...item }: Item): Item => item;
+
 /**
  * What `tolerated` adds to the `listed` items of a scenario; nothing if the file does not have the word. Reports where the word cannot be used.
  */
@@ -74,7 +87,8 @@ export function readTolerated(
   const kinds = faultKinds(system, file, cluster, withinUs).map((kind) => ({ ...kind, items: kind.items.filter(isOffered) }));
   const items = kinds
     .flatMap((kind) => (kind.undeclared === undefined ? kind.items : []))
-    .filter((item) => !doesNotTolerate.some((word) => word === wordOf(item) || word === item["inside"]) && fitsCluster(item))
+    .filter((item) => !wordsFor(item).some((word) => doesNotTolerate.includes(word)) && fitsCluster(item))
+    .map((item) => (doesNotTolerate.includes("kill") ? withUsualGrace(item) : item))
     .flatMap(
       (item) => readItem({ ...item, name: `tolerated-${item.name}` }, path, catalogue.faults, report, () => undefined) ?? [],
     )

@@ -22,6 +22,8 @@ const probesFirstEvery = 4;
 
 /** How long a client waits before it retries a final read that got a response. */
 const retryPauseUs = 50_000;
+/** A damaged server may never catch up, so with one a final read is given up after this many retries. */
+const maxRetriesWithDamage = 50;
 
 /**
  * Probes are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
@@ -113,6 +115,7 @@ function sendProbes(
     if (operation.outcome !== "ok") cluster.avoidDamagedServers();
     const isRetried =
       operation.outcome === "ok" &&
+      (cluster.damagedServers.size === 0 || state.round < maxRetriesWithDamage) &&
       workload.retriesFinalRead?.(operation.op as Op, operation.output) === true &&
       state.at < (finalReadsOf(client)?.length ?? 0);
     if (isRetried) {

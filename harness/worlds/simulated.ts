@@ -112,7 +112,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     ...(monitoring && { monitored: monitoring.resultOf(plan) }),
   });
   const withGoroutines = (last: Recording): Recording => {
-    const findsDeadlocks = variation.findsDeadlocks === true && last.settled?.unanswered.length === 0 && last.stop === undefined;
+    const findsDeadlocks = variation.findsDeadlocks === true && last.settled !== undefined && last.stop === undefined;
     if (options.trace !== true && !findsDeadlocks) return last;
     if (options.lingersUs !== undefined) cluster.linger(options.lingersUs);
     const goroutines = variation.listGoroutines?.((node) => cluster.isUp(node)) ?? [];

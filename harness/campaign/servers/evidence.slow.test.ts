@@ -86,6 +86,17 @@ describe("a Go server", { timeout: 300_000 }, () => {
     expect(read("reports/pass-coverage/coverage.html")).toMatch(/class=never>.* 0 +os\.Remove\(&#34;/);
   });
 
+  it("is inconclusive if it hangs after a few operations, although those succeeded", async () => {
+    const lines = ["app: ./store.app.ts", "workload: { records: { operations: 400, within: 1s } }", "strategy: random"];
+    const { status, said } = await run(
+      write("hang.yaml", ...lines, "faults: [{ pause: store, at: 5ms, for: 1s }]"),
+      "--runs",
+      "1",
+    );
+    expect(status, said).toBe(3);
+    expect(said).toMatch(/only \d of 400 operations, of which \d+ were sent, succeeded/);
+  });
+
   it("merges the coverage of shards", async () => {
     const file = scenario("shards", cut);
     await run(file, "--runs", "4", "--out", "whole");

@@ -32,6 +32,10 @@ describe("the checker of watches accepts", () => {
     ["a watch from now without earlier changes", [put(1), watch(null), put(2), poll({ progress: 10 }, event(2))]],
     ["a write of unknown outcome", [[put(1)[0], undefined, "info"], put(2), watch(0), poll(event(1), event(2))]],
     ["a deletion, in Go's form too", [[{ f: "delete", key: "k" }, null], watch(0), poll({ revision: 4, key: "k" })]],
+    [
+      "Go's zero values",
+      [put(1), watch(10), poll({ ...event(1), progress: 0, compacted: 0 }, { revision: 0, key: "", progress: 10 })],
+    ],
     ["a watch that is ended by a compaction", [...three, watch(10), poll({ compacted: true })]],
     ["a compaction of a change that it lacks", [...three, watch(10), poll(event(1), { compacted: 12 })]],
     ["a gap after a poll that failed", [...three, watch(10), [poll()[0], undefined, "info"], poll(event(3))]],

@@ -31,15 +31,15 @@ const isWrite = ({ input }: Placed): boolean => input.f === "put" || input.f ===
 const watchOf = (one: Placed): string => `${one.client ?? one.process} ${one.input["watch"]}`;
 const describe = ({ key, value }: WatchEvent): string => (value === null ? `the deletion of ${key}` : `${key} = ${show(value)}`);
 
-/** Undefined if the result of a poll has another form. Go writes an empty list as null, and leaves out a missing value. */
+/** Undefined if the result of a poll has another form. Go writes an empty list as null, and a missing field as zero or not at all. */
 export function readNotifications(result: unknown): readonly Notification[] | undefined {
   const items = result ?? [];
   if (!Array.isArray(items)) return undefined;
   const read = items.flatMap((item): Notification[] => {
     const { revision, key, value = null, progress, compacted } = Object(item);
-    if (compacted === true || isRevision(compacted)) return [{ compacted }];
-    if (isRevision(progress)) return [{ progress }];
-    return isRevision(revision) && typeof key === "string" ? [{ revision, key, value }] : [];
+    if (compacted === true || (isRevision(compacted) && compacted > 0)) return [{ compacted }];
+    if (isRevision(revision) && typeof key === "string" && key !== "") return [{ revision, key, value }];
+    return isRevision(progress) ? [{ progress }] : [];
   });
   return read.length === items.length ? read : undefined;
 }

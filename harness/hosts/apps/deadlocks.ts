@@ -10,7 +10,8 @@ export function confirmingDeadlocks(run: World["run"]): World["run"] {
   return (setup, plan, seed, options) => {
     const recording = run(setup, plan, seed, options);
     const { deadlock, ...rest } = recording;
-    if (deadlock === undefined) return recording;
+    // Where clients wait, the verdict is on liveness, and the cycle only tells such failures apart.
+    if (deadlock === undefined || recording.settled!.unanswered.length > 0) return recording;
     const later = run(setup, plan, seed, {
       ...options,
       trace: false,

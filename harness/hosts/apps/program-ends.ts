@@ -32,7 +32,9 @@ export class ProgramEnds {
   private readonly nodes: readonly NodeId[];
   private readonly machines = new Map<NodeId, Machine>();
   private failure: EndedProgram["failure"];
-  private lastExitUs = 0;
+  private readonly lastExitsUs = new Map<NodeId, number>();
+  /** When each node first finished. A later power cut makes it run again, but has not met its work. */
+  private readonly firstEndsUs = new Map<NodeId, number>();
 
   constructor(setup: Setup, cluster: Cluster) {
     this.setup = setup;
@@ -45,8 +47,9 @@ export class ProgramEnds {
   /** Creates a node's machine with the options that this needs. */
   follow(node: NodeId, create: (options: Pick<MachineOptions, "onExit" | "supervisor">) => Machine): Machine {
     if (!this.nodes.includes(node)) return create({});
+    this.recordEnds();
     const onExit: MachineOptions["onExit"] = (exit, isTerminating) => {
-      this.lastExitUs = this.cluster.nowUs;
+      this.lastExitsUs.set(node, this.cluster.nowUs);
       if (exit.code === 0 || isTerminating || exit.followsDiskError === true) return;
       const what = exit.crash === undefined && exit.lastLine ? `${describeExit(exit)}: ${exit.lastLine}` : describeExit(exit);
       this.failure ??= { node, what, atUs: this.cluster.nowUs };
@@ -60,11 +63,22 @@ export class ProgramEnds {
     return this.nodes.filter((node) => this.machines.get(node)?.isFinished !== true);
   }
 
-  /** After the heal: gives a declared program the settle time to end. */
+  private recordEnds(): void {
+    for (const [node, machine] of this.machines)
+      if (machine.isFinished === true && !this.firstEndsUs.has(node)) this.firstEndsUs.set(node, this.lastExitsUs.get(node) ?? 0);
+  }
+
+  private isProgram(): boolean {
+    this.recordEnds();
+    return this.isDeclared || (this.firstEndsUs.size === this.nodes.length && this.cluster.damagedServers.size === 0);
+  }
+
+  /** After the heal: gives a program the settle time to end. */
   awaitEnd(): void {
+    if (!this.isProgram()) return;
     const { cluster } = this;
     const untilUs = cluster.nowUs + this.setup.scenario.settleUs;
-    const waits = (): boolean => this.isDeclared && this.unfinished.length > 0 && this.failure === undefined;
+    const waits = (): boolean => this.unfinished.length > 0 && this.failure === undefined;
     while (waits() && cluster.stop === undefined && cluster.nowUs < untilUs)
       cluster.runUntil(Math.min(untilUs, cluster.nowUs + lookEveryUs));
   }
@@ -72,8 +86,8 @@ export class ProgramEnds {
   /** Undefined for servers. */
   resultOf(plan: Plan, firstEffectsUs: ReadonlyMap<string, number> | undefined): EndedProgram | undefined {
     const { unfinished, failure } = this;
-    if (!this.isDeclared && (unfinished.length > 0 || this.cluster.damagedServers.size > 0)) return undefined;
-    const endUs = unfinished.length > 0 ? Number.POSITIVE_INFINITY : this.lastExitUs;
+    if (!this.isProgram()) return undefined;
+    const endUs = Math.max(...this.nodes.map((node) => this.firstEndsUs.get(node) ?? Number.POSITIVE_INFINITY));
     const metFault = plan.faults.some(({ id, fault }) => {
       const atUs = firstEffectsUs?.get(id);
       return atUs !== undefined && atUs <= endUs && this.setup.faults.get(fault)?.ordinary !== true;

@@ -13,7 +13,6 @@ export { type Excerpt, excerptLines, excerptsOf } from "./excerpts.ts";
 export { causeLines, departureSentence } from "./lines.ts";
 export type { Cause } from "./model.ts";
 export type { Departure } from "./right-code.ts";
-export { maxStoryLines } from "./servers/room.ts";
 export type { CauseStep } from "./step.ts";
 
 const known = new WeakMap<TracedRun, Cause | undefined>();

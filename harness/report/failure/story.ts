@@ -1,6 +1,6 @@
 /** The story of a run as text. The terminal, story.txt, JUnit and Markdown all print the steps that `causeFor` selects. */
 
-import { causeFor, causeLines, excerptLines, excerptsOf, maxStoryLines } from "../cause/index.ts";
+import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type RunFile, type Setting } from "../reporter.ts";
 import { correlationLines } from "../telemetry/index.ts";
@@ -80,8 +80,6 @@ export const storyFile: RunFile = {
       "",
       ...(reported.failure?.fromTest === undefined ? [] : allStatementLines(reported.run, fileWidth)),
     ];
-    const analysis = analysisLines(reported);
-    const hasRoom = !hasServers || story.length + analysis.length + more.length <= maxStoryLines;
-    return [...story, ...(hasRoom ? analysis : []), ...more, ""].join("\n");
+    return [...story, ...analysisLines(reported), ...more, ""].join("\n");
   },
 };

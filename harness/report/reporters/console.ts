@@ -102,11 +102,12 @@ export function campaignLine(
 }
 
 /** What a pass of complete servers rests on: "48% of operations succeeded", "leader 37 times". */
-function serverFigures({ operations: { ok, fail, info }, metrics: { facts } }: Campaign): string[] {
+function serverFigures({ operations: { asked, ok, fail, info }, metrics: { facts } }: Campaign): string[] {
   if (facts === undefined) return [];
   const invoked = ok + fail + info;
   const counts = Object.entries(facts).map(([name, times]) => `${visible(name)} ${times === 0 ? "never" : count(times, "time")}`);
-  return [...(invoked === 0 ? [] : [`${percent(ok, invoked)} of operations succeeded`]), ...counts];
+  const unsent = invoked < asked / 2 ? [`${percent(asked - invoked, asked)} of the planned operations never sent`] : [];
+  return [...(invoked === 0 ? [] : [`${percent(ok, invoked)} of operations succeeded`]), ...counts, ...unsent];
 }
 
 /** The exhaustive search replaces the scenario's planned faults with its own crashes and late messages. */

@@ -60,6 +60,8 @@ func main() {
 	began := time.Now()
 	<-done
 	if os.Getenv("BUG") == "hurry" && time.Since(began) > time.Millisecond { log.Fatal("too late") }
+	if os.Getenv("BUG") == "again" && os.Mkdir("/data/ran", 0o755) != nil { time.Sleep(200*time.Millisecond); log.Fatal("second run") }
+	if folder, err := os.Open("/data"); os.Getenv("BUG") == "again" && err == nil { folder.Sync() }
 	if os.Getenv("BUG") == "endless" { time.Sleep(time.Hour) }
 }`,
   );
@@ -80,6 +82,19 @@ func main() {
     const calm = await run(scenario("faults: []", "env: { BUG: hurry }"), "--runs", "2");
     expect(calm.status).toBe(3);
     expect(calm.said).toContain("needs a fault that has an effect before the program ends");
+  });
+
+  const lateCut = "faults: [{ power-cut: any, at: 500ms, for: 10ms }]";
+
+  it("does not count a power cut after its end as a fault that it has met", async () => {
+    const { status, said } = await run(declared(lateCut), "--runs", "2");
+    expect(status, said).toBe(3);
+    expect(said).toContain("needs a fault that has an effect before the program ends");
+  });
+
+  it("fails if it was recognised, and exits with an error when it runs again", async () => {
+    const { said } = await run(idle(lateCut, "env: { BUG: again }"), "--runs", "1", "--shrink", "none");
+    expect(said).toMatch(/exit-status is violated.*second run/);
   });
 
   it("passes although it has listened", async () => {

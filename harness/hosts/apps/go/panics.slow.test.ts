@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { unsupportedPlatform } from "../../go/native/target.ts";
 import { project } from "../../live/testing/project.ts";
 
-const { write, run } = project();
+const { write, run, read } = project();
 
 const server = `package main
 import ("fmt"; "io"; "log"; "net/http"; "os"; "sync"; "syscall"; "time")
@@ -66,6 +66,11 @@ describe.skipIf(unsupportedPlatform() !== undefined)("wherever descriptor 2 lead
     const { said, status } = await runWith(env);
     expect(said).toMatch(expected);
     expect(status).toBe(1);
+  });
+
+  it("a stall has its cycle of locks, by which stalls are grouped", async () => {
+    await runWith("BUG: deadlock");
+    expect(JSON.parse(read("reports/summary.json")).campaigns[0].failures[0].violation.cycle).toMatch(/main\.go:6$/);
   });
 
   it.each(["handler", "http2"])("a panic that net/http recovers is one warning: %s", async (bug) => {

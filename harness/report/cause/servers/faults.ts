@@ -93,7 +93,9 @@ export function rankFaults(
       4 * complaintAfter(crash) +
       // A server reads a damaged file when it starts.
       3 * Number(own[at - 1]?.kind === "damage") +
-      2 * Number(crash.node === focus.suspect && at === own.length - 1)
+      2 * Number(crash.node === focus.suspect && at === own.length - 1) +
+      // If a server itself has failed, the crashes of the others matter little.
+      6 * Number(crash.node === focus.suspect && focus.moments.every(({ operation }) => operation === undefined))
     );
   };
   const scoreOf = ({ nodes, step, endUs }: Candidate): number => {

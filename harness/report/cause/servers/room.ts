@@ -6,7 +6,7 @@ import { causeLines } from "../lines.ts";
 import type { Cause } from "../model.ts";
 import type { CauseStep } from "../step.ts";
 
-export const maxStoryLines = 40;
+const maxStoryLines = 40;
 /** The title, the command, the size, a remark on shrinking, and the empty lines between the parts. */
 const frameLines = 8;
 /** The output of the nodes leaves these to the steps. Below `always`, the steps get lines even if the story then is too long. */

@@ -9,6 +9,7 @@ import { keepGroups } from "../few-items.ts";
 import { type Group, groupFaults, withFaults } from "../groups.ts";
 import type { Site } from "../strategy.ts";
 import { crowds, repeatDensely } from "../swarm.ts";
+import { membersOf } from "./aim.ts";
 
 /** Repeats the damage of `tolerated`, and keeps up to three other items. Undefined for a third of the runs, and if it has no damage. */
 export function withMostlyDamage(site: Site, plan: Plan, chance: Chance): Plan | undefined {
@@ -26,7 +27,7 @@ export function withMostlyDamage(site: Site, plan: Plan, chance: Chance): Plan |
   const chosen = chance.some(damaging, chance.between(1, damaging.length));
   const damage = chosen.flatMap((item) => repeatDensely(site, { item, faults: [] }, plan.healAtUs, chance, true));
   // Damage to more servers than the cluster tolerates would be left out.
-  const nodes = damage[0]?.params["nodes"] ?? [];
+  const nodes = [chance.pick(membersOf(site.scenario))];
   // Early damage leaves time for its consequences.
   const speedup = chance.pick([1, 1, 4]);
   const aimed = damage.map((one) => ({ ...one, atUs: Math.floor(one.atUs / speedup), params: { ...one.params, nodes } }));

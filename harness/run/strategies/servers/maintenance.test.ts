@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { Chance } from "../chance.ts";
+import { addMaintenance } from "./maintenance.ts";
+
+const operations = Array.from({ length: 20 }, (_, i) => ({ id: `o${i + 1}`, client: "c1", atUs: 1_000 * i, op: { f: "read" } }));
+const plan = { operations, faults: [], healAtUs: 20_000 };
+const plans = Array.from({ length: 200 }, (_, seed) => addMaintenance(["compact", "backup"], ["c1"], plan, new Chance("", seed)));
+
+test("runs have every combination of the kinds of maintenance, and about a quarter have none", () => {
+  const kinds = plans.map((one) => [...new Set(one.operations.map(({ op }) => op.f))].sort().join());
+  expect(new Set(kinds)).toEqual(new Set(["read", "compact,read", "backup,read", "backup,compact,read"]));
+  const without = kinds.filter((one) => one === "read").length;
+  expect(without).toBeGreaterThan(30);
+  expect(without).toBeLessThan(70);
+});
+
+test("a short workload gets up to ten of a kind, and keeps its own operations", () => {
+  expect(Math.max(...plans.map((one) => one.operations.filter(({ op }) => op.f === "compact").length))).toBe(10);
+  for (const one of plans) expect(one.operations.filter(({ op }) => op.f === "read")).toEqual(operations);
+});
