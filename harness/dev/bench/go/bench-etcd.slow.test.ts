@@ -6,13 +6,14 @@ import { expect, it } from "vitest";
 import { environment } from "../../testing/command.ts";
 import { expectShown, readPage } from "../../testing/transcripts.ts";
 
-/** The violation, the power cut, the response that was already on its way, and the size. */
+/** The violation, the power cut with its loss, the response that was already on its way, and the size. */
 function excerptOf(output: string): string {
   const story = /^ {4}\S.* is violated \(seed[\s\S]*?^ {4}size .*/m.exec(output)![0].replace(/^ {4}/gm, "");
   const headline = story.slice(0, story.indexOf("\n\n"));
   const powerCut = /^.* loses power.*(?:\n {10}.*)*/m.exec(story)!;
   const response = /^.* write .* -> ok.*(?:\n {10}.*)*/m.exec(story.slice(powerCut.index))![0];
-  return [headline, "...", powerCut[0], "...", response, "...", story.split("\n").at(-1)].join("\n");
+  const withoutStack = powerCut[0].replace(/\n +- during .*(?:\n +[^ -].*)*/, "");
+  return [headline, "...", withoutStack, "...", response, "...", story.split("\n").at(-1)].join("\n");
 }
 
 it("finds etcd's lost write, as the README shows it", () => {
@@ -20,6 +21,6 @@ it("finds etcd's lost write, as the README shows it", () => {
   const options = { cwd: join(import.meta.dirname, "../../../.."), encoding: "utf8", env: environment } as const;
   const output = execFileSync(process.execPath, ["dist/harness/dev/bench/go/bench-etcd.js", "3.5.4", "--bail"], options);
   const excerpt = excerptOf(output);
-  expect(excerpt).toMatch(/\.wal\s.*never synced; lost/);
+  expect(excerpt).toMatch(/\.wal\s.*(?:never|not yet) synced; lost/);
   expectShown("README.md", "etcd", excerpt);
 }, 1_200_000);

@@ -1,7 +1,7 @@
 /**
  * npm run bench:etcd: searches old releases of etcd for bugs that etcd's robustness tests list, with the scenario in scenarios/go/etcd
  * and without failpoints. `-- 3.5.4` takes one release, and `-- --minutes 5` sets the CPU time for each. A failure is shrunk afterwards,
- * and its story printed, so that a reader can tell whether it is the listed bug. `--bail` runs only one member, up to the first failure.
+ * and its story printed, so that a reader can tell whether it is the listed bug. `--bail` runs only one member without maintenance, up to the first failure.
  */
 
 import { readFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { parseArgs } from "node:util";
 import { countOf } from "../../../text/count.ts";
 import { row } from "../common.ts";
 import { type TimedCommand, timeRun } from "../servers/timed-command.ts";
-import { moduleFor } from "./releases.ts";
+import { editFile, moduleFor } from "./releases.ts";
 
 const bugs: Readonly<Record<string, string>> = {
   "3.5.4": "#14370, a single member loses an acknowledged write in a crash",
@@ -61,10 +61,10 @@ function search(release: string): void {
 }
 
 function showFirstFailure(release: string): void {
-  console.log(
-    timeRun(moduleFor("etcd", release), ["etcd.yaml", "--case", "one-member", "--runs", "200", "--bail", "--futures", "1"])
-      .output,
-  );
+  const folder = moduleFor("etcd", release);
+  // Compactions have bugs of their own in these releases.
+  editFile(join(folder, "etcd.app.ts"), (text) => text.replace(/^ *maintenance: .*\n/m, ""));
+  console.log(timeRun(folder, ["etcd.yaml", "--case", "one-member", "--runs", "200", "--bail"]).output);
 }
 
 for (const release of positionals.length > 0 ? positionals : Object.keys(bugs)) {
