@@ -106,7 +106,7 @@ function describe(op: Op, result: unknown): string {
   if (f === "put") return `put ${key} = ${value}${arrow(`revision ${show(result)}`)}`;
   if (f === "delete") return `delete ${key}${arrow(result === null ? "no such key" : `revision ${show(result)}`)}`;
   if (op["last"] === true) return "poll until the last change";
-  const name = watch === undefined ? "" : ` #${watch}`;
+  const name = `${watch === undefined ? "" : ` #${watch}`}${op["progress"] === true ? " with progress" : ""}`;
   if (f === "poll")
     return `poll${name}${until === undefined ? "" : ` until revision ${until}`}${arrow(describeNotifications(result))}`;
   if (start !== undefined) return `watch from ${typeof start === "number" ? `${start} changes back` : start}`;

@@ -132,6 +132,22 @@ it("tells an early power cut that lost data in full, however many delays follow"
   ]);
 });
 
+it("tells the crashes of a server that has failed in full, before those of others", () => {
+  const during = (name: string) => ({ stack: [{ name, line: "db/open.go:8" }] });
+  const losses = [{ path: "/data/wal", what: "torn", record: "/data/wal", bytes: 9 }];
+  const text = storyText(
+    [
+      ...crash("own", during("db.Open")),
+      ...crash("last", during("db.Replay")),
+      ...many(6, (i) => crash(`other-${i}`, { node: "kv2", losses, ...during("db.Other") })),
+    ],
+    [],
+    { violation: { check: "starts", atUs: 300_000, sentence: "", data: { node: "kv1" } } },
+  );
+  expect(text).toContain("during db.Open");
+  expect(text).toContain("during db.Replay");
+});
+
 const names = (value: Fields) => ({ kind: "write", node: "kv1", record: "/data/", value, site: "db.go:9" });
 
 it("names a renamed file by its present path, and leaves out a stack without frames", () => {
