@@ -4,6 +4,7 @@ import { alertChecker } from "../alerts/monitoring/checker.ts";
 import { exitStatus } from "../check/checkers/exit-status.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
 import { promise } from "../check/invariants/index.ts";
+import { isCrash } from "../faults/fault.ts";
 import { formatLink } from "../faults/links.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { formatOf } from "../scenario/format.ts";
@@ -73,10 +74,18 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     const operations = findings.at((seed - 1) % findings.length);
     return operations && { operations, faults: [], healAtUs: 0 };
   };
+  const crashTimes = ({ faults }: Plan): number[] =>
+    faults.flatMap(({ fault, atUs, moment }) => (moment === undefined && isCrash(site.traits(fault)) ? atUs : []));
   const maintained = (plan: Plan, seed: number): Plan =>
     protocol.maintenance === undefined || workload.script !== undefined
       ? plan
-      : addMaintenance(protocol.maintenance, scenario.clients, plan, new Chance("maintenance", rootSeed(scenario, seed)));
+      : addMaintenance(
+          protocol.maintenance,
+          scenario.clients,
+          plan,
+          crashTimes(plan),
+          new Chance("maintenance", rootSeed(scenario, seed)),
+        );
   const prepared: Prepared = {
     scenario,
     format: formatOf(scenario, catalogue),

@@ -11,8 +11,17 @@ import type { Chance } from "../chance.ts";
 /** How many there are of one kind, for 100 operations of the workload. A shorter one has as many. */
 const percents = [1, 4, 10];
 const maxOfOneKind = 50;
+/** How long before a crash an operation begins that it is to interrupt. */
+const maxLeadUs = 60_000;
 
-export function addMaintenance(names: readonly string[], clients: readonly NodeId[], plan: Plan, chance: Chance): Plan {
+/** `crashesUs`: the times at which the plan crashes a server. */
+export function addMaintenance(
+  names: readonly string[],
+  clients: readonly NodeId[],
+  plan: Plan,
+  crashesUs: readonly number[],
+  chance: Chance,
+): Plan {
   const { operations } = plan;
   if (names.length === 0 || operations.length === 0 || chance.odds(25)) return plan;
   const repeated = (name: string): string[] => {
@@ -30,5 +39,10 @@ export function addMaintenance(names: readonly string[], clients: readonly NodeI
       .filter(({ place }) => place === i)
       .map(({ name, client }) => ({ id: `m${++number}`, client, atUs: planned.atUs, op: maintenanceOperation(name) })),
   ]);
-  return { ...plan, operations: merged };
+  // Maintenance rewrites files in several steps, and a crash at a random time seldom falls between them.
+  const interrupted = crashesUs.slice(0, maxOfOneKind).map((crashUs) => {
+    const atUs = Math.max(0, crashUs - chance.between(0, maxLeadUs / chance.pick([1, 4])));
+    return { id: `m${++number}`, client: chance.pick(clients), atUs, op: maintenanceOperation(chance.pick(kinds)) };
+  });
+  return { ...plan, operations: [...merged, ...interrupted].sort((a, b) => a.atUs - b.atUs) };
 }
