@@ -4,8 +4,9 @@ import { isCrash, type PlannedFault } from "../../../faults/fault.ts";
 import { threadDelayItem } from "../../../scenario/values/tolerated-kinds.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Chance } from "../chance.ts";
-import { itemOf, withFaults } from "../groups.ts";
+import { withFaults } from "../groups.ts";
 import type { Site } from "../strategy.ts";
+import { listedFaults } from "./aim.ts";
 import { inBursts } from "./busy.ts";
 import { multiplyOperations } from "./operations.ts";
 
@@ -33,7 +34,5 @@ export function raceThreads(site: Site, plan: Plan, chance: Chance, seed: number
   if (item === undefined || !isRaceSeed(site, seed)) return undefined;
   const params = { ...source.params(chance.next, item.id), ...chance.pick(densities) };
   const delay: PlannedFault = { id: `${item.id}.1`, fault: item.fault, atUs: 0, forUs: plan.healAtUs, params };
-  const tolerated = new Set(scenario.faults.flatMap(({ id, isOptional }) => (isOptional === true ? id : [])));
-  const listed = plan.faults.filter(({ id }) => !tolerated.has(itemOf(id)));
-  return withFaults(inBursts(multiplyOperations(site, plan, 2, chance), chance), [...listed, delay]);
+  return withFaults(inBursts(multiplyOperations(site, plan, 2, chance), chance), [...listedFaults(scenario, plan), delay]);
 }
