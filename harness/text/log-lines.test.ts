@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseLogLine, patternOf } from "./log-lines.ts";
+import { parseLogLine, patternOf, reasonAmong } from "./log-lines.ts";
 
 it.each([
   ["Redis", "7:M 01 Jan 2026 00:00:01.250 # Bad file format", "warning", "Bad file format"],
@@ -51,4 +51,12 @@ it("gives the lines of one statement the same pattern, and other statements anot
     first,
   );
   expect(pattern('{"level":"info","msg":"saved","name":"one"}')).toBe(pattern('{"level":"info","msg":"saved","name":"other"}'));
+});
+
+it("takes the error before a hint as the reason of an exit, and otherwise the last line", () => {
+  const [fatal, hint] = ['[42] FATAL:  lock file "pid" is empty', "[42] HINT:  Remove it."];
+  expect(reasonAmong([fatal, hint, ""])).toBe(fatal);
+  expect(reasonAmong([fatal, hint, hint, hint])).toBe(hint);
+  expect(reasonAmong([fatal, "no such file"])).toBe("no such file");
+  expect(reasonAmong([" "])).toBeUndefined();
 });

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
 import { shortened } from "../../text/data.ts";
+import { reasonAmong } from "../../text/log-lines.ts";
 import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
 import { Descriptors } from "../linux/descriptors.ts";
 import { errorNameOf } from "../linux/failure.ts";
@@ -180,8 +181,7 @@ export class ExecutableProcess implements Process {
     const limit = code === 0 ? this.leftDaemon() : this.limitReached();
     if (limit !== undefined) throw new CannotHostError(`${this.host.id} ${limit}`);
     const ending = signal === 0 ? `the exit code ${code}` : nameOfSignal(signal);
-    const lastLine =
-      code === 0 ? undefined : shortened(this.output.lastLines.findLast((line) => line.trim() !== "") ?? ending, 300);
+    const lastLine = code === 0 ? undefined : shortened(reasonAmong(this.output.lastLines) ?? ending, 300);
     this.kill();
     this.host.exited(this, { code, crash, lastLine, followsDiskError: this.runner.diskErrors.isPending });
   }

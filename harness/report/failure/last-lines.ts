@@ -55,6 +55,7 @@ function printedLines({ violation, trace }: TracedRun, node: string, shown: read
   if (typeof printed === "string") lines.push(...printed.split("\n"));
   const runs: { readonly line: string; times: number }[] = [];
   for (const line of lines) {
+    if (line.trim() === "") continue;
     if (shown.length > 0 && (/^\s/.test(line) || shown.includes(`  ${visible(line)}`))) continue;
     if (runs.at(-1)?.line === line) runs.at(-1)!.times++;
     else runs.push({ line, times: 1 });

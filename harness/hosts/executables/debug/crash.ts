@@ -1,8 +1,9 @@
 /** Describes the crashes of a machine's programs, and logs their stacks. */
 
 import { constants } from "node:os";
-import type { CallStack } from "../../../sim/model/servers.ts";
+import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
+import { parseLogLine } from "../../../text/log-lines.ts";
 import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import type { Crash } from "../../machine/crash.ts";
@@ -17,6 +18,10 @@ const crashes = [...accidents, SIGABRT, SIGILL, SIGTRAP];
 /** The exit code of a Rust program whose main thread has panicked. */
 const panicCode = 101;
 const maxLoggedFrames = 12;
+/** A crash handler may print a long report between a failed assertion and the end of the process. */
+const maxNamedPlaces = 100;
+/** A line names its place within so many characters. */
+const maxPlaceOffset = 300;
 
 export const nameOfSignal = (signal: number): string =>
   Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `signal ${signal}`;
@@ -43,6 +48,8 @@ export class Crashes {
   private readonly panics = new WeakMap<Thread, Panic>();
   /** The threads of Python that are printing the exception which ends them. */
   private readonly dying = new WeakSet<Thread>();
+  /** The latest printed lines that name a place in the source, by that place, such as "server.c:3604". */
+  private readonly namedPlaces = new Map<string, string>();
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
@@ -50,6 +57,7 @@ export class Crashes {
 
   /** Follows what a thread prints, since the runtimes of Rust, Java and Python report the death of a thread in no other way. */
   onLine(thread: Thread, line: string): void {
+    this.rememberPlace(line);
     const panic = this.panics.get(thread);
     if (panic !== undefined && panic.crash === undefined) this.completePanic(thread, panic, line);
     else if (/^thread '.*' (?:\(\d+\) )?panicked at .*:$/.test(line)) {
@@ -71,10 +79,27 @@ export class Crashes {
     if (!crashes.includes(signal)) return undefined;
     this.onCrash?.(thread);
     const stack = this.stackAtSignal(thread, signal);
-    const frame = stack.find(({ isLibrary }) => isLibrary !== true) ?? stack[0]!;
-    const message = `${nameOfSignal(signal)} in ${frame.name}`;
+    const isAccidental = accidents.includes(signal);
+    // The innermost frames of a failed assertion may be the program's crash handler, which all its assertions share.
+    const assertion = isAccidental ? undefined : stack.find((one) => this.lineAbout(one) !== undefined);
+    const frame = assertion ?? stack.find(({ isLibrary }) => isLibrary !== true) ?? stack[0]!;
+    const printed = assertion === undefined ? "" : `: ${shortened(parseLogLine(this.lineAbout(assertion)!).text, 200)}`;
+    const message = `${nameOfSignal(signal)} in ${frame.name}${printed}`;
     this.log(thread, message, stack);
-    return { message, sourceLine: frame.line, isAccidental: accidents.includes(signal) };
+    return { message, sourceLine: frame.line, isAccidental };
+  }
+
+  private rememberPlace(line: string): void {
+    const place = /(?<![\w.-])[\w-]+\.[a-z]+:\d+/.exec(line.slice(0, maxPlaceOffset))?.[0];
+    if (place === undefined) return;
+    this.namedPlaces.delete(place);
+    this.namedPlaces.set(place, line);
+    if (this.namedPlaces.size > maxNamedPlaces) this.namedPlaces.delete(this.namedPlaces.keys().next().value!);
+  }
+
+  /** The line that the program has printed about the place of this frame. */
+  private lineAbout({ line, isLibrary }: StackFrame): string | undefined {
+    return line === undefined || isLibrary === true ? undefined : this.namedPlaces.get(line.replace(/^.*\//, ""));
   }
 
   /** A handler that passes a fault on, as that of Redis does, is left out. */

@@ -37,6 +37,16 @@ describe.skipIf(!canRun("gcc"))("a crash in C", () => {
     expect(run([program, "call"]).lines.slice(1, -1)).toEqual(["  at the address 0x0", "  at fail (crash.c:7)", ...callers]);
   });
 
+  it("is blamed on the failed assertion, not on the program's crash handler", () => {
+    const text = `#include <stdio.h>
+#include <stdlib.h>
+void report(void) { for (int i = 0; i < 300; i++) fprintf(stderr, "client %d\\n", i); abort(); }
+#define check(e) if (!(e)) { fprintf(stderr, "%s:%d '%s' is false\\n", "check.c", __LINE__, #e); report(); }
+void serve(int count) { fprintf(stderr, "check.c:1 serving\\n"); check(count > 1); }
+int main(int argc, char **argv) { serve(argc); }`;
+    expect(run([build("check.c", text, "-g")]).lines.at(-1)).toBe("exit 134: SIGABRT in serve: check.c:5 'count > 1' is false");
+  });
+
   it("has names without debug information, and offsets without symbols", () => {
     expect(run([build("crash.c", crashing, "-O2"), "store"]).lines.at(-1)).toBe("exit 139: SIGSEGV in serve");
     expect(run([build("crash.c", crashing, "-O2 -s"), "abort"]).lines.at(-1)).toMatch(/^exit 134: SIGABRT in p\d+\+0x\w+$/);

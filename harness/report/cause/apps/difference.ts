@@ -72,7 +72,10 @@ function changeText(change: NearestRun["change"], { trace }: TracedRun): string 
   if (change.kind === "delays") return "With different delays";
   const faults = trace.filter((record) => record.kind === "fault").filter((one) => one.phase === "begin" && !isSearchFault(one));
   const fault = faults.find(({ id }) => id === change.id);
-  return `Without the ${fault?.fault ?? "fault"}${fault === undefined || faults.length < 2 ? "" : ` at ${ms(fault.atUs)} ms`}`;
+  if (fault === undefined || faults.length < 2) return `Without the ${fault?.fault ?? "fault"}`;
+  // A crash may wait for a write or a send, and the story has it when it strikes.
+  const crash = trace.find((record) => record.kind === "crash" && record.by === fault.id);
+  return `Without the ${fault.fault ?? "fault"} at ${ms((crash ?? fault).atUs)} ms`;
 }
 
 /** One request that another server sent twice, or one statement that ran twice for the same operation. */

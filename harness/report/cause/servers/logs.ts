@@ -1,6 +1,6 @@
 /**
- * Ranks the log lines of a server's failure by their evidence: their level, a number of the violation, or a pattern that passing runs seldom
- * printed. Those close to the failure or to a restart come first. The lines of declared facts are ranked by themselves.
+ * Ranks the log lines of a server's failure by their evidence: their level, a number of the violation, a counter that a crash has set back,
+ * or a pattern that passing runs seldom printed. Those close to the failure or to a restart come first. The lines of declared facts are ranked by themselves.
  */
 
 import { shareOfRuns } from "../../../run/metrics/servers.ts";
@@ -13,6 +13,7 @@ import { endOfStop } from "../faults/crash.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { doublings, stepAt } from "./clue.ts";
+import { decreasedCounters } from "./counters.ts";
 import { distanceUs, type Focus, nearness, numbersIn } from "./focus.ts";
 
 interface Line extends LogLine {
@@ -23,7 +24,7 @@ interface Line extends LogLine {
 }
 
 /** An evidence of 1 is weak, and counts only close to the failure. A warning that every run prints has that, as has any line if no passing runs are known. */
-const weights = { error: 3, warning: 2, unseen: 2.5, number: 1.5 } as const;
+const weights = { error: 3, warning: 2, unseen: 2.5, number: 1.5, decrease: 2 } as const;
 /** How long around an operation, and after a restart, a line is still about it. */
 const nearUs = 300_000;
 /** With fewer passing runs, it means little that they lack a line. */
@@ -80,12 +81,15 @@ function recoveriesIn({ trace }: TracedRun, lines: readonly Line[]): ReadonlyMap
 }
 
 /** `same`: all lines of its pattern. */
-function stepOf({ record, level, text, fact }: Line, same: readonly Line[] = []): CauseStep {
+function repeatsOf({ record }: Line, same: readonly Line[]): string {
   const others = [...new Set(same.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
-  const repeats = same.length < 2 ? "" : ` (${same.length} times${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
+  return same.length < 2 ? "" : ` (${same.length} times${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
+}
+
+function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {
   const verb = level === "error" ? "logs an error" : level === "warning" ? "warns" : "logs";
   const label = fact === undefined ? "" : ` [${visible(fact)}]`;
-  return stepAt(record, `${verb}${label}: ${cut(visible(text), max.length - repeats.length)}${repeats}`, "fact");
+  return stepAt(record, `${verb}${label}: ${cut(visible(text), max.length - remark.length)}${remark}`, "fact");
 }
 
 /** Of each declared fact, those in the time in question and the last one before it, such as the election of the leader of that time. */
@@ -118,9 +122,15 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
   const [evidenceOf, recoveries] = [evidenceIn(run, focus, all), recoveriesIn(run, all)];
   const plain = all.filter(({ fact }) => fact === undefined);
   const byPattern = groupBy(plain, ({ pattern }) => pattern);
+  const decreased = decreasedCounters(run.trace, plain);
+  const remarkOn = (line: Line): string =>
+    decreased.has(line)
+      ? ` (it logged ${decreased.get(line)} before its restart)`
+      : repeatsOf(line, byPattern.get(line.pattern)!);
   const scored = plain.flatMap((line) => {
     const { node, atUs } = line.record;
-    const [evidence, crash] = [evidenceOf(line), recoveries.get(line)];
+    const evidence = evidenceOf(line) + (decreased.has(line) ? weights.decrease : 0);
+    const crash = recoveries.get(line);
     const isNear = crash !== undefined || distanceUs(focus, atUs) <= nearUs;
     const isInFocus = atUs >= focus.fromUs && (focus.suspect === undefined || focus.nodes.has(node));
     if (evidence < 1 || (evidence === 1 && !(isNear && isInFocus))) return [];
@@ -146,7 +156,7 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
     .filter(({ line }) => !printed.includes(visible(line.record.message)));
   const surplus = new Set(best.filter(({ isWeak }) => isWeak).slice(max.weakLines));
   return {
-    logs: best.filter((one) => !surplus.has(one)).map(({ line }) => stepOf(line, byPattern.get(line.pattern))),
+    logs: best.filter((one) => !surplus.has(one)).map(({ line }) => stepOf(line, remarkOn(line))),
     facts: rankFacts(
       all.filter(({ fact }) => fact !== undefined),
       focus,

@@ -77,6 +77,15 @@ function story(records: readonly Fields[], usual: readonly string[] = []): strin
     .map((step) => step.replace(/\s+/g, " ").replace(/^.*? ms (?=kv)|^ ?(?:kv1|c1|fault)? /, ""));
 }
 
+it("shows a counter that a crash has set back, and no other number", () => {
+  const usual = ["in term 1", "at index 1", "uses port 1", "has 1 of 2 keys"];
+  const printed = (term: number, index: number, port: number) =>
+    [`in term ${term}`, `at index ${index}`, `uses port ${port}`, `has ${term} of 9 keys`].map((line) => log(line));
+  const before = [...printed(1, 1, 70), ...printed(2, 5, 60), ...printed(3, 5, 80)];
+  const lines = story([...operation("o1", "put"), ...before, ...crash("f1"), ...printed(0, 5, 10)], usual);
+  expect(lines.filter((line) => line.startsWith("logs"))).toEqual(["logs: in term 0 (it logged 3 before its restart)"]);
+});
+
 it("shows a log line for its level, its fact, its value or its novelty, and no other", () => {
   const usual = [
     "[ERR] no peer at 1",
