@@ -1,7 +1,8 @@
 /**
  * npm run bench:published: searches released servers for published bugs, with one general scenario for each system, and then the
- * corrected releases. `-- postgresql` takes one row of rows.ts. `--minutes 5` limits the CPU time of each search,
+ * corrected releases. `-- postgresql` takes one row of rows.ts. `--minutes 5` limits the time of each search,
  * `--shrink-minutes 2` that of each shrinking, and `--corrected-minutes 1` that of the corrected release's search.
+ * Start it with `taskset -c 0` on an idle machine, so that these are CPU times.
  * Each story is printed, so that a reader can tell whether it is the listed bug.
  * The releases stay in reports/bench-published/. It needs micromamba, pip, Java, Maven and Debian 12's apt.
  */
@@ -31,7 +32,7 @@ function secondsOf(option: keyof typeof values): number {
   return 60 * Number(minutes);
 }
 
-const maxCpuSeconds = secondsOf("minutes");
+const searchSeconds = secondsOf("minutes");
 const shrinkSeconds = secondsOf("shrink-minutes");
 const correctedSeconds = secondsOf("corrected-minutes");
 const unknown = positionals.find((name) => !Object.hasOwn(rows, name));
@@ -40,9 +41,9 @@ if (unknown !== undefined) refuse(`expected one of the rows ${Object.keys(rows).
 const nameOf = ({ version, options }: Release): string => (options === undefined ? version : `${version} with ${options}`);
 const secondsText = (seconds: number): string => `${Math.round(seconds)} s`;
 
-async function searchRelease(row: Row, release: Release, seconds: number): Promise<Search> {
-  const result = await search(prepareProject(row, release), row, { maxCpuSeconds: seconds });
-  console.log(`${row.system} ${nameOf(release)}: ${countOf(result.runs, "run")}, ${secondsText(result.cpuSeconds)} of CPU`);
+async function searchRelease(row: Row, release: Release, maxSeconds: number): Promise<Search> {
+  const result = await search(prepareProject(row, release), row, { maxSeconds });
+  console.log(`${row.system} ${nameOf(release)}: ${countOf(result.runs, "run")}, ${secondsText(result.seconds)}`);
   for (const { seed, violation } of [...result.others, ...(result.found === undefined ? [] : [result.found])])
     console.log(`  seed ${seed}, ${violation.check}: ${violation.sentence}`);
   return result;
@@ -50,23 +51,23 @@ async function searchRelease(row: Row, release: Release, seconds: number): Promi
 
 /** The cells from "found" to "shrunk to". */
 async function measureFaulty(row: Row): Promise<string[]> {
-  const { found, others, runs, cpuSeconds } = await searchRelease(row, row.faulty, maxCpuSeconds);
-  const spent = [String(runs), secondsText(cpuSeconds), String(others.length)];
+  const { found, others, runs, seconds } = await searchRelease(row, row.faulty, searchSeconds);
+  const spent = [String(runs), secondsText(seconds), String(others.length)];
   if (found === undefined) return [runs === 0 ? "not run" : "no", "", ...spent, "", ""];
   if (shrinkSeconds === 0) return ["yes", String(found.seed), ...spent, "not run", "not run"];
   const shrunk = await shrinkAndReplay(prepareProject(row, row.faulty), row, found.seed, shrinkSeconds);
   console.log(shrunk.story);
   const after = shrunk.failure?.after;
   const size =
-    after && `${countOf(after.operations, "operation")}, ${countOf(after.faults, "fault")}, in ${secondsText(shrunk.cpuSeconds)}`;
+    after && `${countOf(after.operations, "operation")}, ${countOf(after.faults, "fault")}, in ${secondsText(shrunk.seconds)}`;
   return ["yes", String(found.seed), ...spent, shrunk.isReplayed ? "yes" : "no", size ?? ""];
 }
 
 async function measureCorrected(row: Row): Promise<string> {
   if (correctedSeconds === 0) return "not run";
-  const { found, others, runs, cpuSeconds } = await searchRelease(row, row.corrected, correctedSeconds);
+  const { found, others, runs, seconds } = await searchRelease(row, row.corrected, correctedSeconds);
   const failed = others.length + (found === undefined ? 0 : 1);
-  return `${nameOf(row.corrected)}: ${failed} of ${countOf(runs, "run")} failed, ${secondsText(cpuSeconds)}`;
+  return `${nameOf(row.corrected)}: ${failed} of ${countOf(runs, "run")} failed, ${secondsText(seconds)}`;
 }
 
 const heads = [
@@ -75,7 +76,7 @@ const heads = [
   "found",
   "seed",
   "runs",
-  "CPU",
+  "time",
   "other violations",
   "replayed",
   "shrunk to",

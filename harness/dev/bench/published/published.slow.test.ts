@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { rows } from "./rows.ts";
 import { prepareProject, replays, search } from "./search.ts";
 
-const maxCpuSeconds = Number.POSITIVE_INFINITY;
+const maxSeconds = Number.POSITIVE_INFINITY;
 
 it.each([
   { name: "mariadb", maxRuns: 5 },
@@ -12,11 +12,11 @@ it.each([
 ])("finds and replays the bug of $name, and not in the corrected release", async ({ name, maxRuns }) => {
   const row = rows[name]!;
   const faulty = prepareProject(row, row.faulty);
-  const { found, others } = await search(faulty, row, { maxCpuSeconds, maxRuns });
+  const { found, others } = await search(faulty, row, { maxSeconds, maxRuns });
   expect(others).toEqual([]);
   expect(found).toBeDefined();
   expect(await replays(faulty, row, found!)).toBe(true);
 
-  const corrected = await search(prepareProject(row, row.corrected), row, { maxCpuSeconds, maxRuns: 2 });
+  const corrected = await search(prepareProject(row, row.corrected), row, { maxSeconds, maxRuns: 2 });
   expect(corrected).toMatchObject({ runs: 2, found: undefined, others: [] });
 });

@@ -23,7 +23,7 @@ export interface Failure {
 export interface Search {
   readonly runs: number;
   /** Includes the setup and the start of seedquake. */
-  readonly cpuSeconds: number;
+  readonly seconds: number;
   /** The violation that has ended the search. */
   readonly found: Failure | undefined;
   /** The violations before it. */
@@ -53,40 +53,40 @@ export function prepareProject({ system }: Row, { version, options }: Release): 
   return { folder, scenario };
 }
 
-async function run({ folder, scenario }: Project, flags: readonly string[], maxCpuSeconds: number) {
+async function run({ folder, scenario }: Project, flags: readonly string[], maxSeconds: number) {
   const summary = join(folder, "reports/summary.json");
   rmSync(summary, { force: true });
-  const { status, output, cpuSeconds } = await runLimited(folder, ["run", scenario, "--workers", "1", ...flags], maxCpuSeconds);
+  const { status, output, seconds } = await runLimited(folder, ["run", scenario, "--workers", "1", ...flags], maxSeconds);
   if (status === 2 || !existsSync(summary)) throw new Error(output);
   const [campaign] = JSON.parse(readFileSync(summary, "utf8")).campaigns as { runs: number; failures: Failure[] }[];
-  return { output, cpuSeconds, runs: campaign?.runs ?? 0, failure: campaign?.failures[0] };
+  return { output, seconds, runs: campaign?.runs ?? 0, failure: campaign?.failures[0] };
 }
 
 export interface Limits {
-  readonly maxCpuSeconds: number;
+  readonly maxSeconds: number;
   readonly maxRuns?: number;
 }
 
 /** Tries the seeds from 1 on. A release may have other bugs, so the search continues after a violation that is not the row's. */
-export async function search(project: Project, row: Row, { maxCpuSeconds, maxRuns = 100_000 }: Limits): Promise<Search> {
+export async function search(project: Project, row: Row, { maxSeconds, maxRuns = 100_000 }: Limits): Promise<Search> {
   const others: Failure[] = [];
-  let [runs, cpuSeconds] = [0, 0];
-  while (cpuSeconds < maxCpuSeconds && runs < maxRuns) {
+  let [runs, seconds] = [0, 0];
+  while (seconds < maxSeconds && runs < maxRuns) {
     const flags = ["--seed", String(runs + 1), "--runs", String(maxRuns - runs), "--bail", "--shrink", "none"];
-    const { failure, ...spent } = await run(project, flags, maxCpuSeconds - cpuSeconds);
-    cpuSeconds += spent.cpuSeconds;
+    const { failure, ...spent } = await run(project, flags, maxSeconds - seconds);
+    seconds += spent.seconds;
     runs = failure?.seed ?? runs + spent.runs;
     if (failure === undefined) break;
-    if (row.symptom.test(failure.violation.sentence)) return { runs, cpuSeconds, found: failure, others };
+    if (row.symptom.test(failure.violation.sentence)) return { runs, seconds, found: failure, others };
     others.push(failure);
   }
-  return { runs, cpuSeconds, found: undefined, others };
+  return { runs, seconds, found: undefined, others };
 }
 
 export interface Shrunk {
   /** Undefined if the seed has not failed again. */
   readonly failure: Failure | undefined;
-  readonly cpuSeconds: number;
+  readonly seconds: number;
   /** Whether the counterexample has shown the same violation in a new process. */
   readonly isReplayed: boolean;
   readonly story: string;
@@ -100,8 +100,8 @@ export async function replays({ folder }: Project, { symptom }: Row, failure: Fa
 }
 
 /** Runs the seed again in a new process and shrinks it, and replays the counterexample in a third one. */
-export async function shrinkAndReplay(project: Project, row: Row, seed: number, maxCpuSeconds: number): Promise<Shrunk> {
-  const { failure, cpuSeconds, output } = await run(project, ["--seed", String(seed), "--runs", "1"], maxCpuSeconds);
+export async function shrinkAndReplay(project: Project, row: Row, seed: number, maxSeconds: number): Promise<Shrunk> {
+  const { failure, seconds, output } = await run(project, ["--seed", String(seed), "--runs", "1"], maxSeconds);
   const isReplayed = failure !== undefined && (await replays(project, row, failure));
-  return { failure, cpuSeconds, isReplayed, story: output };
+  return { failure, seconds, isReplayed, story: output };
 }
