@@ -55,7 +55,7 @@ it("gives the lines of one statement the same pattern, and other statements anot
 
 it("takes the error before a hint as the reason of an exit, and otherwise the last line", () => {
   const [fatal, hint] = ['[42] FATAL:  lock file "pid" is empty', "[42] HINT:  Remove it."];
-  expect(reasonAmong([fatal, hint, ""])).toBe(fatal);
+  expect(reasonAmong([fatal, hint, ""])).toBe('lock file "pid" is empty');
   expect(reasonAmong([fatal, hint, hint, hint])).toBe(hint);
   expect(reasonAmong([fatal, "no such file"])).toBe("no such file");
   expect(reasonAmong([" "])).toBeUndefined();

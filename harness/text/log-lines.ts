@@ -120,11 +120,12 @@ export function parseLogLine(printed: string): LogLine {
 /** An error may be followed by so many lines with details, as PostgreSQL's is by a hint. */
 const maxDetailLines = 2;
 
-/** The line that says why a program has ended, of those that it has printed last. */
+/** Why a program has ended, by the lines that it has printed last: an error without its header, or the last line. */
 export function reasonAmong(lines: readonly string[]): string | undefined {
   const last = lines.filter((line) => line.trim() !== "").slice(-1 - maxDetailLines);
   const reason = last.findLast((line) => parseLogLine(line).level !== "info");
-  return reason !== undefined && parseLogLine(reason).level === "error" ? reason : last.at(-1);
+  const { level, text } = parseLogLine(reason ?? "");
+  return level === "error" ? text : last.at(-1);
 }
 
 /** A longer message is known by its beginning. */

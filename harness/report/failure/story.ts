@@ -23,7 +23,15 @@ export function storyLines(reported: ReportedRun, setting: Setting, width = file
   const cause = causeFor(reported, setting);
   const violation = reported.failure?.violation ?? reported.run.violation;
   if (reported.failure?.untraced === true)
-    return ["", ...wrapped("This run took too long to be repeated for its trace. Replay it to see its story.", "", "", width)];
+    return [
+      "",
+      ...wrapped(
+        "This run was not repeated for its trace, for lack of time or after Ctrl-C. Replay it to see its story.",
+        "",
+        "",
+        width,
+      ),
+    ];
   const fromTest = reported.failure?.fromTest;
   const ignore = fromTest === undefined ? [] : ignoreLines(fromTest, width);
   if (fromTest?.conflict?.length) return [...conflictLines(fromTest, reported.run, width), ...ignore];

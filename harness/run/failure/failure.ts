@@ -43,7 +43,7 @@ export interface Failure {
   readonly noReturn?: NoReturn;
   /** A search found it and was interrupted before it could be replayed. Its run has no trace, and its digest is all zeros. */
   readonly unconfirmed?: true;
-  /** Its run took too long to be repeated for a trace, so it has no story. Replaying its counterexample gives one. */
+  /** Its run was not repeated for a trace, for lack of time or after an interruption, so it has no story. Replaying its counterexample gives one. */
   readonly untraced?: true;
   /** Equal for failures that are the same bug, as far as their stories tell. */
   readonly signature: string;

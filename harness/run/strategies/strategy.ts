@@ -31,6 +31,8 @@ export interface Site {
   readonly hasProcesses?: boolean;
   /** See `World`. */
   readonly hasCompleteServers?: boolean;
+  /** Whether any role is a Linux executable. */
+  readonly hasExecutables?: boolean;
   /** Whether a message may overtake an earlier one on the same link. */
   readonly allowsReordering?: boolean;
   readonly ignoresWallClock: boolean;

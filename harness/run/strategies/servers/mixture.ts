@@ -11,9 +11,11 @@ import { places } from "../places.ts";
 import type { Site, Strategy } from "../strategy.ts";
 import { crowds } from "../swarm.ts";
 import { busyOperations, varyLatency, withHardlyAnyFault } from "./busy.ts";
+import { crashTogether } from "./crash-together.ts";
 import { withMostlyDamage } from "./damage.ts";
 import { isLoadOpen, varyOperations } from "./operations.ts";
 import { interruptRecovery } from "./recovery.ts";
+import { rollOutages } from "./rolling-outages.ts";
 import { shiftMajority } from "./shifted-majority.ts";
 import { raceThreads } from "./thread-races.ts";
 
@@ -21,8 +23,8 @@ export const serverMixture: Strategy = (site) => {
   const mixFaults = faultMixture(site);
   return (plan, chance, seed) => {
     const load = new Chance("load", seed);
-    const race = isLoadOpen(site) ? raceThreads(site, plan, new Chance("thread races", seed), seed) : undefined;
-    if (race !== undefined) return race;
+    const patterned = isLoadOpen(site) ? fixedPattern(site, plan, seed) : undefined;
+    if (patterned !== undefined) return patterned;
     if (!isLoadOpen(site) || !isBusySeed(site.scenario, seed)) {
       const varied = varyOperations(site, plan, load);
       return aimFaults(site, varied, new Chance("recovery", seed)) ?? mixFaults(varied, chance, seed);
@@ -32,6 +34,20 @@ export const serverMixture: Strategy = (site) => {
     return varyLatency(site, onlyDelays(site, busy, tolerated, chance, seed) ?? withHardlyAnyFault(site, busy, chance), load);
   };
 };
+
+/**
+ * A run of executables takes seconds, so a search has too few to leave these patterns to chance. Each has seeds of its own, none of which
+ * is a busy one. Undefined for the other seeds.
+ */
+function fixedPattern(site: Site, plan: Plan, seed: number): Plan | undefined {
+  if (site.hasExecutables !== true) return undefined;
+  const race = raceThreads(site, plan, new Chance("thread races", seed), seed);
+  if (race !== undefined) return race;
+  const chance = new Chance("cluster pattern", seed);
+  if (seed % 10 === 6) return crashTogether(site, plan, chance);
+  if (seed % 10 === 4 || seed % 10 === 8) return rollOutages(site, plan, chance) ?? crashTogether(site, plan, chance);
+  return undefined;
+}
 
 /** Undefined for most runs. */
 function aimFaults(site: Site, plan: Plan, chance: Chance): Plan | undefined {

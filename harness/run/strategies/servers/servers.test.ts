@@ -158,6 +158,48 @@ describe("runs for races between threads", () => {
   });
 });
 
+describe("patterns for clusters of executables", () => {
+  const world = { ...complete.world, goRoles: [], executableRoles: complete.world.goRoles };
+  const ownCatalogue = { ...catalogue, protocols: [{ ...complete, world }] };
+  function plansOf(nodes: number, lastDigit: number, items = "tolerated") {
+    const text = `protocol: complete\nnodes: ${nodes}\nworkload: { register: { operations: 60, within: 1s } }\nfaults: [${items}]`;
+    const prepared = prepare(loadScenario(text, "x.yaml", ownCatalogue), ownCatalogue);
+    return Array.from({ length: 12 }, (_, i) => prepared.plan(10 * i + lastDigit));
+  }
+
+  test("take the next server away as each one returns, in some runs without a crash", () => {
+    const all = plansOf(3, 4);
+    for (const { faults, healAtUs } of all) {
+      expect(new Set(faults.slice(0, 3).map(({ params }) => onlyTarget(params))).size).toBe(3);
+      for (const [i, next] of faults.slice(1).entries()) {
+        const gapUs = next.atUs - faults[i]!.atUs - faults[i]!.forUs!;
+        expect(gapUs).toBeGreaterThanOrEqual(0);
+        expect(gapUs).toBeLessThan(healAtUs / 20);
+      }
+    }
+    expect(new Set(all.map(({ faults }) => faults.every(({ fault }) => fault === "partition")))).toEqual(new Set([true, false]));
+  });
+
+  test("crash a whole role just after a burst of operations", () => {
+    for (const { faults, operations, healAtUs } of [...plansOf(3, 6), ...plansOf(2, 4)]) {
+      expect(faults.length).toBeGreaterThanOrEqual(2);
+      for (const { params, atUs } of faults) {
+        expect(params["nodes"]).toEqual(expect.arrayContaining(["n1", "n2"]));
+        expect(operations.filter((one) => one.atUs < atUs && one.atUs > atUs - healAtUs / 20).length).toBeGreaterThan(10);
+      }
+    }
+  });
+
+  test("keep the faults that the scenario lists, and add none without tolerated", () => {
+    const mine = "{ name: mine, pause: any, at: 100ms, for: 10ms }";
+    for (const lastDigit of [4, 6]) {
+      for (const { faults } of plansOf(3, lastDigit, `tolerated, ${mine}`)) expect(faults.map(({ id }) => id)).toContain("mine");
+      for (const { faults } of plansOf(3, lastDigit, mine))
+        expect(faults.filter(({ id }) => id.startsWith("tolerated"))).toEqual([]);
+    }
+  });
+});
+
 describe("a shift of the majority", () => {
   const targetOf = ({ params }: PlannedFault) => onlyTarget(params);
   /** The plans in which two servers return just as two others leave. */
