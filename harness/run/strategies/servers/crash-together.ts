@@ -31,11 +31,15 @@ export function crashTogether(site: Site, plan: Plan, chance: Chance): Plan | un
   const share = shareOf(plan, chance);
   const count = chance.between(2, 4);
   const periodUs = Math.ceil(plan.healAtUs / count);
-  const added = Array.from({ length: count }, (_, i): PlannedFault => {
+  const added: PlannedFault[] = [];
+  for (let i = 0; i < count; i++) {
     const { item, params } = chance.pick(crashes);
-    const afterUs = chance.between(share(1, 1), share(4, 4));
-    return occurrence({ item, params: { ...atBegin(params), nodes } }, i + 1, i * periodUs + afterUs, share(0, 3) + 1);
-  });
+    const holdUs = i * periodUs + chance.between(share(1, 1), share(3, 3));
+    // Requests then pile up at one server, which has carried them out and whose responses have not arrived.
+    const holds = aimAt(site, chance.pick(nodes), chance).all.filter((one) => site.traits(one.item.fault).holdsLinks === true);
+    if (holds.length > 0 && chance.odds(75)) added.push(occurrence(chance.pick(holds), i + 1, holdUs, share(10, 20) + 1));
+    added.push(occurrence({ item, params: { ...atBegin(params), nodes } }, i + 1, holdUs + share(1, 2), share(0, 3) + 1));
+  }
   // The operations of a period are due at its start, shortly before its crash.
   const longer = multiplyOperations(site, plan, 3, chance);
   const operations = longer.operations.map((one) => ({ ...one, atUs: one.atUs - (one.atUs % periodUs) }));

@@ -4,7 +4,6 @@
  */
 
 import type { PlannedFault } from "../../../faults/fault.ts";
-import type { NodeId } from "../../../protocol.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Chance } from "../chance.ts";
 import { withFaults } from "../groups.ts";
@@ -15,20 +14,22 @@ import { aimAt, listedFaults, membersOf, occurrence, shareOf } from "./aim.ts";
 export function rollOutages(site: Site, plan: Plan, chance: Chance): Plan | undefined {
   const members = membersOf(site.scenario);
   if (members.length < 3) return undefined;
-  const order: NodeId[] = [];
-  while (order.length < members.length) order.push(chance.pick(members.filter((node) => !order.includes(node))));
   const share = shareOf(plan, chance);
   // A restart rebuilds the state in memory, so it may hide a bug as well as cause one.
   const hasCrashes = chance.odds(40);
   const added: PlannedFault[] = [];
+  let candidates = members;
   for (let atUs = share(2, 8); atUs < plan.healAtUs; ) {
-    const { crashes, outages } = aimAt(site, order[added.length % order.length]!, chance);
+    // In a fixed order, the server that has stayed would lead, and so only leaders would leave.
+    const node = chance.pick(candidates);
+    candidates = members.filter((member) => member !== node);
+    const { crashes, outages } = aimAt(site, node, chance);
     const usable = outages.filter((outage) => hasCrashes || !crashes.includes(outage));
     if (usable.length === 0) return undefined;
-    const forUs = share(10, 22) + 1;
+    const forUs = share(6, 16) + 1;
     added.push(occurrence(chance.pick(usable), added.length + 1, atUs, forUs));
-    // The next outage begins before or while this server rejoins.
-    atUs += forUs + share(0, 3);
+    // The next outage begins before, while or soon after this server rejoins.
+    atUs += forUs + share(0, 5);
   }
   return withFaults(plan, [...listedFaults(site.scenario, plan), ...added]);
 }

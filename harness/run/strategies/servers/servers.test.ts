@@ -170,11 +170,12 @@ describe("patterns for clusters of executables", () => {
   test("take the next server away as each one returns, in some runs without a crash", () => {
     const all = plansOf(3, 4);
     for (const { faults, healAtUs } of all) {
-      expect(new Set(faults.slice(0, 3).map(({ params }) => onlyTarget(params))).size).toBe(3);
+      expect(faults.length).toBeGreaterThanOrEqual(5);
       for (const [i, next] of faults.slice(1).entries()) {
         const gapUs = next.atUs - faults[i]!.atUs - faults[i]!.forUs!;
+        expect(onlyTarget(next.params)).not.toBe(onlyTarget(faults[i]!.params));
         expect(gapUs).toBeGreaterThanOrEqual(0);
-        expect(gapUs).toBeLessThan(healAtUs / 20);
+        expect(gapUs).toBeLessThanOrEqual(healAtUs / 20);
       }
     }
     expect(new Set(all.map(({ faults }) => faults.every(({ fault }) => fault === "partition")))).toEqual(new Set([true, false]));
@@ -182,12 +183,20 @@ describe("patterns for clusters of executables", () => {
 
   test("crash a whole role just after a burst of operations", () => {
     for (const { faults, operations, healAtUs } of [...plansOf(3, 6), ...plansOf(2, 4)]) {
-      expect(faults.length).toBeGreaterThanOrEqual(2);
-      for (const { params, atUs } of faults) {
+      const crashes = faults.filter(({ fault }) => fault !== "hold");
+      expect(crashes.length).toBeGreaterThanOrEqual(2);
+      for (const { params, atUs } of crashes) {
         expect(params["nodes"]).toEqual(expect.arrayContaining(["n1", "n2"]));
-        expect(operations.filter((one) => one.atUs < atUs && one.atUs > atUs - healAtUs / 20).length).toBeGreaterThan(10);
+        expect(operations.filter((one) => one.atUs < atUs && one.atUs >= atUs - healAtUs / 20).length).toBeGreaterThan(10);
       }
     }
+  });
+
+  test("hold back the responses of one server during most of these crashes", () => {
+    const faults = plansOf(3, 6).flatMap((plan) => plan.faults);
+    const holds = faults.flatMap((hold, i) => (hold.fault === "hold" ? [{ hold, crash: faults[i + 1]! }] : []));
+    expect(holds.length).toBeGreaterThan(faults.length / 3);
+    for (const { hold, crash } of holds) expect(hold.atUs + hold.forUs!).toBeGreaterThan(crash.atUs + crash.forUs!);
   });
 
   test("keep the faults that the scenario lists, and add none without tolerated", () => {
