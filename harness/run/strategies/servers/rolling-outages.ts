@@ -28,8 +28,8 @@ export function rollOutages(site: Site, plan: Plan, chance: Chance): Plan | unde
     if (usable.length === 0) return undefined;
     const forUs = share(6, 16) + 1;
     added.push(occurrence(chance.pick(usable), added.length + 1, atUs, forUs));
-    // The next outage begins before, while or soon after this server rejoins.
-    atUs += forUs + share(0, 5);
+    // A server needs about an election timeout to rejoin. The next outage begins before, while or soon after it does.
+    atUs += forUs + share(0, 12);
   }
   return withFaults(plan, [...listedFaults(site.scenario, plan), ...added]);
 }

@@ -170,12 +170,12 @@ describe("patterns for clusters of executables", () => {
   test("take the next server away as each one returns, in some runs without a crash", () => {
     const all = plansOf(3, 4);
     for (const { faults, healAtUs } of all) {
-      expect(faults.length).toBeGreaterThanOrEqual(5);
+      expect(faults.length).toBeGreaterThanOrEqual(4);
       for (const [i, next] of faults.slice(1).entries()) {
         const gapUs = next.atUs - faults[i]!.atUs - faults[i]!.forUs!;
         expect(onlyTarget(next.params)).not.toBe(onlyTarget(faults[i]!.params));
         expect(gapUs).toBeGreaterThanOrEqual(0);
-        expect(gapUs).toBeLessThanOrEqual(healAtUs / 20);
+        expect(gapUs).toBeLessThanOrEqual(healAtUs / 8);
       }
     }
     expect(new Set(all.map(({ faults }) => faults.every(({ fault }) => fault === "partition")))).toEqual(new Set([true, false]));
