@@ -181,7 +181,8 @@ function placeLines(trace: Trace, crash: Crash, losses: readonly Loss[]): string
         ? `${"bytes" in Object(record.value) ? "writing to" : "resizing"} ${pathOf(trace, crash, record.log)}`
         : undefined;
     const what = change ?? (record.kind === "write" ? directoryChange(trace, record) : "changing a file");
-    return [`after ${visible(what)} in ${stackText(record.stack, max.callers + 1)}`, ...lines];
+    const callers = stackText(record.stack, max.callers + 1);
+    return [`after ${visible(what)}${callers === "" ? "" : ` in ${callers}`}`, ...lines];
   }
   return lines;
 }

@@ -17,7 +17,9 @@ export interface Aimed {
 export interface Choices {
   readonly all: readonly Aimed[];
   readonly crashes: readonly Aimed[];
-  /** The crashes, and the faults that cut it off for as long as they last. */
+  /** The faults that cut it off for as long as they last. */
+  readonly cuts: readonly Aimed[];
+  /** The crashes and the cuts. */
   readonly outages: readonly Aimed[];
 }
 
@@ -42,7 +44,7 @@ export function aimAt({ scenario, source, traits }: Site, node: NodeId, chance: 
   const all = scenario.faults.filter(({ fault, isOptional }) => isOptional === true && hindersNode(traits(fault))).flatMap(aim);
   const crashes = all.filter(({ item }) => isCrash(traits(item.fault)));
   const cuts = all.filter(({ item }) => traits(item.fault).isolatesNode === true && item.for !== undefined);
-  return { all, crashes, outages: [...crashes, ...cuts] };
+  return { all, crashes, cuts, outages: [...crashes, ...cuts] };
 }
 
 /** The occurrence with this number, which must be unique among those of its item. */

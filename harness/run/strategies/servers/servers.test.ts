@@ -167,15 +167,17 @@ describe("patterns for clusters of executables", () => {
     return Array.from({ length: 12 }, (_, i) => prepared.plan(10 * i + lastDigit));
   }
 
-  test("take the next server away as each one returns, in some runs without a crash", () => {
+  test("cut off the next server as each one returns, and in some runs crash the one that stays", () => {
     const all = plansOf(3, 4);
     for (const { faults, healAtUs } of all) {
-      expect(faults.length).toBeGreaterThanOrEqual(4);
-      for (const [i, next] of faults.slice(1).entries()) {
-        const gapUs = next.atUs - faults[i]!.atUs - faults[i]!.forUs!;
-        expect(onlyTarget(next.params)).not.toBe(onlyTarget(faults[i]!.params));
+      const cuts = faults.filter(({ fault }) => fault === "partition");
+      expect(cuts.length).toBeGreaterThanOrEqual(3);
+      for (const [i, next] of cuts.slice(1).entries()) {
+        const gapUs = next.atUs - cuts[i]!.atUs - cuts[i]!.forUs!;
         expect(gapUs).toBeGreaterThanOrEqual(0);
         expect(gapUs).toBeLessThanOrEqual(healAtUs / 8);
+        const targets = [cuts[i]!, ...faults.filter(({ atUs }) => atUs === next.atUs)].map(({ params }) => onlyTarget(params));
+        expect(new Set(targets).size).toBe(targets.length);
       }
     }
     expect(new Set(all.map(({ faults }) => faults.every(({ fault }) => fault === "partition")))).toEqual(new Set([true, false]));
