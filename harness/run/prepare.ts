@@ -133,7 +133,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     usesTcp: world.usesTcp === true,
     hasProcesses: world.hasProcesses === true,
     hasCompleteServers: world.hasCompleteServers === true,
-    hasExecutables: (world.executableRoles ?? []).length > 0,
+    hasExecutableRoles: (world.executableRoles ?? []).length > 0,
     allowsReordering: protocol.transport === "datagram",
     ignoresWallClock: protocol.ignoresWallClock === true,
     orders: protocol.orders ?? {},

@@ -72,10 +72,10 @@ function isChanging({ id, ctx: { roster, spares } }: ProcessHost): boolean {
 }
 
 /** Ends the run with the violation `handler-threw`. */
-export function reportCrash(ctx: MachineContext, { message, sourceLine }: Crash): void {
+export function reportCrash(ctx: MachineContext, { message, printed, sourceLine }: Crash): void {
   const error = shortened(message, 300);
   ctx.breach({
-    sentence: `${ctx.id} died of ${error}`,
+    sentence: `${ctx.id} died of ${error}${printed === undefined ? "" : `: ${printed}`}`,
     code: "handler-threw",
     data: { node: ctx.id, handler: "message", error },
     ...(sourceLine !== undefined && { where: sourceLine }),

@@ -32,7 +32,7 @@ export interface Site {
   /** See `World`. */
   readonly hasCompleteServers?: boolean;
   /** Whether any role is a Linux executable. */
-  readonly hasExecutables?: boolean;
+  readonly hasExecutableRoles?: boolean;
   /** Whether a message may overtake an earlier one on the same link. */
   readonly allowsReordering?: boolean;
   readonly ignoresWallClock: boolean;

@@ -222,7 +222,7 @@ Without \`require: { answered }\`, some runs of Go servers and executables, and 
 four times as many. For the servers, one run in five is then busy, or two in five with transactions: up to eight times the operations (at most 3,000), in bursts, with another latency,
 very few faults, and up to 12 clients unless \`clients\` is stated. A fifth of the other runs keep one server away for up to half of the time, and start further faults while it restarts or receives a large transfer.
 Some others take one minority away and then another, and crash the server that stays in between; a crash that the scenario lists sets that moment. With damaged files, two thirds of the remaining runs damage one server repeatedly.
-With executables, two runs in ten cut off one server after another, half of them with crashes of a server that stays, and one crashes all servers of a role at once under load, mostly while the responses of one are held. Without three servers in the first role, all three have such crashes.
+With executables, two runs in ten cut off one server after another, half of them with crashes of a server that stays, and one crashes all servers of a role at once under load, mostly while the messages from one of them to other servers are held. Without three servers in the first role, all three have such crashes.
 
 In a third of its runs, \`mixture\` adds the scenario's repeating faults in the moments after one kind of rare event: an order or a membership change, a restart or an upgrade,
 or a message, fact or write that a node has not had for a while, such as the first message of a new leader. A hold may then apply to one type of message.

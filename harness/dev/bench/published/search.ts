@@ -57,6 +57,7 @@ async function run({ folder, scenario }: Project, flags: readonly string[], maxS
   const summary = join(folder, "reports/summary.json");
   rmSync(summary, { force: true });
   const { status, output, seconds } = await runLimited(folder, ["run", scenario, "--workers", "1", ...flags], maxSeconds);
+  if (status === null && seconds >= maxSeconds) return { output, seconds, runs: 0, failure: undefined };
   if (status === 2 || !existsSync(summary)) throw new Error(output);
   const [campaign] = JSON.parse(readFileSync(summary, "utf8")).campaigns as { runs: number; failures: Failure[] }[];
   return { output, seconds, runs: campaign?.runs ?? 0, failure: campaign?.failures[0] };

@@ -83,10 +83,10 @@ export class Crashes {
     // The innermost frames of a failed assertion may be the program's crash handler, which all its assertions share.
     const assertion = isAccidental ? undefined : stack.find((one) => this.lineAbout(one) !== undefined);
     const frame = assertion ?? stack.find(({ isLibrary }) => isLibrary !== true) ?? stack[0]!;
-    const printed = assertion === undefined ? "" : `: ${shortened(parseLogLine(this.lineAbout(assertion)!).text, 200)}`;
-    const message = `${nameOfSignal(signal)} in ${frame.name}${printed}`;
-    this.log(thread, message, stack);
-    return { message, sourceLine: frame.line, isAccidental };
+    const printed = assertion && shortened(parseLogLine(this.lineAbout(assertion)!).text, 200);
+    const message = `${nameOfSignal(signal)} in ${frame.name}`;
+    this.log(thread, printed === undefined ? message : `${message}: ${printed}`, stack);
+    return { message, printed, sourceLine: frame.line, isAccidental };
   }
 
   private rememberPlace(line: string): void {

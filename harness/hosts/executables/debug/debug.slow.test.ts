@@ -44,7 +44,9 @@ void report(void) { for (int i = 0; i < 300; i++) fprintf(stderr, "client %d\\n"
 #define check(e) if (!(e)) { fprintf(stderr, "%s:%d '%s' is false\\n", "check.c", __LINE__, #e); report(); }
 void serve(int count) { fprintf(stderr, "check.c:1 serving\\n"); check(count > 1); }
 int main(int argc, char **argv) { serve(argc); }`;
-    expect(run([build("check.c", text, "-g")]).lines.at(-1)).toBe("exit 134: SIGABRT in serve: check.c:5 'count > 1' is false");
+    const { lines } = run([build("check.c", text, "-g")]);
+    expect(lines.find((line) => line.startsWith("Crash"))).toMatch(/: SIGABRT in serve: check\.c:5 'count > 1' is false$/);
+    expect(lines.at(-1)).toBe("exit 134: SIGABRT in serve");
   });
 
   it("has names without debug information, and offsets without symbols", () => {

@@ -11,10 +11,13 @@ interface PrintedLine {
   readonly pattern: string;
 }
 
+/** These are numbered anew after every restart. */
+const transientId = /\b(?:pid|process|thread|worker|connection|client|session|port|fd)\W{1,3}\d/i;
+
 /** The only number of a line. Of several, it is unknown which one counts something. */
 function numberOf({ text }: PrintedLine): number | undefined {
-  const numbers = numbersIn(text);
-  return numbers.length === 1 ? Number(numbers[0]) : undefined;
+  const numbers = numbersIn(text).map(Number);
+  return numbers.length === 1 && Number.isSafeInteger(numbers[0]) && !transientId.test(text) ? numbers[0] : undefined;
 }
 
 function onlyGrows(values: readonly number[]): boolean {

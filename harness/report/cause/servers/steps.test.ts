@@ -78,9 +78,11 @@ function story(records: readonly Fields[], usual: readonly string[] = []): strin
 }
 
 it("shows a counter that a crash has set back, and no other number", () => {
-  const usual = ["in term 1", "at index 1", "uses port 1", "has 1 of 2 keys"];
-  const printed = (term: number, index: number, port: number) =>
-    [`in term ${term}`, `at index ${index}`, `uses port ${port}`, `has ${term} of 9 keys`].map((line) => log(line));
+  const usual = ["in term 1", "at index 1", "uses slot 1", "forks pid 1", "has 1 of 2 keys"];
+  const printed = (term: number, index: number, slot: number) =>
+    [`in term ${term}`, `at index ${index}`, `uses slot ${slot}`, `forks pid ${term}`, `has ${term} of 9 keys`].map((line) =>
+      log(line),
+    );
   const before = [...printed(1, 1, 70), ...printed(2, 5, 60), ...printed(3, 5, 80)];
   const lines = story([...operation("o1", "put"), ...before, ...crash("f1"), ...printed(0, 5, 10)], usual);
   expect(lines.filter((line) => line.startsWith("logs"))).toEqual(["logs: in term 0 (it logged 3 before its restart)"]);

@@ -35,7 +35,7 @@ export function crashTogether(site: Site, plan: Plan, chance: Chance): Plan | un
   for (let i = 0; i < count; i++) {
     const { item, params } = chance.pick(crashes);
     const holdUs = i * periodUs + chance.between(share(1, 1), share(3, 3));
-    // Requests then pile up at one server, which has carried them out and whose responses have not arrived.
+    // Requests then pile up: one server has carried them out, and the other servers do not hear of that.
     const holds = aimAt(site, chance.pick(nodes), chance).all.filter((one) => site.traits(one.item.fault).holdsLinks === true);
     if (holds.length > 0 && chance.odds(75)) added.push(occurrence(chance.pick(holds), i + 1, holdUs, share(10, 20) + 1));
     added.push(occurrence({ item, params: { ...atBegin(params), nodes } }, i + 1, holdUs + share(1, 2), share(0, 3) + 1));

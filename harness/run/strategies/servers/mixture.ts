@@ -37,15 +37,15 @@ export const serverMixture: Strategy = (site) => {
 
 /**
  * A run of executables takes seconds, so a search has too few to leave these patterns to chance. Each has seeds of its own, none of which
- * is a busy one. Undefined for the other seeds.
+ * is a busy one, and they leave some of the seeds whose probes come first (see worlds/settle.ts). Undefined for the other seeds.
  */
 function fixedPattern(site: Site, plan: Plan, seed: number): Plan | undefined {
-  if (site.hasExecutables !== true) return undefined;
+  if (site.hasExecutableRoles !== true) return undefined;
   const race = raceThreads(site, plan, new Chance("thread races", seed), seed);
   if (race !== undefined) return race;
   const chance = new Chance("cluster pattern", seed);
   if (seed % 10 === 6) return crashTogether(site, plan, chance);
-  if (seed % 10 === 4 || seed % 10 === 8) return rollOutages(site, plan, chance) ?? crashTogether(site, plan, chance);
+  if (seed % 10 === 4 || seed % 10 === 9) return rollOutages(site, plan, chance) ?? crashTogether(site, plan, chance);
   return undefined;
 }
 

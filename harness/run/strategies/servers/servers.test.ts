@@ -194,19 +194,29 @@ describe("patterns for clusters of executables", () => {
     }
   });
 
-  test("hold back the responses of one server during most of these crashes", () => {
+  test("hold back the messages of one server during most of these crashes", () => {
     const faults = plansOf(3, 6).flatMap((plan) => plan.faults);
     const holds = faults.flatMap((hold, i) => (hold.fault === "hold" ? [{ hold, crash: faults[i + 1]! }] : []));
     expect(holds.length).toBeGreaterThan(faults.length / 3);
     for (const { hold, crash } of holds) expect(hold.atUs + hold.forUs!).toBeGreaterThan(crash.atUs + crash.forUs!);
   });
 
+  test("crash no server that does not tolerate it", () => {
+    const from = { ...catalogue, protocols: [{ ...complete, world, doesNotTolerate: ["crash"] }] };
+    const prepared = prepare(loadScenario("protocol: complete\nworkload: register\nfaults: [tolerated]", "x.yaml", from), from);
+    const words = [4, 6, 9, 14, 16, 19, 24, 26, 29].flatMap((seed) => prepared.plan(seed).faults.map(({ fault }) => fault));
+    expect(words).toContain("partition");
+    expect(words).not.toContain("crash");
+  });
+
   test("keep the faults that the scenario lists, and add none without tolerated", () => {
     const mine = "{ name: mine, pause: any, at: 100ms, for: 10ms }";
     for (const lastDigit of [4, 6]) {
       for (const { faults } of plansOf(3, lastDigit, `tolerated, ${mine}`)) expect(faults.map(({ id }) => id)).toContain("mine");
-      for (const { faults } of plansOf(3, lastDigit, mine))
-        expect(faults.filter(({ id }) => id.startsWith("tolerated"))).toEqual([]);
+      for (const { faults, operations } of plansOf(3, lastDigit, mine)) {
+        expect(faults.filter(({ forUs }) => forUs !== undefined).map(({ id }) => id)).toEqual(["mine"]);
+        expect(operations.length).toBeLessThan(120);
+      }
     }
   });
 });
