@@ -203,7 +203,14 @@ describe("patterns for clusters of executables", () => {
 
   test("crash no server that does not tolerate it", () => {
     const from = { ...catalogue, protocols: [{ ...complete, world, doesNotTolerate: ["crash"] }] };
-    const prepared = prepare(loadScenario("protocol: complete\nworkload: register\nfaults: [tolerated]", "x.yaml", from), from);
+    const prepared = prepare(
+      loadScenario(
+        "protocol: complete\nworkload: { register: { operations: 10, within: 1s } }\nfaults: [tolerated]",
+        "x.yaml",
+        from,
+      ),
+      from,
+    );
     const words = [4, 6, 9, 14, 16, 19, 24, 26, 29].flatMap((seed) => prepared.plan(seed).faults.map(({ fault }) => fault));
     expect(words).toContain("partition");
     expect(words).not.toContain("crash");
@@ -214,7 +221,7 @@ describe("patterns for clusters of executables", () => {
     for (const lastDigit of [4, 6]) {
       for (const { faults } of plansOf(3, lastDigit, `tolerated, ${mine}`)) expect(faults.map(({ id }) => id)).toContain("mine");
       for (const { faults, operations } of plansOf(3, lastDigit, mine)) {
-        expect(faults.filter(({ forUs }) => forUs !== undefined).map(({ id }) => id)).toEqual(["mine"]);
+        expect(faults.filter(({ fault }) => ["partition", "crash"].includes(fault))).toEqual([]);
         expect(operations.length).toBeLessThan(120);
       }
     }
