@@ -18,7 +18,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Runs a program; its output without how long things took. */
 function outputOf(node: string, cwd: string, args: readonly string[]): string {
-  const env = { ...process.env, NO_COLOR: "1" };
+  // With a part of the full run, vitest would find none of the files that it is given here.
+  const env = { ...process.env, NO_COLOR: "1", SEEDQUAKE_PART: "" };
   const { stdout, stderr, status } = spawnSync(node, args, { cwd, env, encoding: "utf8", maxBuffer: 1e9 });
   return `${stdout}${stderr}exit status ${status}`.replaceAll(/"ms":[\d.]+/g, '"ms":0');
 }
