@@ -19,7 +19,7 @@ import type { BuiltMigrations, Server } from "../databases/service.ts";
 import { ServiceMachine } from "../databases/service-machine.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
 import { decodeFiles, type Image, makeImage, type StartFiles } from "../machine/disk/image.ts";
-import { home, Machine, usualFolders } from "../machine/machine.ts";
+import { home, Machine, type MachineOptions, usualFolders } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import { starts } from "../machine/restart-invariant.ts";
 import type { ProbeHooks } from "../nodejs/app-process.ts";
@@ -302,7 +302,14 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     if (run?.deployment !== undefined) return run.deployment.machineOf(ctx, ofRun);
     const role = release.roleOf(ctx, env)!;
     const Kind = ctx.spares.includes(ctx.id) ? SpareMachine : Machine;
-    const create = (more = {}): Machine => new Kind(ctx, { ...role.machineOptions(ofRun), image: role.firstDisk(), ...more });
+    const create = (more: Pick<MachineOptions, "onExit" | "supervisor"> = {}): Machine => {
+      const own = role.machineOptions(ofRun);
+      const onExit: MachineOptions["onExit"] = (...exit) => {
+        own.onExit?.(...exit);
+        more.onExit?.(...exit);
+      };
+      return new Kind(ctx, { ...own, image: role.firstDisk(), ...more, onExit });
+    };
     return run?.ends?.follow(ctx.id, create) ?? create();
   };
   const system = programsIn(

@@ -11,7 +11,7 @@ interface PrintedLine {
   readonly pattern: string;
 }
 
-/** These are numbered anew after every restart. */
+/** These get new numbers after every restart. */
 const transientId = /\b(?:pid|process|thread|worker|connection|client|session|port|fd)\W{1,3}\d/i;
 
 /** The only number of a line. Of several, it is unknown which one counts something. */
