@@ -17,15 +17,16 @@ type Results = Pick<Campaign, "runs" | "valid" | "invalid" | "operations" | "met
 /** The field `notes`, which is absent if there are none. */
 export function notesOf({ scenario, protocol, world }: Prepared, results: Results): Pick<Campaign, "notes"> {
   const isPass = results.invalid === 0 && scenario.explicit === undefined;
+  const { notes: ofSystem = [], maintenance = [] } = protocol as System;
   const notes = [
     ...(scenario.notes ?? []),
-    ...((protocol as System).notes ?? []),
+    ...ofSystem,
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
     ...delayNotes(scenario, results),
     ...(results.notes ?? []),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
-    ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, results)] : []),
+    ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
   return notes.length === 0 ? {} : { notes };
 }

@@ -86,6 +86,20 @@ describe("a Go server", { timeout: 300_000 }, () => {
     expect(read("reports/pass-coverage/coverage.html")).toMatch(/class=never>.* 0 +os\.Remove\(&#34;/);
   });
 
+  it("tells a maintenance operation that always fails from one that succeeds", async () => {
+    write(
+      "maintained.app.ts",
+      app()
+        .replace("  facts:", '  maintenance: ["trim", "migrate"],\n  facts:')
+        .replace("    const early", '    if (op.f === "migrate") throw new Error("no such slot");\n    const early'),
+    );
+    const lines = ["app: ./maintained.app.ts", "workload: { records: { operations: 20, within: 1s } }", "strategy: random"];
+    const { status, said } = await run(write("maintained.yaml", ...lines), "--runs", "8", "--workers", "2");
+    expect(status, said).toBe(0);
+    expect(said).toMatch(/operations that never succeeded: migrate \(\d+ attempts failed or timed out\)(?!, trim)/);
+    expect(said).toMatch(/facts that never occurred: compacted, restored, spoiled(?!,)/);
+  });
+
   it("is inconclusive if it hangs after a few operations, although those succeeded", async () => {
     const lines = ["app: ./store.app.ts", "workload: { records: { operations: 400, within: 1s } }", "strategy: random"];
     const { status, said } = await run(

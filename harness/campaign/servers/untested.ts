@@ -1,5 +1,6 @@
 /** What the passing runs of complete servers did not test, from what happened in them. */
 
+import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
@@ -7,8 +8,10 @@ import type { Campaign } from "../campaign.ts";
 /** The faults that every server meets in production. */
 const basicFaults = ["kill", "power-cut", "pause", "partition"];
 
+/** `maintenance`: the names of the app's maintenance operations. */
 export function untestedNotes(
   scenario: Scenario,
+  maintenance: readonly string[],
   { effects, metrics, valid }: Pick<Campaign, "effects" | "metrics" | "valid">,
 ): string[] {
   if (metrics.facts === undefined || valid === 0) return [];
@@ -25,9 +28,16 @@ export function untestedNotes(
   );
   const unwanted = new Set([...Object.keys(outOfReach), ...promises.flatMap((one) => ("never" in one ? one.never : []))]);
   const missed = Object.keys(metrics.facts).filter((name) => metrics.facts![name] === 0 && !unwanted.has(name));
+  const facts = missed.filter((name) => !maintenance.includes(name));
+  const operations = missed.filter((name) => maintenance.includes(name));
+  const withAttempts = operations.map((name) => {
+    const attempts = metrics.failedMaintenance?.[name] ?? 0;
+    return `${name} (${attempts === 0 ? "never sent" : `${countOf(attempts, "attempt")} failed or timed out`})`;
+  });
   return [
     ...(absent.length === 0 ? [] : [`faults that the scenario does not have: ${absent.join(", ")}`]),
     ...(ineffective.length === 0 ? [] : [`faults that had no effect in any run: ${ineffective.join(", ")}`]),
-    ...(missed.length === 0 ? [] : [`facts that never occurred: ${missed.join(", ")}`]),
+    ...(facts.length === 0 ? [] : [`facts that never occurred: ${facts.join(", ")}`]),
+    ...(operations.length === 0 ? [] : [`maintenance operations that never succeeded: ${withAttempts.join(", ")}`]),
   ].map(notTested);
 }

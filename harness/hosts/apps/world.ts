@@ -163,7 +163,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         );
       // The race finder compares an app with itself, so a call that is refused in every ordering cannot cause a finding.
       const recording = withInputs(hosting?.root, () => (setup.workload.usesInstruments === true ? run() : withHostLimit(run)));
-      for (const { input, outcome } of recording.maintenance ?? []) if (outcome === "ok") activity?.onFact(input.f);
+      for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
       const program = checksEnd || setup.workload.runsToEnd ? app?.ends?.resultOf(plan, recording.firstEffectsUs) : undefined;
       const told = {
         ...recording,

@@ -9,6 +9,7 @@ const costUs = { event: 120, start: 20_000 } as const;
 
 class ActivityCounter {
   private readonly facts = new Map<string, number>();
+  private readonly failedMaintenance = new Map<string, number>();
   private readonly patterns = new Set<string>();
   private readonly blocks = new Map<string, Buffer>();
   private workUs = 0;
@@ -24,6 +25,11 @@ class ActivityCounter {
 
   onFact(name: string): void {
     this.facts.set(name, (this.facts.get(name) ?? 0) + 1);
+  }
+
+  onMaintenance(name: string, hasSucceeded: boolean): void {
+    if (hasSucceeded) this.onFact(name);
+    else this.failedMaintenance.set(name, (this.failedMaintenance.get(name) ?? 0) + 1);
   }
 
   onStart(): void {
@@ -46,6 +52,7 @@ class ActivityCounter {
     return {
       ...(reached.length > 0 && { reached: Object.fromEntries(reached) }),
       facts: Object.fromEntries(this.facts),
+      ...(this.failedMaintenance.size > 0 && { failedMaintenance: Object.fromEntries(this.failedMaintenance) }),
       logPatterns: [...this.patterns].map(hashText),
       workUs: this.workUs + events * costUs.event,
     };

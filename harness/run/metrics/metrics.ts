@@ -45,6 +45,8 @@ export interface CampaignMetrics {
   readonly delaySites?: DelaySiteCounts;
   /** Present for complete servers, and only for them: how often each declared fact occurred. */
   readonly facts?: ServerActivity["facts"];
+  /** How often each maintenance operation of complete servers was sent and did not succeed. Absent if none failed. */
+  readonly failedMaintenance?: ServerActivity["facts"];
 }
 
 interface ChangeTotals extends ChangeCounts {
@@ -247,7 +249,7 @@ export class MetricsTotals {
       unavailable: unavailable.quantiles(),
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.quantiles() } }),
       ...(this.delaySites && { delaySites: this.delaySites.counts() }),
-      ...(this.servers && { facts: this.servers.factCounts() }),
+      ...this.servers?.counts(),
       ...(this.membership && { membership: this.membership }),
     };
   }

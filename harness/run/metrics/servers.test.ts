@@ -4,6 +4,7 @@ import { ServerTotals, shareOfRuns } from "./servers.ts";
 
 const activity = (patterns: readonly string[], leader = 0) => ({
   facts: { leader },
+  failedMaintenance: { compact: 1 },
   logPatterns: patterns.map(hashText),
   workUs: 0,
 });
@@ -14,7 +15,7 @@ it("counts the facts of all runs, and the log lines of those that passed", () =>
   other.add(activity(["starts"], 1), true);
   other.add(activity(["starts", "is corrupt"], 4), false);
   one.merge(JSON.parse(JSON.stringify(other.data())));
-  expect(one.factCounts()).toEqual({ leader: 7 });
+  expect(one.counts()).toEqual({ facts: { leader: 7 }, failedMaintenance: { compact: 3 } });
   expect(["starts", "is slow", "is corrupt"].map(shareOfRuns(one.usualLogs()))).toEqual([1, 0.5, 0]);
 });
 

@@ -13,6 +13,7 @@ export interface UsualLogs {
 
 export interface ServerTotalsData {
   readonly facts: ServerActivity["facts"];
+  readonly failedMaintenance?: ServerActivity["facts"];
   readonly logs: UsualLogs;
   readonly blocks?: BlockCountsData;
 }
@@ -30,28 +31,39 @@ export function shareOfRuns({ runs, counts }: UsualLogs): (pattern: string) => n
   };
 }
 
+function addCounts(totals: Map<string, number>, counts: Readonly<Record<string, number>>): void {
+  for (const [name, times] of Object.entries(counts)) totals.set(name, (totals.get(name) ?? 0) + times);
+}
+
+function sortedByName(counts: ReadonlyMap<string, number>): Readonly<Record<string, number>> {
+  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
 export class ServerTotals {
   private readonly facts = new Map<string, number>();
+  private readonly failedMaintenance = new Map<string, number>();
   private patterns = new Map<number, number>();
   private passingRuns = 0;
   readonly blocks = new BlockCounts();
 
-  add({ facts, logPatterns, reached = {} }: ServerActivity, hasPassed: boolean): void {
+  add({ facts, failedMaintenance = {}, logPatterns, reached = {} }: ServerActivity, hasPassed: boolean): void {
     this.blocks.add(reached);
     const counts = hasPassed ? logPatterns.map((hash) => [hash, 1] as const) : [];
-    this.merge({ facts, logs: { runs: Number(hasPassed), counts } });
+    this.merge({ facts, failedMaintenance, logs: { runs: Number(hasPassed), counts } });
   }
 
-  merge({ facts, logs, blocks = {} }: ServerTotalsData): void {
+  merge({ facts, failedMaintenance = {}, logs, blocks = {} }: ServerTotalsData): void {
     this.blocks.merge(blocks);
-    for (const [name, times] of Object.entries(facts)) this.facts.set(name, (this.facts.get(name) ?? 0) + times);
+    addCounts(this.facts, facts);
+    addCounts(this.failedMaintenance, failedMaintenance);
     this.passingRuns += logs.runs;
     for (const [hash, runs] of logs.counts) this.patterns.set(hash, (this.patterns.get(hash) ?? 0) + runs);
     if (this.patterns.size > 2 * maxPatterns) this.patterns = new Map(this.usualLogs().counts);
   }
 
-  factCounts(): ServerActivity["facts"] {
-    return Object.fromEntries([...this.facts].sort(([a], [b]) => (a < b ? -1 : 1)));
+  counts(): Pick<ServerActivity, "facts" | "failedMaintenance"> {
+    const facts = sortedByName(this.facts);
+    return this.failedMaintenance.size === 0 ? { facts } : { facts, failedMaintenance: sortedByName(this.failedMaintenance) };
   }
 
   usualLogs(): UsualLogs {
@@ -59,6 +71,6 @@ export class ServerTotals {
   }
 
   data(): ServerTotalsData {
-    return { facts: this.factCounts(), logs: this.usualLogs(), blocks: this.blocks.data() };
+    return { ...this.counts(), logs: this.usualLogs(), blocks: this.blocks.data() };
   }
 }

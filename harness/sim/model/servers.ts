@@ -32,6 +32,8 @@ export interface PathLoss {
 export interface ServerActivity {
   /** How often each declared fact occurred. */
   readonly facts: Readonly<Record<string, number>>;
+  /** How often each maintenance operation was sent and did not succeed. Absent if none failed. */
+  readonly failedMaintenance?: Readonly<Record<string, number>>;
   /** The hashes of the patterns of all lines that were logged. */
   readonly logPatterns: readonly number[];
   /** By program: a bit for each block of its `CodeMap` that ran, in base64. Absent without coverage. */
