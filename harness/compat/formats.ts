@@ -51,6 +51,9 @@ const lastFormatWith = {
   /** A cycle of locks that no client waits for is no violation, and neither is the exit status of a program that ends. */
   uncheckedEnd: 4,
 
+  /** A run ends with its last probe, even if a server is still starting. */
+  uncheckedLastStarts: 4,
+
   /** `bit-rot` makes a whole file of an app unreadable, and changes no byte. */
   unreadableRot: 4,
 } as const;

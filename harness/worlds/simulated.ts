@@ -58,6 +58,8 @@ export interface Variation {
   readonly postponesPlan?: boolean;
   /** Called after the heal. It may run the cluster until a program has ended. */
   readonly awaitEnd?: () => void;
+  /** Called when all probes have succeeded, unless the faults have exceeded the tolerance. It may run the cluster until its servers have started. */
+  readonly awaitStarts?: (cluster: Cluster) => void;
   /** Called when a run has settled. It may run the cluster further, and returns the recording with what it has found. */
   readonly finish?: (cluster: Cluster, recording: Recording) => Recording;
   /** Makes the cluster, instead of the simulator's own. */
@@ -164,6 +166,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         cluster.shutDownRemoved(setup.scenario.settleUs);
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
         settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused });
+        if (settled.unanswered.length === 0 && !isExcused) variation.awaitStarts?.(cluster);
       }
     }
     if (settled === undefined) return withGoroutines(recording());

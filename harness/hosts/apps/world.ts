@@ -30,6 +30,7 @@ import { runningGoProcesses } from "./go/machines.ts";
 import { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import { withServerWords } from "./server-faults.ts";
+import { awaitLastStarts, type Boot } from "./startup/last-starts.ts";
 import { longestStartMs, type Readiness } from "./startup/readiness.ts";
 import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
 import { releaseOf } from "./upgrades/release.ts";
@@ -103,9 +104,10 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       let app: ReturnType<Hosting["begin"]> | undefined;
       let readyAtUs: number | undefined;
       let probe: Probe | undefined;
-      const boots: { readonly node: NodeId; readonly atUs: number }[] = [];
+      const boots: Boot[] = [];
       const hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
-      const checksEnd = hasServers && !legacyOf(setup.format ?? latestFormat).uncheckedEnd;
+      const legacy = legacyOf(setup.format ?? latestFormat);
+      const checksEnd = hasServers && !legacy.uncheckedEnd;
       let activity: ReturnType<typeof countActivity>;
       let stacks: ReturnType<typeof recordStacks>;
       const begin = (cluster: Cluster): void => {
@@ -129,6 +131,9 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       const start = (cluster: Cluster): void => {
         if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
       };
+      const awaitStarts = (cluster: Cluster): void => {
+        if (app !== undefined) awaitLastStarts(cluster, app.readiness.restarts, boots);
+      };
       // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
       const later: typeof observer =
         observer && ((...handled) => (app?.waits === true && readyAtUs === undefined ? undefined : observer(...handled)));
@@ -149,6 +154,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
             finalReads: true,
             findsDeadlocks: checksEnd && options.script === undefined,
             awaitEnd: () => app?.ends?.awaitEnd(),
+            ...(!legacy.uncheckedLastStarts && { awaitStarts }),
             postponesPlan: hosting?.hasNativePrograms === true,
             deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
             instruments: () => probe,

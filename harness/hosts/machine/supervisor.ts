@@ -21,7 +21,7 @@ export type AfterExit = "restart" | "finished" | "failed";
 export type Supervisor = (ended: EndedProcess, host: ProcessHost) => AfterExit;
 
 /** A process that dies within this time counts as a failed start. */
-const startingMs = 100;
+export const startingMs = 100;
 /** After this many failed starts in a row, the process counts as unable to start. */
 const maxFailedStarts = 3;
 /** How often a process may give up while the app starts. With the waits between them, that allows for about ten seconds. */
