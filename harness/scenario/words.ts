@@ -11,7 +11,7 @@ export const momentWords = {
   send: "a message of this type is sent",
   receive: "a message of this type arrives; request and answer are the messages of clients",
   write: "the record or log of this name is written",
-  sync: "the disk is synced (takes no name; write any)",
+  sync: "the disk is synced (takes no name; write any). Go servers, executables and WASI programs have no moment before it, so use the one after a write",
   reply: "a client gets a response: ok, fail or redirect",
   timer: "the timer of this name fires",
   fact: "a fact of this name is recorded",

@@ -162,6 +162,7 @@ const campaign = z.looseObject({
       .describe("For Go programs and executables: how many delay points ran, and at how many of them something was ever delayed")
       .optional(),
     facts: record(count).describe("For complete servers: how often each declared fact occurred").optional(),
+    failedMaintenance: record(count).describe("For complete servers: how often each maintenance operation failed").optional(),
     membership: z
       .looseObject({
         accepted: count,
