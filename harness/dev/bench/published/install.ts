@@ -20,6 +20,24 @@ export function fromPypi(name: string): Installer {
     void run(dirname(folder), "python3", "-m", "pip", "install", "--quiet", "--target", folder, `${name}==${version}`);
 }
 
+/** Makes a project that depends on the package and on `others`, which have their versions. No install script runs. */
+export function fromNpm(name: string, others: readonly string[]): Installer {
+  return (folder, version) => {
+    mkdirSync(folder);
+    writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true }));
+    run(folder, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", `${name}@${version}`, ...others);
+  };
+}
+
+/** Makes a module that requires the package with this import path. */
+export function fromGoProxy(path: string): Installer {
+  return (folder, version) => {
+    mkdirSync(folder);
+    run(folder, "go", "mod", "init", "example.com/test");
+    run(folder, "go", "get", `${path}@${version}`);
+  };
+}
+
 /** Unpacks the package, and those of its dependencies that this computer lacks. It needs no root. */
 export function fromDebian(name: string): Installer {
   return (folder, version) => {
