@@ -29,7 +29,7 @@ const replayOf = (out: string): string[] => /npx seedquake (replay \S+)/.exec(ou
 describe("README.md", () => {
   it("is short, and names only files that exist", () => {
     const readme = readFileSync(file, "utf8");
-    expect(readme.split(/\s+/).filter((word) => /\w/.test(word)).length).toBeLessThanOrEqual(1_000);
+    expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_000);
     const paths = [...readme.matchAll(/\]\(([^)#]+)/g)].map(([, path]) => path!);
     expect(paths.filter((path) => !existsSync(join(dirname(file), path)))).toEqual([]);
   });
@@ -38,6 +38,7 @@ describe("README.md", () => {
     const project = join(folder, "raft");
     const codeOf = (language: string): string => blocksOf("README.md").find((block) => block.language === language)!.code;
     save({ "raft/scenarios/stale.yaml": codeOf("yaml") });
+    expect(readPage("README.md")).toContain("`npx seedquake run --bail` prints");
     const { status, out } = await type(project, "run", "--bail", "--workers", "1", ...quickly);
     expect(status).toBe(1);
     const story = /^ {4}linearizable is violated \(seed[\s\S]*? ms +linearizable is violated$/m.exec(out)![0];
