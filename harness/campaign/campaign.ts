@@ -6,6 +6,7 @@ import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
 import type { NearbySearch } from "../run/failure/nearby.ts";
 import type { CampaignMetrics } from "../run/metrics/metrics.ts";
+import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Distinct } from "./distinct.ts";
 import type { Evidence, Example } from "./findings/evidence.ts";
@@ -51,6 +52,8 @@ export interface Campaign {
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */
   readonly notes?: readonly string[];
+  /** The warnings and unplanned exits of its runs. The most frequent ones are also in `notes`, as sentences. */
+  readonly remarks?: readonly CountedRemark[];
   /** With the workload `api`: which operations, pairs and interleavings were tested. */
   readonly coverage?: Coverage;
   /** For Go roles: in how many runs each block of their code ran. */

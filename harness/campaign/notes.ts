@@ -5,14 +5,18 @@ import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
 import type { Prepared } from "../run/prepared.ts";
+import { type CountedRemark, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
 import { countOf } from "../text/count.ts";
-import { notTested, warning } from "../text/notes.ts";
+import { notTested, unplannedExit, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { untestedNotes } from "./servers/untested.ts";
 
-type Results = Pick<Campaign, "runs" | "valid" | "invalid" | "operations" | "metrics" | "notes" | "coverage" | "effects">;
+type Results = Pick<
+  Campaign,
+  "runs" | "valid" | "invalid" | "operations" | "metrics" | "notes" | "remarks" | "coverage" | "effects"
+>;
 
 /** The field `notes`, which is absent if there are none. */
 export function notesOf({ scenario, protocol, world }: Prepared, results: Results): Pick<Campaign, "notes"> {
@@ -25,10 +29,26 @@ export function notesOf({ scenario, protocol, world }: Prepared, results: Result
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
     ...delayNotes(scenario, results),
     ...(results.notes ?? []),
+    ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
   return notes.length === 0 ? {} : { notes };
+}
+
+/** Of each kind. summary.json has the others. */
+const maxRemarkNotes = 10;
+
+function remarkNotes(kind: RemarkKind, { remarks = [] }: Results): string[] {
+  const all = remarks.filter((remark) => remark.kind === kind);
+  const texts = all.slice(0, maxRemarkNotes).map(describeRemark);
+  const omitted = all.length - texts.length;
+  if (omitted > 0) texts.push(`${all.length < maxRemarks ? "" : "at least "}${omitted} more; see \`remarks\` in summary.json`);
+  return texts.map(kind === "exit" ? unplannedExit : warning);
+}
+
+function describeRemark({ text, times, runs, seed }: CountedRemark): string {
+  return `${text} (${times === runs ? "" : `${times} times `}in ${countOf(runs, "run")}, first at seed ${seed})`;
 }
 
 function kindsLeftOut({ workload, servers, policy }: Prepared["scenario"], world: World): string[] {

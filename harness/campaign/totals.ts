@@ -6,10 +6,12 @@ import type { Code } from "../codes.ts";
 import { shapeKey } from "../run/failure/violation-shape.ts";
 import { type FiguresData, FigureTotals } from "../run/metrics/figures.ts";
 import { type MetricsData, MetricsTotals } from "../run/metrics/metrics.ts";
+import { RemarkTotals } from "../run/metrics/remarks.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { itemOf } from "../run/strategies/groups.ts";
 import { finish, mix, type SilentCheck } from "../sim/index.ts";
+import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { Limit } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { DistinctCount, type DistinctData } from "./distinct.ts";
@@ -63,6 +65,7 @@ export interface TotalsData {
   readonly facts?: readonly string[];
   readonly mixtures?: readonly string[];
   readonly notes?: readonly string[];
+  readonly remarks?: readonly CountedRemark[];
   readonly coverage?: Coverage;
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
@@ -108,6 +111,7 @@ export class CampaignTotals {
   /** Names of the mixtures of versions that ran. */
   readonly mixtures = new Set<string>();
   readonly notes = new Set<string>();
+  private readonly remarks = new RemarkTotals();
   private high = 0;
   private low = 0;
 
@@ -149,6 +153,7 @@ export class CampaignTotals {
     for (const fact of run.facts ?? []) this.facts.add(fact);
     for (const mixture of run.mixtures ?? []) this.mixtures.add(mixture);
     for (const note of run.notes ?? []) this.notes.add(note);
+    if (run.remarks !== undefined) this.remarks.add(run.seed, run.remarks);
     this.coverage ??= run.coverage;
     if (run.violation === undefined) return;
     // The findings of a search are distinct, even if they went wrong in the same way.
@@ -190,12 +195,14 @@ export class CampaignTotals {
     for (const fact of part.facts ?? []) this.facts.add(fact);
     for (const mixture of part.mixtures ?? []) this.mixtures.add(mixture);
     for (const note of part.notes ?? []) this.notes.add(note);
+    this.remarks.merge(part.remarks ?? []);
     this.coverage ??= part.coverage;
     for (const [name, kind] of part.kinds) this.addFailures(name, kind);
   }
 
   data(): TotalsData {
     const { runs, counts, events, virtualUs, operations, figures, metrics, distinct, unjudged, exceeded } = this;
+    const remarks = this.remarks.data();
     return {
       runs,
       counts: { ...counts },
@@ -213,6 +220,7 @@ export class CampaignTotals {
       digest: this.digest,
       kinds: [...this.kinds],
       ...(this.notes.size > 0 && { notes: [...this.notes] }),
+      ...(remarks.length > 0 && { remarks }),
       ...(this.mixtures.size > 0 && { mixtures: [...this.mixtures] }),
       ...(this.coverage && { coverage: this.coverage }),
       ...(this.alerts && { alerts: this.alerts }),
@@ -253,10 +261,12 @@ export class CampaignTotals {
     | "exceeded"
     | "silent"
     | "notes"
+    | "remarks"
     | "coverage"
     | "alerts"
   > {
     const silent = this.silent.map(({ check }) => check);
+    const remarks = this.remarks.data();
     return {
       runs: this.runs,
       ...this.counts,
@@ -272,6 +282,7 @@ export class CampaignTotals {
       ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
       ...(silent.length === 0 ? {} : { silent }),
       ...(this.notes.size > 0 && { notes: [...this.notes].sort() }),
+      ...(remarks.length > 0 && { remarks }),
       ...(this.coverage && { coverage: this.coverage }),
       ...(this.alerts && { alerts: this.alerts }),
     };

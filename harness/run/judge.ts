@@ -42,11 +42,13 @@ export function judgeRun(
   const silent = [...(recording.silent ?? []), ...unmet.map(({ name }) => ({ check: name, waitsFor: [] }))];
   const staleness: number[] = [];
   const notes: string[] = [];
+  const remarks = [...(recording.remarks ?? [])];
   let coverage: Finding["coverage"];
   const own = verdictOf(prepared, plan, recording, (checker) => {
     const found = findingOf(checker);
     if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
     notes.push(...(found.notes ?? []));
+    remarks.push(...(found.remarks ?? []));
     coverage ??= found.coverage;
     return found;
   });
@@ -94,6 +96,7 @@ export function judgeRun(
     ...(alerts && { alerts }),
     goals: [...new Set([...goals, ...functionGoals(prepared, recording)])].sort(),
     ...(notes.length > 0 && { notes }),
+    ...(remarks.length > 0 && { remarks }),
     ...(coverage && { coverage }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },

@@ -10,6 +10,7 @@ import type { SilentCheck } from "../sim/index.ts";
 import type { NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { RunInputs } from "../sim/model/inputs.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
+import type { Remark } from "../sim/model/remarks.ts";
 import type { ServerActivity } from "../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -52,6 +53,8 @@ export interface Run {
   readonly delaySites?: DelaySitesData;
   /** Only for complete servers. */
   readonly activity?: ServerActivity;
+  /** Warnings and unplanned exits; absent if there are none. */
+  readonly remarks?: readonly Remark[];
   /** Only with executables. */
   readonly inputs?: RunInputs;
   readonly virtualUs: number;

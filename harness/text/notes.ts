@@ -12,6 +12,9 @@ export const warning = (text: string): string => `${warningPrefix}${text}`;
 /** A note about a gap in the test: what was left out, why, and how to include it. Reports show it beside what was tested. */
 export const notTested = (text: string): string => `${notTestedPrefix}${text}`;
 
+/** A note about a process that ended although no fault ended it, and that has not failed its run. */
+export const unplannedExit = (text: string): string => `unplanned exit: ${text}`;
+
 /** The text of a note of any level. */
 export const withoutLevel = (note: string): string => note.replace(new RegExp(`^(?:${warningPrefix}|${notTestedPrefix})`), "");
 

@@ -1,6 +1,7 @@
 /** The `Checker` interface: checks a recording, and returns a finding with its evidence. Each checker has its own file. */
 
 import type { Code } from "../../codes.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { Anomaly } from "../anomaly.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Op, Recording } from "./recording.ts";
@@ -29,6 +30,8 @@ export interface Evidence {
 export type Finding = {
   /** What the user should know whatever the verdict, such as what was left untested. Sentences without a stop. */
   readonly notes?: readonly string[];
+  /** Like `notes`, but for events of this run, which reports show with a count and a seed. */
+  readonly remarks?: readonly Remark[];
   /** What a search that belongs to this checker has tested. It is the same for every run of a scenario. */
   readonly coverage?: Coverage;
   /** Called only for a run that is reported, since evidence may cost more than the verdict. */

@@ -6,6 +6,7 @@ import type { DelayCoverage } from "../../sim/model/delays.ts";
 import type { Deadlock, NodeGoroutines } from "../../sim/model/goroutines.ts";
 import type { RunInputs } from "../../sim/model/inputs.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
@@ -181,6 +182,8 @@ export interface Recording {
   readonly delayCoverage?: DelayCoverage | undefined;
   /** Only for complete servers. */
   readonly activity?: ServerActivity;
+  /** Warnings and unplanned exits; absent if there are none. */
+  readonly remarks?: readonly Remark[];
   /** Only in a traced run of Go programs: the goroutines that wait at its end. */
   readonly goroutines?: readonly NodeGoroutines[];
   /** Only in a run that has settled, of servers whose threads can be listed. */

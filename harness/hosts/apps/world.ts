@@ -11,7 +11,7 @@ import { appCapabilities, type Setup, type System, type World } from "../../worl
 import { type Mask, masked } from "../common/env-files.ts";
 import { withSenders } from "../databases/senders.ts";
 import { listGoroutines } from "../go/goroutines.ts";
-import { countActivity } from "../machine/activity.ts";
+import { countActivity, withRemarks } from "../machine/activity.ts";
 import { recordStacks } from "../machine/call-stacks.ts";
 import { datagramType } from "../machine/network/segment.ts";
 import { watchActs } from "../nodejs/acts.ts";
@@ -87,7 +87,11 @@ export interface Hosting {
 
 export function worldOfApp(hosting?: Hosting): World {
   const world = unconfirmedWorld(hosting);
-  return { ...world, run: confirmingDeadlocks(world.run) };
+  const run: World["run"] = (...args) => {
+    const recording = withRemarks(() => world.run(...args));
+    return hosting?.mask === undefined ? recording : masked(recording, hosting.mask);
+  };
+  return { ...world, run: confirmingDeadlocks(run) };
 }
 
 function unconfirmedWorld(hosting: Hosting | undefined): World {
@@ -171,7 +175,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       const recording = withInputs(hosting?.root, () => (setup.workload.usesInstruments === true ? run() : withHostLimit(run)));
       for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
       const program = checksEnd || setup.workload.runsToEnd ? app?.ends?.resultOf(plan, recording.firstEffectsUs) : undefined;
-      const told = {
+      return {
         ...recording,
         ...(program && { program }),
         restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
@@ -203,7 +207,6 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
           },
         }),
       };
-      return hosting?.mask === undefined ? told : masked(told, hosting.mask);
     },
   };
 }

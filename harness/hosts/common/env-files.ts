@@ -47,6 +47,7 @@ export function masked(recording: Recording, mask: Mask): Recording {
   return {
     ...recording,
     ...(recording.hostLimit !== undefined && { hostLimit: mask(recording.hostLimit) }),
+    ...(recording.remarks && { remarks: recording.remarks.map((remark) => ({ ...remark, text: mask(remark.text) })) }),
     trace: trace.map(inRecord),
     history: history.map((one) => (one.reason === undefined ? one : { ...one, reason: mask(one.reason) })),
     stop: stop && { ...stop, sentence: mask(stop.sentence), ...(stop.data && { data: deep(stop.data) as typeof stop.data }) },

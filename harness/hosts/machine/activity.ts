@@ -1,6 +1,8 @@
-/** Counts what the machines of a run with complete servers do: their facts, the patterns of their log lines, the code that ran, and their work. */
+/** Counts what the machines of a run do: their remarks and, for complete servers, their facts, log patterns, covered code and work. */
 
+import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
+import { maxRemarks, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
 import { parseLogLine, patternOf } from "../../text/log-lines.ts";
 
@@ -66,4 +68,28 @@ export let activity: ActivityCounter | undefined;
 export function countActivity(isOn: boolean): ActivityCounter | undefined {
   activity = isOn ? new ActivityCounter() : undefined;
   return activity;
+}
+
+/** How often each text was remarked in the current run. */
+let remarked: Record<RemarkKind, Map<string, number>> | undefined;
+
+/** Records a `Remark` for the reports, in a run of any simulated app. It has no effect on the run, and none outside a run. */
+export function remark(kind: RemarkKind, text: string): void {
+  const counts = remarked?.[kind];
+  if (counts === undefined) return;
+  if (counts.has(text) || counts.size < maxRemarks) counts.set(text, (counts.get(text) ?? 0) + 1);
+}
+
+/** Performs a run, and adds its remarks to the recording. */
+export function withRemarks(run: () => Recording): Recording {
+  const outer = remarked;
+  const own = { warning: new Map<string, number>(), exit: new Map<string, number>() };
+  remarked = own;
+  try {
+    const recording = run();
+    const remarks = remarkKinds.flatMap((kind) => [...own[kind]].map(([text, times]) => ({ kind, text, times })));
+    return remarks.length === 0 ? recording : { ...recording, remarks: [...(recording.remarks ?? []), ...remarks] };
+  } finally {
+    remarked = outer;
+  }
 }

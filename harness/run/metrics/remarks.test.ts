@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { maxRemarks, type Remark } from "../../sim/model/remarks.ts";
+import { RemarkTotals } from "./remarks.ts";
+
+it("counts the times and runs of equal remarks, and keeps the lowest seed", () => {
+  const totals = new RemarkTotals();
+  const exit: Remark = { kind: "exit", text: "db exited" };
+  totals.add(9, [exit, { ...exit, times: 3 }, { ...exit, kind: "warning" }]);
+  totals.add(4, [exit]);
+  expect(totals.data()).toEqual([
+    { ...exit, times: 5, runs: 2, seed: 4 },
+    { ...exit, kind: "warning", times: 1, runs: 1, seed: 9 },
+  ]);
+});
+
+it("keeps a bounded number of each kind with exact counts, however the runs are divided", () => {
+  const totalsOf = (partCount: number) => {
+    const parts = Array.from({ length: partCount }, () => new RemarkTotals());
+    for (let seed = 0; seed < 3_000; seed++) parts[seed % partCount]!.add(seed, [{ kind: "warning", text: `${seed % 1_000}` }]);
+    const whole = new RemarkTotals();
+    whole.add(3_000, [{ kind: "exit", text: "db exited" }]);
+    for (const part of parts.reverse()) whole.merge(JSON.parse(JSON.stringify(part.data())));
+    return whole.data();
+  };
+  const remarks = totalsOf(7);
+  expect(remarks).toEqual(totalsOf(1));
+  expect(remarks.pop()?.kind).toBe("exit");
+  expect(remarks).toHaveLength(maxRemarks);
+  for (const remark of remarks) expect(remark).toMatchObject({ times: 3, runs: 3, seed: Number(remark.text) });
+});

@@ -1,0 +1,25 @@
+/** Remarks: events of a run that are no violation, but that every report shows. They are not part of the digest. */
+
+/** "exit" is for an unplanned exit of a process that does not fail the run. */
+export const remarkKinds = ["warning", "exit"] as const;
+export type RemarkKind = (typeof remarkKinds)[number];
+
+/** A remark of one run. */
+export interface Remark {
+  readonly kind: RemarkKind;
+  /** A sentence without a full stop. Equal texts are added up, so it should not contain times or process ids. */
+  readonly text: string;
+  /** How often it occurred. Default: 1. */
+  readonly times?: number;
+}
+
+/** A remark in the runs of a campaign. */
+export interface CountedRemark extends Remark {
+  readonly times: number;
+  readonly runs: number;
+  /** The lowest seed of these runs. */
+  readonly seed: number;
+}
+
+/** The number of different texts of each kind that a run or a campaign keeps. */
+export const maxRemarks = 200;
