@@ -37,8 +37,7 @@ import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { loadProgram } from "../nodejs/program.ts";
 import { findMissing } from "./executables/availability.ts";
 import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
-import { defaultClientMs, type HostedApp, type HostedRole } from "./host.ts";
-import type { HostedNative } from "./native/programs.ts";
+import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
 import { services } from "./services.ts";
 import { fingerprintOfSetup } from "./upgrades/fingerprint.ts";
 

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
-import { defaultClientMs } from "../apps/host.ts";
+import { defaultClientMs } from "../apps/hosted-app.ts";
 import { maintenanceOf, type PreparedApp, untoleratedOf } from "../apps/prepare.ts";
 import { checkResponses } from "../apps/stubs/http-stub.ts";
 import type { App } from "../common/define.ts";

@@ -11,7 +11,10 @@ import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
 
 /** What a run adds to the machines of all roles. */
-export type RunOptions = Pick<NodeMachineOptions, "onBoot" | "onProcess" | "probe" | "facts" | "discovery">;
+export interface RunOptions extends Pick<NodeMachineOptions, "onBoot" | "onProcess" | "probe" | "facts" | "discovery"> {
+  /** Whether the run is still waiting for its clients to be ready. */
+  readonly awaitsClients: () => boolean;
+}
 
 /** How one version of a role runs on one node, whatever its language. */
 export interface RoleRelease {

@@ -1,0 +1,155 @@
+/** One run of an app: creates the machines of its servers and clients, and holds what they share. */
+
+import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../../protocol.ts";
+import type { MachineContext } from "../../sim/contract/machine.ts";
+import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
+import type { Setup } from "../../worlds/world.ts";
+import type { Clients } from "../common/maelstrom/client.ts";
+import type { Server } from "../databases/service.ts";
+import { ServiceMachine } from "../databases/service-machine.ts";
+import { Machine, type MachineOptions } from "../machine/machine.ts";
+import type { Segment } from "../machine/network/tcp.ts";
+import type { ProbeHooks } from "../nodejs/app-process.ts";
+import type { NodeMachineOptions } from "../nodejs/node-process.ts";
+import type { BundledApp, Environment } from "./bundled-app.ts";
+import { ClientMachine, type ForApi } from "./client.ts";
+import { NativeClientMachine } from "./native/client.ts";
+import type { NativeLaunch } from "./native/node.ts";
+import { ProgramEnds } from "./program-ends.ts";
+import type { Roles } from "./roles/index.ts";
+import { SpareMachine } from "./spare-machine.ts";
+import { executableOptions } from "./startup/executables.ts";
+import { isAwaited, Readiness } from "./startup/readiness.ts";
+import { AppDeployment } from "./upgrades/app-deployment.ts";
+import type { RunOptions } from "./upgrades/release.ts";
+
+export interface AppRunOptions {
+  readonly setup: Setup;
+  readonly cluster: Cluster;
+  readonly onBoot: (node: NodeId) => void;
+  readonly probe: ProbeHooks | undefined;
+}
+
+export class AppRun {
+  readonly ends: ProgramEnds;
+  readonly readiness: Readiness;
+  /** Whether operations and faults wait until the clients are ready. */
+  readonly waits: boolean;
+  /** In a run with two versions. */
+  readonly deployment: AppDeployment | undefined;
+  private readonly app: BundledApp;
+  private readonly roles: Roles;
+  private readonly options: AppRunOptions;
+  private readonly clients: Clients;
+
+  constructor(app: BundledApp, roles: Roles, options: AppRunOptions) {
+    const { setup, cluster, probe } = options;
+    const { scenario, workload } = setup;
+    this.app = app;
+    this.roles = roles;
+    this.options = options;
+    this.ends = new ProgramEnds(setup, cluster);
+    this.readiness = new Readiness(scenario.clients);
+    const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
+    this.waits = needsStart && (probe?.directedStarts.size ?? 0) === 0 && workload.runsToEnd !== true;
+    this.clients = { workload: workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
+    this.deployment = setup.old && new AppDeployment(setup, cluster);
+    const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
+    cluster.takesRequests = (node) => this.readiness.restarts.isReady(node, wakeClient);
+  }
+
+  /** Called for each server, and again after each power cut. `env`: what the scenario adds. */
+  createServer(ctx: Context, env: Options): Machine {
+    const { readiness } = this;
+    const server = this.deployment?.serverOf(ctx.role) ?? this.roles.serverOf(ctx.role);
+    if (server !== undefined) return this.createService(ctx, server);
+    const machine = this.createProgram(ctx, env);
+    const isAsked = ctx.role === this.app.firstRole;
+    readiness.restarts.servers.set(ctx.id, { isAsked, isFinished: () => machine.isFinished, isUp: () => machine.isUp });
+    readiness.watch(machine);
+    if (isAsked && !ctx.spares.includes(ctx.id)) readiness.servers.set(ctx.id, () => machine.isUp);
+    return machine;
+  }
+
+  createClient(ctx: ClientContext, env: Options, given: ClientPolicy): ClientMachine | NativeClientMachine {
+    const { app } = this;
+    const policy: ClientPolicy = { ...given, role: given.role ?? app.firstRole };
+    if (this.roles.nativeClient !== undefined) return this.createNativeClient(ctx, env as Environment, policy);
+    const options: NodeMachineOptions = {
+      ...app.machineOptions,
+      program: app.programOf(app.hosted.client),
+      // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
+      env: () => (app.hasExecutables ? { ...(env as Environment) } : {}),
+      image: app.emptyDisk,
+      facts: app.definition.facts,
+    };
+    const readiness = this.waits ? this.readiness : undefined;
+    return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi());
+  }
+
+  private createService(ctx: Context, server: Server): Machine {
+    const { app, deployment } = this;
+    return new ServiceMachine(ctx, server, {
+      ...app.machineOptions,
+      onBoot: this.options.onBoot,
+      probe: this.options.probe,
+      onStatement: deployment && ((statement) => deployment.observe(ctx.id, statement)),
+      onProcess: () => deployment?.endWaits(),
+      env: () => ({}),
+      image: server.image ?? app.emptyDisk,
+    });
+  }
+
+  private createProgram(ctx: Context, env: Options): Machine {
+    const ofRun: RunOptions = {
+      onBoot: this.options.onBoot,
+      probe: this.options.probe,
+      facts: this.app.definition.facts,
+      discovery: this.app.discovery,
+      onProcess: (node, process) => this.readiness.restarts.started(node, process),
+      awaitsClients: () => this.waits && !this.readiness.areClientsReady,
+    };
+    if (this.deployment !== undefined) return this.deployment.machineOf(ctx, ofRun);
+    const role = this.roles.roleOf(ctx, env)!;
+    const Kind = ctx.spares.includes(ctx.id) ? SpareMachine : Machine;
+    const create = (more: Pick<MachineOptions, "onExit" | "supervisor"> = {}): Machine => {
+      const own = role.machineOptions(ofRun);
+      const onExit: MachineOptions["onExit"] = (...exit) => {
+        own.onExit?.(...exit);
+        more.onExit?.(...exit);
+      };
+      return new Kind(ctx, { ...own, image: role.firstDisk(), ...more, onExit });
+    };
+    return this.ends.follow(ctx.id, create) ?? create();
+  }
+
+  private createNativeClient(ctx: ClientContext, fromScenario: Environment, policy: ClientPolicy): NativeClientMachine {
+    const { definition, hosted, machineOptions } = this.app;
+    const program = this.roles.nativeClient!;
+    const fields = definition.client!;
+    const { directory } = hosted.nativeClient!;
+    const launch: NativeLaunch = { app: definition, directory, version: "new", fromFile: {}, fromScenario };
+    const machineCtx = ctx as unknown as MachineContext;
+    const image = program.image(machineCtx, fields, { ...launch, onLine() {} });
+    return new NativeClientMachine(ctx, {
+      machine: { ...machineOptions, ...executableOptions(machineCtx, {}, image), facts: definition.facts },
+      launch,
+      start: (host, onLine) => program.launch(host, fields, { ...launch, onLine }),
+      policy,
+      clients: this.clients,
+      readiness: this.readiness,
+    });
+  }
+
+  private forApi(): ForApi | undefined {
+    const { probe, setup } = this.options;
+    if (probe === undefined) return undefined;
+    const epochMs = setup.scenario.date?.epochMs ?? defaultEpochMs;
+    return {
+      portOf: (host) => this.readiness.ports.get(host)?.(),
+      startNode: (client, node, watcher) => probe.startNode(client, node, watcher),
+      clockOf: (host) => epochMs + Math.floor(probe.wallClockUs(host) / 1_000),
+      began: (client) => probe.began(client),
+    };
+  }
+}

@@ -1,0 +1,99 @@
+/** The files of one bundled app, which all its roles and runs share. */
+
+import { readFileSync } from "node:fs";
+import { dirname, posix, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Variables } from "../../text/secrets.ts";
+import type { ResultCache } from "../../worlds/world.ts";
+import type { App } from "../common/define.ts";
+import { maskOf, readEnvFile } from "../common/env-files.ts";
+import { embeddedSqlite } from "../databases/sqlite/index.ts";
+import { decodeFiles, type Image, makeImage, type StartFiles } from "../machine/disk/image.ts";
+import { home, usualFolders } from "../machine/machine.ts";
+import { readDefinition } from "../nodejs/describe.ts";
+import type { NodeMachineOptions } from "../nodejs/node-process.ts";
+import { type BundledProgram, loadProgram } from "../nodejs/program.ts";
+import { Discovery } from "../nodejs/scraper/discovery.ts";
+import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
+import { cacheOfApp } from "./results/inputs.ts";
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export class BundledApp {
+  readonly hosted: HostedApp;
+  /** The URL of the bundle of the user's own files, whose folder contains the bundled programs. */
+  readonly folder: string;
+  /** The real folders of the project and of its app file. */
+  readonly root: string;
+  readonly from: string;
+  /** The roles and the client that are Go programs or executables. */
+  readonly nativePrograms: readonly HostedNative[];
+  readonly hasExecutables: boolean;
+  /** The variables of each .env file. */
+  readonly secrets: readonly Variables[];
+  readonly discovery = new Discovery();
+  /** The options that all its machines have. */
+  readonly machineOptions: Pick<NodeMachineOptions, "discovery" | "hosts" | "roles" | "mask">;
+  readonly emptyDisk: Image = makeImage(usualFolders);
+  private readonly programs = new Map<string, BundledProgram>();
+  private defined: App | undefined;
+  private results: { readonly cache: ResultCache | undefined } | undefined;
+
+  constructor(hosted: HostedApp, folder: string) {
+    this.hosted = hosted;
+    this.folder = folder;
+    this.root = resolve(hosted.root);
+    this.from = resolve(dirname(hosted.name));
+    const { roles, nativeClient, hosts } = hosted;
+    this.nativePrograms = [...roles.filter((role) => "directory" in role), ...(nativeClient ? [nativeClient] : [])];
+    this.hasExecutables = this.nativePrograms.some(({ go }) => go === undefined);
+    const secretFiles = roles.flatMap((role) => ("secretFiles" in role ? role.secretFiles : []));
+    this.secrets = secretFiles.map((file) => readEnvFile(resolve(this.root, file)));
+    this.machineOptions = { discovery: this.discovery, hosts, roles: roles.map(({ name }) => name), mask: maskOf(this.secrets) };
+  }
+
+  /** The role that clients use, unless the scenario names another. */
+  get firstRole(): string {
+    return this.hosted.roles[0]!.name;
+  }
+
+  /** What the app's file exports. `define` must have been called. */
+  get definition(): App {
+    return this.defined!;
+  }
+
+  /** Reads the app's file. It must be called before a run, outside of any process. */
+  define(): void {
+    this.defined ??= readDefinition(this.programOf(this.hosted.client));
+  }
+
+  readonly programOf = (file: string): BundledProgram => {
+    const program = this.programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, this.folder)), embeddedSqlite);
+    this.programs.set(file, program);
+    return program;
+  };
+
+  /** The initial contents of a disk, without .env files. */
+  filesOf({ files }: Pick<HostedRole, "files">): StartFiles {
+    return decodeFiles(readFileSync(new URL(files, this.folder)));
+  }
+
+  /** The .env files are read from the project, because no bundle may contain them. */
+  secretFilesOf({ secretFiles }: Pick<HostedRole, "secretFiles">): StartFiles {
+    return secretFiles.map((file) => [posix.join(home, file), readFileSync(resolve(this.root, file))]);
+  }
+
+  variablesOf({ envFile }: Pick<HostedRole, "envFile">): Environment {
+    return envFile === undefined ? {} : readEnvFile(resolve(this.root, envFile));
+  }
+
+  /** A result may contain the values of .env files, in any encoding, so nothing is kept for an app that has one. */
+  resultCache(): ResultCache | undefined {
+    const { hosted, programs, programOf } = this;
+    if (this.secrets.length > 0) return undefined;
+    // Executables are not part of the description, so two projects with the same one may run different programs.
+    const description = JSON.stringify(this.hasExecutables ? [hosted, this.root] : hosted);
+    this.results ??= { cache: cacheOfApp({ ownBundle: this.folder, description, programs, programOf }) };
+    return this.results.cache;
+  }
+}

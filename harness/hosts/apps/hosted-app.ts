@@ -1,0 +1,70 @@
+/** The description of a bundled app, which `prepare.ts` writes and `host.ts` reads. */
+
+import type { HostName } from "../common/hosts.ts";
+import type { BuiltMigrations } from "../databases/service.ts";
+import type { HostedGoProgram } from "./go/prepare.ts";
+
+/** How long a client waits for a response, in ms, unless the app overrides it. */
+export const defaultClientMs = 2_000;
+
+/** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
+export interface HostedApp {
+  readonly name: string;
+  readonly description: string;
+  readonly timeoutMs: number;
+  /** Whether its file has `operate`. */
+  readonly operates: boolean;
+  /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
+  readonly client: string;
+  readonly nativeClient?: HostedNative;
+  readonly roles: readonly (HostedRole | HostedNativeRole | HostedService)[];
+  /** The names of its facts. */
+  readonly facts: readonly string[];
+  readonly maintenance: readonly string[];
+  readonly doesNotTolerate: readonly string[];
+  readonly hosts: readonly HostName[];
+  /** The project's folder, relative to the working directory. */
+  readonly root: string;
+}
+
+export interface HostedRole {
+  readonly name: string;
+  readonly nodes: number;
+  readonly program: string;
+  /** The path of the entry file on the simulated disk. */
+  readonly entry: string;
+  /** The file with the initial contents of the role's disk. */
+  readonly files: string;
+  /** Paths from the project's folder: its `envFile`, and that one together with the .env files among its `files`. */
+  readonly envFile?: string;
+  readonly secretFiles: readonly string[];
+  /** The program that prepares that disk. */
+  readonly setup?: {
+    readonly program: string;
+    readonly entry: string;
+    readonly argv: readonly string[];
+    readonly fingerprint: string;
+  };
+}
+
+/** A role or a client that is a Go program or an executable. */
+export interface HostedNative {
+  /** Absent for an executable, which is looked up when a node starts. */
+  readonly go?: HostedGoProgram;
+  /** The file with the initial contents of its disk. */
+  readonly files: string;
+  /** The folder of the app's file on the simulated disk. */
+  readonly directory: string;
+}
+
+export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {}
+
+export interface HostedService {
+  readonly name: string;
+  readonly service: string;
+  /** What the service's build gave. */
+  readonly built: unknown;
+  /** Whether it has a replica that can take over. */
+  readonly hasReplica: boolean;
+  readonly migrations?: BuiltMigrations | undefined;
+}

@@ -1,0 +1,34 @@
+/** How the world of an app with Go programs or executables differs from that of other apps. */
+
+import { createHash } from "node:crypto";
+import type { World } from "../../../worlds/world.ts";
+import type { BundledApp } from "../bundled-app.ts";
+import { codeMapsOf } from "../go/coverage.ts";
+import type { HostedNativeRole } from "../hosted-app.ts";
+
+export function nativeCapabilities(app: BundledApp): Partial<World> {
+  if (app.nativePrograms.length === 0) return { executableRoles: [] };
+  const roles = app.hosted.roles.filter((role) => "directory" in role);
+  const hasNodeRoles = app.hosted.roles.some((role) => "entry" in role);
+  return {
+    hasCompleteServers: true,
+    // Servers wait for elections and leases of several seconds.
+    settleUs: 20_000_000,
+    ...(!hasNodeRoles && { diskModel: "ext4" }),
+    executableRoles: roles.flatMap(({ go, name }) => (go ? [] : name)),
+    ...(app.hasExecutables && { hasExecutables: true }),
+    ...goCapabilities(app, roles),
+  };
+}
+
+function goCapabilities({ nativePrograms, folder }: BundledApp, roles: readonly HostedNativeRole[]): Partial<World> {
+  const programs = nativePrograms.flatMap(({ go }) => go ?? []);
+  if (programs.length === 0) return {};
+  const hashes = programs.map((program) => ("hash" in program ? program.hash : ""));
+  return {
+    goRoles: roles.flatMap(({ go, name }) => (go ? name : [])),
+    goPrograms: programs.flatMap((program) => ("hash" in program ? program : [])),
+    programHash: `sha256:${createHash("sha256").update(hashes.join()).digest("hex").slice(0, 16)}`,
+    codeMaps: () => codeMapsOf(programs, folder),
+  };
+}

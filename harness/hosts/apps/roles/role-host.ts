@@ -1,0 +1,15 @@
+/** The interface of the kinds of role. Each kind has a file in this folder, and a line in `index.ts`. */
+
+import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { Version } from "../../../sim/model/rollout.ts";
+import type { Server } from "../../databases/service.ts";
+import type { Environment } from "../bundled-app.ts";
+import type { RoleRelease } from "../upgrades/release.ts";
+
+/** One role of one version of an app, with its files loaded. It has either `releaseOn` or `server`. */
+export interface RoleHost {
+  /** How the user's program runs on one node. `env`: what the scenario adds. @throws CannotHostError */
+  releaseOn?(ctx: MachineContext, env: Environment, version: Version): RoleRelease;
+  /** The server that seedquake provides. */
+  readonly server?: Server;
+}
