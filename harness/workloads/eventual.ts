@@ -7,6 +7,7 @@ import type { RecordedOperation } from "../check/checkers/recording.ts";
 import { converges } from "../check/checkers/weak.ts";
 import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
+import { checkLostTail } from "../check/weak/lost-tail.ts";
 import { simpleWorkload } from "./simple.ts";
 import { generateTimed, probeNumber, type Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
@@ -130,7 +131,7 @@ export const kafka = judgedBy(
     ),
 );
 
-export const records = judgedBy(
+const keptRecords = judgedBy(
   "records",
   "Clients `append` a `value` to a file, and `read` all its records in any order. An append of unknown outcome may show in some reads only.",
   { append: (value) => ({ f: "append", value }), read },
@@ -144,6 +145,28 @@ export const records = judgedBy(
       ({ history }) => checkRecords(history),
     ),
 );
+
+const recordsPrefix = anomalyChecker(
+  {
+    name: "records-prefix",
+    demands: "A restart loses only the latest records, and none from before a successful `sync`.",
+    onRequest: true,
+    needs: { what: "a restart of an app's server", isIn: ({ restarts = [] }) => restarts.length > 0 },
+  },
+  keptRecords.describe,
+  ({ history, restarts, maintenance = [] }) => {
+    if (restarts === undefined) {
+      const reason = "records-prefix can judge only an app; use records-kept";
+      return { consistency: "records-prefix", verdict: "unknown", reason, anomalies: [] };
+    }
+    const clients = new Set(history.map(({ client }) => client));
+    const restartsUs = restarts.filter(({ node }) => !clients.has(node)).map(({ atUs }) => atUs);
+    const syncs = maintenance.filter(({ input, outcome }) => input.f === "sync" && outcome === "ok");
+    return checkLostTail(history, restartsUs, syncs);
+  },
+);
+
+export const records: Workload<Timed> = { ...keptRecords, checkers: [...keptRecords.checkers!, recordsPrefix] };
 
 const emit = (value: number): Op => ({ f: "emit", key: `k${1 + (value % 5)}`, value });
 

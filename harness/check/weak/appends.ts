@@ -46,6 +46,13 @@ export function checkRecords(history: History): ConsistencyResult {
   return resultOf("records-kept", found);
 }
 
+/** Reports records that nobody appended or that a read has twice, but no missing ones. @throws HistoryError */
+export function checkRecordOrigins(operations: readonly Placed[], found: Anomalies): void {
+  expectNames(operations, ["append", "read"]);
+  const appends = byValue(operations);
+  for (const read of operations.filter(isRead)) compare(read, listOf(read), appends, () => false, found);
+}
+
 type Row = readonly [key: unknown, value: number, sum: number];
 
 /**

@@ -106,7 +106,6 @@ export class ProcessNode implements MachineNode {
   protected start(): void {
     this.ctx.cancelTimer("restart");
     this.state = "up";
-    this.probe?.restarted(this.ctx.id);
     this.isFinished = false;
     this.remote.start(this.ctx.id);
   }

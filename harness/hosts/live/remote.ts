@@ -7,6 +7,7 @@ import { Channel } from "./channel.ts";
 import type { News, NodeNews, Order, RunSpec } from "./orders.ts";
 
 export class Remote {
+  onRestart: ((node: NodeId) => void) | undefined;
   versions: Versions | undefined;
   /** The servers that have ever listened, and whether each has done so since its last start. */
   readonly listening = new Map<NodeId, boolean>();
@@ -26,6 +27,7 @@ export class Remote {
 
   /** Starts the node's process with the version that it has now. */
   start(node: NodeId): void {
+    this.onRestart?.(node);
     if (this.listening.has(node)) this.listening.set(node, false);
     this.order({ kind: "start", node, version: this.versions?.of(node) });
   }

@@ -68,6 +68,8 @@ export function runLive(
   });
   let probe: LiveProbe | undefined;
   let cluster: LiveCluster | undefined;
+  const restarts: { readonly node: string; readonly atUs: number }[] = [];
+  remote.onRestart = (node) => restarts.push({ node, atUs: cluster!.nowUs });
   try {
     // No code of the user's runs in this thread, so it needs no traps.
     const protocol = { ...setup.protocol, ...staging.nodes(remote, () => probe), surround: () => () => {} };
@@ -104,7 +106,8 @@ export function runLive(
     return {
       ...recording,
       overloaded: overloadOf(cluster!),
-      ...(probe && { observations: probe.observations, restarts: probe.restarts }),
+      restarts,
+      ...(probe && { observations: probe.observations }),
     };
   } finally {
     remote.close();

@@ -28,7 +28,6 @@ export class LiveProbe implements Instruments, Interleaver {
   readonly startCost = 0;
   readonly randomCalls = 0;
   workMs = 0;
-  readonly restarts: { readonly node: NodeId; readonly atUs: number }[] = [];
   private readonly cluster: LiveCluster;
   private readonly remote: Remote;
   private readonly timings: Timings;
@@ -69,10 +68,6 @@ export class LiveProbe implements Instruments, Interleaver {
 
   stopped(node: NodeId): void {
     this.listening.delete(node);
-  }
-
-  restarted(node: NodeId): void {
-    this.restarts.push({ node, atUs: this.cluster.nowUs });
   }
 
   hear(news: News): void {
