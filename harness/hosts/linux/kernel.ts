@@ -14,6 +14,9 @@ export interface KernelOptions extends MissingOptions {
   readonly bootNs?: number;
 }
 
+/** Subclasses that a kernel creates in place of their base classes, by base class. See legacy/variants.ts. */
+export type Substitutes = ReadonlyMap<object, object>;
+
 type Part<T> = new (kernel: Kernel) => T;
 
 export class Kernel {
@@ -27,9 +30,11 @@ export class Kernel {
   /** Called before the programs run, for state that changes without a callback. */
   readonly pollers = new Set<() => void>();
   hasListened = false;
+  private readonly substitutes: Substitutes | undefined;
   private readonly parts = new Map<Part<unknown>, unknown>();
 
-  constructor(host: ProcessHost, options: KernelOptions) {
+  constructor(host: ProcessHost, options: KernelOptions, substitutes?: Substitutes) {
+    this.substitutes = substitutes;
     this.host = host;
     this.legacy = host.ctx.legacy;
     this.clock = new Clock(host, options.bootNs ?? 0);
@@ -43,11 +48,17 @@ export class Kernel {
     return this.clock.nowMs;
   }
 
+  /** Creates an object of the kernel, such as a socket, from this class or its substitute. */
+  create<T, A extends unknown[]>(kind: new (kernel: Kernel, ...args: A) => T, ...args: A): T {
+    const chosen = (this.substitutes?.get(kind) ?? kind) as typeof kind;
+    return new chosen(this, ...args);
+  }
+
   /** The kernel's one instance of a class, such as the table of file locks. It is created when it is first needed. */
   part<T>(kind: Part<T>): T {
     let part = this.parts.get(kind) as T | undefined;
     if (part === undefined) {
-      part = new kind(this);
+      part = this.create(kind);
       this.parts.set(kind, part);
     }
     return part;

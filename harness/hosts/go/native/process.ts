@@ -10,10 +10,10 @@ import type { CallStack } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
 import { narrowArguments } from "../../linux/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
-import { linuxCalls } from "../../linux/calls.ts";
 import { toleranceMs } from "../../linux/clock.ts";
 import { continuationOf, Dispatcher, invoke, isDiskError } from "../../linux/dispatch.ts";
 import { Kernel, type KernelOptions } from "../../linux/kernel.ts";
+import { variantOf, variants } from "../../linux/legacy/variants.ts";
 import { StandardStreams } from "../../linux/standard-streams.ts";
 import type { Blocked, Handler } from "../../linux/task.ts";
 import { RealVolume } from "../../linux/tree/real-volume.ts";
@@ -60,7 +60,7 @@ const polling = { wakeups: 200, pauseMs: 0.11, waitMs: 10 } as const;
 
 const stackCall = callNumbers.get("stack");
 
-const dispatcher = new Dispatcher<GoTask>({ ...linuxCalls, ...goCalls }, callNumbers);
+const dispatchers = new Map(variants.map((one) => [one, new Dispatcher<GoTask>({ ...one.calls, ...goCalls }, callNumbers)]));
 
 /**
  * Between two calls from its machine the process is always inside the call `pending`, which is normally "wait". Goroutines whose own
@@ -73,6 +73,7 @@ export class GoProcess implements Process {
   isDead = false;
   private readonly options: GoProcessOptions;
   private readonly kernel: Kernel;
+  private readonly dispatcher: Dispatcher<GoTask>;
   private readonly task: GoTask;
   private readonly output: GoOutput;
   private readonly streams: StandardStreams;
@@ -103,7 +104,9 @@ export class GoProcess implements Process {
     // Hashing and arithmetic would otherwise depend on the instructions that the processor has.
     const GODEBUG = [options.env["GODEBUG"], "cpu.all=off"].filter(Boolean).join();
     this.env = { ...options.env, GODEBUG };
-    this.kernel = new Kernel(host, options);
+    const variant = variantOf(host.ctx.legacy);
+    this.kernel = new Kernel(host, options, variant.substitutes);
+    this.dispatcher = dispatchers.get(variant)!;
     this.offsetsNs = { monotonic: 1e9 + (host.draw() % 1e9), wall: host.draw() % 100_000 };
     this.output = new GoOutput(host, options.onLine);
     this.sites = new DelaySites(host.ctx, program);
@@ -375,7 +378,7 @@ export class GoProcess implements Process {
 
   /** The result, or a negated error number. */
   private handle({ number, args, data }: Call, continuation: Handler | undefined): number | Blocked {
-    const { name, pattern, handler } = dispatcher.entryOf(number);
+    const { name, pattern, handler } = this.dispatcher.entryOf(number);
     this.task.data = data;
     const result = invoke(continuation ?? this.own[name] ?? handler, this.task, narrowArguments(pattern, args));
     if (isDiskError(result)) this.diskErrors.onFailure(this.nowMs);

@@ -82,8 +82,6 @@ function sendFile(task: Task, outFd: number, inFd: number, offsetAt: number, cou
   const [source, target] = [descriptors.get(inFd), descriptors.get(outFd)];
   if (!source.isSeekable) fail(offsetAt === 0 ? "EINVAL" : "ESPIPE");
   if ((target.flags & O_APPEND) !== 0 || count < 0) fail("EINVAL");
-  // Go falls back to reading and writing.
-  if (task.kernel.legacy.simpleSockets) fail("EINVAL");
   const from = offsetAt === 0 ? source.seek(0, SEEK_CUR) : wordIn(memory.read(offsetAt, 8), 0);
   const bytes = Buffer.from(source.read(Math.min(count, maxDataBytes), from));
   if (bytes.length === 0) return 0;

@@ -59,8 +59,7 @@ class Interest implements FileWatcher {
   }
 
   onChange(_file: OpenFile, isEvent: boolean, events: number): void {
-    if (!isEvent) return;
-    if ((withSynonyms(events) & this.wanted) !== 0 || this.epoll.kernel.legacy.simpleSockets) this.epoll.list(this);
+    if (isEvent && this.epoll.isWanted(events, this.wanted)) this.epoll.list(this);
   }
 
   onFileClosed(): void {
@@ -68,7 +67,7 @@ class Interest implements FileWatcher {
   }
 }
 
-class Epoll extends OpenFile {
+export class Epoll extends OpenFile {
   readonly kernel: Kernel;
   private readonly interests = new Map<OpenFile, Interest[]>();
   /** Those that may be ready, in the order of their events. */
@@ -116,10 +115,15 @@ class Epoll extends OpenFile {
     if (interest.isListed) this.listed.splice(this.listed.indexOf(interest), 1);
   }
 
+  /** Whether these events of a file put it on the ready list. */
+  isWanted(events: number, wanted: number): boolean {
+    return (withSynonyms(events) & wanted) !== 0;
+  }
+
   list(interest: Interest): void {
     if (!interest.isListed) this.listed.push(interest);
     interest.isListed = true;
-    if (this.watchers.size > 0 && !this.kernel.legacy.simpleSockets) this.notify(POLLIN);
+    if (this.watchers.size > 0) this.notify(POLLIN);
   }
 
   /** Takes at most `max` events, each as a struct epoll_event. */
@@ -243,10 +247,10 @@ function wait(task: Task, args: Arguments, timeoutMs: number): Result {
 }
 
 export const epollCalls: CallTable = {
-  epoll_create: full(({ kernel, descriptors }, size) => (size > 0 ? descriptors.add(new Epoll(kernel)) : fail("EINVAL"))),
+  epoll_create: full(({ kernel, descriptors }, size) => (size > 0 ? descriptors.add(kernel.create(Epoll)) : fail("EINVAL"))),
   epoll_create1: full((task, flags) => {
     createFlags.check(task, flags);
-    return task.descriptors.add(new Epoll(task.kernel), flags);
+    return task.descriptors.add(task.kernel.create(Epoll), flags);
   }, createFlags),
   epoll_ctl: full(control, eventFlags),
   epoll_wait: full((task: Task, ...args: Arguments) => wait(task, args, args[3])),

@@ -9,16 +9,14 @@ import type { Task } from "../task.ts";
 
 const maxCount = 2n ** 64n - 2n;
 
-class EventCounter extends OpenFile {
-  private readonly kernel: Kernel;
+export class EventCounter extends OpenFile {
   private readonly isSemaphore: boolean;
   private count: bigint;
   /** Whether a write has not fitted since the last read. */
   private hasOverflowed = false;
 
-  constructor(kernel: Kernel, count: number, isSemaphore: boolean) {
+  constructor(_kernel: Kernel, count: number, isSemaphore: boolean) {
     super();
-    this.kernel = kernel;
     this.count = BigInt(count);
     this.isSemaphore = isSemaphore;
   }
@@ -39,7 +37,7 @@ class EventCounter extends OpenFile {
     const taken = this.isSemaphore ? 1n : this.count;
     this.count -= taken;
     this.hasOverflowed = false;
-    if (!this.kernel.legacy.simpleSockets) this.notify(POLLOUT);
+    this.notify(POLLOUT);
     const bytes = Buffer.allocUnsafe(8);
     bytes.writeBigUInt64LE(taken);
     return bytes;
@@ -67,7 +65,7 @@ const createFlags = new Flags("eventfd2", { EFD_CLOEXEC: O_CLOEXEC, EFD_NONBLOCK
 
 function create(task: Task, count: number, flags: number): number {
   createFlags.check(task, flags);
-  return task.descriptors.add(new EventCounter(task.kernel, count, (flags & EFD_SEMAPHORE) !== 0), flags);
+  return task.descriptors.add(task.kernel.create(EventCounter, count, (flags & EFD_SEMAPHORE) !== 0), flags);
 }
 
 export const eventfdCalls: CallTable = {

@@ -19,15 +19,14 @@ const mappedPrefix = Buffer.from("00000000000000000000ffff", "hex");
 export const isIpv6 = (address: string): boolean => address.includes(":");
 export const isWildcard = (address: string): boolean => address === anyAddress || address === anyIpv6;
 export const isOnLoopback = (address: string): boolean => isLoopbackAddress(address) || address === loopbackIpv6;
-const isIpv6Only = (socket: Socket): boolean =>
-  socket.option(IPPROTO_IPV6, IPV6_V6ONLY) !== 0 && !socket.kernel.legacy.simpleSockets;
+const isIpv6Only = (socket: Socket): boolean => socket.option(IPPROTO_IPV6, IPV6_V6ONLY) !== 0;
 
 /** The address of a socket that is not bound. */
-export function unboundEndpoint({ family, kernel }: Socket): Endpoint {
-  return { address: family === AF_INET6 && !kernel.legacy.simpleSockets ? anyIpv6 : anyAddress, port: 0 };
+export function unboundEndpoint({ family }: Socket): Endpoint {
+  return { address: family === AF_INET6 ? anyIpv6 : anyAddress, port: 0 };
 }
 
-function decode({ kernel }: Socket, bytes: Buffer, family: number): Endpoint {
+function decode(bytes: Buffer, family: number): Endpoint {
   if (bytes.length < (family === AF_INET ? 16 : 24)) fail("EINVAL");
   if (bytes.readUInt16LE() !== family) fail("EAFNOSUPPORT");
   const port = bytes.readUInt16BE(2);
@@ -35,14 +34,13 @@ function decode({ kernel }: Socket, bytes: Buffer, family: number): Endpoint {
   const address = bytes.subarray(8, 24);
   if (address.subarray(0, 12).equals(mappedPrefix)) return { address: address.subarray(12).join("."), port };
   if (address.subarray(0, 15).some((byte) => byte !== 0) || address[15]! > 1) return { address: foreignIpv6, port };
-  if (kernel.legacy.simpleSockets) return { address: address[15] === 0 ? anyAddress : loopback, port };
   return { address: address[15] === 0 ? anyIpv6 : loopbackIpv6, port };
 }
 
 /** What a program passes to `bind`. @throws Failure EADDRNOTAVAIL if the machine does not have the address */
 export function decodeLocal(socket: Socket, bytes: Buffer): Endpoint {
   const { host } = socket.kernel;
-  const local = decode(socket, bytes, socket.family);
+  const local = decode(bytes, socket.family);
   const { address } = local;
   if (isIpv6Only(socket) && !isIpv6(address)) fail("EINVAL");
   const isOwn = isWildcard(address) || isOnLoopback(address) || address === host.address(host.id);
@@ -51,7 +49,7 @@ export function decodeLocal(socket: Socket, bytes: Buffer): Endpoint {
 
 /** What a program connects or sends to. A wildcard means loopback. */
 export function decodeRemote(socket: Socket, bytes: Buffer, family = socket.family): Endpoint {
-  const { address, port } = decode(socket, bytes, family);
+  const { address, port } = decode(bytes, family);
   if (address === foreignIpv6 || (isIpv6Only(socket) && !isIpv6(address))) fail("ENETUNREACH");
   if (!isWildcard(address)) return { address, port };
   return { address: address === anyAddress ? loopback : loopbackIpv6, port };

@@ -94,18 +94,18 @@ function createSocket(task: Task, family: number, typeAndFlags: number, protocol
   families.check(task, family);
   if (family === AF_UNIX) {
     if (protocol !== 0 && protocol !== AF_UNIX) fail("EPROTONOSUPPORT");
-    if (type === SOCK_DGRAM || type === SOCK_RAW) return new UnixSocket(kernel, SOCK_DGRAM);
-    return type === SOCK_STREAM || type === SOCK_SEQPACKET ? new UnixSocket(kernel, type) : fail("ESOCKTNOSUPPORT");
+    if (type === SOCK_DGRAM || type === SOCK_RAW) return kernel.create(UnixSocket, SOCK_DGRAM);
+    return type === SOCK_STREAM || type === SOCK_SEQPACKET ? kernel.create(UnixSocket, type) : fail("ESOCKTNOSUPPORT");
   }
   if (family === AF_NETLINK) {
     if (type !== SOCK_DGRAM && type !== SOCK_RAW) fail("ESOCKTNOSUPPORT");
     netlinkProtocols.check(task, protocol);
-    return new NetlinkSocket(task, type);
+    return kernel.create(NetlinkSocket, task, type);
   }
   internetTypes.check(task, type);
   internetProtocols.check(task, protocol);
   if (protocol === (type === SOCK_STREAM ? IPPROTO_UDP : IPPROTO_TCP)) fail("EPROTONOSUPPORT");
-  return type === SOCK_STREAM ? new TcpSocket(kernel, family) : new UdpSocket(kernel, family);
+  return type === SOCK_STREAM ? kernel.create(TcpSocket, family) : kernel.create(UdpSocket, family);
 }
 
 function createPair(task: Task, family: number, type: number, protocol: number, at: number): void {
@@ -119,7 +119,7 @@ function createPair(task: Task, family: number, type: number, protocol: number, 
 
 function listen(task: Task, fd: number, backlog: number): void {
   const socket = socketOf(task, fd);
-  socket.listen(task.kernel.legacy.simpleSockets ? Number.POSITIVE_INFINITY : Math.min(backlog >>> 0, SOMAXCONN), task);
+  socket.listen(Math.min(backlog >>> 0, SOMAXCONN), task);
   socket.refresh();
 }
 

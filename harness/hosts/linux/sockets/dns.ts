@@ -24,12 +24,15 @@ function encodeName(name: string): Buffer {
   return Buffer.concat([...labels, Buffer.of(0)]);
 }
 
+/** The record of a host name. */
+export function addressRecordOf(name: string, host: ProcessHost): NameRecord | undefined {
+  const node = host.resolve(name);
+  return node === undefined ? undefined : { type: recordTypes.A, data: octetsOf(host.address(node)) };
+}
+
 function recordOf(name: string, host: ProcessHost): NameRecord | undefined {
   const reversed = /^(.*)\.in-addr\.arpa$/.exec(name)?.[1];
-  if (reversed === undefined || host.ctx.legacy.simpleSockets) {
-    const node = host.resolve(name);
-    return node === undefined ? undefined : { type: recordTypes.A, data: octetsOf(host.address(node)) };
-  }
+  if (reversed === undefined) return addressRecordOf(name, host);
   const address = reversed.split(".").reverse().join(".");
   const owner = host.resolve(address);
   if (owner === undefined) return undefined;
@@ -37,7 +40,7 @@ function recordOf(name: string, host: ProcessHost): NameRecord | undefined {
 }
 
 /** The response to a query. Undefined if the bytes are no query. */
-export function responseTo(query: Buffer, host: ProcessHost): Buffer | undefined {
+export function responseTo(query: Buffer, host: ProcessHost, lookUp = recordOf): Buffer | undefined {
   const labels: string[] = [];
   let at = headerBytes;
   for (let length = query[at++]; length !== undefined && length > 0; length = query[at++]) {
@@ -45,7 +48,7 @@ export function responseTo(query: Buffer, host: ProcessHost): Buffer | undefined
     at += length;
   }
   if (at + 4 > query.length) return undefined;
-  const record = recordOf(labels.join(".").toLowerCase(), host);
+  const record = lookUp(labels.join(".").toLowerCase(), host);
   const header = Buffer.alloc(headerBytes);
   query.copy(header, 0, 0, 2);
   header.writeUInt16BE(responseFlags | (record === undefined ? noSuchName : 0), 2);

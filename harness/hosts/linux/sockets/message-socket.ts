@@ -7,13 +7,11 @@ import { defaultBufferBytes, noBytes, type Received, Socket } from "./socket.ts"
 
 /** About what Linux charges for a small datagram. */
 const overheadBytes = 832;
-/** The limit of earlier formats. */
-const legacyMaxMessages = 1_024;
 
 export abstract class MessageSocket extends Socket {
   protected isReadShut = false;
   protected isWriteShut = false;
-  private readonly unread: Received[] = [];
+  protected readonly unread: Received[] = [];
   private chargedBytes = 0;
 
   override get isReadable(): boolean {
@@ -44,8 +42,7 @@ export abstract class MessageSocket extends Socket {
     return { ...message, bytes: message.bytes.subarray(0, length), fullLength: message.bytes.length };
   }
 
-  private get isFull(): boolean {
-    if (this.kernel.legacy.simpleSockets) return this.unread.length >= legacyMaxMessages;
+  protected get isFull(): boolean {
     return this.chargedBytes >= (this.bufferBytes(SO_RCVBUF) ?? defaultBufferBytes);
   }
 

@@ -24,6 +24,7 @@ import {
 } from "../abi/sockets.ts";
 import { integers } from "../abi/structures.ts";
 import { fail } from "../failure.ts";
+import type { Kernel } from "../kernel.ts";
 import { Choices } from "../support.ts";
 import type { Task } from "../task.ts";
 import { interfacesOf, type NetworkInterface } from "./interfaces.ts";
@@ -63,17 +64,14 @@ function describeLink({ index, name, flags, hardwareType, hardwareAddress, mtu }
   ]);
 }
 
-/** struct ifaddrmsg, and its attributes. Earlier formats have fewer. */
-function describeAddress({ index, name, address, broadcast, prefixLength }: NetworkInterface, isShort: boolean): Buffer {
-  const parts = [
+/** struct ifaddrmsg, and the attributes that hold the address. */
+function describeAddress({ index, address, broadcast, prefixLength }: NetworkInterface): Buffer[] {
+  return [
     Buffer.of(AF_INET, prefixLength, IFA_F_PERMANENT, broadcast === undefined ? RT_SCOPE_HOST : 0),
     integers(index),
     attribute(IFA_ADDRESS, address),
     attribute(IFA_LOCAL, address),
   ];
-  if (isShort) return Buffer.concat(parts);
-  if (broadcast !== undefined) parts.push(attribute(IFA_BROADCAST, broadcast));
-  return Buffer.concat([...parts, attribute(IFA_LABEL, Buffer.from(`${name}\0`))]);
 }
 
 export class NetlinkSocket extends MessageSocket {
@@ -81,8 +79,8 @@ export class NetlinkSocket extends MessageSocket {
   private readonly task: Task;
   private port: number;
 
-  constructor(task: Task, type: number) {
-    super(task.kernel, AF_NETLINK, type);
+  constructor(kernel: Kernel, task: Task, type: number) {
+    super(kernel, AF_NETLINK, type);
     this.task = task;
     this.port = task.process.pid;
   }
@@ -99,24 +97,30 @@ export class NetlinkSocket extends MessageSocket {
   /** It can only talk to the kernel. */
   override connect(): void {}
 
+  protected checkRequest(type: number, flags: number): void {
+    netlinkRequests.check(this.task, type);
+    if ((flags & NLM_F_DUMP) === 0) this.kernel.unsupported("a netlink request for one entry", "EOPNOTSUPP");
+  }
+
+  /** The further attributes of an interface's address. */
+  protected detailsOf({ name, broadcast }: NetworkInterface): Buffer[] {
+    const label = attribute(IFA_LABEL, Buffer.from(`${name}\0`));
+    return broadcast === undefined ? [label] : [attribute(IFA_BROADCAST, broadcast), label];
+  }
+
   send(request: Buffer): number {
     if (request.length < header.bytes) fail("EINVAL");
     const { kernel } = this;
     const type = request.readUInt16LE(header.type);
     const sequence = request.readInt32LE(header.sequence);
-    const { simpleSockets } = kernel.legacy;
-    if (!simpleSockets) {
-      netlinkRequests.check(this.task, type);
-      if ((request.readUInt16LE(header.flags) & NLM_F_DUMP) === 0)
-        kernel.unsupported("a netlink request for one entry", "EOPNOTSUPP");
-    }
+    this.checkRequest(type, request.readUInt16LE(header.flags));
     const message = (kind: number, body: Buffer): Buffer =>
       Buffer.concat([integers(header.bytes + body.length, (NLM_F_MULTI << 16) | kind, sequence, this.port), body]);
     const messages: Buffer[] = [];
     for (const link of interfacesOf(kernel)) {
       if (type === RTM_GETLINK) messages.push(message(RTM_NEWLINK, describeLink(link)));
       if (type === RTM_GETADDR && request[header.bytes] !== AF_INET6)
-        messages.push(message(RTM_NEWADDR, describeAddress(link, simpleSockets)));
+        messages.push(message(RTM_NEWADDR, Buffer.concat([...describeAddress(link), ...this.detailsOf(link)])));
     }
     this.arrive({ bytes: Buffer.concat([...messages, message(NLMSG_DONE, integers(0))]), from: addressOf(0) });
     return request.length;

@@ -258,31 +258,27 @@ function findOption(task: Task, socket: Socket, number: number, name: number): O
   return level?.appliesTo(socket) === true ? level.find(task, name) : undefined;
 }
 
+/** Checks and stores the options of sockets. A part of the kernel. */
+export class SocketOptions {
+  set(task: Task, socket: Socket, level: number, name: number, given: Buffer): void {
+    const option = findOption(task, socket, level, name) ?? fail(socket.family === abi.AF_UNIX ? "EOPNOTSUPP" : "ENOPROTOOPT");
+    // The options of IPv4 also take a single byte.
+    const value = level === abi.IPPROTO_IP && given.length < 4 ? integers(given[0] ?? 0) : given;
+    socket.options.set(optionKey(level, name), option.parse?.(value, socket) ?? fail("ENOPROTOOPT"));
+  }
+
+  get(task: Task, socket: Socket, level: number, name: number): Buffer {
+    const option = findOption(task, socket, level, name) ?? fail(socket.family === abi.AF_INET6 ? "ENOPROTOOPT" : "EOPNOTSUPP");
+    return socket.options.get(optionKey(level, name)) ?? option.get(socket);
+  }
+}
+
 function setOption(task: Task, fd: number, level: number, name: number, at: number, length: number): void {
   const socket = socketOf(task, fd);
   if (length < 0) fail("EINVAL");
-  let value = task.memory.read(at, Math.min(length, maxValueBytes));
-  if (!task.kernel.legacy.simpleSockets) {
-    const option = findOption(task, socket, level, name) ?? fail(socket.family === abi.AF_UNIX ? "EOPNOTSUPP" : "ENOPROTOOPT");
-    // The options of IPv4 also take a single byte.
-    if (level === abi.IPPROTO_IP && length < 4) value = integers(value[0] ?? 0);
-    value = option.parse?.(value, socket) ?? fail("ENOPROTOOPT");
-  } else if (level === abi.IPPROTO_UDP && name === abi.UDP_SEGMENT) fail("ENOPROTOOPT");
-  socket.options.set(optionKey(level, name), value);
+  const value = task.memory.read(at, Math.min(length, maxValueBytes));
+  task.kernel.part(SocketOptions).set(task, socket, level, name, value);
   socket.applyOptions();
-}
-
-/** In earlier formats, any option can be set, and nearly all are 0 until then. */
-function legacyValueOf(task: Task, socket: Socket, level: number, name: number): Buffer {
-  if (level === abi.IPPROTO_UDP) fail("ENOPROTOOPT");
-  const own = level === abi.SOL_SOCKET ? name : undefined;
-  if (own === abi.SO_TYPE || own === abi.SO_DOMAIN || own === abi.SO_ERROR) return socketLevel.find(task, name).get(socket);
-  return socket.options.get(optionKey(level, name)) ?? integers(own === abi.SO_SNDBUF || own === abi.SO_RCVBUF ? 2 ** 21 : 0);
-}
-
-function currentValueOf(task: Task, socket: Socket, level: number, name: number): Buffer {
-  const option = findOption(task, socket, level, name) ?? fail(socket.family === abi.AF_INET6 ? "ENOPROTOOPT" : "EOPNOTSUPP");
-  return socket.options.get(optionKey(level, name)) ?? option.get(socket);
 }
 
 function getOption(task: Task, fd: number, level: number, name: number, at: number, lengthAt: number): void {
@@ -290,7 +286,7 @@ function getOption(task: Task, fd: number, level: number, name: number, at: numb
   const socket = socketOf(task, fd);
   const room = memory.read(lengthAt, 4).readInt32LE();
   if (room < 0) fail("EINVAL");
-  const value = (kernel.legacy.simpleSockets ? legacyValueOf : currentValueOf)(task, socket, level, name);
+  const value = kernel.part(SocketOptions).get(task, socket, level, name);
   const length = memory.write(at, value.subarray(0, room));
   if (length !== room) memory.write(lengthAt, integers(length));
 }

@@ -53,6 +53,10 @@ export function releaseAll(files: readonly OpenFile[] | undefined): void {
   if (files !== undefined) for (const file of files) file.release();
 }
 
+/** Whether two sockets both have this option of SOL_SOCKET. */
+export const bothHave = (a: Socket, b: Socket, name: number): boolean =>
+  a.option(SOL_SOCKET, name) !== 0 && b.option(SOL_SOCKET, name) !== 0;
+
 export abstract class Socket extends OpenFile {
   readonly kernel: Kernel;
   readonly family: number;
@@ -132,7 +136,7 @@ export abstract class Socket extends OpenFile {
   }
   override timeoutMs(direction: "read" | "write"): number | undefined {
     const value = this.options.get(optionKey(SOL_SOCKET, direction === "read" ? SO_RCVTIMEO : SO_SNDTIMEO));
-    if (value === undefined || this.kernel.legacy.simpleSockets) return undefined;
+    if (value === undefined) return undefined;
     return msOfTimeval(value) || undefined;
   }
   override ioctl(memory: Memory, request: number, at: number): void {
@@ -152,6 +156,6 @@ export abstract class Socket extends OpenFile {
 
   /** The size that the program has set with SO_SNDBUF or SO_RCVBUF. */
   bufferBytes(name: number): number | undefined {
-    return this.kernel.legacy.simpleSockets ? undefined : this.option(SOL_SOCKET, name) || undefined;
+    return this.option(SOL_SOCKET, name) || undefined;
   }
 }

@@ -2,10 +2,11 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Admission, Connection } from "../../machine/network/tcp.ts";
-import { anyAddress, type Endpoint } from "../../machine/network/udp.ts";
-import { SO_REUSEADDR, SO_REUSEPORT, SOL_SOCKET } from "../abi/sockets.ts";
+import type { Endpoint } from "../../machine/network/udp.ts";
+import { SO_REUSEADDR, SO_REUSEPORT } from "../abi/sockets.ts";
 import type { Kernel } from "../kernel.ts";
 import { bestFor, type InternetSocket, overlaps } from "./addresses.ts";
+import { bothHave } from "./socket.ts";
 
 /** The two addresses of a connection, as its client has them. */
 export interface Route {
@@ -21,11 +22,11 @@ export interface PortUser extends InternetSocket {
 
 /** A part of the kernel. */
 export class TcpPorts {
-  private readonly kernel: Kernel;
+  protected readonly kernel: Kernel;
   /** The sockets that were bound or accepted. A port that `connect` has chosen keeps nobody from binding it. */
   private readonly users = new Map<number, Set<PortUser>>();
   /** The stack has one listener for each port, which stands for all of these. */
-  private readonly listeners = new Map<number, PortUser[]>();
+  protected readonly listeners = new Map<number, PortUser[]>();
   /** Of the machine's connections to itself, by the port of the client. */
   private readonly routes = new Map<number, Route>();
 
@@ -34,8 +35,7 @@ export class TcpPorts {
   }
 
   freePort(): number {
-    const { host, legacy } = this.kernel;
-    return host.tcp.freePort((port) => !legacy.simpleSockets && this.users.has(port));
+    return this.kernel.host.tcp.freePort((port) => this.users.has(port));
   }
 
   add(socket: PortUser): void {
@@ -54,13 +54,14 @@ export class TcpPorts {
   isTaken(socket: PortUser, { address, port }: Endpoint): boolean {
     for (const other of this.users.get(port) ?? []) {
       if (other === socket || !overlaps(socket, address, other)) continue;
-      const bothHave = (name: number): boolean => socket.option(SOL_SOCKET, name) !== 0 && other.option(SOL_SOCKET, name) !== 0;
-      if (bothHave(SO_REUSEPORT)) continue;
-      if (this.kernel.legacy.simpleSockets) {
-        if (other.isListening && other.family === socket.family) return true;
-      } else if (other.isListening || !bothHave(SO_REUSEADDR)) return true;
+      if (!bothHave(socket, other, SO_REUSEPORT) && this.excludes(other, socket)) return true;
     }
     return false;
+  }
+
+  /** Whether `owner` keeps a socket without SO_REUSEPORT from using its address. */
+  protected excludes(owner: PortUser, socket: PortUser): boolean {
+    return owner.isListening || !bothHave(owner, socket, SO_REUSEADDR);
   }
 
   listen(socket: PortUser): void {
@@ -93,13 +94,10 @@ export class TcpPorts {
   }
 
   /** A server that listens only on loopback works with --live, so other machines reach it here too. */
-  private candidates(port: number, peer: NodeId, { to }: Route): readonly PortUser[] {
-    const { host, legacy } = this.kernel;
+  protected candidates(port: number, peer: NodeId, { to }: Route): readonly PortUser[] {
     const listeners = this.listeners.get(port)!;
-    if (legacy.simpleSockets)
-      return [listeners.find(({ local }) => local.address === to || local.address === anyAddress) ?? listeners[0]!];
     const best = bestFor(listeners, to);
-    return best.length > 0 || peer === host.id ? best : listeners;
+    return best.length > 0 || peer === this.kernel.host.id ? best : listeners;
   }
 
   private admit(port: number, peer: NodeId, peerPort: number, waiting: number): Admission {

@@ -59,7 +59,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   private readonly input: TcpInput;
   private state: "new" | "listening" | "connecting" | "connected" | "failed" = "new";
   /** What the program has passed to `bind`. */
-  private bound: Endpoint;
+  protected bound: Endpoint;
   private peer: Endpoint | undefined;
   private connection: Connection | undefined;
   private readonly unaccepted: TcpSocket[] = [];
@@ -191,17 +191,21 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   }
 
   takeConnection(connection: Connection, { from, to }: Route): void {
-    const socket = new TcpSocket(this.kernel, this.family);
+    const socket = this.kernel.create(TcpSocket, this.family);
     socket.connection = connection;
     socket.bound = this.local;
     socket.local = { address: to, port: connection.localPort };
     socket.peer = { address: from, port: connection.port };
-    if (!this.kernel.legacy.simpleSockets) for (const [key, value] of this.options) socket.options.set(key, value);
+    socket.inheritOptions(this);
     this.ports.add(socket);
     connection.end = socket;
     socket.connected();
     this.unaccepted.push(socket);
     this.notify(POLLIN);
+  }
+
+  protected inheritOptions(listener: TcpSocket): void {
+    for (const [key, value] of listener.options) this.options.set(key, value);
   }
 
   override accept(): Socket {
@@ -222,15 +226,14 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   override connect(encoded: Buffer): void {
     if (encoded.readUInt16LE() === AF_UNSPEC) this.abort();
     else if (this.isConnectPending) this.finishConnect();
-    else this.beginConnect(encoded);
+    else this.beginConnect(encoded, this.local);
   }
 
-  private beginConnect(encoded: Buffer): never {
+  protected beginConnect(encoded: Buffer, local: Endpoint): never {
     if (this.state !== "new") fail("EISCONN");
-    const { host, legacy } = this.kernel;
+    const { host } = this.kernel;
     const peer = decodeRemote(this, encoded);
     const node = host.resolve(isIpv6(peer.address) ? loopback : peer.address, peer.port) ?? fail("EHOSTUNREACH");
-    const local = legacy.simpleSockets ? unboundEndpoint(this) : this.local;
     const address = sourceFor(this.kernel, local.address, peer.address);
     if (local.port === 0) this.ports.remove(this);
     this.local = { address, port: local.port || this.ports.freePort() };
@@ -285,15 +288,19 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (this.state !== "connected" || this.isWriteShut || connection!.state === "closed") fail("EPIPE");
     const count = Math.min(bytes.length, connection!.room, this.isNonBlocking ? this.maxWriteBytes : bytes.length);
     if (count > 0) connection!.write(bytes.subarray(0, count));
-    if (count < bytes.length || (!this.isWritable && !this.kernel.legacy.simpleSockets)) this.waitForRoom();
+    this.afterSend(count < bytes.length);
     return count > 0 || bytes.length === 0 ? count : fail("EAGAIN");
   }
 
-  private waitForRoom(): void {
+  protected afterSend(wasShort: boolean): void {
+    if (wasShort || !this.isWritable) this.waitForRoom();
+    // After a write that the seed has cut short, there is room at once.
+    if (wasShort && this.isWritable) this.poll();
+  }
+
+  protected waitForRoom(): void {
     this.waitsForRoom = true;
     this.polled.add(this);
-    // After a write that the seed has cut short, there is room at once.
-    if (this.isWritable && !this.kernel.legacy.simpleSockets) this.poll();
   }
 
   receive(length: number, flags: number): Received {
@@ -321,13 +328,18 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (!this.isWriteShut) this.error = failure;
   }
 
+  /** Whether a reset may come that the connection does not report. */
+  protected get mayBeReset(): boolean {
+    return this.hasPeerEnded;
+  }
+
   /** Tells those who wait what the connection does not report: room to write, and a reset after the end of its stream. */
   poll(): void {
     if (this.waitsForRoom && this.isWritable) {
       this.waitsForRoom = false;
       this.notify(POLLOUT);
     }
-    const mayBeReset = this.hasPeerEnded && !this.kernel.legacy.simpleSockets;
+    const { mayBeReset } = this;
     const isReset = mayBeReset && this.connection!.failure !== undefined;
     if (isReset) this.notify();
     if (isReset || (!this.waitsForRoom && !mayBeReset)) this.polled.delete(this);
@@ -356,7 +368,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   // The end
 
   override shutdown(reading: boolean, writing: boolean): void {
-    if ((this.state === "listening" || this.state === "connecting") && !this.kernel.legacy.simpleSockets) {
+    if (this.state === "listening" || this.state === "connecting") {
       if (reading || this.state === "connecting") this.abort();
       return;
     }
@@ -383,11 +395,14 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   // What the connection reports
 
   connected(): void {
-    const { kernel } = this;
     this.state = "connected";
-    if (!kernel.legacy.simpleSockets) this.applyOptions();
-    if (kernel.choose(shortWrites.odds) === 1) this.maxWriteBytes = shortWrites.bytes;
+    this.configureConnection();
     this.notify();
+  }
+
+  protected configureConnection(): void {
+    this.applyOptions();
+    if (this.kernel.choose(shortWrites.odds) === 1) this.maxWriteBytes = shortWrites.bytes;
   }
 
   data(bytes: Buffer): void {
@@ -400,7 +415,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.input.flush();
     this.hasPeerEnded = true;
     this.isReadShut = true;
-    if (!this.kernel.legacy.simpleSockets) this.polled.add(this);
+    if (this.mayBeReset) this.polled.add(this);
     this.notify();
   }
 

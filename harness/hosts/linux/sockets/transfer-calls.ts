@@ -255,11 +255,12 @@ function receiveRest(task: Task, socket: Socket, flags: number, destinationOf: D
   return blocked;
 }
 
-function receiveMessages(task: Task, fd: number, listAt: number, count: number, flags: number, timeoutAt: number): Result {
+/** See recvmmsg(2). */
+export function receiveMessages(task: Task, fd: number, listAt: number, count: number, flags: number, timeoutAt: number): Result {
   const socket = receiverOf(task, fd, flags);
   const mayBlock = !has(flags, MSG_DONTWAIT) && !socket.isNonBlocking;
   const total = Math.min(count >>> 0, IOV_MAX);
-  const waitsForAll = mayBlock && !has(flags, MSG_WAITFORONE) && !task.kernel.legacy.simpleSockets;
+  const waitsForAll = mayBlock && !has(flags, MSG_WAITFORONE);
   if (waitsForAll && timeoutAt !== 0) task.kernel.unsupported("recvmmsg with a timeout", "EINVAL");
   let done = 0;
 

@@ -18,9 +18,9 @@ import {
 import { nameServer, responseTo } from "./dns.ts";
 import { defaultHeader, describeDatagram, headerOf } from "./ip-header.ts";
 import { MessageSocket } from "./message-socket.ts";
-import type { Envelope } from "./socket.ts";
+import { bothHave, type Envelope } from "./socket.ts";
 
-const isSame = (a: Endpoint | undefined, b: Endpoint): boolean => a?.address === b.address && a.port === b.port;
+export const isSame = (a: Endpoint | undefined, b: Endpoint): boolean => a?.address === b.address && a.port === b.port;
 
 /** The stack has one socket for each port, which stands for all of these. */
 interface Port {
@@ -29,9 +29,9 @@ interface Port {
 }
 
 /** Which UDP sockets have which ports. A part of the kernel. */
-class UdpPorts {
-  private readonly kernel: Kernel;
-  private readonly ports = new Map<number, Port>();
+export class UdpPorts {
+  protected readonly kernel: Kernel;
+  protected readonly ports = new Map<number, Port>();
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
@@ -41,14 +41,18 @@ class UdpPorts {
   add(socket: UdpSocket, { address, port }: Endpoint): Binding {
     const shared = this.ports.get(port);
     if (shared === undefined) return this.open(socket, { address: isOnLoopback(address) ? loopback : anyAddress, port });
-    for (const other of shared.sockets) {
-      const bothHave = (name: number): boolean => socket.option(SOL_SOCKET, name) !== 0 && other.option(SOL_SOCKET, name) !== 0;
-      if (overlaps(socket, address, other) && !bothHave(SO_REUSEADDR) && !bothHave(SO_REUSEPORT)) fail("EADDRINUSE");
-    }
-    if (this.kernel.legacy.simpleSockets) this.kernel.unsupported("several UDP sockets on one port");
+    this.checkSharing(socket, address, shared.sockets);
     shared.sockets.push(socket);
     shared.binding.local = { address: anyAddress, port };
     return shared.binding;
+  }
+
+  /** @throws Failure EADDRINUSE unless the socket may use the port of the others */
+  protected checkSharing(socket: UdpSocket, address: string, others: readonly UdpSocket[]): void {
+    for (const other of others) {
+      const mayShare = bothHave(socket, other, SO_REUSEADDR) || bothHave(socket, other, SO_REUSEPORT);
+      if (overlaps(socket, address, other) && !mayShare) fail("EADDRINUSE");
+    }
   }
 
   private open(socket: UdpSocket, local: Endpoint): Binding {
@@ -75,11 +79,10 @@ class UdpPorts {
 
   /** A connected socket comes first. With SO_REUSEPORT a hash of the sender decides, and with SO_REUSEADDR the last socket wins. */
   receiverOf(from: Endpoint, to: Endpoint): UdpSocket | undefined {
-    const { legacy, secret } = this.kernel;
+    const { secret } = this.kernel;
     const sockets = this.ports.get(to.port)?.sockets ?? [];
     const connected = sockets.filter(({ peer }) => isSame(peer, from));
     const unconnected = sockets.filter(({ peer }) => peer === undefined);
-    if (legacy.simpleSockets) return connected[0] ?? unconnected[0];
     const [exact] = bestFor(connected, to.address);
     if (exact !== undefined) return exact;
     const best = bestFor(unconnected, to.address);
@@ -93,8 +96,8 @@ export class UdpSocket extends MessageSocket {
   peer: Endpoint | undefined;
   private readonly ports: UdpPorts;
   /** What the program has passed to `bind`. */
-  private bound: Endpoint;
-  private binding: Binding | undefined;
+  protected bound: Endpoint;
+  protected binding: Binding | undefined;
 
   constructor(kernel: Kernel, family: number) {
     super(kernel, family, SOCK_DGRAM);
@@ -118,14 +121,14 @@ export class UdpSocket extends MessageSocket {
     if (wanted.port !== 0) this.kernel.onListen();
   }
 
-  private takePort(wanted: Endpoint): Binding {
+  protected takePort(wanted: Endpoint): Binding {
     this.binding = this.ports.add(this, wanted);
     this.local = { address: wanted.address, port: this.binding.local.port };
     return this.binding;
   }
 
   /** An IPv6 socket also takes an address of IPv4, on which glibc's getaddrinfo relies. */
-  private decodeDestination(encoded: Buffer): Endpoint {
+  protected decodeDestination(encoded: Buffer): Endpoint {
     return decodeRemote(this, encoded, encoded.readUInt16LE() === AF_INET ? AF_INET : this.family);
   }
 
@@ -142,22 +145,24 @@ export class UdpSocket extends MessageSocket {
     this.peer = peer;
   }
 
+  protected destinationOf(encoded: Buffer | undefined): Endpoint {
+    return encoded === undefined ? (this.peer ?? fail("EDESTADDRREQ")) : this.decodeDestination(encoded);
+  }
+
   send(bytes: Buffer, envelope?: Envelope): number {
-    const { host, legacy } = this.kernel;
-    if (!legacy.simpleSockets && this.binding === undefined) this.takePort(this.bound);
-    if (bytes.length > 0xffff && !legacy.simpleSockets) fail("EMSGSIZE");
-    const to = envelope?.to === undefined ? (this.peer ?? fail("EDESTADDRREQ")) : this.decodeDestination(envelope.to);
+    const { host } = this.kernel;
     const binding = this.binding ?? this.takePort(this.bound);
-    if (to.port === 0 && envelope?.to !== undefined && !legacy.simpleSockets) fail("EINVAL");
+    if (bytes.length > 0xffff) fail("EMSGSIZE");
+    const to = this.destinationOf(envelope?.to);
+    if (to.port === 0 && envelope?.to !== undefined) fail("EINVAL");
     if (bytes.length > maxDatagramBytes) fail("EMSGSIZE");
     this.reportError();
     if (this.isWriteShut) fail("EPIPE");
     if (isSame(nameServer, to)) {
       const response = responseTo(bytes, host);
       if (response !== undefined) this.deliver(response, nameServer, loopback);
-    } else if (!legacy.simpleSockets && (isOnLoopback(to.address) || to.address === host.address(host.id)))
-      this.sendLocally(bytes, to, envelope);
-    else if (host.udp.send(binding, bytes, to, !legacy.simpleSockets && isSame(this.peer, to)) === "unsupported")
+    } else if (isOnLoopback(to.address) || to.address === host.address(host.id)) this.sendLocally(bytes, to, envelope);
+    else if (host.udp.send(binding, bytes, to, isSame(this.peer, to)) === "unsupported")
       this.kernel.unsupported("broadcast or multicast");
     return bytes.length;
   }
@@ -171,7 +176,7 @@ export class UdpSocket extends MessageSocket {
 
   /** Keeps the buffer. `to`: the address that it was sent to. */
   deliver(bytes: Buffer, from: Endpoint, to: string, header = defaultHeader): void {
-    const control = this.kernel.legacy.simpleSockets ? [] : describeDatagram(this, to, header);
+    const control = describeDatagram(this, to, header);
     this.arrive({ bytes, from: encodeEndpoint(from, this.family), ...(control.length > 0 && { control }) });
   }
 
@@ -184,7 +189,6 @@ export class UdpSocket extends MessageSocket {
 
   /** As on Linux, it takes effect even if it fails. */
   override shutdown(reading: boolean, writing: boolean): void {
-    if (this.kernel.legacy.simpleSockets) return;
     this.isReadShut ||= reading;
     this.isWriteShut ||= writing;
     this.notify();

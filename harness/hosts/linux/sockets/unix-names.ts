@@ -28,17 +28,17 @@ function keyOf(task: Task, name: Buffer, type: number): string {
   return `${device} ${inode}`;
 }
 
-function createFile(task: Task, name: Buffer): void {
+function createFile(task: Task, name: Buffer, type: number): void {
   const tree = task.kernel.part(Tree);
   const resolved = tree.resolve(task, AT_FDCWD, decodeText(name), false);
   if (resolved.node !== undefined) fail("EADDRINUSE");
-  const type = task.kernel.legacy.simpleSockets ? 0 : S_IFSOCK;
   const file = tree.writable(resolved).create(resolved.path, O_RDONLY, type | (0o777 & ~task.process.umask));
   file.close();
 }
 
 /** A part of the kernel. */
 export class UnixNames {
+  protected readonly fileType: number = S_IFSOCK;
   private readonly sockets = new Map<string, Socket>();
   private readonly keys = new Map<Socket, string>();
   private lastAutomatic = 0;
@@ -51,7 +51,7 @@ export class UnixNames {
     if (!isAbstract(name) && task.kernel.part(Tree).resolve(task, AT_FDCWD, decodeText(name), false).node !== undefined)
       fail("EADDRINUSE");
     if (isBound) fail("EINVAL");
-    if (!isAbstract(name)) createFile(task, name);
+    if (!isAbstract(name)) createFile(task, name, this.fileType);
     const key = keyOf(task, name, socket.type);
     if (isAbstract(name) && this.sockets.has(key)) fail("EADDRINUSE");
     this.sockets.set(key, socket);

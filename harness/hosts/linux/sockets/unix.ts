@@ -53,7 +53,7 @@ export class UnixSocket extends Socket {
   /** The sockets that wait for room in it. */
   private readonly waiting = new Set<UnixSocket>();
   private isReadShut = false;
-  private isWriteShut = false;
+  protected isWriteShut = false;
   private isClosed = false;
 
   constructor(kernel: Kernel, type: number) {
@@ -63,7 +63,7 @@ export class UnixSocket extends Socket {
 
   /** Creates the other socket of a pair. */
   createPeer(pid: number): UnixSocket {
-    const other = new UnixSocket(this.kernel, this.type);
+    const other = this.kernel.create(UnixSocket, this.type);
     this.join(other, pid);
     other.join(this, pid);
     return other;
@@ -181,7 +181,7 @@ export class UnixSocket extends Socket {
     if (listener.unaccepted === undefined || listener.isReadShut) fail("ECONNREFUSED");
     if (!this.hasRoomIn(listener)) this.waitForRoomIn(listener);
     if (!this.isUnconnected) fail(this.isListening ? "EINVAL" : "EISCONN");
-    const accepted = new UnixSocket(this.kernel, this.type);
+    const accepted = this.kernel.create(UnixSocket, this.type);
     accepted.name = listener.name;
     accepted.join(this, task.process.pid);
     this.join(accepted, listener.pid);
@@ -296,24 +296,26 @@ export class UnixSocket extends Socket {
   // The end
 
   override shutdown(reading: boolean, writing: boolean): void {
-    const { simpleSockets } = this.kernel.legacy;
+    this.shutOwnEnd(reading, writing);
+    if (this.type !== SOCK_DGRAM) this.peer?.shutOwnEnd(writing, reading);
+  }
+
+  protected shutOwnEnd(reading: boolean, writing: boolean): void {
     this.isReadShut ||= reading;
     this.isWriteShut ||= writing;
-    if (reading || !simpleSockets) this.notify();
-    const { peer } = this;
-    if (peer === undefined || this.type === SOCK_DGRAM) return;
-    peer.isWriteShut ||= reading;
-    peer.isReadShut ||= writing;
-    if (writing || !simpleSockets) peer.notify();
+    this.notify();
+  }
+
+  /** Its listener was closed before the program accepted it. */
+  protected closeUnaccepted(): void {
+    this.peer!.error = "ECONNRESET";
+    this.close();
   }
 
   override close(): void {
     this.isClosed = true;
     this.names.unbind(this);
-    for (const socket of this.unaccepted ?? []) {
-      if (!this.kernel.legacy.simpleSockets) socket.peer!.error = "ECONNRESET";
-      socket.close();
-    }
+    for (const socket of this.unaccepted ?? []) socket.closeUnaccepted();
     const { peer } = this;
     if (peer !== undefined && this.type !== SOCK_DGRAM) {
       peer.isReadShut = true;
