@@ -181,7 +181,7 @@ function* runBatches(
     return second !== undefined;
   };
   // The first result should not wait for a repetition, so the second batch makes that.
-  const defers = prepared.world.hasExecutables === true && tally === undefined && hasSecondRun();
+  const defers = prepared.world.runCost === "highest" && tally === undefined && hasSecondRun();
   // However short the time is, the batches up to this run are made.
   const lastCertain = defers ? 1 : opening;
   const size = Math.max(batchSize(count, dispatch.workers), hasCompleteServers ? seedsPerRepetition : 0);

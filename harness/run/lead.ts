@@ -27,7 +27,7 @@ export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { plan, untilReady: true }));
-  return keptOnDisk(prepared, "start", measure, prepared.world.hasExecutables);
+  return keptOnDisk(prepared, "start", measure, prepared.world.runCost === "highest");
 }
 
 export interface SingleDryRun {

@@ -63,7 +63,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   // Without the planted bug, so that runs with and without it have the same plans and can be compared.
   const forDryRuns = (): Prepared => withoutPlantedBug(withoutLemmas(prepared));
   // The strategy "random" needs no profile, so for it the start alone is cheaper.
-  const hasSingleDryRun = world.hasExecutables === true && strategyOf(scenario) !== "random";
+  const hasSingleDryRun = world.runCost === "highest" && strategyOf(scenario) !== "random";
   const singleDryRun = (): SingleDryRun => (shared.single ??= makeSingleDryRun(forDryRuns(), planOfSeed));
   const startUp = (): StartUp => (measured ??= hasSingleDryRun ? singleDryRun().startUp : measureStartUp(forDryRuns()));
   const leadUs = (): number => startUp().leadUs;
@@ -130,8 +130,8 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     source: planSource(scenario, catalogue, reruns),
     traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
     survivesWithout: clusterOf(scenario, catalogue).survivesWithout ?? {},
-    usesTcp: world.usesTcp === true,
-    hasProcesses: world.hasProcesses === true,
+    usesTcp: world.nodeKind === "machines",
+    hasProcesses: world.nodeKind !== "handlers",
     hasCompleteServers: world.hasCompleteServers === true,
     hasExecutableRoles: (world.executableRoles ?? []).length > 0,
     allowsReordering: protocol.transport === "datagram",

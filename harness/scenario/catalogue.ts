@@ -52,7 +52,7 @@ export function clusterOf(
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, transport, orders, client, createClient, bears } = protocol;
-  const { usesTcp = false, hasSignals = false, hasUnknownTolerance = false } = worldOf(protocol);
+  const hasMachines = worldOf(protocol).nodeKind === "machines";
   const role = scenario.membership;
   const spares = scenario.servers.filter((server) => server.role === role && server.spare === true).map(({ id }) => id);
   return {
@@ -66,13 +66,13 @@ export function clusterOf(
     ],
     ...(scenario.old && { versions: { services: scenario.old.services } }),
     transport,
-    usesTcp,
-    hasSignals,
+    usesTcp: hasMachines,
+    hasSignals: hasMachines,
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,
     hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,
-    hasUnknownTolerance,
-    hasMachines: usesTcp,
-    isApp: usesTcp,
+    hasUnknownTolerance: hasMachines,
+    hasMachines,
+    isApp: hasMachines,
     orders: Object.keys(orders ?? {}),
     membership: role !== undefined && { role, spares },
     hasDamagedFiles: hasDamagedFiles(protocol, scenario),

@@ -20,12 +20,12 @@ const manyClients = 12;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
 export function compileServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
-  const naming = { first: numberingOf(file, protocol).first, allowsList: worldOf(protocol).numbersFromZero === true };
+  const naming = { first: numberingOf(file, protocol).first, allowsList: worldOf(protocol).runs === "program" };
   const { name, roles } = protocol;
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
-  const numbered = only !== undefined && !worldOf(protocol).usesTcp;
+  const numbered = only !== undefined && worldOf(protocol).nodeKind !== "machines";
   if (asked !== undefined && (typeof asked !== "object" || Array.isArray(asked))) {
     if (only !== undefined) return serversOfRole(only, asked, ["nodes"], { ...naming, numbered }, file, report);
     const example = roles.map((role) => `${role.name}: ${role.default}`).join(", ");
@@ -79,7 +79,7 @@ export function numberingOf(
   file: ScenarioFile,
   protocol: Protocol,
 ): { readonly first: 0 | 1; readonly notes?: readonly string[] } {
-  if (worldOf(protocol).numbersFromZero !== true) return { first: 1 };
+  if (worldOf(protocol).runs !== "program") return { first: 1 };
   const { nodes, description: _description, claim: _claim, protocol: _path, ...rest } = file;
   const [role] = protocol.roles;
   const size = (typeof nodes === "object" && !Array.isArray(nodes) ? nodes[role!.name] : nodes) ?? role!.default;
@@ -194,7 +194,7 @@ export function compileSpares(
       return readNameList(size, path, file, report).map((id) => ({ id, role: role.name, spare: true }));
     if (size > upper) report(path, "cluster", `expected at most ${upper} spares, found ${size}`);
     const before = members.filter((member) => member.role === role.name).length;
-    const prefix = roles.length === 1 && !worldOf(protocol).usesTcp ? "n" : role.name;
+    const prefix = roles.length === 1 && worldOf(protocol).nodeKind !== "machines" ? "n" : role.name;
     let number = before + numberingOf(file, protocol).first;
     return Array.from({ length: Math.min(size, upper) }, () => {
       // A scenario may list any names for its members.

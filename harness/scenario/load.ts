@@ -261,7 +261,7 @@ function compile(
     report(
       ["workload", serving],
       "workload-not-served",
-      world.servesAnyWorkload
+      world.nodeKind === "machines"
         ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api`
         : `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
       "key",

@@ -31,7 +31,7 @@ it.each<[string, Partial<Protocol>, Partial<Protocol>]>([
 
 it("leaves out a crash that an app does not tolerate, also inside a delay", () => {
   const crashesOf = (doesNotTolerate: readonly string[]) => {
-    const world = { ...simulated, runs: "app", hasProcesses: true, executableRoles: [abd.roles[0]!.name] };
+    const world = { ...simulated, runs: "app", nodeKind: "processes", executableRoles: [abd.roles[0]!.name] };
     const catalogue = catalogueWith({ doesNotTolerate, world } as Partial<Protocol>);
     const { faults } = loadScenario(`${text.replace("protocol", "app")}supports: [persistence]`, "a.yaml", catalogue);
     return new Set(faults.flatMap(({ id }) => /kill|power-cut/.exec(id) ?? []));

@@ -101,7 +101,7 @@ export function readTolerated(
     if (kind.undeclared === undefined || absent.length === 0) return [];
     if (absent.length === all.length) return kind.undeclared;
     // An orderly restart of a process says nothing about a kill.
-    return worldOf(system).hasProcesses === true ? { ...kind.undeclared, name: absent.join(", ") } : [];
+    return worldOf(system).nodeKind !== "handlers" ? { ...kind.undeclared, name: absent.join(", ") } : [];
   });
   const excluded = doesNotTolerate.filter((word) => !isListed(word));
   const parts = [

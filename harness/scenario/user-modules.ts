@@ -51,7 +51,7 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
   const allWorkloads = [...catalogue.workloads, ...workloads.map(({ workload }) => workload)];
   const serving = (protocol: Protocol): readonly string[] =>
     // An app returns what its file makes of an operation: that may be any. One without `operate` lists those that need none.
-    worldOf(protocol).servesAnyWorkload && protocol.workloads.length === 0
+    worldOf(protocol).nodeKind === "machines" && protocol.workloads.length === 0
       ? allWorkloads.map(({ name }) => name)
       : [
           ...protocol.workloads,

@@ -38,6 +38,7 @@ const insteadOf: Readonly<Record<string, string>> = {
 
 export const simulated: World = {
   runs: "protocol",
+  nodeKind: "handlers",
   supportsMonitor: true,
   repeats: true,
   compareVersions: () => ({}),

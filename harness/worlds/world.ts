@@ -17,43 +17,34 @@ import type { Format, OldVersion, Plan, Scenario } from "./scenario.ts";
 export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
 
 export interface World {
-  /** The key by which scenarios name its systems. To decide anything else, read the capability that is needed, below. */
+  /** The key by which scenarios name its systems. */
   readonly runs: WorldKind;
-  /** Its nodes, clients too, communicate over TCP, and are addressed by the names of their roles. */
-  readonly usesTcp?: true;
-  /** Its nodes are processes: they have environment variables instead of options, and run none of a protocol's handlers. */
-  readonly hasProcesses?: true;
-  /** Its nodes keep their data in files, so a scenario may select a disk model. */
-  readonly hasFiles?: true;
-  /** Its nodes are named n0, n1, ... instead of n1, n2, ..., and any scenario may list their names. */
-  readonly numbersFromZero?: true;
-  /** Its nodes show only facts: no state, typed messages or named disk records. */
-  readonly showsOnlyFacts?: true;
-  /** Faults can send SIGTERM to its nodes. */
-  readonly hasSignals?: true;
+  /**
+   * What its nodes are.
+   * - "handlers": those of a protocol, with options, a visible state, typed messages and named disk records.
+   * - "processes": programs with environment variables and files, which exchange the simulator's messages.
+   * - "machines": such processes with TCP and signals, named by their roles. They show only facts, load the user's packages, and do
+   *   not declare how many servers they can lose. Their own client code can perform any workload.
+   */
+  readonly nodeKind: "handlers" | "processes" | "machines";
   /** The disk model of all its machines, unless a scenario selects one; default strict. */
   readonly diskModel?: "ext4";
   /** The roles whose processes are Go programs with delay points. */
   readonly goRoles?: readonly string[];
   /** The roles that are executables, whose threads can be delayed. */
   readonly executableRoles?: readonly string[];
-  /** Its systems do not declare how many servers they can lose. */
-  readonly hasUnknownTolerance?: true;
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
-  /** Its systems bring their own client code, which can perform any workload. */
-  readonly servesAnyWorkload?: true;
-  /** Its runs load the user's packages, which may differ between machines. */
-  readonly loadsPackages?: true;
-  /** A run costs far more than one of a protocol, so the analysis of a failure makes fewer of them. */
-  readonly hasCostlyRuns?: true;
+  /**
+   * What a run costs, if that is far more than one of a protocol. The analysis of a failure then makes fewer runs. With "highest", as for
+   * unchanged executables, a campaign also makes only one dry run, and repeats no seed before its first result.
+   */
+  readonly runCost?: "high" | "highest";
   /**
    * Its nodes are complete servers, such as etcd. A run takes about a second, so a campaign makes fewer dry runs and repeats fewer seeds.
    * And they recover slowly, so a run has fewer kinds of fault.
    */
   readonly hasCompleteServers?: true;
-  /** Some of its nodes run unchanged executables. A campaign then makes only one dry run, and repeats no seed before its first result. */
-  readonly hasExecutables?: true;
   /** Its runs are so slow that time ends the shrinking of a failure, unless a campaign has a time of its own. In ms. */
   readonly shrinkMs?: number;
   /** The SHA-256 hash of the compiled program that its nodes run. A counterexample records it. */
@@ -117,15 +108,8 @@ export interface Turns {
 /** What holds for an app both in the simulator and as real processes. */
 export const appCapabilities = {
   runs: "app",
-  usesTcp: true,
-  hasProcesses: true,
-  showsOnlyFacts: true,
-  hasSignals: true,
-  hasUnknownTolerance: true,
-  servesAnyWorkload: true,
-  loadsPackages: true,
-  hasCostlyRuns: true,
-  hasFiles: true,
+  nodeKind: "machines",
+  runCost: "high",
   format: latestFormat,
 } as const satisfies Partial<World>;
 

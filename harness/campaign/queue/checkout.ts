@@ -89,7 +89,9 @@ async function runOf(executor: Executor, scenario: Scenario, seed: number): Prom
 /** Runs each app once. A run that breaks the contract is no sample, as it may not repeat anywhere. */
 export async function takeSamples(executor: Executor, scenarios: readonly Scenario[], catalogue: Catalogue): Promise<Sample[]> {
   const protocols = scenarios.map((scenario) => protocolOf(scenario, catalogue));
-  const firsts = scenarios.filter((_, i) => worldOf(protocols[i]!).loadsPackages && protocols.indexOf(protocols[i]!) === i);
+  const firsts = scenarios.filter(
+    (_, i) => worldOf(protocols[i]!).nodeKind === "machines" && protocols.indexOf(protocols[i]!) === i,
+  );
   const taken = firsts.map(async (scenario) => {
     const seed = scenario.from ?? scenario.explicit?.seed ?? 1;
     const run = await runOf(executor, scenario, seed);

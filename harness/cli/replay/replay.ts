@@ -136,9 +136,9 @@ async function runAgain(
   catalogue: Catalogue,
   { explains = false, recorded, repeatsBatch = false }: ReplayOptions = {},
 ): Promise<Replayed> {
-  const { repeats, hasExecutables } = worldOf(protocolOf(scenario, catalogue));
+  const { repeats, runCost } = worldOf(protocolOf(scenario, catalogue));
   const trace = { kind: "trace", scenario, seed, seeksNearest: explains } as const;
-  const once = hasExecutables === true && !repeatsBatch;
+  const once = runCost === "highest" && !repeatsBatch;
   const check = Object(recorded?.failure).violation?.check;
   const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;
   if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)

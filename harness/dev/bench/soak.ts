@@ -31,7 +31,7 @@ const usualFiles = (): string[] =>
   findScenarioFiles(["scenarios", "harness/dev/testing/fixtures/controls"]).filter((file) => !file.startsWith("scenarios/live/"));
 const files = positionals.length > 0 ? findScenarioFiles(positionals) : usualFiles();
 const catalogue = await catalogueFor(registry, files);
-const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).hasProcesses === true;
+const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).nodeKind !== "handlers";
 const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)

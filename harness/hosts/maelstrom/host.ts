@@ -44,10 +44,8 @@ export function hostProgram({ name, form, notes = [] }: HostedProgram, folder: s
     {
       ...worldFor(form, folder),
       runs: "program",
-      hasProcesses: true,
-      hasFiles: true,
+      nodeKind: "processes",
       format: latestFormat,
-      numbersFromZero: true,
       settleUs: 10_000_000,
     },
     {

@@ -9,7 +9,7 @@ import { makeServices } from "./services.ts";
 import type { Shared } from "./wire.ts";
 
 /** A world, without what holds for all programs. */
-export type ProgramWorld = Omit<World, "runs">;
+export type ProgramWorld = Omit<World, "runs" | "nodeKind">;
 
 /** The faults of programs, by what they affect. */
 export const faultsOn = {

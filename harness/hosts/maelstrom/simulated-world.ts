@@ -178,7 +178,7 @@ export function wasiWorld({ file, files, hash, ...details }: BundledModule, fold
   const world = simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks, ...faultsOn.goroutines]);
   return {
     ...world,
-    hasCostlyRuns: true,
+    runCost: "high",
     shrinkMs: wasiShrinkMs,
     programHash: hash,
     goRoles: details.hasDelayPoints ? ["node"] : [],

@@ -11,7 +11,12 @@ const tries = 16;
 /** Runs the plan of a failure under ext4, with other outcomes of its power cuts each time. Sets `passesOnExt4` if none of them fails. */
 export function withDiskModel(prepared: Prepared, run: TracedRun): TracedRun {
   const { scenario, world } = prepared;
-  if (run.violation === undefined || world.hasFiles !== true || !world.repeats || (scenario.disk ?? world.diskModel) === "ext4")
+  if (
+    run.violation === undefined ||
+    world.nodeKind === "handlers" ||
+    !world.repeats ||
+    (scenario.disk ?? world.diskModel) === "ext4"
+  )
     return run;
   if (!run.trace.some((record) => record.kind === "crash" && record.lost + record.torn > 0)) return run;
   const onExt4: Prepared = { ...prepared, scenario: { ...scenario, disk: "ext4" } };

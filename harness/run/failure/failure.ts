@@ -174,7 +174,7 @@ export function why(
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
-  const usual = prepared.world.hasCostlyRuns ? futuresOfApps : fewFutures;
+  const usual = prepared.world.runCost !== undefined ? futuresOfApps : fewFutures;
   // The analysis of complete servers ends after a fixed amount of work, unless the user has asked for a number of futures.
   const maxRuns =
     traced.activity === undefined || futures !== undefined ? Number.POSITIVE_INFINITY : analysisUs / traced.activity.workUs;

@@ -8,7 +8,7 @@ import { prepare } from "../prepare.ts";
 import { itemOf } from "./groups.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
-const program = { ...register, name: "program", world: { ...simulated, hasProcesses: true as const } };
+const program = { ...register, name: "program", world: { ...simulated, nodeKind: "processes" as const } };
 const goProgram = { ...program, name: "go", world: { ...program.world, goRoles: register.roles.map(({ name }) => name) } };
 const catalogue = { protocols: [register, program, goProgram], workloads, faults };
 

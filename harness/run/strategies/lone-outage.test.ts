@@ -7,7 +7,7 @@ import { simulated } from "../../worlds/simulated.ts";
 import { prepare } from "../prepare.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
-const ofProcesses = { ...register, name: "processes", world: { ...simulated, hasProcesses: true as const } };
+const ofProcesses = { ...register, name: "processes", world: { ...simulated, nodeKind: "processes" as const } };
 const catalogue = { protocols: [register, ofProcesses], workloads, faults };
 
 /** How many of 100 plans begin with an outage of at least 30 % of the run, during which no other fault begins. */

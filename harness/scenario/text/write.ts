@@ -41,7 +41,7 @@ export function writeExplicit(
     if (items.length === 0) lines.push(`${key}: []`);
     else lines.push(`${key}:`, ...items.map((item) => `  - ${write(item)}`));
   };
-  const { runs, hasProcesses, programHash } = worldOf(protocol);
+  const { runs, programHash } = worldOf(protocol);
   add("format", formatOf(scenario, catalogue));
   add("description", scenario.description);
   add(runs, scenario.protocol);
@@ -52,7 +52,7 @@ export function writeExplicit(
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)
-    add(hasProcesses ? "env" : "options", explicitOptions(scenario.options, protocol));
+    add(runs === "protocol" ? "options" : "env", explicitOptions(scenario.options, protocol));
   const { old } = scenario;
   add("old", old && explicitOld(old, protocol, explicitOptions(old.options, protocolOf(old, catalogue))));
   add("nodes", explicitNodes(scenario, protocol));

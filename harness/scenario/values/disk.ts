@@ -7,7 +7,7 @@ import type { ScenarioFile } from "../schema.ts";
 
 export function diskModel({ disk }: ScenarioFile, world: World, report: Report): Pick<Scenario, "disk"> {
   if (disk === undefined) return {};
-  if (world.hasFiles !== true)
+  if (world.nodeKind === "handlers")
     report(
       ["disk"],
       "does-not-go-together",

@@ -7,7 +7,7 @@ import type { ScenarioFile } from "../schema.ts";
 
 /** The variables as programs see them: texts. */
 export function compileEnvironment(written: ScenarioFile["env"], protocol: Protocol, report: Report): Options {
-  if (written !== undefined && !worldOf(protocol).hasProcesses) {
+  if (written !== undefined && worldOf(protocol).nodeKind === "handlers") {
     const instead = protocol.options === undefined ? "remove the key" : "write options instead, which the protocol declares";
     report(
       ["env"],

@@ -98,7 +98,7 @@ export function compileInvariants(
   const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
   return (file[key] ?? []).flatMap((written, i) => {
-    const error = errorOf(written, worldOf(protocol).showsOnlyFacts === true, settles);
+    const error = errorOf(written, worldOf(protocol).nodeKind === "machines", settles);
     if (error !== undefined) {
       report([key, i, ...error[0]], "wrong-value", error[1]);
       return [];

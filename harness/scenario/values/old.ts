@@ -54,11 +54,11 @@ export function oldSystemOf({ old }: Pick<Scenario, "old">, catalogue: Catalogue
 
 /** The key as a counterexample writes it. `options`: the old version's, as a scenario writes them. */
 export function explicitOld({ file, git, args }: OldVersion, system: System, options: object): object {
-  const { runs, hasProcesses } = worldOf(system);
+  const { runs } = worldOf(system);
   return {
     ...(git && { git: git.commit, build: git.build }),
     [runs]: file,
     args,
-    ...(Object.keys(options).length > 0 && { [hasProcesses ? "env" : "options"]: options }),
+    ...(Object.keys(options).length > 0 && { [runs === "protocol" ? "options" : "env"]: options }),
   };
 }

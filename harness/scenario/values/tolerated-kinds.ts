@@ -45,15 +45,7 @@ export function faultKinds(
   const restart = { "back-after": percent(0, 15) };
   const quickRestart = { "back-after": percent(0, 3) };
 
-  const {
-    runs,
-    usesTcp = false,
-    hasProcesses = false,
-    serviceRoles = [],
-    goRoles = [],
-    executableRoles = [],
-    hasCompleteServers = false,
-  } = worldOf(system);
+  const { runs, nodeKind, serviceRoles = [], goRoles = [], executableRoles = [], hasCompleteServers = false } = worldOf(system);
   const isProtocol = runs === "protocol";
   const { wiped, forgets, damaged } = completeTolerance(cluster.bears ?? { wiped: 0 });
 
@@ -129,7 +121,7 @@ export function faultKinds(
       ],
     },
     when(
-      usesTcp,
+      nodeKind === "machines",
       { name: "slow-link", "slow-link": "any", extra: percent(0, 10), ...outage },
       { name: "disconnect", disconnect: "any", ...often },
       { name: "half-open", disconnect: "any", heard: "one", ...rarely },
@@ -142,7 +134,7 @@ export function faultKinds(
       { name: "isolation-from-peers", partition: "any", clients: "keep", ...sometimes, for: percent(5, 40) },
     ),
     when(
-      !usesTcp && system.transport === "datagram",
+      nodeKind !== "machines" && system.transport === "datagram",
       { name: "reordering", "slow-lane": "all", clients: "keep", extra: percent(0, 10), ...outage },
       { name: "duplicates", duplicate: "all", clients: "keep", ...outage },
       {
@@ -169,7 +161,7 @@ export function faultKinds(
       "disk-errors",
       ...onAnyOwn("full-disk", "full-disk", outage),
       ...onAnyOwn("read-error", "read-error", outage),
-      ...(hasProcesses ? onAnyOwn("sync-error", "sync-error", outage) : []),
+      ...(nodeKind !== "handlers" ? onAnyOwn("sync-error", "sync-error", outage) : []),
     ),
     ...ofProtocols(
       optIn("wiped disks", wiped > 0, "tolerates", {

@@ -52,7 +52,7 @@ export function compileOld(
   const shared = Object.entries(file.options ?? {}).filter(([option]) => Object.hasOwn(system.options ?? {}, option));
   const own = {
     ...compileOptions({ ...Object.fromEntries(shared), ...old.options }, system, report),
-    ...(world.hasProcesses && options),
+    ...(world.nodeKind !== "handlers" && options),
     ...compileEnvironment(old.env, system, report),
   };
   const { services = [], migrated = [], notes = [] } = comparison;

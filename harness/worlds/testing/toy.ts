@@ -11,6 +11,7 @@ let [runs, kills] = [0, 0];
 
 const toy: World = {
   runs: "protocol",
+  nodeKind: "handlers",
   repeats: false,
   refuses: (fault, role) =>
     fault === "crash" && role === "counter" ? undefined : `a toy ${role} cannot get ${fault}; remove it`,

@@ -50,7 +50,7 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
   const durable = (all: readonly Suggestion[]): readonly Suggestion[] => all.filter(({ shape }) => !durability.isAtRisk(shape));
   const vocabulary = new Vocabulary();
   for (let i = 0; i < Math.min(tried, listeningRuns); i++) {
-    runWith(baseSeed + i, [vocabulary.listener(!prepared.world.hasProcesses)]);
+    runWith(baseSeed + i, [vocabulary.listener(prepared.world.nodeKind === "handlers")]);
     yield;
   }
   const written = prepared.scenario.promises ?? [];

@@ -16,7 +16,7 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     settleUs: 20_000_000,
     ...(!hasNodeRoles && { diskModel: "ext4" }),
     executableRoles: roles.flatMap(({ go, name }) => (go ? [] : name)),
-    ...(app.hasExecutables && { hasExecutables: true }),
+    ...(app.hasExecutables && { runCost: "highest" }),
     ...goCapabilities(app, roles),
   };
 }

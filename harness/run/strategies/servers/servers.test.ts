@@ -17,7 +17,7 @@ const small = { ...register, name: "small", world };
 const complete = {
   ...register,
   name: "complete",
-  world: { ...world, hasProcesses: true as const, hasCompleteServers: true as const },
+  world: { ...world, nodeKind: "processes" as const, hasCompleteServers: true as const },
 };
 const repairing = { ...complete, name: "repairing", tolerates: () => ({ wiped: 0, damaged: 1 }) };
 const catalogue = { protocols: [small, complete, repairing], workloads, faults };
