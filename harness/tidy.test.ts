@@ -133,6 +133,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/run/failure/nondeterminism-probe.ts": "watches what protocol code reads from outside",
   "harness/report/own-files.ts": "files",
   "harness/report/write.ts": "files",
+  "harness/workloads/servers/large-values.ts": "waits for an app's `operate`, inside its client",
 };
 
 const banned: readonly { readonly what: RegExp; readonly instead: string; readonly allowed: readonly string[] }[] = [

@@ -15,6 +15,7 @@ import { worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
 import { Secrets } from "../text/secrets.ts";
 import { checkersOf } from "../workloads/checkers.ts";
+import { intactValues } from "../workloads/servers/intact-values.ts";
 import { describeWithMaintenance } from "../workloads/servers/maintenance.ts";
 import { pageParts } from "./page-parts.ts";
 import { linesOf, sourceLines } from "./source-lines.ts";
@@ -28,7 +29,7 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
   const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
   const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
   const checkers = [
-    ...(workload === undefined ? [] : checkersOf(workload)),
+    ...(workload === undefined ? [] : [...checkersOf(workload), intactValues(workload)]),
     liveness(scenario.settleUs, 0),
     responses(true),
     contract,

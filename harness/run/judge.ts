@@ -14,6 +14,7 @@ import { responses, responsesCheck } from "../check/checkers/responses.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { warning } from "../text/notes.ts";
+import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { reachedFunctions } from "./metrics/code.ts";
@@ -111,7 +112,7 @@ function functionGoals({ scenario: { reach }, world }: Prepared, { activity }: R
 
 /** For a run that is reported, every checker is asked, and gives its evidence. */
 export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, recording: Recording, reruns: Reruns): TracedRun {
-  const findings = new Map(prepared.checkers.map((checker) => [checker, checker.judge(recording, reruns)]));
+  const findings = new Map(historyCheckers(prepared).map((checker) => [checker, checker.judge(recording, reruns)]));
   const run = judgeRun(prepared, seed, plan, recording, reruns, (checker) => findings.get(checker) ?? checker.judge(recording));
   const judgements = [...findings].flatMap(([{ name }, finding]): Judgement[] => {
     const sentence = finding.verdict === "invalid" ? finding.violation.sentence : (finding.sentence ?? "");
@@ -162,13 +163,15 @@ function withEvidence(sentence: string, evidence: () => Evidence): Pick<Judgemen
   }
 }
 
+/** A damaged value comes first, since to the workload's checkers it is merely one that nobody wrote. */
+function historyCheckers({ checkers, workload, world }: Prepared): readonly Checker[] {
+  return world.runs === "app" ? [intactValues(workload), ...checkers] : checkers;
+}
+
 /** Any violation of safety counts, also in a run that was cut short. Liveness is judged only where all else is known to hold. */
-function verdictOf(
-  { checkers, scenario }: Prepared,
-  plan: Plan,
-  recording: Recording,
-  findingOf: (checker: Checker) => Finding,
-): Finding {
+function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, findingOf: (checker: Checker) => Finding): Finding {
+  const { scenario } = prepared;
+  const checkers = historyCheckers(prepared);
   const { stop, history } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };

@@ -10,6 +10,7 @@ import { upgradeCheck } from "../sim/model/rollout.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 import { api } from "../workloads/api/workload.ts";
 import { checkersOf } from "../workloads/checkers.ts";
+import { intactValuesCheck } from "../workloads/servers/intact-values.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Expectation, Scenario } from "../worlds/scenario.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -167,6 +168,7 @@ export function compileExpectation(
     ...(file.alerts === undefined ? [] : [alertsCheck]),
     ...(stated.length > 0 ? ["invariants"] : []),
     ...(worldOf(protocol).hasCompleteServers === true ? [deadlock.name, exitStatus.name] : []),
+    ...(worldOf(protocol).runs === "app" ? [intactValuesCheck] : []),
     ...["liveness", "contract", "any"],
   ];
   if (!judged.includes(check)) {

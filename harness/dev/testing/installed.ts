@@ -63,6 +63,7 @@ describe("the package", () => {
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/hosts/common/define.js", "harness/report/page/page.js"];
     others.push(
+      "harness/workloads/servers/large-values.js",
       // The earlier addresses of seedquake/app.
       "harness/app-common/define.js",
       "harness/worlds/app/define.js",

@@ -4,7 +4,9 @@ import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../.
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
 import type { Setup } from "../../worlds/world.ts";
+import type { RunInfo } from "../common/define.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
+import { runInfoOf } from "../common/run-info.ts";
 import type { Server } from "../databases/service.ts";
 import { ServiceMachine } from "../databases/service-machine.ts";
 import { Machine, type MachineOptions } from "../machine/machine.ts";
@@ -41,6 +43,7 @@ export class AppRun {
   private readonly roles: Roles;
   private readonly options: AppRunOptions;
   private readonly clients: Clients;
+  private readonly info: RunInfo;
 
   constructor(app: BundledApp, roles: Roles, options: AppRunOptions) {
     const { setup, cluster, probe } = options;
@@ -48,6 +51,7 @@ export class AppRun {
     this.app = app;
     this.roles = roles;
     this.options = options;
+    this.info = runInfoOf(setup, cluster);
     this.ends = new ProgramEnds(setup, cluster);
     this.readiness = new Readiness(scenario.clients);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
@@ -84,7 +88,7 @@ export class AppRun {
       facts: app.definition.facts,
     };
     const readiness = this.waits ? this.readiness : undefined;
-    return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi());
+    return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi(), this.info);
   }
 
   private createService(ctx: Context, server: Server): Machine {

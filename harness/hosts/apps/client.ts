@@ -6,7 +6,7 @@ import type { MachineContext } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-client/operate.ts";
 import { causes, explain } from "../common/client-errors.ts";
-import type { App, Operation } from "../common/define.ts";
+import type { App, Operation, RunInfo } from "../common/define.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import type { AppProcess, ProbeHooks } from "../nodejs/app-process.ts";
@@ -26,6 +26,7 @@ export class ClientMachine extends Machine<NodeProcess> {
   private readonly policy: ClientPolicy;
   private readonly readiness: Readiness | undefined;
   private readonly forApi: ForApi | undefined;
+  private readonly runInfo: RunInfo | undefined;
   private open = 0;
   private request: Request | undefined;
 
@@ -36,12 +37,14 @@ export class ClientMachine extends Machine<NodeProcess> {
     policy: ClientPolicy,
     readiness?: Readiness,
     forApi?: ForApi,
+    runInfo?: RunInfo,
   ) {
     super(ctx as Context, withNode(ctx.id, { ...options, isClient: true, onLoaded: () => this.loaded() }));
     this.client = ctx;
     this.policy = policy;
     this.readiness = readiness;
     this.forApi = forApi;
+    this.runInfo = runInfo;
   }
 
   private get proc(): AppProcess | undefined {
@@ -117,6 +120,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       nodes,
       signal: controller.signal,
       session,
+      run: this.runInfo,
     };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {

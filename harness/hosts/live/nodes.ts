@@ -169,7 +169,7 @@ export class ClientNode extends ProcessNode {
     const { replica, f, command } = request.op as { readonly replica?: NodeId; readonly f: string; readonly command?: unknown };
     const isLong = this.probe?.began(this.client.id, f) === true || command !== undefined;
     this.timeoutMs = Math.max(this.policy.timeoutMs, this.probe === undefined ? 0 : isLong ? longTimeoutMs : minApiTimeoutMs);
-    this.ask({ ask: "operate", id: request.id, op: request.op, only: replica });
+    this.ask({ ask: "operate", id: request.id, op: request.op, only: replica, run: this.remote.runInfo });
     this.client.setTimer("give up", this.timeoutMs);
   }
 

@@ -5,6 +5,7 @@ import type { Latency } from "../../sim/model/fault-target.ts";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
 import type { Permit } from "../common/api-client/permits.ts";
+import type { RunInfo } from "../common/define.ts";
 import type { PendingMigration } from "../databases/upgrades/pending.ts";
 import type { GateNews, GateOrder, StatementNews, Timings } from "./gate/messages.ts";
 
@@ -135,7 +136,13 @@ export interface Turn {
 export type Question =
   | { readonly ask: "prepare"; readonly isFirst: boolean; readonly first: unknown }
   /** `only`: the server that a last read is meant for. */
-  | { readonly ask: "operate"; readonly id: string; readonly op: unknown; readonly only?: NodeId | undefined }
+  | {
+      readonly ask: "operate";
+      readonly id: string;
+      readonly op: unknown;
+      readonly only?: NodeId | undefined;
+      readonly run?: RunInfo | undefined;
+    }
   | { readonly ask: "permit"; readonly number: number; readonly permit: Permit }
   | { readonly ask: "abort" };
 

@@ -3,10 +3,12 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Versions } from "../../sim/model/fault-target.ts";
 import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
+import type { RunInfo } from "../common/define.ts";
 import { Channel } from "./channel.ts";
 import type { News, NodeNews, Order, RunSpec } from "./orders.ts";
 
 export class Remote {
+  runInfo: RunInfo | undefined;
   onRestart: ((node: NodeId) => void) | undefined;
   versions: Versions | undefined;
   /** The servers that have ever listened, and whether each has done so since its last start. */

@@ -8,6 +8,7 @@ import type { ClusterOptions } from "../../sim/options.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { simulate } from "../../worlds/simulated.ts";
 import type { Setup, WorldOptions } from "../../worlds/world.ts";
+import { runInfoOf } from "../common/run-info.ts";
 import type { PendingMigration } from "../databases/upgrades/pending.ts";
 import type { LiveCluster } from "./cluster.ts";
 import type { Timings } from "./gate/messages.ts";
@@ -90,6 +91,7 @@ export function runLive(
     const recording = simulate({ ...setup, protocol }, plan, seed, how, {
       finalReads: true,
       begin(begun) {
+        remote.runInfo = runInfoOf(setup, begun);
         remote.versions = begun.versions;
         begun.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
       },

@@ -82,7 +82,7 @@ function portOf(app: App, host: string): number | undefined {
   return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
 }
 
-async function operate({ id, op, only }: Question & { readonly ask: "operate" }): Promise<void> {
+async function operate({ id, op, only, run }: Question & { readonly ask: "operate" }): Promise<void> {
   controller = new AbortController();
   const { signal } = controller;
   const before = writes();
@@ -93,7 +93,7 @@ async function operate({ id, op, only }: Question & { readonly ask: "operate" })
     if (signal.aborted) return;
     const output = isApi
       ? await operateApi(op as Operation, { proc, app, signal, around, portOf: (host) => portOf(app, host) })
-      : await app.operate!(op as Operation, { ...common, servers: chosen, signal, session });
+      : await app.operate!(op as Operation, { ...common, servers: chosen, signal, session, run });
     say({ id, outcome: "ok", output: output ?? null });
   } catch (error) {
     // A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived.
