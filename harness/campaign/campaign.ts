@@ -75,6 +75,15 @@ export interface Campaign {
   readonly timing: { readonly wallMs: number; readonly workers: number };
 }
 
+/** A scenario that needs `--live`, or something that this computer lacks. */
+export interface SkippedScenario {
+  readonly scenario: Scenario;
+  /** What is missing and what to do, without a full stop. */
+  readonly reason: string;
+  /** It had to run, so the suite does not pass. */
+  readonly isError: boolean;
+}
+
 /** A whole invocation of `seedquake run`. */
 export interface Suite {
   readonly campaigns: readonly Campaign[];
@@ -84,6 +93,8 @@ export interface Suite {
   readonly wallMs?: number;
   /** Scenarios that were asked for and did not get their turn: the suite was interrupted, or ended early. Absent: none. */
   readonly notRun?: readonly Scenario[];
+  /** Absent if there are none. */
+  readonly skipped?: readonly SkippedScenario[];
   /** sha256 of the code of the user's own files, when scenarios name some. */
   readonly own?: string;
 }

@@ -93,6 +93,7 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
     ? yield* searchFirst(given, prepared, seeds.baseSeed, performance.timeOrigin + startedAt + (options.searchMs ?? timeMs))
     : undefined;
   const dispatch = searched === undefined ? given : withSearch(given, searched);
+  totals.remarks.add(seeds.baseSeed, searched?.remarks ?? []);
   const isSearchCutShort = searched?.coverage.cutShort === true;
   if (isSearchCutShort) {
     totals.coverage = searched.coverage;

@@ -48,6 +48,7 @@ function remarkNotes(kind: RemarkKind, { remarks = [] }: Results): string[] {
 }
 
 function describeRemark({ text, times, runs, seed }: CountedRemark): string {
+  if (seed === undefined) return text;
   return `${text} (${times === runs ? "" : `${times} times `}in ${countOf(runs, "run")}, first at seed ${seed})`;
 }
 

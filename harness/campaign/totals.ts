@@ -111,7 +111,7 @@ export class CampaignTotals {
   /** Names of the mixtures of versions that ran. */
   readonly mixtures = new Set<string>();
   readonly notes = new Set<string>();
-  private readonly remarks = new RemarkTotals();
+  readonly remarks = new RemarkTotals();
   private high = 0;
   private low = 0;
 

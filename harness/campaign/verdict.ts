@@ -11,6 +11,7 @@ import { enumerates, strategyOf } from "../run/seeds.ts";
 import { replacesFaults } from "../run/strategies/index.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
+import { warning } from "../text/notes.ts";
 import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
 import type { FaultItem, Scenario, When } from "../worlds/scenario.ts";
@@ -83,6 +84,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
   const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
   const results = totals.results();
+  const unchecked = verdict === "as expected" ? uncheckedWarning(prepared) : undefined;
   const blocks = scenario.explicit === undefined ? totals.metrics.servers?.blocks : undefined;
   const codeCoverage = blocks === undefined ? [] : coveredFiles(prepared.world.codeMaps?.() ?? [], blocks);
   return {
@@ -94,7 +96,14 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     reason: `${reason}${cutShort}${exceeded}`,
     ...(isCutShort && { cutShortOf: end.cutShortOf }),
     ...results,
-    ...notesOf(prepared, { ...results, notes: [...upgradeNotes(scenario, totals), ...(results.notes ?? [])] }),
+    ...notesOf(prepared, {
+      ...results,
+      notes: [
+        ...(unchecked === undefined ? [] : [warning(unchecked)]),
+        ...upgradeNotes(scenario, totals),
+        ...(results.notes ?? []),
+      ],
+    }),
     ...(codeCoverage.length > 0 && { codeCoverage }),
     ...(thoroughness === undefined ? {} : { thoroughness }),
     ...(forecast === undefined ? {} : { forecast }),
@@ -307,13 +316,17 @@ function missedMoment(when: When | undefined): string {
 const noChecks = (workload: string): string =>
   `there is no invariant to check, and the workload ${workload} has no model to judge histories by`;
 
-/** A warning, before the first run, that nothing judges the responses. The scenario will end as `nothing-checked`, unless it has complete servers. */
-export function uncheckedWarning({ scenario, invariants, checkers, workload }: Prepared): string | undefined {
+/** A warning that nothing judges the responses. The scenario of a protocol will end as `nothing-checked`, while that of an app can pass. */
+export function uncheckedWarning({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
   const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;
   // All complete servers get the check of the exit status, in case they are programs that end.
   const chosen = checkers.filter((checker) => checker !== exitStatusChecker || workload.runsToEnd === true);
-  if (!isSearch || invariants.length + chosen.length + scenario.limits.length > 0) return undefined;
-  return `${noChecks(workload.name)}, so only an error or a missing response can fail a run. Add \`invariants\`; --suggest proposes some`;
+  // The invariants that come with a hosted system, such as `starts`, judge no response.
+  const judging = invariants.filter((invariant) => world.runs === "protocol" || !protocol.invariants.includes(invariant));
+  if (!isSearch || judging.length + chosen.length + scenario.limits.length > 0) return undefined;
+  const advice =
+    world.runs === "protocol" ? "Add `invariants`; --suggest proposes some" : "Use a workload with a model, or add `invariants`";
+  return `${noChecks(workload.name)}, so only an error or a missing response can fail a run. ${advice}`;
 }
 
 /** That nothing was checked, or that a check which the scenario names observed nothing. */

@@ -13,7 +13,6 @@ import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
-import { warning } from "../text/notes.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -55,7 +54,8 @@ export function judgeRun(
   });
   const finding = unlessUnstartable(own, reruns);
   const { migrationWaits } = recording;
-  notes.push(...new Set(migrationWaits?.map(({ lock }) => warning(`requests waited for the migration's ${lock}`))));
+  for (const { lock } of migrationWaits ?? [])
+    remarks.push({ kind: "warning", text: `requests waited for the migration's ${lock}` });
   const figures = {
     ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs),
     ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),

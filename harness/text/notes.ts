@@ -1,10 +1,12 @@
 /**
- * The three levels of a campaign's notes: warnings, what was not tested, and routine notes. The level is a prefix of the text, so it
+ * The levels of a campaign's notes: warnings, unplanned exits, what was not tested, and routine notes. The level is a prefix of the text, so it
  * survives the search cache, journals and summary.json, where notes are plain strings.
  */
 
 const warningPrefix = "warning: ";
+const exitPrefix = "unplanned exit: ";
 const notTestedPrefix = "not tested: ";
+const anyPrefix = new RegExp(`^(?:${warningPrefix}|${exitPrefix}|${notTestedPrefix})`);
 
 /** A note about a possible bug that does not fail the scenario. Reports show it first, and never fold it. */
 export const warning = (text: string): string => `${warningPrefix}${text}`;
@@ -13,14 +15,15 @@ export const warning = (text: string): string => `${warningPrefix}${text}`;
 export const notTested = (text: string): string => `${notTestedPrefix}${text}`;
 
 /** A note about a process that ended although no fault ended it, and that has not failed its run. */
-export const unplannedExit = (text: string): string => `unplanned exit: ${text}`;
+export const unplannedExit = (text: string): string => `${exitPrefix}${text}`;
 
 /** The text of a note of any level. */
-export const withoutLevel = (note: string): string => note.replace(new RegExp(`^(?:${warningPrefix}|${notTestedPrefix})`), "");
+export const withoutLevel = (note: string): string => note.replace(anyPrefix, "");
 
 /** The texts, without their prefixes. */
 export interface NotesByLevel {
   readonly warnings: readonly string[];
+  readonly exits: readonly string[];
   readonly notTested: readonly string[];
   readonly routine: readonly string[];
 }
@@ -30,7 +33,8 @@ export function groupNotes(notes: readonly string[] = []): NotesByLevel {
     notes.flatMap((note) => (note.startsWith(prefix) ? note.slice(prefix.length) : []));
   return {
     warnings: withPrefix(warningPrefix),
+    exits: withPrefix(exitPrefix),
     notTested: withPrefix(notTestedPrefix),
-    routine: notes.filter((note) => !note.startsWith(warningPrefix) && !note.startsWith(notTestedPrefix)),
+    routine: notes.filter((note) => !anyPrefix.test(note)),
   };
 }

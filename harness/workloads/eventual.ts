@@ -84,6 +84,8 @@ export const gCounter = judgedBy(
   (describe) => converges("counter", describe),
 );
 
+const duplicatedDelivery = { kind: "warning", text: "a value was delivered more than once, which total-queue allows" } as const;
+
 export const totalQueue = judgedBy(
   "total-queue",
   "Clients `enqueue` a `value`, and `dequeue` one (null: there was none). At the end, `drain` returns a list of all that are left.",
@@ -97,7 +99,9 @@ export const totalQueue = judgedBy(
       },
       describe,
       ({ history }) => {
-        const result = checkTotalQueue(history);
+        const checked = checkTotalQueue(history);
+        const times = checked.figures?.["duplicated"] ?? 0;
+        const result = times === 0 ? checked : { ...checked, remarks: [{ ...duplicatedDelivery, times }] };
         if (history.some(({ input }) => input.f === "drain")) return result;
         // The run ended early, so what has not come out may still be in the queue.
         const anomalies = result.anomalies.filter(({ name }) => name !== "lost");

@@ -118,8 +118,8 @@ export interface System extends Protocol {
   readonly world?: World;
   /** Remarks on how it was set up, such as the migrations that were applied. Reports show them. */
   readonly notes?: readonly string[];
-  /** Why it cannot run on this computer, and what to do about that. Its scenarios are then skipped. */
-  readonly unavailable?: string | undefined;
+  /** Why it cannot run on this computer, and what to do about that. Its scenarios are then skipped, which with `isError` is no pass. */
+  readonly unavailable?: { readonly reason: string; readonly isError: boolean } | undefined;
   /** The names of the maintenance operations that its clients can perform. */
   readonly maintenance?: readonly string[];
   /** Loads what only its runs need, such as a database engine. A thread must await this once before it makes a run. */

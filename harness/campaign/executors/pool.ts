@@ -31,6 +31,8 @@ export interface PoolOptions {
   readonly onViolation?: ((scenario: Scenario, run: Pick<Run, "seed" | "violation" | "coverage">) => void) | undefined;
   /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
+  /** The caller reports the remarks of its campaigns, so the workers print no warnings. */
+  readonly reportsWarnings?: boolean | undefined;
   /** See `Reruns.showProgress`. */
   readonly onSearchProgress?: ((scenario: Scenario, text: string) => void) | undefined;
 }
@@ -192,7 +194,7 @@ export class Pool implements Executor {
 
   /** What the workers have loaded. */
   private describeLoaded(): string {
-    return `${this.options.registry} ${this.options.own?.url}`;
+    return `${this.options.registry} ${this.options.reportsWarnings} ${this.options.own?.url}`;
   }
 
   private idleWorker(): WorkerSlot | undefined {
@@ -246,7 +248,8 @@ export class Pool implements Executor {
     if (idle !== undefined) return idle;
     const thread = takeThread();
     const { worker } = thread;
-    worker.postMessage({ registry: this.options.registry, own: this.options.own } satisfies WorkerSetting);
+    const { registry, own, reportsWarnings } = this.options;
+    worker.postMessage({ registry, own, reportsWarnings } satisfies WorkerSetting);
     const slot: WorkerSlot = {
       ...thread,
       pool: this,

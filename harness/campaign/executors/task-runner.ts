@@ -30,6 +30,7 @@ import { historyOf, type RunWatcher, runOnce, runTraced, watchingRuns } from "..
 import { abandonable, stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { endsEnumeration } from "../verdict.ts";
@@ -119,6 +120,8 @@ export interface TaskObserver extends Watch {
   readonly watcher?: RunWatcher;
   /** Asked at each event of a batch. True gives up the current run, and the batch ends with the runs before it. */
   readonly abandoned?: () => boolean;
+  /** The warnings of all runs of the task so far, including dry runs and those of a search. */
+  readonly warnings?: ReadonlySet<string>;
   /** The time in ms since 1970. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
 }
@@ -248,14 +251,18 @@ export class TaskRunner {
     );
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
     if (isPlanning) this.kept = undefined;
-    return runs;
+    const [first, ...others] = runs;
+    const uncounted = uncountedRemarks(outside, runs);
+    if (first === undefined || uncounted.length === 0) return runs;
+    return [{ ...first, remarks: [...(first.remarks ?? []), ...uncounted] }, ...others];
   }
 
   private search(task: SearchTask, outside: TaskObserver): Searched | undefined {
     outside.plans?.(true);
-    return announcing(outside, () =>
+    const searched = announcing(outside, () =>
       searchUntil(this.prepared(task.scenario), task.seed, () => isLate(task, outside), task.onlyDiscovers),
     );
+    return searched && { ...searched, remarks: uncountedRemarks(outside, []) };
   }
 
   private failure(task: FailureTask, outside: TaskObserver): FoundFailure {
@@ -279,6 +286,12 @@ export class TaskRunner {
     }
     return this.kept;
   }
+}
+
+/** The task's warnings that none of these runs has. */
+function uncountedRemarks({ warnings = new Set() }: TaskObserver, runs: readonly Run[]): Remark[] {
+  const counted = new Set(runs.flatMap(({ remarks = [] }) => remarks.map(({ text }) => text)));
+  return [...warnings].filter((text) => !counted.has(text)).map((text) => ({ kind: "warning", text, times: 0 }));
 }
 
 /** Does work that may include a search, and passes on its findings at once. Undefined after an interrupt. */

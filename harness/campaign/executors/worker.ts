@@ -1,11 +1,13 @@
 /** A worker thread: receives tasks and sends back their results. */
 
+import { writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { printing } from "../../hosts/machine/printing.ts";
 import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import { recordLateViolation } from "../../sim/contract/violation.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
+import { maxRemarks } from "../../sim/model/remarks.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { writeStacks } from "../project/written-stacks.ts";
@@ -19,6 +21,8 @@ export interface WorkerSetting {
   readonly registry: string;
   /** What scenarios name by path: the same bundle in every worker. */
   readonly own: OwnFiles | undefined;
+  /** See `PoolOptions`. */
+  readonly reportsWarnings: boolean | undefined;
 }
 
 /** Each further message to a worker. */
@@ -53,7 +57,15 @@ const { beats, wide } = heart;
 printing.onLine = (line) => keepLine(heart, line);
 printing.onProgress = () => void beats[beatAt.pulse]!++;
 
-async function load({ registry, own }: WorkerSetting): Promise<ThisThread> {
+/** The warnings of this job that were not printed. */
+const warnings = new Set<string>();
+
+function keepWarning(text: string): void {
+  if (warnings.size < maxRemarks) warnings.add(text);
+}
+
+async function load({ registry, own, reportsWarnings }: WorkerSetting): Promise<ThisThread> {
+  if (reportsWarnings === true) printing.onWarning = keepWarning;
   // The host of apps keeps the real clock and timers, so it comes before the traps.
   if (own !== undefined) await import("../../hosts/apps/host.ts");
   // Before any protocol is loaded: a protocol that saves Math.random or Date.now for later then saves the trap.
@@ -116,6 +128,7 @@ const observer: TaskObserver = {
     beats[beatAt.operations] = operations;
     beats[beatAt.faults] = faults;
   },
+  warnings,
   abandoned: () => beats[beatAt.abandon] === 1,
   interrupted: () => Atomics.load(beats, beatAt.hurry) === 1,
 };
@@ -129,6 +142,7 @@ async function respond({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Pr
     const executor = await loaded;
     job = id;
     announced.clear();
+    warnings.clear();
     begins(0);
     beats[beatAt.shrinkRuns] = 0;
     beats[beatAt.planning] = 0;
@@ -137,6 +151,8 @@ async function respond({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Pr
     if (task.kind === "batch") hooks.afterBatch();
     say({ id, result });
   } catch (error) {
+    // There will be no report, and a warning may explain the error.
+    for (const text of warnings) writeSync(2, `warning: ${text}\n`);
     const thrown = describeForeignError(error);
     say(thrown === undefined ? { id, error: (error as Error).stack ?? String(error) } : { id, thrown });
   }

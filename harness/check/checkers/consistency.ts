@@ -1,5 +1,6 @@
 /** Makes a checker of a function that looks for anomalies in a history. */
 
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { Anomaly, ConsistencyResult } from "../anomaly.ts";
 import { checkTransactions } from "../transactions/isolation.ts";
 import { anomalyNames, forbids, isolationLevels } from "../transactions/levels.ts";
@@ -15,17 +16,20 @@ export type Describe = (op: Op, result: unknown) => string;
 export function anomalyChecker(
   about: Omit<Checker, "judge">,
   describe: Describe,
-  check: (recording: Recording) => ConsistencyResult,
+  check: (recording: Recording) => ConsistencyResult & { readonly remarks?: readonly Remark[] },
 ): Checker {
   return {
     ...about,
     judge(recording) {
       const { history, endUs } = recording;
-      const { verdict, reason, anomalies, figures } = check(
+      const { verdict, reason, anomalies, figures, remarks } = check(
         about.lastReads === undefined ? recording : untilLastReads(recording),
       );
       const stalenessMs = figures?.["stalenessMs"];
-      const measured = stalenessMs === undefined ? {} : { stalenessUs: Math.round(stalenessMs * 1_000) };
+      const measured = {
+        ...(stalenessMs !== undefined && { stalenessUs: Math.round(stalenessMs * 1_000) }),
+        ...(remarks && { remarks }),
+      };
       const evidence = (): Evidence => anomalyEvidence(anomalies);
       if (verdict === "valid") return { verdict, sentence: reason, evidence, ...measured };
       if (verdict === "unknown") return { verdict, sentence: reason, code: "not-answered", evidence };

@@ -30,19 +30,21 @@ export function checkTotalQueue(history: History): ConsistencyResult {
   }
   const lastDrain = operations.findLast(({ input }) => input.f === "drain");
   const isDrained = lastDrain === undefined || lastDrain.outcome === "ok";
+  // A drain without a known outcome may have taken any value, whatever a later one returns.
+  const hasOpenDrain = operations.some(({ input, outcome }) => input.f === "drain" && outcome === "info");
+  let doubt = isDrained ? undefined : "losses could not be judged, because the last drain did not succeed.";
   let duplicated = 0;
   for (const [name, all] of enqueues) {
     const times = taken.get(name) ?? 0;
     duplicated += Math.max(0, times - all.length);
-    for (const { place, input } of isDrained ? all.filter(({ outcome }) => outcome === "ok").slice(times) : [])
+    const missing = all.filter(({ outcome }) => outcome === "ok").slice(times);
+    if (hasOpenDrain && missing.length > 0)
+      doubt ??=
+        "losses could not be judged, because a drain without a known outcome may have taken the missing values; if it timed out, give the clients a longer timeout.";
+    for (const { place, input } of doubt === undefined ? missing : [])
       found.add("lost", [place], () => `T1 enqueued ${show(input.value)}, which was never dequeued.`);
   }
-  return resultOf(
-    "total-queue",
-    found,
-    isDrained ? undefined : "losses could not be judged, because the last drain did not succeed.",
-    { duplicated },
-  );
+  return resultOf("total-queue", found, doubt, { duplicated });
 }
 
 /** A message at its offset, and the operation that saw it there. */

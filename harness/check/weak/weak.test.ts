@@ -122,3 +122,9 @@ it.each<readonly [string, (history: History) => ConsistencyResult, string, strin
 it("reports the time from the end of a write to the last read that missed it", () => {
   expect(checkStaleness(parse("0 write 1; 0 write 2; 1 read - 1; 1 read - 1"), register).figures).toEqual({ stalenessMs: 19 });
 });
+
+it("total-queue does not report a loss of values that a drain without a response may have taken", () => {
+  const verdictAfter = (last: string) =>
+    checkTotalQueue(parse(`0 enqueue 1; 0 enqueue 2; 1 drain - ?; 2 drain - ${last}`)).verdict;
+  expect(["[1,2]", "[2]", "[2,3]"].map(verdictAfter)).toEqual(["valid", "unknown", "invalid"]);
+});

@@ -13,6 +13,7 @@ import { runSuite, type SuiteOptions } from "../../campaign/suite.ts";
 import { exitStatus, uncheckedWarning } from "../../campaign/verdict.ts";
 import { type LogLevel, lookAt, noPaint, reportedFailures, reportedRun } from "../../report/index.ts";
 import { previewLines } from "../../report/reporters/console.ts";
+import { describeSkipped } from "../../report/words/skipped.ts";
 import { ensureWritable, writePage, writeReports, writeRun } from "../../report/write.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
@@ -57,7 +58,7 @@ import { joinQueue, queueOf } from "./queue.ts";
 import { saveFailures } from "./save.ts";
 import { select } from "./select.ts";
 import { readShard } from "./shard.ts";
-import { withoutSkipped } from "./skipped.ts";
+import { skipLines, withoutSkipped } from "./skipped.ts";
 import { Status } from "./status.ts";
 
 export interface RunFlags {
@@ -199,11 +200,13 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   if (errors.length > 0) return exit.usage;
   const note = terminal.live === undefined ? complain : out;
   const { scenarios: selected, notes } = await select(all.filter(includes), flags);
-  const { runnable, skips } = withoutSkipped(selected, catalogue, ({ file }) => flags.live === true || names(file));
+  const { runnable, skipped } = withoutSkipped(selected, catalogue, flags.live === true, names);
   const scenarios = runnable.map((scenario) => withStrategy(scenario, flags.strategy));
-  for (const line of [...notes, ...skips.map(({ note }) => note)]) note(line);
+  for (const line of [...notes, ...skipLines(skipped)]) note(line);
   for (const scenario of flags.suggest === true ? [] : scenarios) {
-    const unchecked = uncheckedWarning(prepare(scenario, catalogue));
+    const prepared = prepare(scenario, catalogue);
+    // The runs of such a protocol cannot pass. Other systems get the warning with their result.
+    const unchecked = prepared.world.runs === "protocol" ? uncheckedWarning(prepared) : undefined;
     if (unchecked !== undefined) note(warning(`${fullName(scenario)}: ${unchecked}`));
   }
   ensureWritable(flags.out);
@@ -297,7 +300,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
     },
   };
-  const executor: Executor = queue ?? openExecutor(threads);
+  const executor: Executor = queue ?? openExecutor({ ...threads, reportsWarnings: true });
   const work = async (): ReturnType<typeof runSuite> => {
     await queue?.open(interrupts.came);
     return runSuite(executor, scenarios, catalogue, options);
@@ -309,15 +312,16 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
           () => executor.longRuns?.() ?? [],
         )
       : undefined;
-  const suite = await work().finally(async () => {
+  const ran = await work().finally(async () => {
     stopLogging?.();
     await executor.close();
     status.clear();
   });
-  if ("stale" in suite) {
-    complain(suite.stale, "other-digest");
+  if ("stale" in ran) {
+    complain(ran.stale, "other-digest");
     return exit.undecided;
   }
+  const suite = skipped.length === 0 ? ran : { ...ran, skipped };
   const { campaigns } = suite;
   const known = flags.updateBaseline === true && !stopped() ? gate.update(campaigns) : [];
   // Another program may have written into the folder meanwhile.
@@ -346,11 +350,13 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   if (flags.suggest === true) await (await import("./suggest.ts")).printSuggestions(campaigns, catalogue, note);
   const lost = lostFailures(journals, campaigns);
   for (const sentence of lost) complain(sentence, "other-digest");
-  if (skips.length > 0 && scenarios.length === 0) {
-    complain(`nothing was tested, because every scenario was skipped; ${skips[0]!.remedy}`);
+  if (skipped.length > 0 && scenarios.length === 0) {
+    complain(`nothing was tested, because every scenario was skipped; ${skipped[0]!.reason}`);
     return exit.undecided;
   }
-  const isIncomplete = lost.length > 0 || skips.some(({ files }) => files.some(names));
+  const required = skipped.find(({ isError }) => isError);
+  if (required !== undefined) complain(describeSkipped(required));
+  const isIncomplete = lost.length > 0 || required !== undefined;
   const result = exitStatus(counted);
   return result === exit.asExpected && isIncomplete ? exit.undecided : result;
 }

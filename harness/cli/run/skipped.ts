@@ -1,35 +1,37 @@
 /** Leaves out the scenarios that need `--live`, or something that this computer lacks. */
 
+import type { SkippedScenario } from "../../campaign/campaign.ts";
 import { type Catalogue, protocolOf } from "../../scenario/catalogue.ts";
 import { countOf } from "../../text/count.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 
-export interface Skip {
-  readonly files: readonly string[];
-  readonly note: string;
-  /** What to do if nothing else has run. */
-  readonly remedy: string;
-}
+const needsLive = "add --live to run on real processes";
 
-/** `mayRunLive`: whether the command asks for this scenario on real processes. */
+/** `isLive`: whether the command has `--live`. `isNamed`: whether it names this file, and not only its folder. */
 export function withoutSkipped(
   scenarios: readonly Scenario[],
   catalogue: Catalogue,
-  mayRunLive: (scenario: Scenario) => boolean,
-): { readonly runnable: readonly Scenario[]; readonly skips: readonly Skip[] } {
+  isLive: boolean,
+  isNamed: (file: string) => boolean,
+): { readonly runnable: readonly Scenario[]; readonly skipped: readonly SkippedScenario[] } {
   const runnable: Scenario[] = [];
-  const live: string[] = [];
-  const skips = new Map<string, Skip>();
+  const skipped: SkippedScenario[] = [];
   for (const scenario of scenarios) {
     const { unavailable } = protocolOf(scenario, catalogue);
-    if (scenario.live === true && !mayRunLive(scenario)) live.push(scenario.file);
+    if (scenario.live === true && !isLive && !isNamed(scenario.file))
+      skipped.push({ scenario, reason: needsLive, isError: false });
     else if (unavailable === undefined) runnable.push(scenario);
-    else {
-      const note = `skipping ${scenario.file}: ${unavailable}`;
-      skips.set(note, { files: [scenario.file], note, remedy: unavailable });
-    }
+    else skipped.push({ scenario, reason: unavailable.reason, isError: unavailable.isError || isNamed(scenario.file) });
   }
-  if (live.length === 0) return { runnable, skips: [...skips.values()] };
-  const note = `skipping ${countOf(live.length, "live scenario")}; --live runs them, on real processes`;
-  return { runnable, skips: [{ files: live, note, remedy: "add --live to run them" }, ...skips.values()] };
+  return { runnable, skipped };
+}
+
+/** What the terminal shows before the first run: a line for all live scenarios, and one for each other file. */
+export function skipLines(skipped: readonly SkippedScenario[]): string[] {
+  const others = skipped.filter(({ reason }) => reason !== needsLive);
+  const live = skipped.length - others.length;
+  return [
+    ...(live === 0 ? [] : [`skipping ${countOf(live, "live scenario")}; --live runs them, on real processes`]),
+    ...new Set(others.map(({ scenario, reason }) => `skipping ${scenario.file}: ${reason}`)),
+  ];
 }

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix, relative, resolve } from "node:path";
+import { warning } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { App, AppRole, ExecutableRole, GoRole, ServiceRole } from "../common/define.ts";
 import { type HostName, readHosts } from "../common/hosts.ts";
@@ -66,7 +67,7 @@ export async function prepareApp(
   const from = dirname(path);
   const client = await bundleProgram(path, { root, from });
   const definition = await define(name, client);
-  warnOfOthers(name, "the app", definition, appFields);
+  const notes = warnOfOthers(name, "the app", definition, appFields);
   checkFields(name, definition);
   const nativeProblem = findNativeProblem(definition);
   if (nativeProblem !== undefined) throw new BundleError(`${name}: ${nativeProblem}`);
@@ -75,10 +76,10 @@ export async function prepareApp(
   if (live !== undefined && Object.values(definition.roles).some(hasCommand)) return live(definition);
   const needs = needsOf(definition);
   const missing = findMissing(name, needs, from);
-  const unavailable = needs.length === 0 ? undefined : (unsupportedPlatform() ?? missing);
+  const unsupported = needs.length === 0 ? undefined : unsupportedPlatform();
+  const unavailable = unsupported === undefined ? missing : { reason: unsupported, isError: false };
   const programs = new Map<string, Bundle<string | Buffer>>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
-  const notes: string[] = [];
   const listed = Object.entries(definition.roles as Record<string, AppRole | GoRole | ExecutableRole | ServiceRole>);
   const prepareNative = async (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> => {
     const { files = [], empty = [] } = fields;
@@ -101,7 +102,7 @@ export async function prepareApp(
   for (const [role, fields] of servicesLast) {
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
-      warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
+      notes.push(...warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]));
       // The disk of such a program is written to no bundle, so it may hold the .env file that it lists.
       const bundle = (own: AppRole) => bundleRole(name, path, role, own, listRoleFiles(own.files ?? [], from).secret);
       const {
@@ -125,12 +126,12 @@ export async function prepareApp(
       continue;
     }
     if (isNative(fields)) {
-      warnOfOthers(name, `the role ${role}`, fields, "go" in fields ? goRoleFields : executableRoleFields);
+      notes.push(...warnOfOthers(name, `the role ${role}`, fields, "go" in fields ? goRoleFields : executableRoleFields));
       const prepared = await prepareNative(`the role ${role}`, fields);
       roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
       continue;
     }
-    warnOfOthers(name, `the role ${role}`, fields, roleFields);
+    notes.push(...warnOfOthers(name, `the role ${role}`, fields, roleFields));
     const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
     for (const one of [...(first === undefined ? [] : [first]), program, disk]) programs.set(one.name, one);
     roles.push({
@@ -154,7 +155,9 @@ export async function prepareApp(
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
   if (definition.client !== undefined)
-    warnOfOthers(name, "the client", definition.client, "go" in definition.client ? goClientFields : executableClientFields);
+    notes.push(
+      ...warnOfOthers(name, "the client", definition.client, "go" in definition.client ? goClientFields : executableClientFields),
+    );
   const hosted: HostedApp = {
     name,
     description: definition.description ?? "",
@@ -367,12 +370,12 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, login, acc
   }
 }
 
-/** Warns about unknown fields. They are no error, because an app may keep its own data there. */
-function warnOfOthers(name: string, whose: string, fields: object, known: readonly string[]): void {
-  for (const field of Object.keys(fields)) {
-    if (known.includes(field)) continue;
-    process.emitWarning(`${name}: ${whose} has a field \`${field}\`, which has no effect; ${didYouMean(field, known)}`);
-  }
+/** Warns about unknown fields, and returns the warnings for the reports. They are no error, because an app may keep its own data there. */
+function warnOfOthers(name: string, whose: string, fields: object, known: readonly string[]): string[] {
+  const unknown = Object.keys(fields).filter((field) => !known.includes(field));
+  const texts = unknown.map((field) => `${whose} has a field \`${field}\`, which has no effect; ${didYouMean(field, known)}`);
+  for (const text of texts) process.emitWarning(`${name}: ${text}`);
+  return texts.map(warning);
 }
 
 /** The error message for an entry that does not exist, with a suggested fix. */

@@ -19,7 +19,7 @@ import { isMoved } from "./supervisor/app/node-paths.ts";
 export interface LiveNativePrograms extends Pick<AppFiles, "nativeRoles" | "nativeClient" | "needed"> {
   readonly built: readonly Bundle<Buffer>[];
   /** See `System.unavailable`. */
-  readonly unavailable: string | undefined;
+  readonly unavailable: ReturnType<typeof findMissing>;
 }
 
 /** `name` and `path` are those of the app's file. Without `compiles`, the programs will not run. @throws BundleError */

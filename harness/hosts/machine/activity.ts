@@ -74,10 +74,10 @@ export function countActivity(isOn: boolean): ActivityCounter | undefined {
 let remarked: Record<RemarkKind, Map<string, number>> | undefined;
 
 /** Records a `Remark` for the reports, in a run of any simulated app. It has no effect on the run, and none outside a run. */
-export function remark(kind: RemarkKind, text: string): void {
+export function remark(kind: RemarkKind, text: string, times = 1): void {
   const counts = remarked?.[kind];
   if (counts === undefined) return;
-  if (counts.has(text) || counts.size < maxRemarks) counts.set(text, (counts.get(text) ?? 0) + 1);
+  if (counts.has(text) || counts.size < maxRemarks) counts.set(text, (counts.get(text) ?? 0) + times);
 }
 
 /** Performs a run, and adds its remarks to the recording. */

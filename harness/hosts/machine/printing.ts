@@ -5,4 +5,6 @@ export const printing = {
   onLine(_line: string): void {},
   /** Tells the watchdog that the handler is not stuck. Only for a process whose work in one handler has limits of its own. */
   onProgress(): void {},
+  /** If set, it gets the warnings of each run, which are then not printed. */
+  onWarning: undefined as ((text: string) => void) | undefined,
 };

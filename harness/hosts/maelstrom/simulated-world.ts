@@ -11,6 +11,7 @@ import { simulate, type Variation } from "../../worlds/simulated.ts";
 import type { System } from "../../worlds/world.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
 import { listGoroutines } from "../go/goroutines.ts";
+import { withRemarks } from "../machine/activity.ts";
 import { decodeFiles, makeImage } from "../machine/disk/image.ts";
 import { type Overlay, overlayOf } from "../machine/disk/overlay.ts";
 import { usualFolders } from "../machine/machine.ts";
@@ -116,7 +117,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
             ),
           ),
       };
-      return withHostLimit(() => named(simulate({ ...setup, protocol }, plan, seed, options, variation)));
+      return withRemarks(() => withHostLimit(() => named(simulate({ ...setup, protocol }, plan, seed, options, variation))));
     },
   };
 }

@@ -56,16 +56,16 @@ export function removeLeftovers(warns: boolean): void {
   snapshots.clear();
 }
 
-const reported = new Set<string>();
+/** By warning. The search for a line is too slow to repeat in each run. */
+const assignments = new Map<string, ReturnType<typeof lineOfAssignment>>();
 
 /** A function or a symbol is a polyfill. Data is state, which a real process would have to itself. */
 function reportState(holder: string, key: string | symbol, value: unknown): void {
   if (value === undefined || typeof value === "function" || typeof value === "symbol") return;
   const name = typeof key === "string" ? key : (key.description ?? "");
   const sentence = `"${name}" is kept in ${holder}, which all simulated processes of a run share, so it survives a kill; keep it in a module-level variable, or in globalThis`;
-  if (reported.has(sentence)) return;
-  reported.add(sentence);
-  const line = lineOfAssignment(key);
+  if (!assignments.has(sentence)) assignments.set(sentence, lineOfAssignment(key));
+  const line = assignments.get(sentence);
   // What a package keeps there is a polyfill or its own bookkeeping, and the user could not move it anyway.
   if (line?.isPackage !== true) notice(sentence, line?.text);
 }

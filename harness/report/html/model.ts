@@ -261,6 +261,8 @@ export interface SuitePage {
     readonly why: string;
     readonly scenarios: readonly { readonly name: string; readonly file: string; readonly description: string }[];
   };
+  /** Scenarios that were skipped: their counts for the heading, and a sentence for each. */
+  readonly skipped?: { readonly counts: string; readonly lines: readonly string[]; readonly hasError: boolean };
   /** Reports of earlier commands that the folder holds beside these. */
   readonly others?: readonly OtherReport[];
   /** The only place for wall-clock time: by the row, in milliseconds. */

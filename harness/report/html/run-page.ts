@@ -116,6 +116,9 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
     ],
     ["seed", String(failure?.seed ?? run.seed)],
     ["digest", run.digest],
+    ...(run.remarks === undefined
+      ? []
+      : [["warnings and exits", [...new Set(run.remarks.map(({ text }) => visible(text)))].join(". ")] as [string, string]]),
     ...(run.notes === undefined ? [] : [["notes", run.notes.map(visible).join(". ")] as [string, string]]),
   ];
 }

@@ -12,12 +12,13 @@ import type { Setting } from "../reporter.ts";
 import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
 import { beyondLine, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
+import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
 export function suitePage(suite: Suite, setting: Setting): SuitePage {
   const reported = reportedFailures(suite.campaigns);
-  const { campaigns, baseSeed, interrupted, notRun = [] } = suite;
+  const { campaigns, baseSeed, interrupted, notRun = [], skipped } = suite;
   const folders = coverageFolders(campaigns);
   return {
     page: "suite",
@@ -30,6 +31,13 @@ export function suitePage(suite: Suite, setting: Setting): SuitePage {
       ...codePart(campaign, folders.get(campaign)),
     })),
     ...(notRun.length === 0 ? {} : { notRun: { why: whyNotRun(suite), scenarios: notRun.map(notRunEntry) } }),
+    ...(skipped && {
+      skipped: {
+        counts: skippedCounts(skipped).join(", "),
+        lines: skipped.map(describeSkipped),
+        hasError: skipped.some(({ isError }) => isError),
+      },
+    }),
     ...(setting.others === undefined || setting.others.length === 0 ? {} : { others: setting.others }),
     timing: {
       wallMs: campaigns.map(({ timing }) => Math.round(timing.wallMs)),

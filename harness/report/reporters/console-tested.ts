@@ -9,7 +9,7 @@ import { coverageLines } from "../coverage/summary.ts";
 import type { Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
 import { isExpectedFind } from "../words/sentences.ts";
-import { gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
+import { exitLines, gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 
@@ -29,6 +29,8 @@ export function searchLines(
 ): string[] {
   const { width = usualWidth, verbose = false, out, paint } = setting;
   const wrap = (line: string): string[] => wrapped(line, "  ", "    ", width);
+  // In a file or a pipe, a warning stays on one line with its seed, so that it can be searched for.
+  const wrapInTerminal = (line: string): string[] => (setting.width === undefined ? [`  ${line}`] : wrap(line));
   const tested = testedSentence(campaign);
   const code = coverageLines(campaign);
   const page = inFolder(out, coverageFolders([...earlier, campaign]).get(campaign) ?? "", coverageFiles.page);
@@ -48,8 +50,9 @@ export function searchLines(
   const folded = [...rest(gaps, wantedGaps, "gap"), ...rest(notes, shownNotes, "note")];
   return [
     ...[...shownWarnings, ...(repeated === 0 ? [] : [`${count(repeated, "warning")} listed above`])]
-      .flatMap(wrap)
+      .flatMap(wrapInTerminal)
       .map((line) => paint("yellow", line)),
+    ...exitLines(campaign).flatMap(wrapInTerminal),
     ...(tested === undefined ? [] : wrap(`tested: ${tested}`)),
     ...[...code, ...(code.length === 0 ? [] : [`annotated source: ${page}`])].flatMap(wrap),
     ...shownGaps.flatMap(wrap),

@@ -28,6 +28,7 @@ import {
   standing,
 } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
+import { skippedCounts } from "../words/skipped.ts";
 import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
@@ -286,7 +287,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
 }
 
 /** The totals line: verdict counts, the base seed, and the reports folder. */
-export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, setting: Setting): string {
+export function suiteLine({ campaigns, baseSeed, interrupted, wallMs, skipped }: Suite, setting: Setting): string {
   const { out, paint } = setting;
   const stand = campaigns.map((campaign) => standing(campaign, setting));
   const counted = looks
@@ -297,6 +298,7 @@ export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, s
   const warnings = new Set(campaigns.flatMap(warningLines).map(withoutVolatile)).size;
   const said = [
     counted.length === 0 ? "nothing ran" : counted.join(", "),
+    ...skippedCounts(skipped).map((text) => paint("yellow", text)),
     ...(warnings === 0 ? [] : [paint("yellow", count(warnings, "warning"))]),
     count(runs, "run"),
     `base seed ${baseSeed}`,

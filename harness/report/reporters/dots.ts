@@ -5,7 +5,7 @@ import { fullName } from "../../worlds/scenario.ts";
 import { reportedFailures } from "../reported-run.ts";
 import type { Live, Look, Reporter, Setting, Style } from "../reporter.ts";
 import { isGood, type Standing, standing } from "../words/sentences.ts";
-import { testedSentence, warningLines } from "../words/tested.ts";
+import { exitLines, testedSentence, warningLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
 import { campaignLines, endLines, nameWidth, rendered } from "./console.ts";
 
@@ -37,13 +37,13 @@ function failures(suite: Suite, setting: Setting): string[] {
   });
 }
 
-/** What the searches of the scenarios that passed have tested. */
+/** The warnings and unplanned exits of the scenarios that passed, and what their searches have tested. */
 function testedByOthers({ campaigns }: Suite, setting: Setting): string[] {
   return campaigns.flatMap((campaign) => {
-    const tested = isGood(standing(campaign, setting)) ? testedSentence(campaign) : undefined;
-    return tested === undefined
-      ? []
-      : [...warningLines(campaign), `tested: ${tested}`].map((line) => `${visible(fullName(campaign.scenario))} ${line}`);
+    if (!isGood(standing(campaign, setting))) return [];
+    const tested = testedSentence(campaign);
+    const lines = [...warningLines(campaign), ...exitLines(campaign), ...(tested === undefined ? [] : [`tested: ${tested}`])];
+    return lines.map((line) => `${visible(fullName(campaign.scenario))} ${line}`);
   });
 }
 

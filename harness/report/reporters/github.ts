@@ -8,6 +8,7 @@ import { replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { shellQuote } from "../words/names.ts";
 import { isGood, type Standing, standing, whyNotRun } from "../words/sentences.ts";
+import { describeSkipped } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 
@@ -40,7 +41,7 @@ export function fromRoot(file: string, { prefix = "" }: Pick<Setting, "prefix">)
 }
 
 export function github(suite: Suite, setting: Setting): string {
-  const { campaigns, notRun = [] } = suite;
+  const { campaigns, notRun = [], skipped = [] } = suite;
   const reported = reportedFailures(campaigns);
   const lineOf = (campaign: Campaign): string => {
     const { scenario, reason, failures } = campaign;
@@ -74,6 +75,9 @@ export function github(suite: Suite, setting: Setting): string {
   const isRace = campaigns.some(({ scenario }) => scenario.testCommand !== undefined);
   const lines = [
     ...inOrder.map(lineOf),
+    ...skipped
+      .filter(({ isError }) => isError)
+      .map((one) => formatCommand("error", { file: fromRoot(one.scenario.file, setting) }, describeSkipped(one))),
     ...(notRun.length === 0 ? [] : [formatCommand("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
     ...(baseline?.fixed ?? []).map((entry) =>
       formatCommand(

@@ -1,15 +1,16 @@
 /** junit.xml: a testsuite for each scenario file, a testcase for each campaign; valid by the schema of Jenkins' xUnit plugin. */
 
-import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
-import { found, isExpectedFind, standing, whyNotRun } from "../words/sentences.ts";
+import { beyondLine, found, isExpectedFind, standing } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
-import { testedSentence } from "../words/tested.ts";
+import { withoutCampaign } from "../words/skipped.ts";
+import { testedLines, testedSentence } from "../words/tested.ts";
 import { seconds } from "../words/text.ts";
 import { type Element, xml } from "./xml.ts";
 
@@ -57,15 +58,16 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   const { verdict, reason, failures } = campaign;
   const text = failures.map((failure) => failureText(failure, reported.get(failure)!, setting)).join("\n\n");
   const outcome = outcomeOf(campaign, setting);
-  if (outcome === "passed") {
-    if (!isExpectedFind(campaign)) return [];
-    return [{ name: "system-out", text: `${failures.map((failure) => found(campaign, failure)).join("\n")}\n\n${text}` }];
-  }
+  const finds =
+    outcome === "passed" && isExpectedFind(campaign) ? [...failures.map((failure) => found(campaign, failure)), "", text] : [];
+  const lines = [...beyondLine(campaign), ...testedLines(campaign), ...finds];
+  const output = lines.length === 0 ? [] : [{ name: "system-out", text: lines.join("\n") }];
+  if (outcome === "passed") return output;
   const confirmed = failures.find(({ unconfirmed }) => !unconfirmed);
   const first = verdict === "violation" || verdict === "interrupted" ? confirmed?.violation : undefined;
   const known = standing(campaign, setting) === "known" ? `listed in ${setting.baseline!.file}: ` : "";
   const attributes = { type: first?.check ?? verdict, message: `${known}${first?.sentence ?? reason}` };
-  return [{ name: outcome, attributes, text: text === "" ? reason : text }];
+  return [{ name: outcome, attributes, text: text === "" ? reason : text }, ...output];
 }
 
 function testcaseAttributes(scenario: Scenario, time: string, shape: Shape): NonNullable<Element["attributes"]> {
@@ -82,9 +84,8 @@ function testcase(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   };
 }
 
-function skippedTestcase(scenario: Scenario, suite: Suite, shape: Shape): Element {
-  const message = whyNotRun(suite);
-  const children = [{ name: "skipped", attributes: { type: "not run", message } }];
+function skippedTestcase({ scenario, reason, isError }: SkippedScenario, shape: Shape): Element {
+  const children = [{ name: isError ? "error" : "skipped", attributes: { type: "not run", message: reason } }];
   return { name: "testcase", attributes: testcaseAttributes(scenario, seconds(0), shape), children };
 }
 
@@ -111,38 +112,40 @@ function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failur
   return { name: "properties", children: own };
 }
 
-function totals(campaigns: readonly Campaign[], left: number, setting: Setting) {
+function totals(campaigns: readonly Campaign[], left: readonly SkippedScenario[], setting: Setting) {
   const outcomes = campaigns.map((campaign) => outcomeOf(campaign, setting));
+  for (const { isError } of left) outcomes.push(isError ? "error" : "skipped");
   const numberOf = (outcome: Outcome): number => outcomes.filter((other) => other === outcome).length;
   const virtualUs = campaigns.reduce((sum, campaign) => sum + campaign.virtualUs, 0);
   return {
-    tests: campaigns.length + left,
+    tests: outcomes.length,
     failures: numberOf("failure"),
     errors: numberOf("error"),
     time: seconds(virtualUs),
-    skipped: numberOf("skipped") + left,
+    skipped: numberOf("skipped"),
   };
 }
 
 export function junit(suite: Suite, setting: Setting, shape: Shape = "by the schema"): string {
-  const { campaigns, notRun = [] } = suite;
+  const { campaigns } = suite;
+  const notRun = withoutCampaign(suite);
   const reported = reportedFailures(campaigns);
-  const files = [...new Set([...campaigns.map(({ scenario }) => scenario), ...notRun].map(({ file }) => file))];
+  const files = [...new Set([...campaigns, ...notRun].map(({ scenario }) => scenario.file))];
   const suites = files.map((file): Element => {
     const own = campaigns.filter(({ scenario }) => scenario.file === file);
-    const left = notRun.filter((scenario) => scenario.file === file);
+    const left = notRun.filter(({ scenario }) => scenario.file === file);
     return {
       name: "testsuite",
-      attributes: { name: file, file, ...totals(own, left.length, setting) },
+      attributes: { name: file, file, ...totals(own, left, setting) },
       children: [
         properties(own, reported, setting),
         ...own.map((campaign) => testcase(campaign, reported, setting, shape)),
-        ...left.map((scenario) => skippedTestcase(scenario, suite, shape)),
+        ...left.map((one) => skippedTestcase(one, shape)),
       ],
     };
   });
   // Jenkins' schema has no `skipped` attribute on the root element.
-  const { skipped: _skipped, ...all } = totals(campaigns, notRun.length, setting);
+  const { skipped: _skipped, ...all } = totals(campaigns, notRun, setting);
   return xml({ name: "testsuites", attributes: { name: "seedquake", ...all }, children: suites });
 }
 

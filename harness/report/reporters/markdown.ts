@@ -8,9 +8,19 @@ import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
-import { baselineLines, effective, isExpectedFind, isGood, notRunLine, type Standing, standing } from "../words/sentences.ts";
+import {
+  baselineLines,
+  beyondLine,
+  effective,
+  isExpectedFind,
+  isGood,
+  notRunLine,
+  type Standing,
+  standing,
+} from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
-import { gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
+import { describeSkipped, skippedCounts } from "../words/skipped.ts";
+import { exitLines, gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { countVerdicts } from "../words/verdicts.ts";
 
@@ -64,30 +74,36 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
   return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
 }
 
-/** How many lines of one kind are listed for a scenario. */
+/** How many gaps of one kind are listed for a scenario. */
 const maxListed = 10;
 
 function nestedList(lines: readonly string[]): string[] {
+  return lines.map((line) => `  - ${escapeMarkdown(line)}`);
+}
+
+function shortList(lines: readonly string[]): string[] {
   const more = lines.length > maxListed ? [`${lines.length - maxListed} more: see index.html`] : [];
-  return [...lines.slice(0, maxListed), ...more].map((line) => `  - ${escapeMarkdown(line)}`);
+  return nestedList([...lines.slice(0, maxListed), ...more]);
 }
 
 function warningSection(campaigns: readonly Campaign[]): string[] {
   const items = campaigns.flatMap((campaign) => {
-    const warnings = warningLines(campaign);
+    const warnings = [...warningLines(campaign), ...exitLines(campaign)];
     return warnings.length === 0 ? [] : [`- ${escapeMarkdown(fullName(campaign.scenario))}`, ...nestedList(warnings)];
   });
   return items.length === 0 ? [] : ["### Warnings", "", ...items, ""];
 }
 
-/** What the searches tested. It stands outside the folded table, because a pass means little without it. */
+/** What was and was not tested. It stands outside the folded table, because a pass means little without it. */
 function testedSection(campaigns: readonly Campaign[]): string[] {
   const items = campaigns.flatMap((campaign) => {
-    if (campaign.coverage === undefined) return [];
-    const notes = noteLines(campaign);
+    const tested = testedSentence(campaign);
+    const gaps = gapLists(campaign).flatMap(shortList);
+    const notes = [...beyondLine(campaign), ...noteLines(campaign)];
+    if (tested === undefined && gaps.length + notes.length === 0) return [];
     return [
-      `- ${escapeMarkdown(`${fullName(campaign.scenario)} tested: ${testedSentence(campaign)}`)}`,
-      ...gapLists(campaign).flatMap(nestedList),
+      `- ${escapeMarkdown(fullName(campaign.scenario))}${tested === undefined ? "" : ` tested: ${escapeMarkdown(tested)}`}`,
+      ...gaps,
       ...(notes.length === 0
         ? []
         : ["", `  <details><summary>${count(notes.length, "note")}</summary>`, "", ...nestedList(notes), "", "  </details>", ""]),
@@ -126,7 +142,7 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
 }
 
 export function markdown(suite: Suite, setting: Setting): string {
-  const { campaigns, baseSeed, interrupted } = suite;
+  const { campaigns, baseSeed, interrupted, skipped = [] } = suite;
   const reported = reportedFailures(campaigns);
   const bad = campaigns.filter((campaign) => !isGood(standing(campaign, setting)));
   const withStanding = (status: Standing): Campaign[] => campaigns.filter((campaign) => standing(campaign, setting) === status);
@@ -146,9 +162,11 @@ export function markdown(suite: Suite, setting: Setting): string {
           : `${count(campaigns.length, "scenario")} as expected${known.length === 0 ? "" : ", or known"}`;
   const ofTests = campaigns.find(({ scenario }) => scenario.testCommand !== undefined);
   const extent = ofTests === undefined ? `${count(runs, "run")}, base seed ${baseSeed}` : count(runs, "attempt");
-  const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
+  const notes = [...skipped.map(describeSkipped), ...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
   return `${[
-    ofTests === undefined ? `## seedquake: ${headline}` : `## seedquake race: ${standing(ofTests, setting)}`,
+    ofTests === undefined
+      ? `## seedquake: ${[headline, ...skippedCounts(skipped)].join("; ")}`
+      : `## seedquake race: ${standing(ofTests, setting)}`,
     "",
     `${extent}${interrupted ? "; interrupted" : ""}.`,
     "",

@@ -197,8 +197,20 @@ const campaign = z.looseObject({
   notes: z
     .array(z.string())
     .describe(
-      "What was left untested or uncompared, such as operations of an API that never succeeded. Warnings begin with `warning: `, and gaps with `not tested: `",
+      "What was left untested or uncompared, such as operations of an API that never succeeded. Warnings begin with `warning: `, unplanned exits with `unplanned exit: `, and gaps with `not tested: `",
     )
+    .optional(),
+  remarks: z
+    .array(
+      z.looseObject({
+        kind: z.string().describe("`warning`, or `exit` for an unplanned exit of a process"),
+        text: z.string(),
+        times: count,
+        runs: count.describe("0 if it occurred only in a dry run or a search"),
+        seed: count.optional().describe("The lowest seed of these runs"),
+      }),
+    )
+    .describe("The warnings and unplanned exits of the runs, at most 200 of each kind")
     .optional(),
   coverage: z
     .looseObject({
@@ -327,6 +339,18 @@ const summarySchema = z
       .array(z.looseObject({ part: z.string(), error: z.string() }))
       .optional()
       .describe("Parts of the report that could not be made"),
+    skipped: z
+      .array(
+        z.looseObject({
+          file: z.string(),
+          name: z.string(),
+          case: z.string().optional(),
+          reason: z.string(),
+          isError: z.boolean().describe("The scenario had to run, so the command does not pass"),
+        }),
+      )
+      .optional()
+      .describe("Scenarios that need `--live`, or something that the computer lacks"),
     notRun: z
       .array(z.looseObject({ file: z.string(), name: z.string(), case: z.string().optional() }))
       .optional()

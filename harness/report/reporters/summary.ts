@@ -118,6 +118,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     forecast,
     exceeded,
     notes: campaign.notes,
+    remarks: campaign.remarks,
     coverage: campaign.coverage,
     alerts: campaign.alerts && { ...campaign.alerts, alerts: Object.fromEntries(campaign.alerts.alerts) },
     digest,
@@ -144,6 +145,12 @@ function summary(suite: Suite, setting: Setting): object {
     confidence: confidence(suite, setting.measured ?? [], setting.scored),
     campaigns: suite.campaigns.map((campaign) => campaignFields(campaign, reported, setting)),
     missing: missing.length === 0 ? undefined : missing.map((one) => ({ part: one.part, error: messageOf(one) })),
+    skipped: suite.skipped?.map(({ scenario, ...why }) => ({
+      file: scenario.file,
+      name: scenario.name,
+      case: scenario.case,
+      ...why,
+    })),
     notRun: suite.notRun?.map((scenario) => ({ file: scenario.file, name: scenario.name, case: scenario.case })),
   };
 }

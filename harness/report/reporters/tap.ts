@@ -7,7 +7,8 @@ import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { isExpectedFind, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
+import { isExpectedFind, runsUntil, standing } from "../words/sentences.ts";
+import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
 
@@ -51,7 +52,7 @@ function diagnostics(
 }
 
 export function tap(suite: Suite, setting: Setting): string {
-  const { campaigns, notRun = [], interrupted } = suite;
+  const { campaigns, interrupted } = suite;
   const reported = reportedFailures(campaigns);
   const ran = campaigns.flatMap((campaign, i) => {
     const status = standing(campaign, setting);
@@ -62,10 +63,11 @@ export function tap(suite: Suite, setting: Setting): string {
     const yaml = ok && campaign.failures.length === 0 ? [] : diagnostics(campaign, reported, setting);
     return [line, ...yaml, ...testedLines(campaign).map((text) => `# ${text}`)];
   });
-  const left = notRun.map(
-    (scenario, i) => `ok ${campaigns.length + i + 1} - ${escapeDescription(fullName(scenario))} # SKIP ${whyNotRun(suite)}`,
-  );
-  const total = campaigns.length + notRun.length;
+  const left = withoutCampaign(suite).map(({ scenario, reason, isError }, i) => {
+    const test = `${campaigns.length + i + 1} - ${escapeDescription(fullName(scenario))}`;
+    return isError ? `not ok ${test}: ${escapeDescription(reason)}` : `ok ${test} # SKIP ${escapeDescription(reason)}`;
+  });
+  const total = campaigns.length + left.length;
   return [
     "TAP version 13",
     total === 0 ? `1..0 # SKIP no scenario ran` : `1..${total}`,

@@ -2,7 +2,7 @@
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import { codeGapsOf, describeCoverage, describeLine } from "../../check/coverage.ts";
-import { groupNotes } from "../../text/notes.ts";
+import { groupNotes, unplannedExit } from "../../text/notes.ts";
 import { count, visible } from "./text.ts";
 
 type Tested = Pick<Campaign, "coverage" | "notes">;
@@ -30,6 +30,8 @@ export function testedSentence({ coverage }: Tested): string | undefined {
 export const warningLines = ({ notes }: Tested): string[] =>
   groupNotes(notes).warnings.map((text) => `warning: ${visible(text)}`);
 
+export const exitLines = ({ notes }: Tested): string[] => groupNotes(notes).exits.map((text) => unplannedExit(visible(text)));
+
 export const noteLines = ({ notes }: Tested): string[] => groupNotes(notes).routine.map((text) => `note: ${visible(text)}`);
 
 /** A list of lines for each kind of gap. A report that is short of space cuts each list, so that no kind hides another. */
@@ -49,6 +51,7 @@ export function testedLines(campaign: Tested): string[] {
   return [
     ...(tested === undefined ? [] : [`tested: ${tested}`]),
     ...warningLines(campaign),
+    ...exitLines(campaign),
     ...gapLists(campaign).flat(),
     ...noteLines(campaign),
   ];

@@ -7,6 +7,7 @@ it("counts the times and runs of equal remarks, and keeps the lowest seed", () =
   const exit: Remark = { kind: "exit", text: "db exited" };
   totals.add(9, [exit, { ...exit, times: 3 }, { ...exit, kind: "warning" }]);
   totals.add(4, [exit]);
+  totals.add(1, [{ ...exit, times: 0 }]);
   expect(totals.data()).toEqual([
     { ...exit, times: 5, runs: 2, seed: 4 },
     { ...exit, kind: "warning", times: 1, runs: 1, seed: 9 },

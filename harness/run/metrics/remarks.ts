@@ -17,8 +17,8 @@ export class RemarkTotals {
     const ofRun = new Map<string, CountedRemark>();
     for (const { kind, text, times = 1 } of remarks) {
       const remark = { kind, text: shortened(text, maxTextLength) };
-      const earlier = ofRun.get(keyOf(remark))?.times ?? 0;
-      ofRun.set(keyOf(remark), { ...remark, times: earlier + times, runs: 1, seed });
+      const total = times + (ofRun.get(keyOf(remark))?.times ?? 0);
+      ofRun.set(keyOf(remark), { ...remark, times: total, ...(total === 0 ? { runs: 0 } : { runs: 1, seed }) });
     }
     this.merge(ofRun.values());
   }
@@ -26,8 +26,9 @@ export class RemarkTotals {
   merge(remarks: Iterable<CountedRemark>): void {
     for (const remark of remarks) {
       const { times, runs, seed } = this.remarks.get(keyOf(remark)) ?? { times: 0, runs: 0, seed: remark.seed };
-      const sum = { times: times + remark.times, runs: runs + remark.runs, seed: Math.min(seed, remark.seed) };
-      this.remarks.set(keyOf(remark), { ...remark, ...sum });
+      const sum = { times: times + remark.times, runs: runs + remark.runs };
+      const seeds = [seed, remark.seed].filter((one) => one !== undefined);
+      this.remarks.set(keyOf(remark), { ...remark, ...sum, ...(seeds.length > 0 && { seed: Math.min(...seeds) }) });
     }
     if (this.remarks.size > 2 * maxRemarks * remarkKinds.length) this.trim();
   }
@@ -35,7 +36,7 @@ export class RemarkTotals {
   /** Those of the most runs come first. */
   data(): CountedRemark[] {
     this.trim();
-    return [...this.remarks.values()].sort((a, b) => b.runs - a.runs || a.seed - b.seed || byKey(a, b));
+    return [...this.remarks.values()].sort((a, b) => b.runs - a.runs || (a.seed ?? 0) - (b.seed ?? 0) || byKey(a, b));
   }
 
   /** Keeps the texts with the lowest hashes. Every part of a campaign has kept these too, so their counts are exact. */

@@ -9,7 +9,7 @@ export interface Remark {
   readonly kind: RemarkKind;
   /** A sentence without a full stop. Equal texts are added up, so it should not contain times or process ids. */
   readonly text: string;
-  /** How often it occurred. Default: 1. */
+  /** How often it occurred. Default: 1. It is 0 for a warning from a dry run or a search, which a campaign does not count. */
   readonly times?: number;
 }
 
@@ -17,8 +17,8 @@ export interface Remark {
 export interface CountedRemark extends Remark {
   readonly times: number;
   readonly runs: number;
-  /** The lowest seed of these runs. */
-  readonly seed: number;
+  /** The lowest seed of these runs; absent if there is none. */
+  readonly seed?: number;
 }
 
 /** The number of different texts of each kind that a run or a campaign keeps. */

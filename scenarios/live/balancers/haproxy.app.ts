@@ -23,6 +23,7 @@ function settings(node: CommandNode): string {
 export default defineApp(
   behind("HAProxy before two back ends", {
     executable: "haproxy",
+    install: "sudo apt-get install haproxy",
     config: (node) => ({ "haproxy.cfg": settings(node) }),
     args: (node) => ["-db", "-f", `${node.folder}/haproxy.cfg`],
   }),

@@ -28,6 +28,7 @@ function settings(node: CommandNode): string {
 export default defineApp(
   behind("nginx before two back ends", {
     executable: "nginx",
+    install: "sudo apt-get install nginx",
     config: (node) => ({ "nginx.conf": settings(node) }),
     args: (node) => ["-e", "stderr", "-p", node.folder, "-c", "nginx.conf"],
   }),

@@ -42,6 +42,7 @@ export default defineApp({
   roles: {
     consul: {
       executable: "consul",
+      install: "micromamba install -c conda-forge consul",
       nodes: 3,
       ports: { http: 8500, server: 8300, gossip: 8301 },
       config,

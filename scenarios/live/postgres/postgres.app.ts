@@ -48,6 +48,7 @@ export default defineApp({
   roles: {
     db: {
       executable: (node) => (node.index === 0 ? "postgres" : "sh"),
+      install: "sudo apt-get install postgresql",
       nodes: 2,
       ports: { sql: 5432 },
       setup: {

@@ -37,6 +37,7 @@ export default defineApp({
   roles: {
     sentinel: {
       executable: "redis-server",
+      install: "sudo apt-get install redis-server",
       nodes: 3,
       ports: { client: 26379 },
       args: (node) => [`${node.folder}/redis.conf`, "--sentinel"],
@@ -55,6 +56,7 @@ export default defineApp({
     },
     redis: {
       executable: "redis-server",
+      install: "sudo apt-get install redis-server",
       nodes: 2,
       ports: { client: 6379 },
       args: (node) => [`${node.folder}/redis.conf`],

@@ -7,6 +7,7 @@ export default defineApp({
   roles: {
     redis: {
       executable: "redis-server",
+      install: "sudo apt-get install redis-server",
       ports: { client: 6379 },
       args: (node) => [
         ...["--bind", node.host, "--port", node.port(), "--protected-mode", "no", "--dir", node.folder],

@@ -1,6 +1,7 @@
 /** Checks, before anything starts, that this computer has what the executables of an app need. */
 
 import { resolve } from "node:path";
+import type { System } from "../../../worlds/world.ts";
 import { installHint, needsProgram } from "../../common/missing-programs.ts";
 import type { Needs } from "../../common/needs.ts";
 import { isTooWide, realPathOf } from "../../common/paths.ts";
@@ -10,14 +11,16 @@ import { dataFolder } from "../native/node.ts";
 
 /**
  * What is not installed and how to install it, as a sentence without its full stop; undefined if nothing is missing.
+ * It is an error unless the role has `install`, since a build that has failed must not pass as a skipped test.
  * `name`: that of the app. `from`: the folder of its file.
  * @throws BundleError if `readable` is wrong
  */
-export function findMissing(name: string, needs: readonly Needs[], from: string): string | undefined {
-  const missing: string[] = [];
+export function findMissing(name: string, needs: readonly Needs[], from: string): System["unavailable"] {
+  const missing: NonNullable<System["unavailable"]>[] = [];
   for (const { whose, certain, readable, install } of needs) {
     for (const program of certain)
-      if (findExecutable(program, from) === undefined) missing.push(`${whose} ${needsProgram(program, from, install)}`);
+      if (findExecutable(program, from) === undefined)
+        missing.push({ reason: `${whose} ${needsProgram(program, from, install)}`, isError: install === undefined });
     for (const path of readable) {
       const real = realPathOf(resolve(from, path));
       if (real !== undefined && (isTooWide(real) || resolve(from, path) === dataFolder))
@@ -29,8 +32,8 @@ export function findMissing(name: string, needs: readonly Needs[], from: string)
         throw new BundleError(
           `${name}: ${whose} lists ${path} under \`readable\`, and there is no such file or folder; write its path relative to this file`,
         );
-      missing.push(`${whose} needs ${path}, which does not exist; ${installHint(install, from)}`);
+      missing.push({ reason: `${whose} needs ${path}, which does not exist; ${installHint(install, from)}`, isError: false });
     }
   }
-  return missing[0];
+  return missing.find(({ isError }) => isError) ?? missing[0];
 }

@@ -6,6 +6,8 @@
 import { createHash } from "node:crypto";
 import { writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import { remark } from "../../machine/activity.ts";
+import { printing } from "../../machine/printing.ts";
 import { currentProcess } from "../app-process.ts";
 import { lineNow } from "../places.ts";
 import { isObserving, observe } from "./observations.ts";
@@ -14,19 +16,27 @@ import { isObserving, observe } from "./observations.ts";
 const maxRemembered = 1_000;
 const maxPrinted = 10;
 
-const seen = new Set<string>();
-let waiting: { readonly line: string | undefined; readonly sentence: () => string | undefined }[] = [];
-let printed = 0;
+interface Notice {
+  readonly line: string | undefined;
+  readonly sentence: () => string | undefined;
+  times: number;
+}
+
+/** Those of the current run, by key. */
+let waiting = new Map<string, Notice>();
+/** The keys that have turned out to need no warning, so that later runs need not inspect the real machine again. */
+const harmless = new Set<string>();
+const printed = new Set<string>();
 let last: { readonly sentence: string } | undefined;
 
 /** Another object after each call of `notice`, also if its warning has been printed before. */
 export const lastNotice = (): typeof last => last;
 
-/** Warns once, with the line that is running. */
+/** Warns, with the line that is running. */
 export function notice(sentence: string, line?: string): void {
   last = { sentence };
   // A higher limit than in `noticeLater`, so that many missing files cannot crowd out these warnings.
-  if (seen.size < 2 * maxRemembered) keep(sentence, () => sentence, line);
+  if (waiting.size < 2 * maxRemembered) keep(sentence, () => sentence, line);
 }
 
 /**
@@ -34,35 +44,46 @@ export function notice(sentence: string, line?: string): void {
  * no warning.
  */
 export function noticeLater(key: string, sentence: () => string | undefined): void {
-  if (seen.size < maxRemembered) keep(key, sentence);
+  if (waiting.size < maxRemembered && !harmless.has(key)) keep(key, sentence);
 }
 
 function keep(key: string, sentence: () => string | undefined, line?: string): void {
-  if (seen.has(key)) return;
-  seen.add(key);
-  waiting.push({ line: line ?? lineNow() ?? currentProcess()?.origin, sentence });
+  const known = waiting.get(key);
+  if (known !== undefined) known.times++;
+  else waiting.set(key, { line: line ?? lineNow() ?? currentProcess()?.origin, sentence, times: 1 });
 }
 
 /** Called before a run, to discard warnings raised outside of it. */
 export function dropNotices(): void {
-  if (waiting.length > 0) seen.clear();
-  waiting = [];
+  waiting.clear();
 }
 
-/** Called after a run. All threads share `folder`, and the one that creates a warning's file there prints it. */
+/** Called at the end of a run. Its warnings become remarks, and are printed unless the command reports them itself. */
 export function printNotices(folder: string, mask = (text: string) => text): void {
   const due = waiting;
-  waiting = [];
-  for (const { line, sentence } of due) {
+  waiting = new Map();
+  for (const [key, { line, sentence, times }] of due) {
     const text = sentence();
-    if (text === undefined) continue;
-    observe(() => ({ kind: "warning", text: mask(text) }));
-    if (isObserving() || printed++ >= maxPrinted) continue;
-    try {
-      writeFileSync(join(folder, `${createHash("sha256").update(text).digest("hex")}.said`), "", { flag: "wx" });
-      writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${mask(text)}\n`);
-    } catch {
-      // Another thread was first, or stderr is closed.
+    if (text === undefined) {
+      if (harmless.size < maxRemembered) harmless.add(key);
+      continue;
     }
+    const located = line === undefined ? text : `${line}: ${text}`;
+    remark("warning", located, times);
+    observe(() => ({ kind: "warning", text: mask(text) }));
+    if (printing.onWarning !== undefined) printing.onWarning(mask(located));
+    else if (!isObserving()) printOnce(folder, text, mask(located));
+  }
+}
+
+/** All threads share `folder`, and the one that creates a warning's file there prints it. */
+function printOnce(folder: string, key: string, text: string): void {
+  if (printed.has(key) || printed.size >= maxPrinted) return;
+  printed.add(key);
+  try {
+    writeFileSync(join(folder, `${createHash("sha256").update(key).digest("hex")}.said`), "", { flag: "wx" });
+    writeSync(2, `warning: ${text}\n`);
+  } catch {
+    // Another thread was first, or stderr is closed.
   }
 }

@@ -132,10 +132,12 @@ describe("the command", () => {
       'if (events.starts > 1) throw new Error("it has leaked");',
       'try { require("node:fs").readFileSync("nowhere"); } catch {}',
     ]);
-    expect(stderr.match(/^warning.*/gm)?.sort()).toEqual([
+    expect(`${stdout}${stderr}`.match(/warning: .*/g)?.sort()).toEqual([
       expect.stringMatching(/^warning: src.server.cjs:1: src.fast.node is a native add-on/),
       expect.stringMatching(/^warning: src.server.cjs:2: node:child_process cannot run/),
-      expect.stringMatching(/^warning: src.server.cjs:3: .* add files: \[".\/settings.json"\] to the role app$/),
+      expect.stringMatching(
+        /^warning: src.server.cjs:3: .* add files: \[".\/settings.json"\] to the role app \(.*first at seed 1\)$/,
+      ),
       expect.stringMatching(/^warning: src.server.cjs:5: "starts" is kept in node:events/),
     ]);
     expect(stdout).not.toMatch(/leaked|invalid/);

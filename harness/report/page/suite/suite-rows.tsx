@@ -87,7 +87,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
   const planned = faults.reduce((sum, fault) => sum + fault.planned, 0);
   const effective = faults.reduce((sum, fault) => sum + fault.effective, 0);
   const reached = goals.filter((goal) => goal.runs > 0).length;
-  const { warnings, notTested, routine } = groupNotes(notes);
+  const { warnings, exits, notTested, routine } = groupNotes(notes);
   const p95 = metrics.latency.p95;
   return (
     <tr class={verdict === "known" || verdict === "passed" ? "unknown" : good ? "valid" : "invalid"}>
@@ -117,6 +117,11 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
         {warnings.map((text) => (
           <p key={text} class="warning-note">
             <strong>Warning:</strong> {text}
+          </p>
+        ))}
+        {exits.map((text) => (
+          <p key={text}>
+            <strong>Unplanned exit:</strong> {text}
           </p>
         ))}
         {coverage !== undefined && <p>Tested: {describeCoverage(coverage)}</p>}

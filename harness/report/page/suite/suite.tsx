@@ -22,7 +22,7 @@ function textOf(row: SuiteRow): string {
 }
 
 export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
-  const { scenarios, notRun, others = [], timing, baseSeed, interrupted } = page;
+  const { scenarios, notRun, skipped, others = [], timing, baseSeed, interrupted } = page;
   const [text, setText] = useState("");
   const [only, setOnly] = useState(false);
   const [isSlowest, setSlowest] = useState(false);
@@ -42,13 +42,14 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
     .sort(([a], [b]) => ranks.indexOf(a) - ranks.indexOf(b))
     .map(([verdict, all]) => `${all.length} ${verdict}`);
   // Known failures and missed mutants do not fail the suite, but they are no success either.
-  const passClass = scenarios.every(({ verdict }) => verdict === "as expected") ? "valid" : "unknown";
+  const passClass = scenarios.length > 0 && scenarios.every(({ verdict }) => verdict === "as expected") ? "valid" : "unknown";
   return (
     <main>
-      <header class={scenarios.every(({ good }) => good) ? passClass : "invalid"}>
+      <header class={scenarios.every(({ good }) => good) && skipped?.hasError !== true ? passClass : "invalid"}>
         <h1>
           {page.title}: {verdicts.join(", ") || "nothing ran"}
           {notRun !== undefined && `, ${notRun.scenarios.length} not run`}
+          {skipped !== undefined && `; ${skipped.counts}`}
           {interrupted && " (interrupted)"}
         </h1>
         <p class="faint">
@@ -104,7 +105,7 @@ function Others({ others }: { readonly others: readonly OtherReport[] }): JSX.El
 }
 
 /** What did not run, cost too much, or never had an effect: each once, however many scenarios say so. */
-function Notes({ page: { notRun, scenarios } }: { readonly page: SuitePage }): JSX.Element {
+function Notes({ page: { notRun, skipped, scenarios } }: { readonly page: SuitePage }): JSX.Element {
   const dear = scenarios.flatMap(({ name, limits }) =>
     limits.filter(({ exceeded }) => exceeded).map((limit) => `${limit.name} (${name})`),
   );
@@ -142,6 +143,7 @@ function Notes({ page: { notRun, scenarios } }: { readonly page: SuitePage }): J
           `scenarios ${notRun.why}`,
           true,
         )}
+      {note(skipped?.lines ?? [], "scenario did not run", "scenarios did not run", true)}
       {note(dear, "limit was exceeded", "limits were exceeded", true)}
       {note(idle, "fault never had an effect", "faults never had an effect")}
       {note(never, "goal was never reached", "goals were never reached")}
