@@ -56,6 +56,9 @@ const lastFormatWith = {
 
   /** `bit-rot` makes a whole file of an app unreadable, and changes no byte. */
   unreadableRot: 4,
+
+  /** A waiting call does not hold its open file, no socket option sets a timeout, and /proc lists neither other processes nor sockets. */
+  lenientKernel: 5,
 } as const;
 
 export const earlierSystemFiles: ReadonlySet<string> = new Set([

@@ -9,6 +9,7 @@ import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
 import { Descriptors } from "../linux/descriptors.ts";
 import { errorNameOf } from "../linux/failure.ts";
 import { Kernel, type KernelOptions } from "../linux/kernel.ts";
+import { variantOf } from "../linux/legacy/variants.ts";
 import type { Output } from "../linux/output.ts";
 import { StandardStreams } from "../linux/standard-streams.ts";
 import type { RealVolume } from "../linux/tree/real-volume.ts";
@@ -77,7 +78,11 @@ export class ExecutableProcess implements Process {
     this.options = options;
     this.env = options.env;
     // No two machines read the same nanoseconds.
-    this.kernel = new Kernel(host, { ...options, bootNs: uptimeAtStartNs + (host.draw() % 1e9) });
+    this.kernel = new Kernel(
+      host,
+      { ...options, bootNs: uptimeAtStartNs + (host.draw() % 1e9) },
+      variantOf(host.ctx.legacy).substitutes,
+    );
     this.table = new ProcessTable(this.kernel, {
       createSpace: () => new AddressSpace(this.kernel, createStub(stubFile)),
       onExit: (process, status, thread) => this.onExit(process, status, thread),

@@ -233,7 +233,7 @@ export class Runner {
     const { nowMs } = this.kernel;
     if (!quietCallNames.has(name)) this.pageCache.flush();
     thread.process.table.calling = thread;
-    const result = invoke(handler, thread, call.args);
+    const result = invoke(handler, thread, call.args, thread.callFiles);
     thread.process.table.calling = undefined;
     this.observer?.(thread, call, result);
     if (typeof result !== "number") {
@@ -266,7 +266,8 @@ export class Runner {
     thread.blocked = undefined;
     thread.futex = undefined;
     thread.busyCalls = 0;
-    if (handler !== undefined) this.handle(thread, handler);
+    if (handler === undefined) thread.callFiles.release();
+    else this.handle(thread, handler);
   }
 
   /** What ends a call that a signal handler interrupts. Undefined if the call is made again afterwards. */
@@ -343,7 +344,7 @@ function growStack({ process, memory: space }: Thread, address: number): boolean
   const maxBytes = limit < 0 ? 2 ** 30 : Math.min(limit, 2 ** 30);
   if (address >= layout.stackTop || address < layout.stackTop - maxBytes || space.regions.at(address) !== undefined) return false;
   const start = pageStart(address);
-  const end = space.regions.within(start, layout.stackTop)[0]!.start;
-  space.map({ start, end, protection: PROT_READ | PROT_WRITE, isShared: false, backing: stackBacking, offset: 0 });
+  const { start: end, protection } = space.regions.within(start, layout.stackTop)[0]!;
+  space.map({ start, end, protection: protection | PROT_READ | PROT_WRITE, isShared: false, backing: stackBacking, offset: 0 });
   return true;
 }

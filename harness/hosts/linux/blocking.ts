@@ -47,6 +47,7 @@ export function writeStream(
 ): Result {
   let rest = payload;
   let done = 0;
+  let hasWaited = false;
 
   function proceed(): Result {
     const blocks = mayBlock && !file.isNonBlocking;
@@ -57,17 +58,28 @@ export function writeStream(
       if (count === rest.length || !blocks) return done;
       rest = rest.subarray(count);
     } catch (thrown) {
-      if (raisesSignal && thrown instanceof Failure && thrown.code === "EPIPE") task.onBrokenPipe();
+      if (raisesSignal && file.raisesSigpipe && thrown instanceof Failure && thrown.code === "EPIPE") task.onBrokenPipe();
       if (!blocks || !isEmptyOrFull(thrown)) {
         if (done > 0 && thrown instanceof Failure) return done;
         throw thrown;
       }
     }
     const blocked = waitFor(task, file, "write");
-    if (done === 0) return blocked;
     // The payload is valid only during the first attempt.
-    rest = Buffer.from(rest);
-    return { ...blocked, resume: proceed, onSignal: () => done, ...(blocked.onTimeout && { onTimeout: () => done }) };
+    if (!hasWaited) rest = Buffer.from(rest);
+    hasWaited = true;
+    if (done === 0) return { ...blocked, resume };
+    return { ...blocked, resume, onSignal: () => done, ...(blocked.onTimeout && { onTimeout: () => done }) };
+  }
+
+  function resume(): Result {
+    try {
+      file.resumeWrite(done > 0);
+    } catch (thrown) {
+      if (done > 0 && thrown instanceof Failure) return done;
+      throw thrown;
+    }
+    return proceed();
   }
   return proceed();
 }

@@ -2,6 +2,7 @@
 
 import { DescriptorTable } from "../machine/descriptor-table.ts";
 import { O_CLOEXEC, O_NONBLOCK, O_PATH } from "./abi/files.ts";
+import type { CallFiles } from "./call-files.ts";
 import { type ErrorName, fail } from "./failure.ts";
 import { maxDescriptors } from "./limits.ts";
 import type { OpenFile } from "./open-file.ts";
@@ -21,6 +22,8 @@ type Class<T> = abstract new (...args: never[]) => T;
 export class Descriptors {
   /** The soft limit RLIMIT_NOFILE. */
   limit = maxDescriptors;
+  /** Of the system call that is being served. */
+  call: CallFiles | undefined;
   private readonly table = new DescriptorTable<Descriptor>();
   private readonly watcher: DescriptorWatcher | undefined;
 
@@ -63,9 +66,13 @@ export class Descriptors {
     return this.table.find(fd) ?? fail("EBADF");
   }
 
-  /** @throws Failure EBADF, also for a file that was opened with O_PATH. The few calls that accept one use `descriptor`. */
+  /**
+   * The file that the current call works on, and holds if it has to wait.
+   * @throws Failure EBADF, also for a file that was opened with O_PATH. The few calls that accept one use `descriptor`.
+   */
   get(fd: number): OpenFile {
-    const { file } = this.descriptor(fd);
+    const file = this.call?.held(fd) ?? this.descriptor(fd).file;
+    this.call?.add(fd, file);
     return (file.flags & O_PATH) === 0 ? file : fail("EBADF");
   }
 

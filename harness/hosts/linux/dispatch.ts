@@ -2,6 +2,7 @@
 
 import { systemCalls } from "./abi/amd64.ts";
 import { argumentPatternOf } from "./abi/arguments.ts";
+import type { CallFiles } from "./call-files.ts";
 import { type ErrorName, errorNameOf, errorNumber } from "./failure.ts";
 import type { CallTable } from "./support.ts";
 import type { Arguments, Blocked, Handler, Task } from "./task.ts";
@@ -47,9 +48,23 @@ export function continuationOf({ isOver, onTimeout, finish, resume }: Blocked): 
 
 /**
  * Runs a handler. A failure is returned as a negated error number. Any other exception is an error of seedquake, and passes through, so
- * that it never reaches the program.
+ * that it never reaches the program. A call that is continued after a wait must get the same `files` again.
  */
-export function invoke<T extends Task>(handler: Handler<T>, task: T, args: Readonly<Arguments>): number | Blocked {
+export function invoke<T extends Task>(
+  handler: Handler<T>,
+  task: T,
+  args: Readonly<Arguments>,
+  files: CallFiles,
+): number | Blocked {
+  task.descriptors.call = files;
+  const result = resultOf(handler, task, args);
+  task.descriptors.call = undefined;
+  if (typeof result === "number") files.release();
+  else files.hold();
+  return result;
+}
+
+function resultOf<T extends Task>(handler: Handler<T>, task: T, args: Readonly<Arguments>): number | Blocked {
   try {
     return handler(task, args[0], args[1], args[2], args[3], args[4], args[5]) ?? 0;
   } catch (thrown) {

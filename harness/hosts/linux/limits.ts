@@ -1,7 +1,10 @@
 /** The size of a simulated machine, and the limits of its processes. */
 
-/** The most bytes that one call reads from a stream or a device. */
+/** The most bytes that one call reads from a stream. */
 export const maxDataBytes = 2 ** 20;
+/** The most bytes that one call reads from a device, or gets from `getrandom`. */
+export const maxDeviceBytes = 2 ** 28;
+export const maxThreadNameBytes = 15;
 /** The hard limit on the descriptors of a process. */
 export const maxDescriptors = 16_384;
 /** How much the processes of one start of a program may print. */

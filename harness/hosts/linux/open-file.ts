@@ -31,6 +31,15 @@ export interface Listed {
   readonly inode: number;
 }
 
+/** Numbers the pipes and sockets of a machine. A part of the kernel. */
+export class UnnamedInodes {
+  private last = 10_000;
+
+  next(): number {
+    return ++this.last;
+  }
+}
+
 const anyEvent = -1;
 
 export interface FileWatcher {
@@ -42,7 +51,7 @@ export interface FileWatcher {
 
 /** An open file description, which descriptors of several processes may share. Its methods never block: they fail with EAGAIN. */
 export abstract class OpenFile {
-  /** How many descriptors and messages refer to it. It is closed with the last. */
+  /** How many descriptors, messages and waiting calls refer to it. It is closed with the last. */
   references = 0;
   isNonBlocking = false;
   readonly watchers = new Set<FileWatcher>();
@@ -71,6 +80,10 @@ export abstract class OpenFile {
   /** How many bytes a write is certain to accept. 0 unless a write changes nothing else that the process can see. */
   get writableBytes(): number {
     return 0;
+  }
+  /** Whether a write that fails with EPIPE also raises SIGPIPE. */
+  get raisesSigpipe(): boolean {
+    return true;
   }
   /** What FIONREAD reports. Undefined if it has no such count. */
   get unreadBytes(): number | undefined {
@@ -101,6 +114,8 @@ export abstract class OpenFile {
   write(_bytes: Buffer, _offset?: number): number {
     return fail("EINVAL");
   }
+  /** Called when a blocking write goes on after a wait. A failure ends the write without SIGPIPE. */
+  resumeWrite(_hasWritten: boolean): void {}
   /** `whence`: SEEK_SET and so on. Returns the new position. */
   seek(_offset: number, _whence: number): number {
     return fail("ESPIPE");

@@ -19,7 +19,7 @@ import {
 import { integers } from "./abi/structures.ts";
 import { ByteQueue } from "./byte-queue.ts";
 import { errorNumber, fail } from "./failure.ts";
-import { OpenFile, type Status } from "./open-file.ts";
+import { OpenFile, type Status, UnnamedInodes } from "./open-file.ts";
 import { type CallTable, Flags, partial } from "./support.ts";
 import type { Result, Task } from "./task.ts";
 
@@ -51,6 +51,8 @@ export class Pipe {
   readonly readers = new Side();
   readonly writers = new Side();
   capacity: number;
+  /** A FIFO has that of its file instead. */
+  inode = 0;
 
   constructor(capacity = 65_536) {
     this.capacity = capacity;
@@ -150,7 +152,7 @@ export class PipeEnd extends OpenFile {
     if (!readers.isOpen && !writers.isOpen) unread.take(unread.length);
   }
   status(): Status {
-    return { mode: S_IFIFO | 0o600 };
+    return { mode: S_IFIFO | 0o600, inode: this.pipe.inode };
   }
 }
 
@@ -212,6 +214,7 @@ function createPipe(task: Task, at: number, flags: number): void {
   pipeFlags.check(task, flags);
   descriptors.checkRoom(2);
   const pipe = new Pipe();
+  pipe.inode = task.kernel.part(UnnamedInodes).next();
   const reader = descriptors.add(new PipeEnd(pipe, "reader"), flags);
   const writer = descriptors.add(new PipeEnd(pipe, "writer"), flags);
   memory.write(at, integers(reader, writer));

@@ -19,7 +19,7 @@ import {
 } from "./abi/process.ts";
 import { integers, wordIn, words } from "./abi/structures.ts";
 import { fail } from "./failure.ts";
-import { maxDataBytes, maxDescriptors, memoryBytes, stackBytes, userId } from "./limits.ts";
+import { maxDescriptors, maxDeviceBytes, memoryBytes, stackBytes, userId } from "./limits.ts";
 import { absent, type CallTable, each, Flags, full, partial } from "./support.ts";
 import { giveOptional, type Handler, type ProcessState, type Task } from "./task.ts";
 
@@ -157,10 +157,10 @@ export const processCalls: CallTable = {
   sched_get_priority_max: full((_task, policy) => priorityOf(policy, 99)),
 
   getrandom: partial(
-    "The bytes follow the seed.",
+    `The bytes follow the seed. One call returns at most ${maxDeviceBytes / 2 ** 20} MiB.`,
     (task, at, length, flags) => {
       randomFlags.check(task, flags);
-      return task.memory.write(at, task.kernel.randomBytes(Math.min(length, maxDataBytes)));
+      return task.memory.write(at, task.kernel.randomBytes(Math.min(length, maxDeviceBytes)));
     },
     randomFlags,
   ),

@@ -12,6 +12,14 @@ export interface Extent {
   readonly length: number;
 }
 
+/** What /proc shows of a thread. */
+export interface ThreadState {
+  readonly tid: number;
+  name: string;
+  /** Running, sleeping, stopped, or a zombie. */
+  readonly state: "R" | "S" | "T" | "Z";
+}
+
 /** What the threads of a process share. */
 export interface ProcessState {
   readonly pid: number;
@@ -27,7 +35,14 @@ export interface ProcessState {
   readonly argv: readonly string[];
   /** Each as NAME=value. */
   readonly environment: readonly string[];
-  readonly threadIds: readonly number[];
+  readonly groupId: number;
+  readonly sessionId: number;
+  /** On the monotonic clock. */
+  readonly startedNs: number;
+  /** Those that have not ended. */
+  readonly threads: readonly ThreadState[];
+  /** The thread that has the id of the process, even if it has ended. */
+  readonly mainThread: ThreadState;
   /** The text of /proc/PID/maps. */
   describeMappings(): string;
 }
@@ -43,7 +58,9 @@ export interface Task {
   payload(address: number, length: number): Buffer;
   /** The same for `writev` and `pwritev`, which pass a list of struct iovec. */
   payloadOfVectors(at: number, count: number): Buffer;
-  /** Another process of the machine, or this one. */
+  /** All processes of the machine by id, with the zombies. */
+  readonly processes: ReadonlyMap<number, ProcessState>;
+  /** Another process of the machine, or this one. Undefined for a zombie. */
   findProcess(pid: number): ProcessState | undefined;
   /** Sends SIGPIPE to the thread. */
   onBrokenPipe(): void;

@@ -13,6 +13,7 @@ import { layout, pageEnd, pageStart } from "../memory/layout.ts";
 import { MappedFile } from "../memory/page-cache.ts";
 import type { Region } from "../memory/regions.ts";
 import { stubAddress } from "../stub/protocol.ts";
+import { stackBacking } from "../tasks/loader.ts";
 import type { Thread } from "../tasks/tasks.ts";
 
 const {
@@ -45,7 +46,9 @@ const mapFlags = new Flags(
     error: "EOPNOTSUPP",
   },
 );
-const protections = new Flags("mprotect", named("PROT_READ PROT_WRITE PROT_EXEC"), { missing: named("PROT_GROWSDOWN") });
+const protections = new Flags("mprotect", named("PROT_READ PROT_WRITE PROT_EXEC PROT_GROWSDOWN"), {
+  notes: { PROT_GROWSDOWN: "Only for the stack of the main thread." },
+});
 const remapFlags = new Flags("mremap", named("MREMAP_MAYMOVE MREMAP_FIXED"), { missing: named("MREMAP_DONTUNMAP") });
 const syncFlags = new Flags("msync", named("MS_ASYNC MS_INVALIDATE MS_SYNC"));
 const adviceHints = named(`MADV_NORMAL MADV_RANDOM MADV_SEQUENTIAL MADV_WILLNEED MADV_DONTDUMP MADV_DODUMP MADV_COLD MADV_PAGEOUT
@@ -132,6 +135,13 @@ function unmap({ memory }: Thread, start: number, length: number): void {
 function protect(thread: Thread, start: number, length: number, protection: number): void {
   const { memory: space } = thread;
   protections.check(thread, protection);
+  if ((protection & mman.PROT_GROWSDOWN) !== 0) {
+    // The dynamic loader does this for a library that needs an executable stack.
+    if ((space.regions.at(start) ?? fail("ENOMEM")).backing !== stackBacking || start % PAGE_SIZE !== 0) fail("EINVAL");
+    const bottom = space.regions.all.find(({ backing }) => backing === stackBacking)!.start;
+    protect(thread, bottom, start + length - bottom, protection & ~mman.PROT_GROWSDOWN);
+    return;
+  }
   // As on Linux, what comes before the first obstacle is changed.
   for (const part of space.regions.within(start, space.regions.firstGap(start, endOfRange(start, length)))) {
     if ((protection & PROT_WRITE) !== 0 && part.staysReadOnly === true) fail("EACCES");

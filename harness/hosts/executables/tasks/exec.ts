@@ -87,6 +87,7 @@ function replaceProgram(thread: Thread, launch: Launch): void {
   process.hasExecuted = true;
   process.exitSignal = SIGCHLD;
   process.lastFault = undefined;
+  process.mainThread = thread;
   thread.tid = process.pid;
   thread.name = basename(launch.path).slice(0, maxNameLength);
   thread.fs = 0;

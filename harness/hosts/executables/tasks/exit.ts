@@ -23,6 +23,7 @@ export function removeThread(thread: Thread): void {
   const { table, space } = process;
   if (process.exitStatus === undefined || space.isVisibleToOthers) wakeAfterExit(thread);
   thread.hasEnded = true;
+  thread.callFiles.release();
   space.releaseSlot(thread.slot);
   process.threads.splice(process.threads.indexOf(thread), 1);
   table.threads = table.threads.filter((other) => other !== thread);

@@ -5,7 +5,7 @@ import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
 import { words, writeWord } from "../../linux/abi/structures.ts";
 import { encodeText } from "../../linux/abi/text.ts";
 import { stackBytes, userId } from "../../linux/limits.ts";
-import { type Elf, ET_DYN, PF_R, PF_W, PF_X, PT_PHDR, type Segment, segmentHeaderBytes } from "../elf/elf.ts";
+import { type Elf, ET_DYN, PF_R, PF_W, PF_X, PT_GNU_STACK, PT_PHDR, type Segment, segmentHeaderBytes } from "../elf/elf.ts";
 import { makeVdso } from "../elf/vdso.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { layout, pageEnd, pageStart } from "../memory/layout.ts";
@@ -102,10 +102,11 @@ function mapVdso(space: AddressSpace): void {
 /** Returns the stack pointer. From there up: the count of arguments, the pointers, the auxiliary vector, and what they point to. */
 function buildStack(space: AddressSpace, launch: Launch, auxiliary: Partial<Record<keyof typeof auxiliaryKeys, number>>): number {
   const end = layout.stackTop;
+  const isExecutable = launch.program.elf.segments.some(({ type, flags }) => type === PT_GNU_STACK && (flags & PF_X) !== 0);
   space.map({
     start: end - stackBytes,
     end,
-    protection: PROT_READ | PROT_WRITE,
+    protection: PROT_READ | PROT_WRITE | (isExecutable ? PROT_EXEC : 0),
     isShared: false,
     backing: stackBacking,
     offset: 0,

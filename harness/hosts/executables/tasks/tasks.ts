@@ -3,11 +3,12 @@
 import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
 import { SI_USER, SIGPIPE } from "../../linux/abi/signals.ts";
 import { readBuffers } from "../../linux/abi/vectors.ts";
+import { CallFiles } from "../../linux/call-files.ts";
 import type { Timer } from "../../linux/clock.ts";
 import type { Descriptors } from "../../linux/descriptors.ts";
 import type { Entry } from "../../linux/dispatch.ts";
 import type { Kernel } from "../../linux/kernel.ts";
-import type { Arguments, Blocked, ProcessState, Task } from "../../linux/task.ts";
+import type { Arguments, Blocked, ProcessState, Task, ThreadState } from "../../linux/task.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { commands } from "../stub/protocol.ts";
 import { PendingSignals, readMask, type SignalAction, type SignalInfo, unblockable } from "./signal-state.ts";
@@ -58,6 +59,7 @@ export class Thread implements Task {
   hasEnded = false;
 
   call: Call | undefined;
+  readonly callFiles: CallFiles;
   /** The name of its call, if a fault may delay it afterwards. */
   returnsFrom: string | undefined;
   /** Set while its call waits. */
@@ -92,6 +94,8 @@ export class Thread implements Task {
     this.process = process;
     this.tid = tid;
     this.name = name;
+    this.callFiles = this.kernel.create(CallFiles);
+    if (tid === process.pid) process.mainThread = this;
     this.slot = process.space.takeSlot();
     process.threads.push(this);
     process.table.threads.push(this);
@@ -102,6 +106,15 @@ export class Thread implements Task {
   }
   get descriptors(): Descriptors {
     return this.process.descriptors;
+  }
+
+  get processes(): ReadonlyMap<number, LinuxProcess> {
+    return this.process.table.processes;
+  }
+  get state(): ThreadState["state"] {
+    if (this.hasEnded) return "Z";
+    if (this.process.isStopped) return "T";
+    return this.blocked === undefined ? "R" : "S";
   }
 
   payload(address: number, length: number): Buffer {
@@ -155,6 +168,9 @@ export class LinuxProcess implements ProcessState {
   readonly pid: number;
   readonly descriptors: Descriptors;
   readonly threads: Thread[] = [];
+  /** The thread that has its id sets this. */
+  mainThread!: Thread;
+  readonly startedNs: number;
   space: AddressSpace;
   /** Undefined for the first process, and for one whose parent has ended. */
   parent: LinuxProcess | undefined;
@@ -196,6 +212,7 @@ export class LinuxProcess implements ProcessState {
     this.kernel = table.kernel;
     this.table = table;
     this.pid = table.takeId();
+    this.startedNs = table.kernel.clock.monotonicNs;
     this.space = space;
     this.descriptors = descriptors;
     this.parent = parent;

@@ -28,8 +28,8 @@ export function compiledPrograms() {
       return executable;
     },
     run(argv: readonly string[], options: Options = {}) {
-      const { lines, cluster } = simulate({ n1: argv }, { readable: [folder], forMs: 5_000, ...options });
-      return { lines: lines("n1"), cluster };
+      const { lines, cluster, unsupported } = simulate({ n1: argv }, { readable: [folder], forMs: 5_000, ...options });
+      return { lines: lines("n1"), cluster, unsupported };
     },
   };
 }

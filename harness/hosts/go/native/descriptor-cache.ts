@@ -42,8 +42,11 @@ export class DescriptorCache implements DescriptorWatcher, FileWatcher {
     this.hasEvents ||= isEvent;
   }
 
-  /** Passes on the state of each descriptor that has changed. */
-  report(describe: Describe): void {
+  /**
+   * Passes on the state of each descriptor that has changed. `isAwaited`: whether a goroutine has yet to repeat a call with this
+   * descriptor. The process must not answer that call by itself, since the number may now belong to another file.
+   */
+  report(describe: Describe, isAwaited: (fd: number) => boolean): void {
     for (const [fd, isEvent] of this.outdated) {
       const file = this.files.get(fd);
       if (file === undefined || !file.isPollable) {
@@ -51,14 +54,15 @@ export class DescriptorCache implements DescriptorWatcher, FileWatcher {
         continue;
       }
       const count = this.numbers.get(file)!.size;
-      const mayCache = file.isNonBlocking && count === 1 && fd < readAhead.descriptors;
+      const mayAnswer = !isAwaited(fd);
+      const mayCache = mayAnswer && file.isNonBlocking && count === 1 && fd < readAhead.descriptors;
       const unread = mayCache ? file.peekAll(readAhead.bytes) : undefined;
       const isDrained = !file.isReadable || unread !== undefined;
       let flags: number = descriptorFlags.pollable;
-      if (file.isNonBlocking && (file.flags & O_ACCMODE) !== O_WRONLY && isDrained) flags |= descriptorFlags.empty;
+      if (mayAnswer && file.isNonBlocking && (file.flags & O_ACCMODE) !== O_WRONLY && isDrained) flags |= descriptorFlags.empty;
       if (isEvent && file.isReadable) flags |= descriptorFlags.readable;
       if (isEvent && file.isWritable) flags |= descriptorFlags.writable;
-      describe(fd, flags, Math.floor(file.writableBytes / count), unread);
+      describe(fd, flags, mayAnswer ? Math.floor(file.writableBytes / count) : 0, unread);
     }
     this.outdated.clear();
     this.hasEvents = false;

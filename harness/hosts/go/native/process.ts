@@ -10,6 +10,7 @@ import type { CallStack } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
 import { narrowArguments } from "../../linux/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
+import { CallFiles } from "../../linux/call-files.ts";
 import { toleranceMs } from "../../linux/clock.ts";
 import { continuationOf, Dispatcher, invoke, isDiskError } from "../../linux/dispatch.ts";
 import { Kernel, type KernelOptions } from "../../linux/kernel.ts";
@@ -62,6 +63,12 @@ const stackCall = callNumbers.get("stack");
 
 const dispatchers = new Map(variants.map((one) => [one, new Dispatcher<GoTask>({ ...one.calls, ...goCalls }, callNumbers)]));
 
+/** A call that has had to wait. */
+interface Waiting {
+  readonly blocked: Blocked;
+  readonly files: CallFiles;
+}
+
 /**
  * Between two calls from its machine the process is always inside the call `pending`, which is normally "wait". Goroutines whose own
  * calls have to wait are in `parkedCalls`.
@@ -84,12 +91,9 @@ export class GoProcess implements Process {
   /** Its monotonic clock at the machine's time 0, and what its wall clock is ahead. No two processes read the same ns. */
   private readonly offsetsNs: { readonly monotonic: number; readonly wall: number };
   private channel: Channel | undefined;
-  private pending: { readonly call: Call; readonly blocked: Blocked } | undefined;
+  private pending: (Waiting & { readonly call: Call }) | undefined;
   /** By goroutine. One that was woken has yet to repeat its call. */
-  private readonly parkedCalls = new Map<
-    number,
-    { readonly blocked: Blocked; isWoken: boolean; readonly stack: LazyStack | undefined }
-  >();
+  private readonly parkedCalls = new Map<number, Waiting & { isWoken: boolean; readonly stack: LazyStack | undefined }>();
   /** The stack of the call that is being served, if the host records stacks. */
   private stack: LazyStack | undefined;
   /** Whether a command is queued that gives the process something to do. */
@@ -308,6 +312,7 @@ export class GoProcess implements Process {
       else this.parkedCalls.delete(goroutine);
       this.stack = call.stack;
       this.wake(goroutine, finish?.() ?? parked);
+      if (finish !== undefined) call.files.release();
       this.stack = undefined;
     }
   }
@@ -324,25 +329,30 @@ export class GoProcess implements Process {
     try {
       let call = resumed?.call ?? channel.receive();
       let responses = 0;
-      for (let blocked = resumed?.blocked; ; call = channel.receive(), blocked = this.takeParked(call)) {
-        const result = this.handle(call, blocked && continuationOf(blocked));
+      for (let waiting: Waiting | undefined = resumed; ; call = channel.receive(), waiting = this.takeParked(call)) {
+        const files = waiting?.files ?? this.kernel.create(CallFiles);
+        const result = this.handle(call, waiting && continuationOf(waiting.blocked), files);
         const { stack } = this;
         if (call.number !== stackCall) this.stack = undefined;
         if (this.isDead) return;
         if (call.caller % 2 === callers.async) {
           const goroutine = call.caller - callers.async;
-          if (typeof result !== "number") this.parkedCalls.set(goroutine, { blocked: result, isWoken: false, stack });
+          if (typeof result !== "number") this.parkedCalls.set(goroutine, { blocked: result, files, isWoken: false, stack });
           else if (goroutine !== 0) this.wake(goroutine, result);
           continue;
         }
         if (++responses > maxCallsPerWakeup) this.refuse(reasons.busy(callNames.get(call.number)));
         if (this.parkedCalls.size > 0) this.wakeGoroutines();
         if (typeof result !== "number" && call.caller === callers.blocks) {
-          this.pending = { call: call.data.length === 0 ? call : { ...call, data: Buffer.from(call.data) }, blocked: result };
+          this.pending = {
+            call: call.data.length === 0 ? call : { ...call, data: Buffer.from(call.data) },
+            blocked: result,
+            files,
+          };
           return;
         }
-        if (typeof result !== "number") this.parkedCalls.set(call.caller, { blocked: result, isWoken: false, stack });
-        this.task.cache.report(this.describe);
+        if (typeof result !== "number") this.parkedCalls.set(call.caller, { blocked: result, files, isWoken: false, stack });
+        this.task.cache.report(this.describe, this.isAwaited);
         this.hasCommands = false;
         channel.respond(typeof result === "number" ? result : parked);
       }
@@ -369,18 +379,23 @@ export class GoProcess implements Process {
   private readonly describe = (fd: number, flags: number, writableBytes: number, unread?: Buffer): void =>
     this.channel!.enqueue(commands.describe, fd, flags + 256 * (unread?.length ?? 0), writableBytes, unread);
 
-  private takeParked({ caller }: Call): Blocked | undefined {
+  private readonly isAwaited = (fd: number): boolean => {
+    for (const { files } of this.parkedCalls.values()) if (files.held(fd) !== undefined) return true;
+    return false;
+  };
+
+  private takeParked({ caller }: Call): Waiting | undefined {
     if (caller <= callers.async) return undefined;
     const call = this.parkedCalls.get(caller);
     this.parkedCalls.delete(caller);
-    return call?.blocked;
+    return call;
   }
 
   /** The result, or a negated error number. */
-  private handle({ number, args, data }: Call, continuation: Handler | undefined): number | Blocked {
+  private handle({ number, args, data }: Call, continuation: Handler | undefined, files: CallFiles): number | Blocked {
     const { name, pattern, handler } = this.dispatcher.entryOf(number);
     this.task.data = data;
-    const result = invoke(continuation ?? this.own[name] ?? handler, this.task, narrowArguments(pattern, args));
+    const result = invoke(continuation ?? this.own[name] ?? handler, this.task, narrowArguments(pattern, args), files);
     if (isDiskError(result)) this.diskErrors.onFailure(this.nowMs);
     else if (name.endsWith("sync")) this.diskErrors.onSuccess(this.nowMs);
     return result;

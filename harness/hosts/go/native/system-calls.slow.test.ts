@@ -79,6 +79,7 @@ describe("the standard library", () => {
     "blocking-lock",
     "epoll",
     "socket-timeouts",
+    "closed-while-waiting",
     "backlog",
     "small-buffers",
     "timers",

@@ -1,12 +1,13 @@
 /** A Go process as the system calls see it: one thread, whose memory the simulator reaches through the channel. */
 
+import { basename } from "node:path/posix";
 import { PATH_MAX } from "../../linux/abi/files.ts";
 import { Descriptors } from "../../linux/descriptors.ts";
 import { fail } from "../../linux/failure.ts";
 import { MappedFiles } from "../../linux/files/mapped-files.ts";
 import type { Kernel } from "../../linux/kernel.ts";
-import { maxDataBytes } from "../../linux/limits.ts";
-import type { Memory, ProcessState, Task } from "../../linux/task.ts";
+import { maxDataBytes, maxThreadNameBytes } from "../../linux/limits.ts";
+import type { Memory, ProcessState, Task, ThreadState } from "../../linux/task.ts";
 import type { Channel } from "./channel.ts";
 import { DescriptorCache } from "./descriptor-cache.ts";
 import { CopiedMappings } from "./mappings.ts";
@@ -31,6 +32,10 @@ export class GoTask implements Task, ProcessState {
   readonly descriptors = new Descriptors(this.cache);
   readonly memory: Memory;
   readonly mappings: CopiedMappings;
+  readonly state = "R";
+  /** One tick of the clock. */
+  readonly startedNs = 1e7;
+  name: string;
   directory: string;
   umask = 0o022;
   /** The bytes that came with the current call. Reading the memory overwrites them. */
@@ -40,6 +45,7 @@ export class GoTask implements Task, ProcessState {
     this.kernel = kernel;
     this.pid = options.pid;
     this.executable = options.executable;
+    this.name = basename(options.executable).slice(0, maxThreadNameBytes);
     this.argv = options.argv;
     this.environment = options.environment;
     this.signal = options.signal;
@@ -57,8 +63,20 @@ export class GoTask implements Task, ProcessState {
   get tid(): number {
     return this.pid;
   }
-  get threadIds(): readonly number[] {
-    return [this.pid];
+  get groupId(): number {
+    return this.pid;
+  }
+  get sessionId(): number {
+    return this.pid;
+  }
+  get mainThread(): ThreadState {
+    return this;
+  }
+  get threads(): readonly ThreadState[] {
+    return [this];
+  }
+  get processes(): ReadonlyMap<number, ProcessState> {
+    return new Map([[this.pid, this]]);
   }
   describeMappings(): string {
     return "";

@@ -116,6 +116,8 @@ function control(task: Task, fd: number, command: number, argument: number): Res
     case F_SETOWN:
       return 0;
     default:
+      // A lock is refused if its descriptor was closed during the wait, since nothing would release it.
+      if (file !== descriptor.file) fail("EBADF");
       return lockRange(task, file, command, argument);
   }
 }

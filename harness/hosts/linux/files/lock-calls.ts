@@ -19,13 +19,13 @@ import {
   SEEK_END,
   SEEK_SET,
 } from "../abi/files.ts";
-import { wordIn, words } from "../abi/structures.ts";
+import { words } from "../abi/structures.ts";
 import { fail } from "../failure.ts";
 import type { OpenFile } from "../open-file.ts";
 import { type CallTable, partial } from "../support.ts";
 import type { Result, Task } from "../task.ts";
 import { DiskFile } from "./disk-file.ts";
-import { type FileLock, Locks } from "./locks.ts";
+import { endOfOffsets, type FileLock, Locks } from "./locks.ts";
 
 type Mode = FileLock["mode"];
 
@@ -43,14 +43,15 @@ function take({ kernel }: Task, lock: FileLock, waits: boolean): Result {
 /** A struct flock has the mode and the origin in 16 bits each, the start, the length, and a process id. */
 function rangeOf(file: OpenFile, request: Buffer): Pick<FileLock, "start" | "end"> {
   const whence = request.readInt16LE(2);
-  let from = wordIn(request, 8);
-  if (whence === SEEK_CUR) from += file.seek(0, SEEK_CUR);
-  else if (whence === SEEK_END) from += file.status().size ?? 0;
+  let from = request.readBigInt64LE(8);
+  if (whence === SEEK_CUR) from += BigInt(file.seek(0, SEEK_CUR));
+  else if (whence === SEEK_END) from += BigInt(file.status().size ?? 0);
   else if (whence !== SEEK_SET) fail("EINVAL");
-  const length = wordIn(request, 16);
-  const start = from + Math.min(0, length);
-  if (start < 0) fail("EINVAL");
-  return { start, end: length === 0 ? Number.POSITIVE_INFINITY : from + Math.max(0, length) };
+  const length = request.readBigInt64LE(16);
+  if (from >= endOfOffsets || from + length > endOfOffsets) fail("EOVERFLOW");
+  if (from < 0n || from + length < 0n) fail("EINVAL");
+  if (length < 0n) return { start: from + length, end: from };
+  return { start: from, end: length === 0n ? endOfOffsets : from + length };
 }
 
 /** The commands of fcntl(2) that lock a range. */
@@ -78,8 +79,10 @@ function reportConflict({ memory }: Task, at: number, other: FileLock | undefine
     memory.write(at, Buffer.of(F_UNLCK, 0));
     return;
   }
-  const length = Number.isFinite(other.end) ? other.end - other.start : 0;
-  memory.write(at, words(other.mode === "shared" ? F_RDLCK : F_WRLCK, other.start, length, other.pid ?? -1));
+  const found = words(other.mode === "shared" ? F_RDLCK : F_WRLCK, 0, 0, other.pid ?? -1);
+  found.writeBigInt64LE(other.start, 8);
+  found.writeBigInt64LE(other.end === endOfOffsets ? 0n : other.end - other.start, 16);
+  memory.write(at, found);
 }
 
 /** Identifies a file that is not on a disk, such as a script that locks itself, and releases its lock when it is closed. */
@@ -94,7 +97,7 @@ export const lockCalls: CallTable = {
     const mode = flockModes[operation & ~LOCK_NB] ?? fail("EINVAL");
     const file = task.descriptors.get(fd);
     const key = file instanceof DiskFile ? file.key : watchOtherFile(task, file);
-    const lock: FileLock = { kind: "flock", file: key, owner: file, start: 0, end: 1, mode };
+    const lock: FileLock = { kind: "flock", file: key, owner: file, start: 0n, end: 1n, mode };
     // Linux releases the old lock even if the new one is refused.
     task.kernel.part(Locks).set({ ...lock, mode: "none" });
     return take(task, lock, (operation & LOCK_NB) === 0);

@@ -1,5 +1,8 @@
 /** Advisory locks on files. Those of `flock` and those of `fcntl` do not see each other. */
 
+/** One more than the largest offset. Programs lock bytes near it, which a `number` cannot tell apart. */
+export const endOfOffsets = 2n ** 63n;
+
 export interface FileLock {
   readonly kind: "flock" | "range";
   /** Identifies the file on its machine. */
@@ -8,9 +11,9 @@ export interface FileLock {
   readonly owner: object;
   /** The process that holds a POSIX lock. */
   readonly pid?: number | undefined;
-  readonly start: number;
-  /** Exclusive, and infinite for "to the end of the file". */
-  readonly end: number;
+  readonly start: bigint;
+  /** Exclusive, and `endOfOffsets` for "to the end of the file". */
+  readonly end: bigint;
   readonly mode: "shared" | "exclusive" | "none";
 }
 
@@ -36,8 +39,10 @@ export class Locks {
     let { start, end } = wanted;
     for (const lock of this.held) {
       if (lock.owner !== wanted.owner || !touch(lock, wanted)) held.push(lock);
-      else if (lock.mode === wanted.mode) [start, end] = [Math.min(start, lock.start), Math.max(end, lock.end)];
-      else held.push({ ...lock, end: wanted.start }, { ...lock, start: wanted.end });
+      else if (lock.mode === wanted.mode) {
+        if (lock.start < start) start = lock.start;
+        if (lock.end > end) end = lock.end;
+      } else held.push({ ...lock, end: wanted.start }, { ...lock, start: wanted.end });
     }
     if (wanted.mode !== "none") held.push({ ...wanted, start, end });
     this.held = held.filter((lock) => lock.start < lock.end);

@@ -56,7 +56,7 @@ export class ReadOnlyFile extends OpenFile {
     return bytes;
   }
 
-  override write(): number {
+  override write(_bytes: Buffer): number {
     return fail("EBADF");
   }
 

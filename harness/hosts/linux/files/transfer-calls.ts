@@ -17,7 +17,7 @@ import { wordIn, words } from "../abi/structures.ts";
 import { lengthOf, readBuffers, scatter } from "../abi/vectors.ts";
 import { attempt, writeStream } from "../blocking.ts";
 import { fail } from "../failure.ts";
-import { maxDataBytes } from "../limits.ts";
+import { maxDataBytes, maxDeviceBytes } from "../limits.ts";
 import type { OpenFile } from "../open-file.ts";
 import { absent, type CallTable, Choices, Flags, full, missing, partial } from "../support.ts";
 import type { Extent, Result, Task } from "../task.ts";
@@ -47,9 +47,9 @@ function fileAt({ descriptors }: Task, fd: number, offset: number | undefined): 
 function read(task: Task, file: OpenFile, buffers: readonly Extent[], offset?: number): Result {
   const wanted = lengthOf(buffers);
   if (wanted < 0) fail("EINVAL");
-  const length = file.isSeekable && !(file instanceof Device) ? wanted : Math.min(wanted, maxDataBytes);
-  if (!file.isSeekable) return attempt(task, file, "read", () => scatter(task.memory, buffers, file.read(length)));
-  const bytes = file.read(length, offset);
+  if (!file.isSeekable)
+    return attempt(task, file, "read", () => scatter(task.memory, buffers, file.read(Math.min(wanted, maxDataBytes))));
+  const bytes = file.read(file instanceof Device ? Math.min(wanted, maxDeviceBytes) : wanted, offset);
   try {
     return scatter(task.memory, buffers, bytes);
   } catch (thrown) {

@@ -6,9 +6,9 @@ import { AF_INET6 } from "../abi/sockets.ts";
 import { fail } from "../failure.ts";
 import { addressRecordOf, nameServer, responseTo } from "../sockets/dns.ts";
 import type { Envelope } from "../sockets/socket.ts";
-import { TcpSocket } from "../sockets/tcp.ts";
 import { type PortUser, type Route, TcpPorts } from "../sockets/tcp-ports.ts";
 import { isSame, UdpPorts, UdpSocket } from "../sockets/udp.ts";
+import { LenientTcpSocket } from "./format-5.ts";
 
 const unbound: Endpoint = { address: anyAddress, port: 0 };
 const maxUnreadDatagrams = 1_024;
@@ -41,7 +41,7 @@ export class SimpleTcpPorts extends TcpPorts {
 }
 
 /** A connection ignores the address and the options that were set before it, and has fewer events. */
-export class SimpleTcpSocket extends TcpSocket {
+export class SimpleTcpSocket extends LenientTcpSocket {
   override local = unbound;
   protected override bound = unbound;
 

@@ -1,6 +1,6 @@
 /**
- * Chooses the Linux of a run by its format. This folder has the sockets of format 4 as subclasses, so that the rest of the kernel
- * describes only the present behaviour. Go roles were the only Linux programs in that format.
+ * Chooses the Linux of a run by its format. This folder has the behaviour of earlier formats as subclasses, so that the rest of the
+ * kernel describes only the present one. Go roles were the only Linux programs in format 4.
  */
 
 import type { Legacy } from "../../../compat/formats.ts";
@@ -9,8 +9,10 @@ import { linuxCalls } from "../calls.ts";
 import { fail } from "../failure.ts";
 import type { Substitutes } from "../kernel.ts";
 import { socketOf } from "../sockets/arguments.ts";
+import { TcpSocket } from "../sockets/tcp.ts";
 import { receiveMessages } from "../sockets/transfer-calls.ts";
 import { type CallTable, partial } from "../support.ts";
+import { LenientTcpSocket, SparseTree, UnheldFiles } from "./format-5.ts";
 import { SimpleTcpPorts, SimpleTcpSocket, SimpleUdpPorts, SimpleUdpSocket } from "./internet.ts";
 import { SimpleEpoll, SimpleEventCounter, SimpleNetlinkSocket, SimpleUnixNames, SimpleUnixSocket } from "./local.ts";
 import { SimpleOptions } from "./options.ts";
@@ -23,9 +25,15 @@ export interface Variant {
 
 const current: Variant = { calls: linuxCalls };
 
+/** Each replaces the class that it extends. */
+const byBaseClass = (subclasses: readonly object[]): Map<object, object> =>
+  new Map(subclasses.map((subclass) => [Object.getPrototypeOf(subclass), subclass]));
+
+const lenientClasses = [UnheldFiles, LenientTcpSocket, SparseTree];
+const lenient: Variant = { calls: linuxCalls, substitutes: byBaseClass(lenientClasses) };
+
 const simpleClasses = [
   SimpleTcpPorts,
-  SimpleTcpSocket,
   SimpleUdpPorts,
   SimpleUdpSocket,
   SimpleUnixNames,
@@ -37,7 +45,7 @@ const simpleClasses = [
 ];
 
 const simple: Variant = {
-  substitutes: new Map(simpleClasses.map((subclass) => [Object.getPrototypeOf(subclass), subclass])),
+  substitutes: byBaseClass([...lenientClasses, ...simpleClasses]).set(TcpSocket, SimpleTcpSocket),
   calls: {
     ...linuxCalls,
     listen: partial("The backlog has no limit.", (task, fd) => {
@@ -52,7 +60,10 @@ const simple: Variant = {
   },
 };
 
-export const variants: readonly Variant[] = [current, simple];
+export const variants: readonly Variant[] = [current, lenient, simple];
 
 /** The variant for the format that has these earlier behaviours. */
-export const variantOf = (legacy: Legacy): Variant => (legacy.simpleSockets ? simple : current);
+export function variantOf(legacy: Legacy): Variant {
+  if (legacy.simpleSockets) return simple;
+  return legacy.lenientKernel ? lenient : current;
+}

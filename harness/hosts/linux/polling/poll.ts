@@ -24,7 +24,10 @@ function pollWait(task: Task, listAt: number, count: number): Wait {
       const fd = list.readInt32LE(at);
       const file = fd < 0 ? undefined : descriptors.find(fd);
       let happened = fd < 0 ? 0 : POLLNVAL;
-      if (file !== undefined) happened = watched.add(file, list.readUInt16LE(at + pollLayout.wanted) | POLLERR | POLLHUP);
+      if (file !== undefined) {
+        descriptors.call?.add(fd, file);
+        happened = watched.add(file, list.readUInt16LE(at + pollLayout.wanted) | POLLERR | POLLHUP);
+      }
       list.writeUInt16LE(happened, at + pollLayout.happened);
       if (happened !== 0) ready++;
     }

@@ -34,10 +34,13 @@ export function waitUntilReady(task: Task, args: Arguments, timeoutMs: number | 
       return count;
     }
     const interrupt = (): number => {
+      const { descriptors } = caller;
+      // Linux looks at the descriptors once more. A change of these has not woken the call.
+      const ready = descriptors.call?.isOutdated(descriptors) === true ? wait.report(caller, own, false) : 0;
       giveTimeLeft(caller, own);
-      return -errorNumber("EINTR");
+      return ready > 0 ? ready : -errorNumber("EINTR");
     };
-    return { isOver: wait.isReady, untilMs, resume, onSignal: wait.giveTimeLeft === undefined ? "fail" : interrupt };
+    return { isOver: wait.isReady, untilMs, resume, onSignal: interrupt };
   }
 
   function resume(caller: Task, ...own: Arguments): Result {

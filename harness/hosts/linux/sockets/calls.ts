@@ -80,8 +80,8 @@ const netlinkProtocols = new Choices(
   "a netlink socket",
   { NETLINK_ROUTE },
   {
-    missing: { NETLINK_SOCK_DIAG, NETLINK_GENERIC, NETLINK_KOBJECT_UEVENT },
-    absent: { NETLINK_AUDIT },
+    missing: { NETLINK_GENERIC, NETLINK_KOBJECT_UEVENT },
+    absent: { NETLINK_AUDIT, NETLINK_SOCK_DIAG },
     error: "EPROTONOSUPPORT",
   },
 );

@@ -23,7 +23,7 @@ interface Option {
 }
 
 const noEffect = "It has no effect.";
-const oneTimeout = "It has no effect: a connection fails after the machine's TCP timeout.";
+const cappedTimeout = "A connection fails after the scenario's `stream-timeout` at the latest.";
 /** net.core.rmem_max and wmem_max. */
 const maxBufferBytes = 4 * 2 ** 20;
 const maxValueBytes = 256;
@@ -44,6 +44,11 @@ function integer(note: string, initial: number, min = 0, max = 2 ** 31 - 1): Opt
     return integers(number === -1 ? initial : number);
   };
   return { note, get: () => integers(initial), parse };
+}
+
+/** An integer that is never refused. */
+function adjusted(note: string, initial: number, adjust: (value: number) => number): Option {
+  return { note, get: () => integers(initial), parse: (value) => integers(adjust(integerIn(value))) };
 }
 
 function readOnly(get: (socket: Socket) => number): Option {
@@ -137,7 +142,9 @@ const socketLevel = new Level("SOL_SOCKET", {
     SO_RCVBUF: bufferSize(2_304, 2 ** 20),
     SO_RCVTIMEO: timeout,
     SO_SNDTIMEO: timeout,
-    SO_RCVLOWAT: integer("It has no effect: one byte makes a socket readable.", 1),
+    SO_RCVLOWAT: adjusted("It has no effect: one byte makes a socket readable.", 1, (bytes) =>
+      bytes < 0 ? 2 ** 31 - 1 : bytes || 1,
+    ),
     SO_BROADCAST: flag("Sending to a broadcast address is missing."),
     SO_OOBINLINE: flag(noEffect),
     SO_DONTROUTE: flag(noEffect),
@@ -158,7 +165,7 @@ const reportsHeader = flag(`${fromNowOn} Those from other machines have the defa
 const ipLevel = new Level("IPPROTO_IP", {
   appliesTo: isInternet,
   supported: {
-    IP_TOS: integer(onlyLocally, 0),
+    IP_TOS: adjusted(onlyLocally, 0, (value) => value & 0xff),
     IP_TTL: integer(onlyLocally, 64, -1, 255),
     IP_OPTIONS: { get: () => noBytes, note: "It is empty, and cannot be set." },
     IP_PKTINFO: flag(fromNowOn),
@@ -207,13 +214,15 @@ const tcpLevel = new Level("IPPROTO_TCP", {
     TCP_NODELAY: flag(sendsAtOnce),
     TCP_CORK: flag(sendsAtOnce),
     TCP_KEEPIDLE: integer("It is also the time between two probes.", 7_200, 1, 32_767),
-    TCP_KEEPINTVL: integer(oneTimeout, 75, 1, 32_767),
-    TCP_KEEPCNT: integer(oneTimeout, 9, 1, 127),
-    TCP_SYNCNT: integer(oneTimeout, 6, 1, 127),
-    TCP_USER_TIMEOUT: integer(oneTimeout, 0),
+    TCP_KEEPINTVL: integer(cappedTimeout, 75, 1, 32_767),
+    TCP_KEEPCNT: integer(cappedTimeout, 9, 1, 127),
+    TCP_SYNCNT: integer(cappedTimeout, 6, 1, 127),
+    TCP_USER_TIMEOUT: integer(`${cappedTimeout} It does not apply while the peer's buffer is full.`, 0),
     TCP_MAXSEG: integer(noEffect, 1_448, 0, 32_767),
     TCP_LINGER2: integer(noEffect, 60, -1),
-    TCP_DEFER_ACCEPT: integer("It has no effect: a connection is accepted before its first data.", 0),
+    TCP_DEFER_ACCEPT: adjusted("It has no effect: a connection is accepted before its first data.", 0, (seconds) =>
+      Math.max(0, seconds),
+    ),
     TCP_WINDOW_CLAMP: integer(noEffect, 0),
     TCP_QUICKACK: flag(noEffect, 1),
     TCP_FASTOPEN: integer(noEffect, 0),

@@ -1,11 +1,11 @@
 /** What all kinds of socket can do. Addresses are passed and returned as the kernel encodes them (struct sockaddr). */
 
 import { S_IFSOCK } from "../abi/files.ts";
-import { SIOCATMARK, SIOCOUTQ, SO_RCVTIMEO, SO_SNDTIMEO, SOL_SOCKET } from "../abi/sockets.ts";
+import { SIOCATMARK, SIOCOUTQ, SO_RCVTIMEO, SO_SNDTIMEO, SOCK_STREAM, SOL_SOCKET } from "../abi/sockets.ts";
 import { integers, msOfTimeval } from "../abi/structures.ts";
 import { type ErrorName, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
-import { OpenFile, type Status } from "../open-file.ts";
+import { OpenFile, type Status, UnnamedInodes } from "../open-file.ts";
 import type { Memory, Task } from "../task.ts";
 import { describeInterface, interfaceRequests } from "./ioctls.ts";
 
@@ -61,6 +61,7 @@ export abstract class Socket extends OpenFile {
   readonly kernel: Kernel;
   readonly family: number;
   readonly type: number;
+  readonly inode: number;
   /** The values that the program has set, by `optionKey`. */
   readonly options = new Map<number, Buffer>();
   /** An error that the next call reports. */
@@ -71,6 +72,7 @@ export abstract class Socket extends OpenFile {
     this.kernel = kernel;
     this.family = family;
     this.type = type;
+    this.inode = kernel.part(UnnamedInodes).next();
   }
 
   abstract get localAddress(): Buffer;
@@ -125,6 +127,9 @@ export abstract class Socket extends OpenFile {
   /** Called after an option was set. */
   applyOptions(): void {}
 
+  override get raisesSigpipe(): boolean {
+    return this.type === SOCK_STREAM;
+  }
   override read(length: number): Buffer {
     if (length === 0) return noBytes;
     const { bytes, files } = this.receive(length, 0);
@@ -145,7 +150,7 @@ export abstract class Socket extends OpenFile {
     else describeInterface(this.kernel, memory, request, at);
   }
   status(): Status {
-    return { mode: S_IFSOCK | 0o777 };
+    return { mode: S_IFSOCK | 0o777, inode: this.inode };
   }
 
   /** The value of an option that is an integer; 0 unless it was set. */

@@ -2,6 +2,7 @@
 
 import { packetBytes } from "../../machine/network/connection.ts";
 import type { Connection, SocketEnd } from "../../machine/network/tcp.ts";
+import { timeoutsOf } from "../../machine/network/timeouts.ts";
 import { type Endpoint, loopback } from "../../machine/network/udp.ts";
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from "../abi/files.ts";
 import {
@@ -18,9 +19,13 @@ import {
   TCP_CLOSE_WAIT,
   TCP_ESTABLISHED,
   TCP_FIN_WAIT2,
+  TCP_KEEPCNT,
   TCP_KEEPIDLE,
+  TCP_KEEPINTVL,
   TCP_LISTEN,
   TCP_SYN_SENT,
+  TCP_SYNCNT,
+  TCP_USER_TIMEOUT,
 } from "../abi/sockets.ts";
 import { type ErrorName, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
@@ -139,7 +144,8 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     return this.backlog + 1 - this.unaccepted.length;
   }
 
-  private get linuxState(): number {
+  /** TCP_LISTEN and so on. */
+  get linuxState(): number {
     if (this.state === "listening") return TCP_LISTEN;
     if (this.state === "connecting") return TCP_SYN_SENT;
     if (!this.isConnected) return TCP_CLOSE;
@@ -243,6 +249,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.isConnectPending = true;
     if (node === host.id) this.ports.addRoute(this.local.port, { from: address, to: peer.address });
     this.connection = host.tcp.connect(node, peer.port, this, this.local.port);
+    this.applyTimeouts();
     return fail("EINPROGRESS");
   }
 
@@ -290,6 +297,11 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (count > 0) connection!.write(bytes.subarray(0, count));
     this.afterSend(count < bytes.length);
     return count > 0 || bytes.length === 0 ? count : fail("EAGAIN");
+  }
+
+  /** A write that has sent something leaves the error for the next call. */
+  override resumeWrite(hasWritten: boolean): void {
+    if (hasWritten && (this.isWriteShut || this.connection?.state !== "open")) fail("EPIPE");
   }
 
   protected afterSend(wasShort: boolean): void {
@@ -345,11 +357,27 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (isReset || (!this.waitsForRoom && !mayBeReset)) this.polled.delete(this);
   }
 
+  protected applyTimeouts(): void {
+    if (this.connection === undefined) return;
+    this.connection.timeouts = timeoutsOf({
+      userTimeoutMs: this.option(IPPROTO_TCP, TCP_USER_TIMEOUT),
+      connectRetries: this.option(IPPROTO_TCP, TCP_SYNCNT),
+      idleMs: this.idleMs,
+      probeIntervalMs: 1_000 * this.option(IPPROTO_TCP, TCP_KEEPINTVL),
+      probes: this.option(IPPROTO_TCP, TCP_KEEPCNT),
+    });
+  }
+
+  /** The silence after which keep-alive probes the peer. */
+  private get idleMs(): number {
+    return 1_000 * (this.option(IPPROTO_TCP, TCP_KEEPIDLE) || defaultIdleSeconds);
+  }
+
   override applyOptions(): void {
+    this.applyTimeouts();
     if (this.state !== "connected") return;
     const connection = this.connection!;
-    const idleMs = 1_000 * (this.option(IPPROTO_TCP, TCP_KEEPIDLE) || defaultIdleSeconds);
-    connection.keepAlive(this.option(SOL_SOCKET, SO_KEEPALIVE) === 0 ? undefined : idleMs);
+    connection.keepAlive(this.option(SOL_SOCKET, SO_KEEPALIVE) === 0 ? undefined : this.idleMs);
     const receiveBytes = this.bufferBytes(SO_RCVBUF);
     if (receiveBytes !== undefined) {
       // Half of it is here, and half in the connection.
@@ -378,7 +406,12 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.isReadShut ||= reading;
     this.isWriteShut ||= writing;
     if (writing) this.connection!.finish();
+    if (this.isReadShut && this.isWriteShut) this.refuseData();
     this.notify();
+  }
+
+  protected refuseData(): void {
+    this.connection!.refusesData = true;
   }
 
   override close(): void {
@@ -408,7 +441,11 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   data(bytes: Buffer): void {
     // A packet on loopback has 64 KiB.
     this.input.add(bytes, this.connection!.peer !== this.kernel.host.id && !this.isReadShut);
-    if (this.input.length >= this.maxUnreadBytes) this.connection!.pause();
+    if (this.input.length >= this.maxUnreadBytes) this.pause(this.connection!);
+  }
+
+  protected pause(connection: Connection): void {
+    connection.pauseUntilFailure();
   }
 
   ended(): void {

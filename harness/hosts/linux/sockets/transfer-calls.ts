@@ -78,7 +78,7 @@ function senderOf(task: Task, fd: number, flags: number): Socket {
 }
 
 function send(task: Task, socket: Socket, bytes: Buffer, flags: number, envelope?: Envelope): Result {
-  const raisesSignal = !has(flags, MSG_NOSIGNAL) && socket.type === SOCK_STREAM;
+  const raisesSignal = !has(flags, MSG_NOSIGNAL);
   let unsent = envelope;
   const write = (rest: Buffer): number => {
     const count = socket.send(rest, unsent);

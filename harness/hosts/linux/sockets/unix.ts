@@ -224,6 +224,11 @@ export class UnixSocket extends Socket {
     return count;
   }
 
+  override resumeWrite(): void {
+    this.reportError();
+    if (this.isWriteShut) fail("EPIPE");
+  }
+
   private targetOfStream(envelope: Envelope | undefined): UnixSocket {
     if (envelope?.to !== undefined) fail(this.peer === undefined ? "EOPNOTSUPP" : "EISCONN");
     const peer = this.peer ?? fail("ENOTCONN");

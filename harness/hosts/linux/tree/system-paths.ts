@@ -1,22 +1,27 @@
 /** The table of paths under /dev, /etc, /proc and /sys, each with its degree of support: see ../support.ts. PID stands for a process. */
 
-import { basename } from "node:path/posix";
 import { PAGE_SIZE } from "../abi/files.ts";
 import { RLIMIT_NOFILE, RLIMIT_STACK } from "../abi/process.ts";
+import { AF_INET, AF_INET6 } from "../abi/sockets.ts";
+import { decodeText } from "../abi/text.ts";
+import { fail } from "../failure.ts";
 import { type DeviceOptions, nullDevice, zeroDevice } from "../files/device.ts";
 import type { Kernel } from "../kernel.ts";
-import { maxDescriptors, memoryBytes, userId } from "../limits.ts";
+import { maxDescriptors, maxDeviceBytes, maxThreadNameBytes, memoryBytes, userId } from "../limits.ts";
 import { kernelRelease, limitOf } from "../process-calls.ts";
 import { nameServer } from "../sockets/dns.ts";
 import type { Support } from "../support.ts";
-import type { ProcessState, Task } from "../task.ts";
+import type { ProcessState, Task, ThreadState } from "../task.ts";
+import { tcpTable, udpTable, unixTable } from "./socket-tables.ts";
 
-/** `process`: the one that the path names, or else the caller's. */
-type Make<T> = (task: Task, process: ProcessState) => T;
+/** `process`: the one that the path names, or else the caller's. `thread`: the one that it names, or else the main thread. */
+type Make<T> = (task: Task, process: ProcessState, thread: ThreadState) => T;
 
 export interface SystemPath extends Support {
   /** The contents of a file. */
   readonly text?: Make<string>;
+  /** What a write to the file does. */
+  readonly write?: Make<(bytes: Buffer) => void>;
   /** The target of a symbolic link. */
   readonly target?: Make<string>;
   readonly device?: Make<DeviceOptions>;
@@ -24,14 +29,16 @@ export interface SystemPath extends Support {
 
 const file = (text: Make<string>, note?: string): SystemPath => ({ degree: note === undefined ? "full" : "partial", note, text });
 const lines = (make: Make<readonly string[]>, note?: string): SystemPath =>
-  file((task, process) => `${make(task, process).join("\n")}\n`, note);
+  file((task, process, thread) => `${make(task, process, thread).join("\n")}\n`, note);
 const value = (text: string | number): SystemPath => lines(() => [String(text)]);
 const link = (target: Make<string>): SystemPath => ({ degree: "full", target });
 const device = (options: DeviceOptions): SystemPath => ({ degree: "full", device: () => options });
 
+const limitedRead = `One call reads at most ${maxDeviceBytes / 2 ** 20} MiB.`;
+
 function randomDevice(path: string, minor: number): SystemPath {
   const options = ({ kernel }: Task): DeviceOptions => ({ path, minor, source: (length) => kernel.randomBytes(length) });
-  return { degree: "partial", note: "The bytes follow the seed.", device: options };
+  return { degree: "partial", note: `The bytes follow the seed. ${limitedRead}`, device: options };
 }
 
 /** Of version 4 and variant 1, as RFC 9562 defines them. */
@@ -53,12 +60,16 @@ function absent(note: string, paths: string): Record<string, SystemPath> {
 }
 
 const noUsage = "The figures of usage are constant.";
+const onlyOpenSockets = "It lists only sockets that have a descriptor, and none of their timers.";
 const residentPages = 2_560;
 const virtualPages = 25_600;
 const kB = (bytes: number): string => `${bytes / 1_024} kB`;
 const processors = ({ cpus }: Kernel): number[] => Array.from({ length: cpus }, (_, i) => i);
 const processorRange = ({ cpus }: Kernel): string => (cpus === 1 ? "0" : `0-${cpus - 1}`);
-const nameOf = ({ executable }: ProcessState): string => basename(executable).slice(0, 15);
+const stateNames = { R: "running", S: "sleeping", T: "stopped", Z: "zombie" } as const;
+const tickNs = 1e7;
+/** A zombie still counts its main thread. */
+const threadCountOf = ({ threads, mainThread }: ProcessState): number => threads.length + (mainThread.state === "Z" ? 1 : 0);
 const uptimeSeconds = ({ clock }: Kernel): number => clock.monotonicNs / 1e9;
 
 /** The features of the one processor model that programs see. */
@@ -83,11 +94,16 @@ function describeProcessor(cpu: number, { cpus }: Kernel): string[] {
 }
 
 /** See proc_pid_stat(5). */
-function describeProcess(process: ProcessState): string {
-  const { pid, parentPid, threadIds } = process;
+function describeProcess(process: ProcessState, { tid, name, state }: ThreadState): string {
+  const { parentPid, groupId, sessionId, startedNs } = process;
   const fields = new Array<string | number>(52).fill(0);
-  const known = { 1: pid, 2: `(${nameOf(process)})`, 3: "R", 4: parentPid, 5: pid, 6: pid, 8: -1, 18: 20 };
-  const sizes = { 20: threadIds.length, 22: 1, 23: virtualPages * PAGE_SIZE, 24: residentPages };
+  const known = { 1: tid, 2: `(${name})`, 3: state, 4: parentPid, 5: groupId, 6: sessionId, 8: -1, 18: 20 };
+  const sizes = {
+    20: threadCountOf(process),
+    22: Math.floor(startedNs / tickNs),
+    23: virtualPages * PAGE_SIZE,
+    24: residentPages,
+  };
   for (const [position, text] of Object.entries({ ...known, ...sizes })) fields[Number(position) - 1] = text;
   return fields.join(" ");
 }
@@ -106,7 +122,7 @@ const mounts = lines(() => [
 
 export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/dev/null": device(nullDevice),
-  "/dev/zero": device(zeroDevice),
+  "/dev/zero": { ...device(zeroDevice), degree: "partial", note: limitedRead },
   "/dev/full": device({ ...zeroDevice, path: "/dev/full", minor: 7, isFull: true }),
   "/dev/random": randomDevice("/dev/random", 8),
   "/dev/urandom": randomDevice("/dev/urandom", 9),
@@ -114,7 +130,10 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/dev/stdin": link(() => "/proc/self/fd/0"),
   "/dev/stdout": link(() => "/proc/self/fd/1"),
   "/dev/stderr": link(() => "/proc/self/fd/2"),
-  ...absent("The machine has no terminal and no system log.", "/dev/tty /dev/console /dev/log /dev/kmsg"),
+  ...absent(
+    "The machine has no terminal and no system log.",
+    "/dev/tty /dev/console /dev/log /dev/kmsg /proc/tty /proc/PID/ctty",
+  ),
 
   "/etc/hosts": lines(({ kernel: { host } }) => {
     const nodes = new Set([host.id, ...host.ctx.servers]);
@@ -138,22 +157,32 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/PID/exe": link((_task, { executable }) => executable),
   "/proc/PID/cwd": link((_task, { directory }) => directory),
   "/proc/PID/root": link(() => "/"),
-  "/proc/PID/cmdline": file((_task, { argv }) => argv.map((one) => `${one}\0`).join(""), "A changed title does not show."),
+  "/proc/PID/cmdline": file(
+    (_task, { argv }, { state }) => (state === "Z" ? "" : argv.map((one) => `${one}\0`).join("")),
+    "A changed title does not show.",
+  ),
   "/proc/PID/environ": file((_task, { environment }) => environment.map((one) => `${one}\0`).join("")),
-  "/proc/PID/comm": lines((_task, process) => [nameOf(process)], "It is the name of the executable."),
+  "/proc/PID/comm": {
+    ...lines((_task, _process, { name }) => [name]),
+    write: (task, process, thread) => (bytes) => {
+      if (task.process !== process) fail("EINVAL");
+      thread.name = decodeText(bytes.subarray(0, maxThreadNameBytes)).split("\0")[0]!;
+    },
+  },
+  "/proc/PID/wchan": file(() => "0", "It names no function of the kernel."),
   "/proc/PID/maps": file((_task, process) => process.describeMappings(), "It is empty for a Go role."),
   "/proc/PID/stat": lines(
-    (_task, process) => [describeProcess(process)],
-    `${noUsage} Every process is running, and leads its own group and session.`,
+    (_task, process, thread) => [describeProcess(process, thread)],
+    `${noUsage} Process 1 and the parent of the first process are not in /proc.`,
   ),
   "/proc/PID/statm": lines(() => [`${virtualPages} ${residentPages} 0 0 0 ${residentPages} 0`], noUsage),
-  "/proc/PID/status": lines(({ kernel }, process) => {
+  "/proc/PID/status": lines(({ kernel }, process, thread) => {
     const ids = new Array(4).fill(userId).join("\t");
     const identity = {
-      Name: nameOf(process),
-      State: "R (running)",
+      Name: thread.name,
+      State: `${thread.state} (${stateNames[thread.state]})`,
       Tgid: process.pid,
-      Pid: process.pid,
+      Pid: thread.tid,
       PPid: process.parentPid,
     };
     const memory = {
@@ -161,7 +190,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
       VmHWM: kB(residentPages * PAGE_SIZE),
       VmRSS: kB(residentPages * PAGE_SIZE),
     };
-    const threads = { Threads: process.threadIds.length, Cpus_allowed_list: processorRange(kernel) };
+    const threads = { Threads: threadCountOf(process), Cpus_allowed_list: processorRange(kernel) };
     return Object.entries({ ...identity, TracerPid: 0, Uid: ids, Gid: ids, ...memory, ...threads }).map(
       ([name, text]) => `${name}:\t${text}`,
     );
@@ -181,6 +210,16 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
     "3 1 0:4 / /dev/shm rw - tmpfs tmpfs rw",
   ]),
   "/proc/mounts": mounts,
+  "/proc/net": link(() => "self/net"),
+  "/proc/PID/net/tcp": lines((task) => tcpTable(task, AF_INET), onlyOpenSockets),
+  "/proc/PID/net/tcp6": lines((task) => tcpTable(task, AF_INET6), onlyOpenSockets),
+  "/proc/PID/net/udp": lines((task) => udpTable(task, AF_INET), onlyOpenSockets),
+  "/proc/PID/net/udp6": lines((task) => udpTable(task, AF_INET6), onlyOpenSockets),
+  "/proc/PID/net/unix": lines(unixTable, onlyOpenSockets),
+  ...absent(
+    "As in a kernel without these protocols.",
+    "raw raw6 packet netlink icmp icmp6 udplite udplite6 sctp ax25 ipx sockstat6".replace(/\w+/g, "/proc/PID/net/$&"),
+  ),
   "/proc/cpuinfo": lines(({ kernel }) => processors(kernel).flatMap((cpu) => describeProcessor(cpu, kernel))),
   "/proc/meminfo": lines(({ kernel }) => {
     const sizes = ["MemTotal", "MemFree", "MemAvailable"].map((name) => `${name}: ${kB(memoryBytes)}`);
@@ -204,7 +243,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/sys/kernel/random/uuid": lines(({ kernel }) => [randomUuid(kernel)], "The bytes follow the seed."),
   "/proc/sys/net/core/somaxconn": value(4_096),
   "/proc/sys/vm/max_map_count": value(262_144),
-  "/proc/sys/vm/overcommit_memory": value(1),
+  "/proc/sys/vm/overcommit_memory": lines(() => ["1"], "As this setting says, no allocation is refused for its size."),
   ...Object.fromEntries(
     ["online", "possible", "present"].map((name) => [
       `/sys/devices/system/cpu/${name}`,
@@ -216,7 +255,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
     "As in a kernel without huge pages and NUMA.",
     "/sys/kernel/mm /sys/devices/system/node /proc/PID/numa_maps /proc/sys/vm/zone_reclaim_mode",
   ),
-  ...absent("As in a kernel without IPv6.", "/proc/net/if_inet6 /proc/sys/net/ipv6"),
+  ...absent("As in a kernel without IPv6.", "/proc/net/if_inet6 /proc/PID/net/if_inet6 /proc/sys/net/ipv6"),
   ...absent(
     "As in a kernel without these options.",
     "/sys/fs/selinux /proc/sys/crypto /proc/pressure /proc/PID/attr /proc/PID/io /proc/PID/smaps /proc/PID/smaps_rollup /proc/PID/coredump_filter /proc/PID/loginuid /proc/version_signature",

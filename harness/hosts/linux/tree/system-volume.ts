@@ -2,14 +2,14 @@
 
 import { basename, dirname } from "node:path/posix";
 import { earlierSystemFiles } from "../../../compat/formats.ts";
-import { PROC_SUPER_MAGIC, S_IFCHR, S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../abi/files.ts";
+import { O_ACCMODE, O_RDONLY, PROC_SUPER_MAGIC, S_IFCHR, S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../abi/files.ts";
 import { encodeText } from "../abi/text.ts";
 import { fail } from "../failure.ts";
 import { Device } from "../files/device.ts";
 import { DiskFile } from "../files/disk-file.ts";
 import { contentsOf, ReadOnlyFile } from "../files/read-only-file.ts";
 import { type Listed, type OpenFile, type Status, typeOf } from "../open-file.ts";
-import type { ProcessState, Task } from "../task.ts";
+import type { ProcessState, Task, ThreadState } from "../task.ts";
 import { type SystemPath, systemPaths } from "./system-paths.ts";
 import { devices, inodeOfPath, type Node, type Volume } from "./volume.ts";
 
@@ -37,11 +37,32 @@ const processPrefix = /^\/proc\/(\d+)(?:\/task\/(\d+))?(?=\/|$)/;
 /** The key of a path in the table. The folder of a thread has the files of its process. */
 const keyOf = (path: string): string => path.replace(processPrefix, "/proc/PID");
 
-function processOf(task: Task, path: string): ProcessState | undefined {
-  const [, pid, tid] = processPrefix.exec(path) ?? [];
-  if (pid === undefined) return task.process;
-  const process = task.findProcess(Number(pid));
-  return tid === undefined || process?.threadIds.includes(Number(tid)) === true ? process : undefined;
+/** Whom a path describes. */
+interface Subject {
+  readonly process: ProcessState;
+  readonly thread: ThreadState;
+}
+
+const threadsOf = ({ mainThread, threads }: ProcessState): ThreadState[] => [...new Set([mainThread, ...threads])];
+
+/** As on Linux, each thread also has a folder directly in /proc, which is not listed. */
+function subjectOf(task: Task, path: string): Subject | undefined {
+  const [, pid = task.process.pid, tid = pid] = processPrefix.exec(path) ?? [];
+  const find = (process: ProcessState, id: string | number) => threadsOf(process).find((thread) => thread.tid === Number(id));
+  const process = task.processes.get(Number(pid)) ?? [...task.processes.values()].find((one) => find(one, pid) !== undefined);
+  const thread = process && find(process, tid);
+  return thread && { process: process!, thread };
+}
+
+/** A file that passes each write on to the kernel. */
+class SettingFile extends ReadOnlyFile {
+  onWrite: ((bytes: Buffer) => void) | undefined;
+
+  override write(bytes: Buffer): number {
+    if (this.onWrite === undefined) fail("EBADF");
+    this.onWrite(bytes);
+    return bytes.length;
+  }
 }
 
 const statusAt = (path: string, mode: number): Status => ({ mode, device: devices.system, inode: inodeOfPath(path) });
@@ -69,17 +90,29 @@ function descriptorNode(path: string, file: OpenFile): Node {
   return linkNode(path, target, { type, file, status: () => status, open });
 }
 
-function nodeOf(task: Task, process: ProcessState, path: string, { text, target, device }: SystemPath): Node | undefined {
-  if (target !== undefined) return linkNode(path, target(task, process));
+function nodeOf(
+  task: Task,
+  { process, thread }: Subject,
+  path: string,
+  { text, target, device, write }: SystemPath,
+): Node | undefined {
+  if (target !== undefined) return linkNode(path, target(task, process, thread));
   if (device !== undefined) {
-    const options = device(task, process);
+    const options = device(task, process, thread);
     return { type: S_IFCHR, status: () => new Device(options).status(), open: (_opener, flags) => new Device(options, flags) };
   }
   if (text === undefined) return undefined;
-  const load = () => contentsOf(encodeText(text(task, process)));
+  const load = () => contentsOf(encodeText(text(task, process, thread)));
+  const mode = write === undefined ? 0o444 : 0o644;
   // As on Linux, the files of the kernel report the size 0.
-  const status = (): Status => ({ ...statusAt(path, S_IFREG | 0o444), size: path.startsWith("/etc/") ? load().size : 0 });
-  return { type: S_IFREG, status, open: () => new ReadOnlyFile(path, status(), load) };
+  const status = (): Status => ({ ...statusAt(path, S_IFREG | mode), size: path.startsWith("/etc/") ? load().size : 0 });
+  if (write === undefined) return { type: S_IFREG, status, open: () => new ReadOnlyFile(path, status(), load) };
+  const open = (_opener: Task, flags: number): OpenFile => {
+    const file = new SettingFile(path, status(), load);
+    if ((flags & O_ACCMODE) !== O_RDONLY) file.onWrite = (bytes) => write(task, process, thread)(bytes);
+    return file;
+  };
+  return { type: S_IFREG, isWritable: true, status, open };
 }
 
 export const systemVolume: Volume = {
@@ -87,24 +120,27 @@ export const systemVolume: Volume = {
 
   lookup(task, path) {
     const key = keyOf(path);
-    const process = processOf(task, path);
-    if (process === undefined || path.startsWith("/proc/PID")) return undefined;
+    const subject = subjectOf(task, path);
+    if (subject === undefined || path.startsWith("/proc/PID")) return undefined;
     if (directories.has(key)) return directoryNode(path);
     if (dirname(key) !== descriptorFolder) {
       const entry = Object.hasOwn(systemPaths, key) ? systemPaths[key] : undefined;
       const isHidden = task.kernel.legacy.fewSystemFiles && !earlierSystemFiles.has(key);
-      return entry === undefined || isHidden ? undefined : nodeOf(task, process, path, entry);
+      return entry === undefined || isHidden ? undefined : nodeOf(task, subject, path, entry);
     }
-    const file = /^\d+$/.test(basename(key)) ? process.descriptors.find(Number(basename(key))) : undefined;
+    const file = /^\d+$/.test(basename(key)) ? subject.process.descriptors.find(Number(basename(key))) : undefined;
     return file && descriptorNode(path, file);
   },
 
   list(task, path) {
     const key = keyOf(path);
-    const process = processOf(task, path);
-    let names = [...(directories.get(key) ?? [])].map((name) => (name === "PID" ? String(task.process.pid) : name));
-    if (key === descriptorFolder) names = process?.descriptors.numbers.map(String) ?? [];
-    if (key === threadFolder) names = process?.threadIds.map(String) ?? [];
+    const process = subjectOf(task, path)?.process;
+    if (process === undefined) return [];
+    let names = [...(directories.get(key) ?? [])].flatMap((name) =>
+      name === "PID" ? [...task.processes.keys()].map(String) : name,
+    );
+    if (key === descriptorFolder) names = process.descriptors.numbers.map(String);
+    if (key === threadFolder) names = threadsOf(process).map(({ tid }) => String(tid));
     return names.flatMap((name): Listed[] => {
       const node = this.lookup(task, `${path}/${name}`);
       return node === undefined ? [] : [{ name, type: node.type, inode: inodeOfPath(`${path}/${name}`) }];
@@ -113,7 +149,7 @@ export const systemVolume: Volume = {
 
   onAbsent(task, path) {
     const key = keyOf(path);
-    const isGone = processOf(task, path) === undefined || key.startsWith(`${descriptorFolder}/`);
+    const isGone = subjectOf(task, path) === undefined || key.startsWith(`${descriptorFolder}/`);
     if (isGone || absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`))) return;
     task.kernel.missing.record(`the file ${key}`, task.kernel.nowMs);
   },

@@ -4,7 +4,7 @@ import { basename, dirname } from "node:path/posix";
 import { isNameTooLong } from "../../machine/disk/file-system.ts";
 import { AT_FDCWD, MAXSYMLINKS, S_IFDIR, S_IFLNK } from "../abi/files.ts";
 import { decodeText } from "../abi/text.ts";
-import { fail } from "../failure.ts";
+import { errorNameOf, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import { type Listed, typeOf } from "../open-file.ts";
 import type { Task } from "../task.ts";
@@ -144,12 +144,22 @@ export class Tree {
     return [dot("."), dot(".."), ...entries];
   }
 
-  private lookup(task: Task, parent: Resolved, name: string): Resolved {
+  protected lookup(task: Task, parent: Resolved, name: string): Resolved {
     if (isNameTooLong(name)) fail("ENAMETOOLONG");
     const path = childOf(parent.path, name);
     const volume = this.mounts.get(path) ?? parent.volume;
-    const node = volume.lookup(task, path) ?? (this.implied.has(path) ? directoryNode(path) : undefined);
+    const node = this.implied.has(path) ? this.lookupImplied(task, volume, path) : volume.lookup(task, path);
     return { path, volume, node };
+  }
+
+  /** Linux keeps the directories above a mount point in memory, so a read error of the disk hides no other volume. */
+  protected lookupImplied(task: Task, volume: Volume, path: string): Node {
+    try {
+      return volume.lookup(task, path) ?? directoryNode(path);
+    } catch (thrown) {
+      if (errorNameOf(thrown) !== "EIO") throw thrown;
+      return directoryNode(path);
+    }
   }
 
   private startOf(task: Task, directory: number): string {

@@ -14,6 +14,8 @@ export interface Node {
   readonly followed?: Node | undefined;
   /** The open file that such a link leads to. */
   readonly file?: OpenFile;
+  /** Set for a file of /proc that takes writes. */
+  readonly isWritable?: boolean;
   status(): Status;
   /** `flags`: those of open(2). */
   open(task: Task, flags: number): OpenFile;

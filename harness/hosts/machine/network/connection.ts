@@ -4,6 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { EventLoop, Task } from "../loop.ts";
 import type { CallPosition, Progress } from "../progress.ts";
 import type { Segment } from "./segment.ts";
+import { defaultTimeouts, maxRetryMs, type Timeouts } from "./timeouts.ts";
 import { nameTraffic } from "./traffic.ts";
 
 export type Failure = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT" | "EPIPE";
@@ -33,6 +34,7 @@ export interface Stack {
   forget(connection: Connection): void;
 }
 
+const keepAliveType = "keep-alive";
 const firstRetryMs = 200;
 /** The event loop runs a task that is due within a microsecond at once, so a timer that sets itself again must wait for longer than that. */
 const minRetryMs = 0.002;
@@ -76,6 +78,10 @@ export class Connection {
   failure: Failure | undefined;
   /** True once an HTTP response has upgraded the connection to WebSocket. */
   isUpgraded = false;
+  /** Set once the program has shut down both directions. Further data then breaks the connection. */
+  refusesData = false;
+  /** The `timeoutMs` of the stack shortens each. */
+  timeouts: Timeouts = defaultTimeouts;
   private readonly stack: Stack;
   /** Whether the program has closed its socket, or has ended. */
   private isOrphan = false;
@@ -109,6 +115,7 @@ export class Connection {
   private readonly early = new Map<number, Segment>();
   private readonly unread: string[] = [];
   private isReading = true;
+  private resumesAtFailure = false;
   private readBytes = 0;
   /** What the peer was last told. */
   private readonly told = { ack: 0, read: 0 };
@@ -176,6 +183,12 @@ export class Connection {
     this.isReading = false;
   }
 
+  /** Like `pause`, for a socket that must learn of a failure at once. It then gets the remaining data, and the failure. */
+  pauseUntilFailure(): void {
+    this.isReading = this.failure !== undefined;
+    this.resumesAtFailure = true;
+  }
+
   resume(): void {
     if (this.isReading) return;
     this.isReading = true;
@@ -191,7 +204,7 @@ export class Connection {
       if (this.hasEnded) return;
       const left = this.heardMs + afterMs - this.stack.now();
       const isDue = left < 1;
-      if (isDue) this.sendProbe("keep-alive");
+      if (isDue) this.sendProbe(keepAliveType);
       this.probe = this.stack.loop.after(isDue ? afterMs : left, check);
     };
     this.probe = this.stack.loop.after(afterMs, check);
@@ -222,8 +235,12 @@ export class Connection {
   reset(): void {
     this.end = undefined;
     if (this.state === "closed") return;
-    this.stack.send(this.peer, { kind: "reset", type: "reset", c: this.number, n: this.nextOut });
+    this.sendReset();
     this.forget();
+  }
+
+  private sendReset(): void {
+    this.stack.send(this.peer, { kind: "reset", type: "reset", c: this.number, n: this.nextOut });
   }
 
   /** Takes back the writes that a killed process never reached. */
@@ -254,6 +271,7 @@ export class Connection {
     // Waking the writer for every few bytes would cut its data into crumbs.
     const hasRoom = this.state === "open" && sendBufferBytes - this.bufferedBytes >= maxBytes;
     if (this.rest !== undefined && hasRoom && this.takeRest()) this.end?.drained();
+    if (this.resumesAtFailure && this.failure !== undefined) this.isReading = true;
     while (this.end !== undefined && this.isReading && this.unread.length > 0) this.read();
     if (this.isReading && this.unread.length === 0 && !this.hasReadEnd) {
       this.hasReadEnd = this.peerEnded;
@@ -390,13 +408,23 @@ export class Connection {
     this.retry = task;
   }
 
+  /** How long Linux would wait for the acknowledgement that is due. */
+  private get linuxTimeoutMs(): number {
+    if (this.state === "connecting") return this.timeouts.connectMs;
+    return this.unacknowledged.at(-1)?.segment.type === keepAliveType ? this.timeouts.keepAliveMs : this.timeouts.dataMs;
+  }
+
+  private get timeoutMs(): number {
+    return Math.min(this.stack.timeoutMs, this.linuxTimeoutMs);
+  }
+
   private retryNow(): void {
     this.retry = undefined;
     const first = this.unacknowledged[0];
     if (first === undefined || this.state === "closed") return;
     const now = this.stack.now();
     if (this.isHeld(first)) this.waitingSinceMs = now;
-    if (now - this.waitingSinceMs >= this.stack.timeoutMs) {
+    if (now - this.waitingSinceMs >= this.timeoutMs) {
       this.fail("ETIMEDOUT");
       return;
     }
@@ -407,8 +435,8 @@ export class Connection {
       return;
     }
     for (const sent of this.unacknowledged) if (!this.isHeld(sent)) this.stack.send(this.peer, sent.segment);
-    this.retryMs *= 2;
-    this.retryAfter(Math.min(this.retryMs, this.waitingSinceMs + this.stack.timeoutMs - now));
+    this.retryMs = Math.min(2 * this.retryMs, maxRetryMs);
+    this.retryAfter(Math.min(this.retryMs, this.waitingSinceMs + this.timeoutMs - now));
   }
 
   // Receiving
@@ -466,8 +494,9 @@ export class Connection {
   }
 
   private onSegment(segment: Segment & { readonly n: number }): void {
-    if (this.isOrphan && bytesIn(segment) > 0 && segment.n >= this.nextIn) {
-      this.reset();
+    if ((this.isOrphan || this.refusesData) && bytesIn(segment) > 0 && segment.n >= this.nextIn) {
+      this.sendReset();
+      this.broke("ECONNRESET");
       return;
     }
     this.ackTask ??= this.stack.loop.after(ackDelayMs, () => this.acknowledge());

@@ -60,6 +60,24 @@ func init() {
 			say(err)
 		}
 	}
+	probes["closed-while-waiting"] = func([]string) {
+		old, next := must(Socketpair(AF_UNIX, SOCK_STREAM, 0)), tcpPair(func(int) {})
+		check(SetNonblock(next[0], true))
+		must(Write(next[1], []byte("next")))
+		read := func(fd int) {
+			bytes := make([]byte, 8)
+			count, err := Read(fd, bytes)
+			say(string(bytes[:max(0, count)]), err)
+		}
+		time.AfterFunc(time.Second, func() {
+			check(Dup2(next[0], old[0]))
+			check(Close(next[0]))
+			must(Write(old[1], []byte("old")))
+		})
+		read(old[0])
+		read(old[0])
+		read(old[1])
+	}
 	probes["backlog"] = func([]string) {
 		server, address := listenOnLoopback(1)
 		var clients []int
