@@ -330,6 +330,7 @@ describe("the source tree", () => {
         (path.startsWith("harness/") && hosting.includes(layerOf(path))) ||
         path.startsWith("harness/dev/bench/") ||
         path.startsWith("harness/dev/build/") ||
+        path.startsWith("harness/dev/corpus/") ||
         path.startsWith("harness/cli/")
       )
         continue;

@@ -55,7 +55,7 @@ export const packageSets = {
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
   learning: fromNpm("hosts/learner/testing", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),
-  publishedBugs: fromNpm("dev/bench/published/systems"),
+  publishedBugs: fromNpm("dev/corpus/systems"),
   raceShop: fromNpm("dev/testing/fixtures/race-shop", "--legacy-peer-deps"),
   sqliteDrivers: fromNpm("hosts/databases/sqlite/testing", "--legacy-peer-deps"),
   telemetry: fromNpm("dev/testing/fixtures/telemetry"),

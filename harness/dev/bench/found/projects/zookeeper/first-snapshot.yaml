@@ -1,7 +1,0 @@
-description: ZooKeeper starts again after a power cut soon after its first start
-app: ./zookeeper.app.ts
-start: first
-clients: 2
-workload: { records: { operations: 20, within: 1s } }
-faults: [{ power-cut: all, at: 500ms..1s, back-after: 100ms }]
-runs: 10

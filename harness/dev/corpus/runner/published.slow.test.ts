@@ -1,0 +1,28 @@
+/** Two published bugs, with limits that are counted in runs. */
+
+import { expect, it } from "vitest";
+import { readBug } from "./bugs.ts";
+import { openBuild } from "./command.ts";
+import { checkout } from "./paths.ts";
+import { prepareProject } from "./project.ts";
+import { search } from "./search.ts";
+import { replays, runForStory } from "./stories.ts";
+
+const options = { seconds: Number.POSITIVE_INFINITY, bail: true, firstSeed: 1 };
+
+it.each([
+  { name: "mariadb", runs: 5 },
+  { name: "postgresql", runs: 60 },
+])("finds and replays the bug of $name, and not in the corrected release", async ({ name, runs }) => {
+  const build = openBuild(checkout);
+  const bug = readBug(name);
+  const { found, others } = await search(build, bug, "faulty", { ...options, runs });
+  expect(others).toEqual([]);
+  expect(found).not.toEqual([]);
+  const project = prepareProject(bug, "faulty", "general");
+  const { failure } = await runForStory(build, project, { seed: found[0]!.seed });
+  expect(await replays(build, project, failure!)).toBe(true);
+
+  const corrected = await search(build, bug, "corrected", { ...options, runs: 2 });
+  expect(corrected).toMatchObject({ runs: 2, found: [], others: [], unknown: 0 });
+});

@@ -1,0 +1,32 @@
+/** Shows one bug: with its aimed scenario, or else by a search with the general one. */
+
+import type { Bug } from "./bugs.ts";
+import type { Build } from "./command.ts";
+import { prepareProject } from "./project.ts";
+import { type SearchOptions, search } from "./search.ts";
+import { omissions, runForStory, showsBug } from "./stories.ts";
+
+export interface Attempt {
+  readonly output: string;
+  /** Undefined if a run has shown this bug, with a story that mentions all that it must. */
+  readonly problem: string | undefined;
+}
+
+/** `options` limit the search for a bug without an aimed scenario. @throws Error if the release cannot be installed or run */
+export async function reproduce(build: Build, bug: Bug, options: SearchOptions, shrinkSeconds = 0): Promise<Attempt> {
+  const project = prepareProject(bug, "faulty", bug.aimed === undefined ? "general" : "aimed");
+  let seed: number | undefined;
+  if (bug.aimed === undefined) {
+    const { found, runs } = await search(build, bug, "faulty", { ...options, bail: true });
+    seed = found[0]?.seed;
+    if (seed === undefined) return { output: "", problem: `it has no aimed scenario, and ${runs} general runs missed it` };
+  }
+  const story = await runForStory(build, project, { shrinkSeconds, ...(seed !== undefined && { seed }) });
+  const output = `${project.scenario} in ${project.folder}\n${story.output}`;
+  if (!showsBug(bug, project, story)) {
+    const evidence = bug.evidence === undefined ? "" : `, and a story that matches ${bug.evidence}`;
+    return { output, problem: `expected a violation that matches ${bug.symptom}${evidence}` };
+  }
+  const omitted = omissions(bug, project, story.failure!);
+  return { output, problem: omitted.length === 0 ? undefined : `the story does not mention ${omitted.join(" or ")}` };
+}
