@@ -2,7 +2,8 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
@@ -60,7 +61,9 @@ function compileClock(): string {
 /** Runs Node.js with these arguments. Only a command with a watcher has its CPU time measured, which needs Linux and gcc. */
 export async function runNode(folder: string, args: readonly string[], watcher?: Watcher): Promise<Finished> {
   const [program, ...rest] = [...(watcher ? [compileClock()] : []), process.execPath, ...args];
-  const env = { SEEDQUAKE_CACHE: join(cacheFolder, "cache"), ...process.env };
+  // A command that is killed cannot remove its temporary files.
+  const temporary = mkdtempSync(join(tmpdir(), "corpus-"));
+  const env = { SEEDQUAKE_CACHE: join(cacheFolder, "cache"), ...process.env, TMPDIR: temporary };
   const beganMs = performance.now();
   const child = spawn(program!, rest, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "pipe"] });
   let output = "";
@@ -80,5 +83,6 @@ export async function runNode(folder: string, args: readonly string[], watcher?:
     child.kill(signal);
   }, watchIntervalMs);
   const [status] = (await once(child, "close").finally(() => clearInterval(timer))) as [number | null];
+  rmSync(temporary, { recursive: true, force: true });
   return { status, output, ...read() };
 }
