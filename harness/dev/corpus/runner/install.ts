@@ -50,14 +50,14 @@ export function goTool(module: string, path: string, ...others: string[]): Insta
 }
 
 /** Writes the manifest of a program that depends on the crate, and whose source is driver.rs in the parent folder. */
-export function fromCrates(name: string): Installer {
+export function fromCrates(name: string, optLevel: number): Installer {
   return (folder, version) => {
     mkdirSync(folder);
     const manifest = [
       'package = { name = "driver", version = "0.0.0", edition = "2021" }',
       'bin = [{ name = "driver", path = "../driver.rs" }]',
       `dependencies = { ${name} = "=${version}" }`,
-      'profile.release = { opt-level = 1, debug = "line-tables-only" }',
+      `profile.release = { opt-level = ${optLevel}, debug = "line-tables-only" }`,
     ];
     writeFileSync(join(folder, "Cargo.toml"), manifest.join("\n"));
   };

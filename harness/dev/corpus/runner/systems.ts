@@ -67,8 +67,9 @@ export const systems: Readonly<Record<string, System>> = {
     borrows: common,
     build: [compileDriver("driver.c -lduckdb", `release/node_modules/${duckdb}`)],
   },
-  fjall: { install: fromCrates("fjall"), borrows: common, build: cargo },
-  redb: { install: fromCrates("redb"), borrows: common, build: cargo },
+  // Optimizing its dependencies would take minutes.
+  fjall: { install: fromCrates("fjall", 0), borrows: common, build: cargo },
+  redb: { install: fromCrates("redb", 1), borrows: common, build: cargo },
   h2: {
     install: fromMaven("com.h2database:h2-mvstore", [], []),
     borrows: common,
