@@ -28,7 +28,6 @@ export default defineApp({
       ],
     },
   },
-  maintenance: ["BGREWRITEAOF"],
   timeoutMs: 200,
   async operate(op, { signal }) {
     if (op.f === "read") {
