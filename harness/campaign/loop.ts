@@ -12,7 +12,17 @@ import type { ShrinkProgress, Tally } from "./executors/executor.ts";
 import { runRemainingFindings } from "./findings/remaining.ts";
 import { searchFirst, withSearch } from "./findings/timed-search.ts";
 import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
-import { type Entry, lastOf, owns, type Shard, type Stretch, selectCountedEntries, stretches } from "./journal/slices.ts";
+import {
+  type Entry,
+  lastOf,
+  longSlices,
+  owns,
+  type Shard,
+  type Stretch,
+  selectCountedEntries,
+  shortSlices,
+  stretches,
+} from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";
 import { batchSize, paceOfQueue, paceOfThreads, type Standing } from "./pace.ts";
 import { maxRepeatedMs, type ShrinkOptions, shrinkFailures } from "./shrink-failures.ts";
@@ -38,6 +48,8 @@ export interface CampaignOptions extends ShrinkOptions {
   /** Only the runs of this one of several machines; `turn` is the campaign's place in its suite. */
   readonly shard?: Shard | undefined;
   readonly turn?: number;
+  /** See `JournalHead`. */
+  readonly hasLongSlices?: boolean;
   /** Runs that are done already, and where new ones are recorded. */
   readonly journal?: { readonly entries: readonly Entry[]; readonly append?: (entry: Entry) => void } | undefined;
   /** No runs: only what the journal holds. */
@@ -152,7 +164,19 @@ function* runBatches(
   prepared: Prepared,
   { baseSeed, count, bail }: Seeds,
   totals: CampaignTotals,
-  { shard, turn = 0, journal, timeMs, twice = false, slice = false, shrink, interrupted, onProgress, onRun }: CampaignOptions,
+  {
+    shard,
+    turn = 0,
+    hasLongSlices,
+    journal,
+    timeMs,
+    twice = false,
+    slice = false,
+    shrink,
+    interrupted,
+    onProgress,
+    onRun,
+  }: CampaignOptions,
 ): Steps<number | undefined> {
   const startedAt = performance.now();
   const elapsed = (): number => performance.now() - startedAt;
@@ -169,16 +193,18 @@ function* runBatches(
   const { hasCompleteServers } = prepared.world;
   const min = slice ? Math.ceil(count / 10) : count;
   const isEnough = (): boolean => slice && totals.runs >= min && meetsItsExpectation(prepared, totals);
-  const pace = tally === undefined ? paceOfThreads(min, timeMs, hasCompleteServers) : paceOfQueue(count, timeMs);
+  const pace =
+    tally === undefined ? paceOfThreads(min, timeMs, hasCompleteServers) : paceOfQueue(count, timeMs, hasCompleteServers);
   let submitted = 0;
   const standing = (): Standing => ({ workers: dispatch.workers, submitted, done: totals.runs, elapsedMs: elapsed() });
   // Totals do not tell which runs were fruitless, so with a queue the first ones are made here.
   const opening = tally !== undefined && seesAllRuns ? fruitlessRuns : 0;
   const isOwn = tally === undefined ? (part: number) => shard === undefined || owns(shard, part, turn) : undefined;
-  const todo = stretches(count, () => (submitted < opening ? opening : pace.size(standing())), isOwn, recorded);
+  const sizes = hasCompleteServers && hasLongSlices !== true ? shortSlices : longSlices;
+  const todo = stretches(count, () => (submitted < opening ? opening : pace.size(standing())), isOwn, recorded, sizes);
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
   const hasSecondRun = (): boolean => {
-    const [, second] = stretches(count, () => 1, isOwn, recorded);
+    const [, second] = stretches(count, () => 1, isOwn, recorded, sizes);
     return second !== undefined;
   };
   // The first result should not wait for a repetition, so the second batch makes that.

@@ -55,14 +55,14 @@ const firstJob = 10;
 /** Results count in the order of their seeds. With so many jobs for each thread, the others go on while that of a lost worker returns. */
 const maxAhead = 16;
 
-/** For workers that come and go. Jobs get shorter towards the end, so that all finish together. */
-export function paceOfQueue(count: number, timeMs: number | undefined): Pace {
+/** For workers that come and go. Jobs get shorter towards the end, so that all finish together. `areRunsLong`: see `paceOfThreads`. */
+export function paceOfQueue(count: number, timeMs: number | undefined, areRunsLong = false): Pace {
   let runMs: number | undefined;
   let jobs = 0;
   return {
     size({ workers, submitted, elapsedMs }) {
       const share = Math.ceil((count - submitted) / (workers * 3));
-      if (runMs === undefined) return Math.min(share, firstJob);
+      if (runMs === undefined) return areRunsLong ? 1 : Math.min(share, firstJob);
       const leftMs = (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
       const wantedMs = Math.min(jobMs, share * runMs, leftMs / maxAhead);
       return Math.ceil(Math.max(briefMs, (workers * 1_000) / maxJobsPerSecond, wantedMs) / runMs);

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Run } from "../run/run.ts";
 import { DistinctCount } from "./distinct.ts";
-import { type Entry, lastOf, owns, selectCountedEntries, sliceOf, stretches } from "./journal/slices.ts";
+import { type Entry, lastOf, owns, selectCountedEntries, shortSlices, sliceOf, stretches } from "./journal/slices.ts";
 import { CampaignTotals, maxSeeds, type TotalsData } from "./totals.ts";
 
 const limits = [
@@ -157,6 +157,15 @@ describe("slices", () => {
     ...stretches(max, size, mine, done),
   ];
   const entry = (from: number, to: number, ends = false): Entry => ({ from, to, ends, digest: "", part: of([]).data() });
+
+  it.each([50, 1_234, 6_000])("give four shards even shares of a server's %i runs", (count) => {
+    const shares = [1, 2, 3, 4].map((index) => [
+      ...stretches(count, 1, (slice) => owns({ index, of: 4 }, slice, 0), [], shortSlices),
+    ]);
+    const indexes = shares.flat().map(({ from }) => from);
+    expect(indexes.sort((a, b) => a - b)).toEqual(Array.from({ length: count }, (_, i) => i));
+    for (const { length } of shares) expect(Math.abs(length / (count / 4) - 1)).toBeLessThan(0.05);
+  });
 
   it("assign each run to one shard, and spread short campaigns over the shards", () => {
     for (const of of [1, 2, 3, 7]) {

@@ -47,7 +47,15 @@ export interface Writer {
 export interface JournalHead extends Asked {
   readonly journal: typeof format;
   readonly shard?: Shard | undefined;
+  /** The shard was begun by a version that divided the runs of complete servers like all others, and keeps its seeds. */
+  readonly hasLongSlices?: true;
   readonly writer: Writer;
+}
+
+const firstEditionWithShortSlices = 9;
+
+export function usesLongSlices(head: JournalHead): boolean {
+  return head.shard !== undefined && (head.hasLongSlices === true || (head.edition ?? 1) < firstEditionWithShortSlices);
 }
 
 export interface JournalFile {
@@ -74,9 +82,20 @@ export function journalIn(folder: string): string {
 }
 
 /** Begins a journal in this folder, in the place of an older one. */
-export function beginJournal(folder: string, asked: Asked, shard: Shard | undefined): (key: string, entry: Entry) => void {
+export function beginJournal(
+  folder: string,
+  asked: Asked,
+  shard: Shard | undefined,
+  hasLongSlices = false,
+): (key: string, entry: Entry) => void {
   const path = journalIn(folder);
-  const head: JournalHead = { journal: format, ...asked, ...(shard === undefined ? {} : { shard }), writer: ourselves() };
+  const head: JournalHead = {
+    journal: format,
+    ...asked,
+    ...(shard === undefined ? {} : { shard }),
+    ...(hasLongSlices && { hasLongSlices }),
+    writer: ourselves(),
+  };
   writeText(path, `${JSON.stringify(head)}\n`);
   return appendTo(path);
 }

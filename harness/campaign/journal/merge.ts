@@ -39,6 +39,17 @@ export function mergeJournals(files: readonly JournalFile[]): MergeResult {
   }
   const entries = new Map<string, Entry[]>();
   for (const file of files) for (const [key, all] of file.entries) entries.set(key, [...(entries.get(key) ?? []), ...all]);
-  const { journal: _journal, shard: _shard, ...asked } = first.head;
+  const resumed = files.find(({ head }) => head.hasLongSlices === true);
+  if (resumed !== undefined && [...entries.values()].some(hasOverlap))
+    throw new LoadError(
+      `${resumed.path} was begun by an earlier version, which divided the seeds differently from another of these shards; run it again without --resume`,
+      "merge",
+    );
+  const { hasLongSlices: _slices, journal: _journal, shard: _shard, ...asked } = first.head;
   return { asked, entries };
+}
+
+function hasOverlap(entries: readonly Entry[]): boolean {
+  const sorted = entries.toSorted((a, b) => a.from - b.from);
+  return sorted.some(({ from }, i) => from < (sorted[i - 1]?.to ?? 0));
 }

@@ -40,13 +40,14 @@ export function* stretches(
   size: number | (() => number),
   mine: ((slice: number) => boolean) | undefined,
   done: readonly Entry[],
+  sizes: SliceSizes = longSlices,
 ): Generator<Stretch, undefined> {
   const end = Math.min(max, lastOf(done));
   const taken = done.toSorted((a, b) => a.from - b.from);
   let next = 0;
   let at = 0;
   while (at < end) {
-    const { number, to } = mine === undefined ? { number: 0, to: end } : sliceOf(at);
+    const { number, to } = mine === undefined ? { number: 0, to: end } : sliceOf(at, sizes);
     if (mine?.(number) === false) {
       at = to;
       continue;
@@ -75,18 +76,32 @@ export function selectCountedEntries(entries: readonly Entry[]): readonly Entry[
   return entries.filter(({ from }) => from < end).sort((a, b) => a.from - b.from);
 }
 
+/** From each index on, the number of runs in a slice. */
+type SliceSizes = readonly (readonly [from: number, size: number])[];
+
 /** Runs whose first index is a multiple of this belong together: shards share them out, and a journal has them as its lines. */
-const sliceSizes = [
+export const longSlices: SliceSizes = [
   [0, 50],
   [5_000, 500],
   [50_000, 5_000],
-] as const;
+];
+
+/** For complete servers, whose campaigns have few runs that each take long. */
+export const shortSlices: SliceSizes = [
+  [0, 1],
+  [500, 10],
+  [5_000, 100],
+  [50_000, 1_000],
+];
 
 /** The fixed slice that a run's index in its campaign lies in. Long campaigns have longer ones. */
-export function sliceOf(index: number): { readonly from: number; readonly to: number; readonly number: number } {
+export function sliceOf(
+  index: number,
+  sizes: SliceSizes = longSlices,
+): { readonly from: number; readonly to: number; readonly number: number } {
   let number = 0;
-  for (const [i, [from, size]] of sliceSizes.entries()) {
-    const end = sliceSizes[i + 1]?.[0] ?? Number.POSITIVE_INFINITY;
+  for (const [i, [from, size]] of sizes.entries()) {
+    const end = sizes[i + 1]?.[0] ?? Number.POSITIVE_INFINITY;
     if (index >= end) {
       number += (end - from) / size;
       continue;

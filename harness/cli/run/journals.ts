@@ -12,6 +12,7 @@ import {
   journalIn,
   readJournal,
   removeJournal,
+  usesLongSlices,
   withoutHash,
   writerIn,
 } from "../../campaign/journal/journal.ts";
@@ -25,7 +26,7 @@ import { UsageError } from "../usage.ts";
 
 export interface Journals {
   /** For `runCampaign`; they take precedence over the flags. */
-  of(scenario: Scenario): Pick<CampaignOptions, "journal" | "gather" | "runs" | "timeMs">;
+  of(scenario: Scenario): Pick<CampaignOptions, "journal" | "hasLongSlices" | "gather" | "runs" | "timeMs">;
   /** The entries of a journal that another version wrote. */
   readonly earlier?: JournalFile["entries"] | undefined;
   /** The suite has finished, so the journal is no longer needed. */
@@ -68,12 +69,13 @@ export function openJournals(
   if (file === undefined && existsSync(journalIn(folder)) && shard === undefined)
     complain(`${journalIn(folder)}: an earlier run was interrupted here; this run starts again (--resume would continue it)`);
   const continued = isEarlier ? undefined : file;
-  const append = continued === undefined ? beginJournal(folder, asked, shard) : continueJournal(continued);
+  const hasLongSlices = file !== undefined && usesLongSlices(file.head);
+  const append = continued === undefined ? beginJournal(folder, asked, shard, hasLongSlices) : continueJournal(continued);
   return {
     earlier: isEarlier ? file.entries : undefined,
     of: (scenario) => {
       const key = campaignKey(scenario);
-      return { journal: { entries: continued?.entries.get(key) ?? [], append: (entry) => append(key, entry) } };
+      return { hasLongSlices, journal: { entries: continued?.entries.get(key) ?? [], append: (entry) => append(key, entry) } };
     },
     // The journal of a shard is the input of `merge`.
     done: () => shard === undefined && removeJournal(folder),

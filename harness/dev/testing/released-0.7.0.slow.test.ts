@@ -51,6 +51,9 @@ describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files 
     await expectCommand(`${resume} --shard 1/2 --out part1`, 1, "1 violation; 3 runs");
     await expectCommand(`${resume} --shard 2/2 --out part2`, 0, "; 0 runs");
     await expectCommand(merge, 1, "1 violation; 3 runs");
+    // A new shard has a seed that the resumed one has run too.
+    await type(folder, ...`${resume.replace(" --resume", "")} --shard 2/2 --out part2`.split(" "));
+    await expectCommand(merge, 2, "divided the seeds differently");
   });
 });
 
