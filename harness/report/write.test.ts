@@ -6,10 +6,10 @@ import type { Suite } from "../campaign/campaign.ts";
 import { pageIn } from "./html/document.ts";
 import type { OtherReport } from "./html/model.ts";
 import type { MissingPart } from "./missing.ts";
-import { reportedRun } from "./reported-run.ts";
+import { reportedFailures, reportedRun } from "./reported-run.ts";
 import type { Setting } from "./reporter.ts";
 import { failure, run, scenario, setting, suite, valid, violated } from "./testing/sample.ts";
-import { ensureWritable, ReportError, writeReports, writeRun } from "./write.ts";
+import { ensureWritable, ReportError, writeCounterexample, writeReports, writeRun } from "./write.ts";
 
 const folder = "mutants-raft-local-reads-408";
 let home: string;
@@ -40,6 +40,16 @@ const other: Suite = {
 };
 
 describe("writing reports", () => {
+  it("writes a counterexample ahead of its report, and keeps the user's files in its folder", () => {
+    writeReports(out, suite, setting);
+    writeFileSync(join(out, folder, "notes.txt"), "mine");
+    const whole = everything(out);
+    writeCounterexample(out, reportedFailures(suite.campaigns).get(failure)!, setting);
+    expect(readdirSync(join(out, folder)).sort()).toEqual(["counterexample.yaml", "notes.txt", "trace.jsonl"]);
+    writeReports(out, suite, setting);
+    expect(everything(out)).toEqual(whole);
+  });
+
   it("writes the summaries, and a folder for each failure", () => {
     const paths = writeReports(out, suite, setting);
     expect(Object.keys(everything(out)).sort()).toEqual([

@@ -203,11 +203,11 @@ function beginStaging(target: string, staged: StagedEntry[]): StagedEntry {
 }
 
 /** A folder with the files of one run, complete under its temporary name. */
-function stageRun(root: string, run: ReportedRun, setting: Setting, staged: StagedEntry[]): void {
+function stageRun(root: string, run: ReportedRun, setting: Setting, staged: StagedEntry[], files = runFiles): void {
   const { target, temporary } = beginStaging(join(root, run.folder), staged);
   refuseForeign(target);
   mkdirSync(temporary);
-  for (const file of runFiles) {
+  for (const file of files) {
     const text = partOf(setting, `${run.folder}/${file.name}`, () => file.render(run, setting));
     if (text !== undefined) writeDurably(join(temporary, file.name), text);
   }
@@ -300,6 +300,19 @@ export function writeReports(outDir: string, suite: Suite, given: Setting): stri
       stageOwnFile(root, file, text, staged);
     }
   });
+}
+
+/**
+ * Writes a failure's folder with only its counterexample and its trace, which survive if the command is killed before `writeReports` has
+ * replaced them with the whole report. If the folder cannot be written, the error is left to `writeReports`.
+ */
+export function writeCounterexample(outDir: string, run: ReportedRun, setting: Setting): void {
+  const files = runFiles.filter(({ name }) => name === "counterexample.yaml" || name === "trace.jsonl");
+  try {
+    write(outDir, (root, staged) => stageRun(root, run, setting, staged, files));
+  } catch (error) {
+    if (!(error instanceof ReportError)) throw error;
+  }
 }
 
 /** For a file with a fixed name, which the user may have too. */

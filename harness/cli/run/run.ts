@@ -14,7 +14,7 @@ import { exitStatus, uncheckedWarning } from "../../campaign/verdict.ts";
 import { type LogLevel, lookAt, noPaint, reportedFailures, reportedRun } from "../../report/index.ts";
 import { previewLines } from "../../report/reporters/console.ts";
 import { describeSkipped } from "../../report/words/skipped.ts";
-import { ensureWritable, writePage, writeReports, writeRun } from "../../report/write.ts";
+import { ensureWritable, writeCounterexample, writePage, writeReports, writeRun } from "../../report/write.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import { fullName, type StrategyName } from "../../scenario/index.ts";
@@ -296,6 +296,10 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       finished = done.length;
       // Several workers that were interrupted leave gaps between their seeds.
       if (shard === undefined && !(stopped() && (flags.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
+      // The stories, analyses and pages of complete servers can take minutes.
+      for (const failure of done.at(-1)!.failures)
+        if (failure.run.activity !== undefined)
+          writeCounterexample(flags.out, reportedFailures(done).get(failure)!, settle(done));
       status.clear();
       if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
     },

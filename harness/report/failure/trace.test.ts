@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { run, trace, traceOf } from "../testing/sample.ts";
-import { maxTracedBytes, traceLine, traceLines } from "./trace.ts";
+import { maxTracedBytes } from "../words/bytes.ts";
+import { traceLine, traceLines } from "./trace.ts";
 
 it("writes one record a line, in order, which reads back as it was", () => {
   const lines = traceLines(run).trimEnd().split("\n");

@@ -3,17 +3,8 @@
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { RunFile } from "../reporter.ts";
+import { withFewBytes } from "../words/bytes.ts";
 import { json } from "../words/text.ts";
-
-/** The most bytes of one write or TCP segment of a complete server that trace.jsonl keeps. */
-export const maxTracedBytes = 256;
-
-/** `value` with the beginning of its `bytes`, and their whole `length`. */
-function withFewBytes(value: unknown): unknown {
-  const { bytes } = Object(value);
-  if (typeof bytes !== "string" || bytes.length <= maxTracedBytes) return value;
-  return { ...Object(value), bytes: bytes.slice(0, maxTracedBytes), length: bytes.length };
-}
 
 function shortRecord(record: TraceRecord): TraceRecord {
   if (record.kind === "append") return { ...record, value: withFewBytes(record.value) };

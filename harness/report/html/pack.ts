@@ -2,6 +2,7 @@
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import { shortened } from "../../text/data.ts";
+import { withFewBytes } from "../words/bytes.ts";
 import { json } from "../words/text.ts";
 import type { PackedState, PackedTrace } from "./model.ts";
 
@@ -68,7 +69,8 @@ export class Values {
     if (value === undefined) return 0;
     const seen = this.known.get(value);
     if (seen !== undefined) return seen;
-    const text = json(value);
+    // Writes that differ only in bytes that are cut look the same on the page.
+    const text = json(withFewBytes(value, longestValue));
     let place = this.places.get(text);
     if (place === undefined) {
       // A page with every byte of large messages would not open.

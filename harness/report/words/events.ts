@@ -1,6 +1,7 @@
 /** Formats each kind of trace record, in the same way for all reports. Stories, causes, timelines and pages all take it from here. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { withFewBytes } from "./bytes.ts";
 import { messageDetail, messageName } from "./messages.ts";
 import { count, cut, formatData, formatRoughDuration, visible } from "./text.ts";
 
@@ -78,9 +79,13 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       return say("@", name === "" ? "continues" : `acts on its ${name} timer`, withData(name, record.data));
     }
     case "write":
-      return say("w", `writes ${visible(record.record)}`, `${visible(record.record)} ${formatData(record.value)}`);
+      return say("w", `writes ${visible(record.record)}`, `${visible(record.record)} ${formatData(withFewBytes(record.value))}`);
     case "append":
-      return say("a", `appends to ${visible(record.log)}`, `${visible(record.log)}[${record.index}] ${formatData(record.value)}`);
+      return say(
+        "a",
+        `appends to ${visible(record.log)}`,
+        `${visible(record.log)}[${record.index}] ${formatData(withFewBytes(record.value))}`,
+      );
     case "truncate":
       return say("t", `truncates ${visible(record.log)} to ${record.length}`, `${visible(record.log)} to ${record.length}`);
     case "sync":
