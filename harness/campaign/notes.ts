@@ -1,6 +1,7 @@
 /** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, membership changes, delays, and the remarks of its checkers. */
 
 import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts";
+import type { ServerRequests } from "../check/checkers/recording.ts";
 import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
@@ -11,6 +12,7 @@ import { notTested, unplannedExit, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
+import { unaskedNotes } from "./servers/requests.ts";
 import { untestedNotes } from "./servers/untested.ts";
 
 type Results = Pick<
@@ -19,7 +21,11 @@ type Results = Pick<
 >;
 
 /** The field `notes`, which is absent if there are none. */
-export function notesOf({ scenario, protocol, world }: Prepared, results: Results): Pick<Campaign, "notes"> {
+export function notesOf(
+  { scenario, protocol, world }: Prepared,
+  results: Results,
+  requests?: ServerRequests,
+): Pick<Campaign, "notes"> {
   const isPass = results.invalid === 0 && scenario.explicit === undefined;
   const { notes: ofSystem = [], maintenance = [] } = protocol as System;
   const notes = [
@@ -31,6 +37,7 @@ export function notesOf({ scenario, protocol, world }: Prepared, results: Result
     ...(results.notes ?? []),
     ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
+    ...(isPass ? unaskedNotes(requests) : []),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
   return notes.length === 0 ? {} : { notes };

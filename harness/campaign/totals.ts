@@ -1,6 +1,7 @@
 /** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
 
 import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
+import type { ServerRequests } from "../check/checkers/recording.ts";
 import { type Coverage, findingOf } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import { shapeKey } from "../run/failure/violation-shape.ts";
@@ -16,6 +17,7 @@ import type { Limit } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { DistinctCount, type DistinctData } from "./distinct.ts";
 import { behaviourOf } from "./forecast.ts";
+import { addRequests } from "./servers/requests.ts";
 
 /** So many seeds of each kind of violation are kept; the rest is counted. */
 export const maxSeeds = 1_000;
@@ -72,6 +74,7 @@ export interface TotalsData {
   readonly withoutExtras?: Readonly<ResponseCounts>;
   readonly withoutAddedFaults?: Readonly<ResponseCounts>;
   readonly alerts?: Scores;
+  readonly serverRequests?: ServerRequests;
 }
 
 /** In how many runs a monitor observed nothing, and for which facts and messages it waited. */
@@ -103,6 +106,7 @@ export class CampaignTotals {
   unjudged: Unjudged | undefined;
   exceeded: Exceeded | undefined;
   alerts: Scores | undefined;
+  serverRequests: ServerRequests | undefined;
   coverage: Coverage | undefined;
   /** By the invariant's name. */
   private readonly silentRuns = new Map<string, SilentRuns>();
@@ -144,6 +148,7 @@ export class CampaignTotals {
     this.figures.add(run.seed, run.figures);
     this.metrics.add(run);
     this.alerts = addScores(this.alerts, run.alerts);
+    this.serverRequests = addRequests(this.serverRequests, run.serverRequests);
     this.distinct.add(run.digest);
     this.behaviours?.add(behaviourOf(run));
     this.addDigest(digestAt(run.seed, run.digest));
@@ -185,6 +190,7 @@ export class CampaignTotals {
     this.figures.merge(part.figures);
     this.metrics.merge(part.metrics);
     this.alerts = addScores(this.alerts, part.alerts);
+    this.serverRequests = addRequests(this.serverRequests, part.serverRequests);
     this.distinct.merge(part.distinct);
     if (part.behaviours === undefined) this.behaviours = undefined;
     else this.behaviours?.merge(part.behaviours);
@@ -224,6 +230,7 @@ export class CampaignTotals {
       ...(this.mixtures.size > 0 && { mixtures: [...this.mixtures] }),
       ...(this.coverage && { coverage: this.coverage }),
       ...(this.alerts && { alerts: this.alerts }),
+      ...(this.serverRequests && { serverRequests: this.serverRequests }),
       ...(unjudged === undefined ? {} : { unjudged }),
       ...(exceeded === undefined ? {} : { exceeded }),
       ...(this.silentRuns.size === 0 ? {} : { silent: [...this.silentRuns], facts: [...this.facts] }),

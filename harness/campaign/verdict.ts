@@ -21,6 +21,7 @@ import { canForecast, forecastOf } from "./forecast.ts";
 import { holdsBySilence } from "./never.ts";
 import { notesOf } from "./notes.ts";
 import { coveredFiles } from "./servers/coverage.ts";
+import { unaskedServers } from "./servers/requests.ts";
 import { thoroughnessOf } from "./thoroughness.ts";
 import type { CampaignTotals } from "./totals.ts";
 
@@ -81,7 +82,8 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const isCutShort = end.cutShortOf !== undefined && totals.counts.invalid === 0 && !end.interrupted;
   const cutShort = isCutShort ? `; cut short by --time after only ${totals.runs} of ${end.cutShortOf} runs` : "";
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
-  const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
+  const asksAllServers = unaskedServers(totals.serverRequests).length === 0;
+  const thoroughness = asksAllServers && verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
   const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
   const results = totals.results();
   const unchecked = verdict === "as expected" ? uncheckedWarning(prepared) : undefined;
@@ -96,14 +98,18 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     reason: `${reason}${cutShort}${exceeded}`,
     ...(isCutShort && { cutShortOf: end.cutShortOf }),
     ...results,
-    ...notesOf(prepared, {
-      ...results,
-      notes: [
-        ...(unchecked === undefined ? [] : [warning(unchecked)]),
-        ...upgradeNotes(scenario, totals),
-        ...(results.notes ?? []),
-      ],
-    }),
+    ...notesOf(
+      prepared,
+      {
+        ...results,
+        notes: [
+          ...(unchecked === undefined ? [] : [warning(unchecked)]),
+          ...upgradeNotes(scenario, totals),
+          ...(results.notes ?? []),
+        ],
+      },
+      totals.serverRequests,
+    ),
     ...(codeCoverage.length > 0 && { codeCoverage }),
     ...(thoroughness === undefined ? {} : { thoroughness }),
     ...(forecast === undefined ? {} : { forecast }),

@@ -59,6 +59,9 @@ const lastFormatWith = {
 
   /** A waiting call does not hold its open file, no socket option sets a timeout, and /proc lists neither other processes nor sockets. */
   lenientKernel: 5,
+
+  /** The final probes of an app do not ask each server. */
+  undirectedProbes: 5,
 } as const;
 
 export const earlierSystemFiles: ReadonlySet<string> = new Set([

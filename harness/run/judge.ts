@@ -50,7 +50,7 @@ export function judgeRun(
     notes.push(...(found.notes ?? []));
     remarks.push(...(found.remarks ?? []));
     coverage ??= found.coverage;
-    return found;
+    return withServerNamed(found, recording);
   });
   const finding = unlessUnstartable(own, reruns);
   const { migrationWaits } = recording;
@@ -88,6 +88,7 @@ export function judgeRun(
     ...(recording.membership && { membership: recording.membership }),
     ...(recording.delayCoverage && { delaySites: delaySitesOf(recording.delayCoverage, listedLines(prepared.scenario)) }),
     ...(recording.activity && { activity: recording.activity }),
+    ...(recording.serverRequests && { serverRequests: recording.serverRequests }),
     ...(recording.inputs && { inputs: recording.inputs }),
     virtualUs: endUs,
     ...(recording.postponedUs && { postponedUs: recording.postponedUs }),
@@ -102,6 +103,19 @@ export function judgeRun(
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
+}
+
+/** Adds the server that gave the wrong response to a violation, where that is known. */
+function withServerNamed(finding: Finding, { history }: Recording): Finding {
+  if (finding.verdict !== "invalid" || !history.some(({ sentTo }) => sentTo !== undefined)) return finding;
+  const evidence = finding.evidence?.();
+  if (evidence === undefined) return finding;
+  const named = evidence.culprit === undefined ? evidence.core : [evidence.culprit];
+  const servers = new Set(named.map((index) => history[index]?.sentTo));
+  if (servers.size === 0 || servers.has(undefined)) return finding;
+  const what = evidence.culprit === undefined ? "the operations went to" : "the response came from";
+  const sentence = finding.violation.sentence.replace(/\.?$/, (stop) => ` (${what} ${[...servers].join(", ")})${stop}`);
+  return { ...finding, violation: { ...finding.violation, sentence } };
 }
 
 /** The functions under `reach` that the run has reached. */

@@ -3,7 +3,7 @@
 import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
-import type { MessageFates, RecordedOperation, Traffic, WorldKind } from "../check/checkers/recording.ts";
+import type { MessageFates, RecordedOperation, ServerRequests, Traffic, WorldKind } from "../check/checkers/recording.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -55,6 +55,7 @@ export interface Run {
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */
   readonly remarks?: readonly Remark[];
+  readonly serverRequests?: ServerRequests;
   /** Only with executables. */
   readonly inputs?: RunInputs;
   readonly virtualUs: number;

@@ -2,6 +2,7 @@
 
 import type { NodeId, Tolerance } from "../protocol.ts";
 import type { ClientOperation } from "./clients/operations.ts";
+import type { Routes } from "./clients/routes.ts";
 import { forgetHashes } from "./contract/plain.ts";
 import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
@@ -118,6 +119,10 @@ export class Cluster extends FaultableCluster {
   /** Gives a client an operation at a time. It begins when the client is free. */
   offer(atUs: number, client: NodeId, id: string, op: unknown): void {
     this.parts.operations.offer(atUs, this.parts.membership.find(client, "a plan"), id, op);
+  }
+
+  get routes(): Routes {
+    return this.parts.routes;
   }
 
   /** Makes all later random numbers from other roots. What was generated already stays. */

@@ -1,9 +1,10 @@
 /** Creates the parts of a simulated cluster, and connects them with each other. */
 
 import { latestFormat } from "../compat/formats.ts";
-import type { Node, Tolerance } from "../protocol.ts";
+import type { Node, NodeId, Tolerance } from "../protocol.ts";
 import { DefaultClient } from "./clients/default-client.ts";
 import { Operations } from "./clients/operations.ts";
+import { Routes } from "./clients/routes.ts";
 import { Effects } from "./contract/effects.ts";
 import type { CurrentRoots } from "./core/chance.ts";
 import { EventLoop } from "./core/loop.ts";
@@ -52,6 +53,7 @@ export interface ClusterParts {
   readonly handler: ActiveHandler;
   readonly membership: Membership;
   readonly operations: Operations;
+  readonly routes: Routes;
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
   readonly delays: GoroutineDelays;
@@ -96,6 +98,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     monitors,
     deliver: (event) => inbox.receive(event),
   });
+  const routes = new Routes({ random, membership, operations, role: options.policy.role });
   const timers = new Timers(loop);
   const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers });
   const tolerance = (): Tolerance | undefined => operator?.tolerance ?? options.tolerance;
@@ -182,6 +185,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     delays,
     isCalm,
     roster: operator,
+    beginRoute: (client: NodeId) => routes.begin(client),
   };
   const lifecycle: Lifecycle = new Lifecycle({
     watches,
@@ -223,6 +227,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     handler,
     membership,
     operations,
+    routes,
     clockFaults,
     diskFaults,
     delays,

@@ -7,6 +7,7 @@ import { deadlockIn, type NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
+import { countRequests, soleServerOf } from "./each-server/requests.ts";
 import { startOf } from "./first-start.ts";
 import { membershipOf } from "./membership.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
@@ -166,7 +167,8 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         cluster.settleChanges(setup.scenario.settleUs);
         cluster.shutDownRemoved(setup.scenario.settleUs);
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
-        settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused });
+        const firstEffectUs = (): number => firstEffectOf(setup, plan, cluster);
+        settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused, firstEffectUs });
         if (settled.unanswered.length === 0 && !isExcused) variation.awaitStarts?.(cluster);
       }
     }
@@ -200,8 +202,15 @@ function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Return
   const maintenance = hasMaintenance(setup) ? cluster.operations.filter(({ op }) => isMaintenance(op)) : [];
   const operations = maintenance.length === 0 ? cluster.operations : cluster.operations.filter(({ op }) => !isMaintenance(op));
   const performed = maintenance.flatMap(({ op, outcome }) => (outcome === "ok" ? (op as Op).f : []));
+  const serverRequests = countRequests(setup.scenario, cluster);
+  const withServer = (operation: ClientOperation): RecordedOperation => ({
+    ...recordedOperation(operation),
+    sentTo: soleServerOf(operation, cluster),
+  });
   return {
-    history: operations.map(recordedOperation),
+    history: operations.map(serverRequests !== undefined && cluster.routes.areUsed ? withServer : recordedOperation),
+    ...(serverRequests && { serverRequests }),
+    ...(settled?.remarks && { remarks: settled.remarks }),
     ...(maintenance.length > 0 && { maintenance: maintenance.map(recordedOperation) }),
     ...(hasOneRole(setup) && { servers: operations.map(({ heardFrom }) => heardFrom ?? undefined) }),
     trace: cluster.trace,
@@ -280,6 +289,11 @@ function firstFaultOf({ faults }: Setup, plan: Plan): number {
     (first, { fault, atUs }) => (atUs < first && faults.get(fault)?.ordinary !== true ? atUs : first),
     Number.POSITIVE_INFINITY,
   );
+}
+
+function firstEffectOf({ faults }: Setup, plan: Plan, { firstEffectsUs }: Cluster): number {
+  const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary === true).map(({ id }) => id));
+  return Math.min(...[...firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs));
 }
 
 function createCluster(

@@ -1,5 +1,6 @@
 /** Liveness: after all faults have healed, every client must get a response again. */
 
+import { shortened } from "../../text/data.ts";
 import { formatUs } from "../../text/units.ts";
 import { type Checker, valid } from "./checker.ts";
 import type { RecordedOperation, Settled } from "./recording.ts";
@@ -24,8 +25,9 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     demands: "After all faults have ended, every client gets a response within the settle time.",
     judge({ history, settled, exceeded, healAtUs, endUs }) {
       if (settled === undefined || settled.unanswered.length === 0) return valid;
-      const advice = adviceOnRefusals(settled, history);
-      const sentence = `${describe(settled, healAtUs)}${advice === undefined ? "" : `. ${advice}`}`;
+      const advice = settled.failedProbe === undefined ? adviceOnRefusals(settled, history) : undefined;
+      const sentence =
+        describeFailedProbe(settled, history) ?? `${describe(settled, healAtUs)}${advice === undefined ? "" : `. ${advice}`}`;
       const node = settled.unanswered[0]!.server;
       if (exceeded === undefined)
         return {
@@ -46,6 +48,15 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       };
     },
   };
+}
+
+function describeFailedProbe({ unanswered, failedProbe }: Settled, history: readonly RecordedOperation[]): string | undefined {
+  if (failedProbe === undefined) return undefined;
+  const { server, asking } = unanswered[0]!;
+  const { timedOut, reason = "" } = history.findLast(({ id }) => id === failedProbe.id)!;
+  const request = `"${asking}" for ${formatUs(failedProbe.forUs)} after everything had healed`;
+  if (timedOut) return `${server} did not respond to ${request}, although it had responded before and other servers do`;
+  return `${server} failed ${request}, although all servers had succeeded before the faults and the others still do; the last error was: ${shortened(reason, 200)}`;
 }
 
 /** Only a client that stays with one server has `server`. A follower that refuses its requests looks correct, so the rule is worth stating. */

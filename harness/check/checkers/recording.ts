@@ -35,7 +35,12 @@ export interface RecordedOperation extends Operation<Op, unknown> {
   readonly reason?: string;
   /** The client gave up because no response came in time. */
   readonly timedOut?: true;
+  /** The one of several servers that an app's client was given, and asked. */
+  readonly sentTo?: NodeId | undefined;
 }
+
+/** For each server of the clients' role, the number of operations that reached it: those of the plan, and the final reads and probes. */
+export type ServerRequests = Readonly<Record<NodeId, { readonly workload: number; readonly final: number }>>;
 
 /** How many messages, requests and responses were sent, and what became of them. A held or doubled one is sent once. */
 export interface MessageFates {
@@ -58,6 +63,10 @@ export interface Traffic {
 
 /** How the clients fared after the heal. */
 export interface Settled {
+  /** Given if only the server that `unanswered` names has failed: the id of its last probe, and for how long it was retried. */
+  readonly failedProbe?: { readonly id: string; readonly forUs: number };
+  /** On servers that failed their probes, and may be correct. */
+  readonly remarks?: readonly Remark[];
   /** From the first probe until the last client got a response; absent when not all did. */
   readonly tookUs?: number;
   /** When the waiting clients were told to send. Default: at the heal. */
@@ -184,6 +193,7 @@ export interface Recording {
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */
   readonly remarks?: readonly Remark[];
+  readonly serverRequests?: ServerRequests;
   /** Only in a traced run of Go programs: the goroutines that wait at its end. */
   readonly goroutines?: readonly NodeGoroutines[];
   /** Only in a run that has settled, of servers whose threads can be listed. */

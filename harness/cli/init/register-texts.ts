@@ -4,8 +4,9 @@
 export const registerOperateText = (
   otherwise: string,
 ): string => `  // TODO: perform one operation on a register. For a server without an HTTP API, ${otherwise}
-  async operate(op, { servers, signal }) {
-    // const url = \`http://\${servers[0]}:8080/keys/x\`;
+  // Send it to \`server\`. To keep connections, add connect(server) above, whose result is passed here as \`connection\`.
+  async operate(op, { server, signal }) {
+    // const url = \`http://\${server}:8080/keys/x\`;
     // if (op.f === "read") return (await fetch(url, { signal })).json(); // null if nothing was written
     // const response = await fetch(url, { method: "PUT", body: JSON.stringify(op.value), signal });
     // if (response.ok) return;

@@ -6,13 +6,15 @@ import type { MachineContext } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-client/operate.ts";
 import { causes, explain } from "../common/client-errors.ts";
-import type { App, Operation, RunInfo } from "../common/define.ts";
+import type { App, Asked, Operation, RunInfo } from "../common/define.ts";
+import { AppClient } from "../common/operate.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import type { AppProcess, ProbeHooks } from "../nodejs/app-process.ts";
 import { requestDiagnostics } from "../nodejs/diagnostics/failed-requests.ts";
 import { notice } from "../nodejs/diagnostics/notices.ts";
 import { type NodeMachineOptions, type NodeProcess, withNode } from "../nodejs/node-process.ts";
+import { Contacts } from "./contacts.ts";
 import { getReady, type Readiness } from "./startup/readiness.ts";
 
 /** How long a client waits after an error before it goes on, in ms. */
@@ -27,6 +29,11 @@ export class ClientMachine extends Machine<NodeProcess> {
   private readonly readiness: Readiness | undefined;
   private readonly forApi: ForApi | undefined;
   private readonly runInfo: RunInfo | undefined;
+  private readonly contacts = new Contacts();
+  /** That of the current process. */
+  private appClient: AppClient | undefined;
+  /** How many calls of `ready` for restarted servers are in progress. */
+  private readyCalls = 0;
   private open = 0;
   private request: Request | undefined;
 
@@ -39,7 +46,10 @@ export class ClientMachine extends Machine<NodeProcess> {
     forApi?: ForApi,
     runInfo?: RunInfo,
   ) {
-    super(ctx as Context, withNode(ctx.id, { ...options, isClient: true, onLoaded: () => this.loaded() }));
+    super(ctx as Context, {
+      ...withNode(ctx.id, { ...options, isClient: true, onLoaded: () => this.loaded() }),
+      onTransmit: (to, segment) => this.contacts.onTransmit(to, segment, this.readyCalls > 0),
+    });
     this.client = ctx;
     this.policy = policy;
     this.readiness = readiness;
@@ -66,9 +76,21 @@ export class ClientMachine extends Machine<NodeProcess> {
     const app = (this.process?.exports as { readonly default?: App } | undefined)?.default;
     if (readiness?.restarts.hasWork && app !== undefined) {
       const asked = { servers: client.nodes(policy.role), client: this.id, nodes: (role?: string) => client.nodes(role) };
-      proc?.after(0, () => readiness.restarts.confirm(proc, app, asked, policy.timeoutMs));
+      proc?.after(0, () => readiness.restarts.confirm(proc, this.countingReadyCalls(app), asked, policy.timeoutMs));
     }
     super.onTimer(name);
+  }
+
+  private countingReadyCalls(app: App): App {
+    const ready: App["ready"] = async (asked) => {
+      this.readyCalls++;
+      try {
+        return await app.ready!(asked);
+      } finally {
+        this.readyCalls--;
+      }
+    };
+    return { ...app, ready };
   }
 
   onRequest(request: Request): void {
@@ -80,8 +102,16 @@ export class ClientMachine extends Machine<NodeProcess> {
     const { request } = this;
     this.request = undefined;
     this.open++;
+    this.appClient = undefined;
+    this.readyCalls = 0;
     if (request !== undefined) this.client.giveUp(request, "the client's process has died");
     super.stop();
+  }
+
+  private callOperate(app: App, op: Operation, asked: Asked): unknown {
+    this.contacts.route = this.ctx.beginRoute();
+    this.appClient ??= new AppClient(app);
+    return this.appClient.operate(op, asked, this.contacts.route);
   }
 
   private operate(request: Request): void {
@@ -137,7 +167,7 @@ export class ClientMachine extends Machine<NodeProcess> {
     try {
       const op = request.op as Operation;
       const node = startedNodeOf(op);
-      if (forApi === undefined) result = app.operate!(op, asked);
+      if (forApi === undefined) result = this.callOperate(app, op, asked);
       else if (node === undefined)
         result = operateApi(op, { ...forApi, proc, app, signal: controller.signal, diagnostics: requestDiagnostics });
       else

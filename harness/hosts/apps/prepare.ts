@@ -299,6 +299,7 @@ const appFields = [
   "client",
   "ready",
   "setup",
+  "connect",
   "operate",
   "maintenance",
   "doesNotTolerate",
@@ -325,7 +326,7 @@ const roleFields = [
 ] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
-function checkFields(name: string, { roles, facts = {}, ready, setup, login, accounts, sign, flows = {} }: App): void {
+function checkFields(name: string, { roles, facts = {}, ready, setup, connect, login, accounts, sign, flows = {} }: App): void {
   if (sign !== undefined && typeof sign !== "function")
     throw new BundleError(
       `${name}: expected a function as \`sign\` of the app, found a ${typeof sign}; write sign({ url, body }) { return { "x-signature": ... }; }`,
@@ -352,6 +353,10 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, login, acc
       `${name}: expected a function as \`${field}\` of the app, found ${JSON.stringify(value)}; write async ${field}({ servers, signal }) { ... }`,
     );
   }
+  if (connect !== undefined && typeof connect !== "function")
+    throw new BundleError(
+      `${name}: expected a function as \`connect\` of the app, found ${JSON.stringify(connect)}; write async connect(server, { signal }) { ... }`,
+    );
   for (const [fact, pattern] of Object.entries(facts)) {
     if (pattern instanceof RegExp) continue;
     throw new BundleError(

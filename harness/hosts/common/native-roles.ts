@@ -109,7 +109,7 @@ export function findNativeProblem(app: App): string | undefined {
     if (typeof ports !== "object" || ports === null || Array.isArray(ports) || !Object.values(ports).every(isPort))
       return `expected port numbers by name as \`ports\` of ${whose}, found ${JSON.stringify(ports)}; write { client: 2379, peer: 2380 }`;
   }
-  const replaced = (["operate", "ready", "setup"] as const).find((field) => app[field] !== undefined);
+  const replaced = (["operate", "connect", "ready", "setup"] as const).find((field) => app[field] !== undefined);
   if (client !== undefined && replaced !== undefined)
     return `the app has \`client\` and also \`${replaced}\`; such a client performs the operations, and is ready when it responds to init, so remove one of them`;
   return undefined;

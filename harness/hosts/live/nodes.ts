@@ -4,7 +4,7 @@
  */
 
 import type { ClientContext, ClientPolicy, Context, Invariant, NodeId, Request } from "../../protocol.ts";
-import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import type { MachineContext, MachineNode, MachineOrder, Route } from "../../sim/contract/machine.ts";
 import { longTimeoutMs } from "../common/api-client/operate.ts";
 import type { Facts } from "../common/define.ts";
 import { findFacts } from "../common/facts.ts";
@@ -152,6 +152,7 @@ export class ClientNode extends ProcessNode {
   private readonly client: ClientContext;
   private readonly policy: ClientPolicy;
   private request: Request | undefined;
+  private route: Route | undefined;
   private timeoutMs = 0;
 
   constructor(ctx: ClientContext, remote: Remote, facts: Facts, policy: ClientPolicy, probe?: LiveProbe) {
@@ -169,7 +170,16 @@ export class ClientNode extends ProcessNode {
     const { replica, f, command } = request.op as { readonly replica?: NodeId; readonly f: string; readonly command?: unknown };
     const isLong = this.probe?.began(this.client.id, f) === true || command !== undefined;
     this.timeoutMs = Math.max(this.policy.timeoutMs, this.probe === undefined ? 0 : isLong ? longTimeoutMs : minApiTimeoutMs);
-    this.ask({ ask: "operate", id: request.id, op: request.op, only: replica, run: this.remote.runInfo });
+    // The workload `api` names its own hosts.
+    if (this.probe === undefined) this.route = (this.ctx as MachineContext).beginRoute();
+    this.ask({
+      ask: "operate",
+      id: request.id,
+      op: request.op,
+      only: replica,
+      server: this.route?.server,
+      run: this.remote.runInfo,
+    });
     this.client.setTimer("give up", this.timeoutMs);
   }
 
@@ -183,7 +193,9 @@ export class ClientNode extends ProcessNode {
   protected override heard(line: string): void {
     const response = JSON.parse(line) as ClientResponse;
     if (!("id" in response) || response.id !== this.request?.id) return;
-    if (response.outcome === "ok") this.client.reply(this.end(), response.output);
+    if ("usesServer" in response) this.route?.onUse();
+    else if ("contacted" in response) this.route?.onContact(response.contacted);
+    else if (response.outcome === "ok") this.client.reply(this.end(), response.output);
     else if (response.outcome === "fail") this.client.fail(this.end(), response.reason);
     else this.client.giveUp(this.end(), response.reason);
   }

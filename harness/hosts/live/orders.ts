@@ -141,6 +141,7 @@ export type Question =
       readonly id: string;
       readonly op: unknown;
       readonly only?: NodeId | undefined;
+      readonly server?: NodeId | undefined;
       readonly run?: RunInfo | undefined;
     }
   | { readonly ask: "permit"; readonly number: number; readonly permit: Permit }
@@ -149,5 +150,8 @@ export type Question =
 export type ClientResponse =
   | { readonly prepared: unknown }
   | { readonly unprepared: string }
+  /** While an operation is in progress; see `Route`. */
+  | { readonly id: string; readonly usesServer: true }
+  | { readonly id: string; readonly contacted: NodeId }
   | { readonly id: string; readonly outcome: "ok"; readonly output: unknown }
   | { readonly id: string; readonly outcome: "fail" | "info"; readonly reason: string };

@@ -18,6 +18,7 @@ export interface Outline extends Pick<App, "description" | "timeoutMs" | "mainte
   readonly roles?: Readonly<Record<string, RoleOutline>>;
   readonly client?: RoleOutline;
   readonly needs: readonly Needs[];
+  readonly connect?: unknown;
   readonly operate?: unknown;
   readonly ready?: unknown;
   readonly setup?: unknown;
@@ -26,9 +27,34 @@ export interface Outline extends Pick<App, "description" | "timeoutMs" | "mainte
 }
 
 export function outlineText(app: Partial<App> | undefined): string {
-  const { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation, maintenance, doesNotTolerate } =
-    app ?? {};
-  const fields = { description, timeoutMs, roles, client, operate, ready, setup, facts, isolation, maintenance, doesNotTolerate };
+  const {
+    description,
+    timeoutMs,
+    roles,
+    client,
+    connect,
+    operate,
+    ready,
+    setup,
+    facts,
+    isolation,
+    maintenance,
+    doesNotTolerate,
+  } = app ?? {};
+  const fields = {
+    description,
+    timeoutMs,
+    roles,
+    client,
+    connect,
+    operate,
+    ready,
+    setup,
+    facts,
+    isolation,
+    maintenance,
+    doesNotTolerate,
+  };
   return JSON.stringify({ ...fields, needs: needsOf(app ?? {}) }, (_key, value: unknown) => {
     if (value instanceof RegExp) return { source: value.source, flags: value.flags };
     return typeof value === "function" ? true : value;

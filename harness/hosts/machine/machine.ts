@@ -85,6 +85,8 @@ export interface MachineOptions<P extends Process = Process> {
   readonly supervisor?: Supervisor;
   /** See `appSupervisor`. */
   readonly isAppStarting?: () => boolean;
+  /** Called for each packet that it sends. */
+  readonly onTransmit?: (to: NodeId, segment: Segment) => void;
   /** Makes the wait for a restart a timer with this name, which reports show. */
   readonly restartTimer?: string;
   /** Puts off the first start. It is polled until it has called `boot` and returned true. */
@@ -499,6 +501,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   private transmit(to: NodeId, segment: Segment): void {
     const { packetRefusal } = this.options;
+    this.options.onTransmit?.(to, segment);
     if (packetRefusal === undefined) this.ctx.send(to, segment);
     else this.escaped(new CannotHostError(packetRefusal));
   }

@@ -36,7 +36,8 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
     return { ...own, operations: [...new Set([culprit, ...core])], culprit };
   const phrase = phrases(operationWords(run, words));
   const expected = run.world === "app" ? expectedText(operationWords(run, words), culprit, evidence.expected) : undefined;
-  const said = `${phrase(culprit, "did")}${expected === undefined ? "" : `, and should have returned ${expected}`}`;
+  const server = culprit.sentTo === undefined ? "" : ` on ${culprit.sentTo}`;
+  const said = `${phrase(culprit, "did")}${server}${expected === undefined ? "" : `, and should have returned ${expected}`}`;
   const { sentence, operations } = contradictionHeadline(run, words, culprit, core, said, expected !== undefined);
   return { sentence, operations, culprit, because: (reason) => (reason === undefined ? sentence : `${said}: ${reason}.`) };
 }

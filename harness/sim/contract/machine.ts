@@ -96,7 +96,18 @@ export interface Drive extends Disk {
   failsSync(name: string, isLost: (entry: unknown) => boolean): boolean;
 }
 
+/** The server that a client's operation is meant for. */
+export interface Route {
+  readonly server: NodeId;
+  /** The app has taken `server`, instead of choosing one itself. */
+  onUse(): void;
+  /** The operation has sent something to this node. */
+  onContact(node: NodeId): void;
+}
+
 export interface MachineContext extends Context {
+  /** For a client: the route of the operation that it has just received. */
+  beginRoute(): Route;
   /** How many effects the running handler has recorded. */
   readonly recorded: number;
   /** The earlier behaviours that the format of the scenario keeps. */

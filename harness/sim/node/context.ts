@@ -4,7 +4,7 @@ import { type Legacy, legacyOf } from "../../compat/formats.ts";
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 import { effectKind } from "../contract/effects.ts";
-import type { Drive, MachineContext } from "../contract/machine.ts";
+import type { Drive, MachineContext, Route } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import type { NodeDelays } from "../model/delays.ts";
 import { channelNumber } from "../model/events.ts";
@@ -32,6 +32,7 @@ export interface ContextDependencies extends RandomSource {
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
   readonly format: number;
+  readonly beginRoute: (client: NodeId) => Route;
   readonly roster?: MachineContext["roster"];
   readonly diskModel: MachineContext["diskModel"];
   readonly epochMs: number;
@@ -68,6 +69,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   get servers(): readonly NodeId[] {
     return this.deps.membership.servers;
+  }
+
+  beginRoute(): Route {
+    return this.deps.beginRoute(this.node.id);
   }
 
   roleOf(node: NodeId): string {

@@ -105,6 +105,13 @@ export class Membership {
     return others.length > 0 ? others : listed;
   }
 
+  /** Like `addressesOf`, but after the heal without the servers that are gone, unless there are no others. Default: the first role. */
+  remainingOf(role = this.setups[0]!.role): readonly NodeId[] {
+    const listed = this.addressesOf(role);
+    const remaining = listed.filter((server) => !this.withdrawn.has(server));
+    return remaining.length > 0 ? remaining : listed;
+  }
+
   private listed(role?: string): readonly NodeId[] {
     const { changed } = this;
     if (changed === undefined) return role === undefined ? this.members : this.membersOf(role);

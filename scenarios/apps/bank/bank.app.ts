@@ -8,8 +8,8 @@ export default defineApp({
     api: { entry: "./server.js", env: { DATABASE_URL: "postgres://bank:secret@db/bank" } },
     db: postgres({ sql: ["./schema.sql"] }),
   },
-  async operate(op, { servers, signal }) {
-    const response = await fetch(`http://${servers[0]}:3000/${op.f}`, { method: "POST", body: JSON.stringify(op), signal });
+  async operate(op, { server, signal }) {
+    const response = await fetch(`http://${server}:3000/${op.f}`, { method: "POST", body: JSON.stringify(op), signal });
     return response.json();
   },
 });

@@ -2,8 +2,8 @@
 
 import type { App } from "seedquake/app";
 
-export const operate: App["operate"] = async (op, { servers, signal }) => {
-  const url = `http://${servers[0]}:3000/counter`;
+export const operate: App["operate"] = async (op, { server, signal }) => {
+  const url = `http://${server}:3000/counter`;
   if (op.f === "read") {
     const response = await fetch(url, { signal });
     return (await response.json()).count;

@@ -11,8 +11,7 @@ export const gossip = (RESEND: string): App => ({
     },
   },
   timeoutMs: 500,
-  async operate(op, { servers, client, signal }) {
-    const server = servers[Number(client.slice(1)) % servers.length];
+  async operate(op, { server, signal }) {
     const response = await fetch(`http://${server}:3000/${op.f}?${op["value"] ?? ""}`, { signal });
     const elements = await response.json();
     return op.f === "read" ? elements : null;

@@ -8,8 +8,8 @@ export default defineApp({
     api: { entry: "./server.js", env: { DATABASE_URL: "postgres://lists@db/lists" } },
     db: postgres({ sql: ["./schema.sql"], settings: { deadlock_timeout: "10ms" } }),
   },
-  async operate(op, { servers, signal }) {
-    const response = await fetch(`http://${servers[0]}:3000`, { method: "POST", body: JSON.stringify(op["value"]), signal });
+  async operate(op, { server, signal }) {
+    const response = await fetch(`http://${server}:3000`, { method: "POST", body: JSON.stringify(op["value"]), signal });
     return response.json();
   },
 });

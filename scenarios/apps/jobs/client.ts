@@ -2,8 +2,8 @@
 
 import type { App } from "seedquake/app";
 
-export const operate: App["operate"] = async (op, { servers, signal }) => {
-  const url = `http://${servers[0]}:3000`;
+export const operate: App["operate"] = async (op, { server, signal }) => {
+  const url = `http://${server}:3000`;
   if (op.f === "read") return (await fetch(`${url}/total`, { signal })).json();
   await fetch(`${url}/jobs`, { method: "POST", body: JSON.stringify({ by: op["value"] }), signal });
 };

@@ -26,8 +26,8 @@ function reconnect(host: string): void {
   next.onclose = () => setTimeout(reconnect, 20, host);
 }
 
-export const operate: App["operate"] = async (op, { servers, client }) => {
-  if (socket === undefined) reconnect(servers[0]!);
+export const operate: App["operate"] = async (op, { server, client }) => {
+  if (socket === undefined) reconnect(server);
   const message = { type: op.f, id: `${client}-${++count}`, note: op["value"] };
   const answer = await new Promise<Message>((resolve) => {
     open.set(message.id, { message, answer: resolve });

@@ -16,9 +16,9 @@ export function behind(description: string, balancer: ExecutableRole): App {
       await fetch("http://store:4000/", { signal });
       await Promise.all(nodes("backend").map((backend) => fetch(`http://${backend}:3000/`, { signal })));
     },
-    async operate(op, { servers, signal }) {
+    async operate(op, { server, signal }) {
       const isRead = op.f === "read";
-      const response = await fetch(`http://${servers[0]}/${isRead ? "" : op["value"]}`, {
+      const response = await fetch(`http://${server}/${isRead ? "" : op["value"]}`, {
         method: isRead ? "GET" : "POST",
         signal,
       });

@@ -3,7 +3,7 @@
  * they really listen. So with --live no proxy stands between them, and the scenario has kills and pauses, but no partitions.
  */
 
-import { type Asked, type CommandNode, defineApp } from "seedquake/app";
+import { type CommandNode, defineApp, type OperationContext } from "seedquake/app";
 
 function config(node: CommandNode): Record<string, string> {
   const off = { dns: -1, https: -1, grpc: -1, serf_wan: -1 };
@@ -27,9 +27,12 @@ function config(node: CommandNode): Record<string, string> {
   return { "consul.json": JSON.stringify(settings) };
 }
 
-/** Each client has a server of its own. A key that was never written gives null. */
-async function ask(query: string, { servers, client, signal }: Omit<Asked, "session">, body?: string): Promise<unknown> {
-  const server = servers[(Number(client.slice(1)) - 1) % servers.length];
+/** A key that was never written gives null. */
+async function ask(
+  query: string,
+  { server, signal }: Pick<OperationContext, "server" | "signal">,
+  body?: string,
+): Promise<unknown> {
   const response = await fetch(`http://${server}:8500/v1/kv/register?${query}`, { signal, ...(body && { method: "PUT", body }) });
   const text = await response.text();
   if (response.status === 404) return null;
@@ -50,7 +53,7 @@ export default defineApp({
     },
   },
   facts: { leader: /cluster leadership acquired/ },
-  ready: (asked) => ask("consistent", asked),
+  ready: ({ servers, signal }) => ask("consistent", { server: servers[0]!, signal }),
   async operate(op, asked) {
     if (op.f === "read") return ask(`raw&${process.env["READS"] ?? "consistent"}`, asked);
     if (op.f !== "write" || (await ask("", asked, JSON.stringify(op["value"]))) !== true) throw new Error(`${op.f} was not done`);

@@ -1,13 +1,11 @@
 /** Three etcd servers, asked through their JSON gateway. With READS=serializable, a server answers reads without asking the others. */
 
-import { type Asked, defineApp } from "seedquake/app";
+import { defineApp, type OperationContext } from "seedquake/app";
 
 const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString("base64");
 const key = encode("register");
 
-/** Each client has a server of its own. */
-async function ask(path: string, body: object, { servers, client, signal }: Omit<Asked, "session">) {
-  const server = servers[(Number(client.slice(1)) - 1) % servers.length];
+async function ask(path: string, body: object, { server, signal }: Pick<OperationContext, "server" | "signal">) {
   const response = await fetch(`http://${server}:2379/v3/kv/${path}`, { method: "POST", body: JSON.stringify(body), signal });
   if (!response.ok) throw new Error(await response.text());
   return (await response.json()) as { kvs?: { value: string }[]; succeeded?: boolean };
@@ -33,7 +31,7 @@ export default defineApp({
   },
   facts: { leader: /became leader at term (?<term>\d+)/ },
   timeoutMs: 1000,
-  ready: (asked) => ask("range", { key }, asked),
+  ready: ({ servers, signal }) => ask("range", { key }, { server: servers[0]!, signal }),
   async operate(op, asked) {
     if (op.f === "read") {
       const { kvs } = await ask("range", { key, serializable: process.env["READS"] === "serializable" }, asked);

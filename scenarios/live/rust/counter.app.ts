@@ -12,8 +12,8 @@ export default defineApp({
       args: (node) => [`${node.host}:${node.port()}`, node.folder, ...(node.env["LOG"] === "buffered" ? ["--buffered"] : [])],
     },
   },
-  async operate(op, { servers, signal }) {
-    const url = `http://${servers[0]}:8080/`;
+  async operate(op, { server, signal }) {
+    const url = `http://${server}:8080/`;
     if (op.f === "read") return (await fetch(url, { signal })).json();
     return void (await (await fetch(`${url}${op["value"]}`, { method: "POST", signal })).json());
   },

@@ -3,7 +3,7 @@
  * version. With READS=local, a read is a plain `getData`, without that and without `sync`.
  */
 
-import { type Asked, type CommandNode, defineApp } from "seedquake/app";
+import { type CommandNode, defineApp } from "seedquake/app";
 import { codes, errors, Session } from "./session.ts";
 
 const jars = ["/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar"];
@@ -35,21 +35,16 @@ function args(node: CommandNode): string[] {
   return [...java, "-cp", jars.join(":"), "org.apache.zookeeper.server.quorum.QuorumPeerMain", `${node.folder}/zoo.cfg`];
 }
 
-let session: Session | undefined;
+interface Link {
+  readonly connection: Session;
+  readonly signal: AbortSignal;
+}
 
-/** Each client has a server of its own. `allowed`: an error that is an answer. */
-async function ask(code: number, fields: (string | number | Buffer)[], asked: Omit<Asked, "session">, allowed = 0) {
-  session ??= new Session(asked.servers[(Number(asked.client.slice(1)) - 1) % asked.servers.length]!);
-  const own = session;
-  try {
-    const { error, body } = await own.ask(code, [path, ...fields], asked.signal);
-    if (error !== 0 && error !== allowed) throw new Error(`ZooKeeper answers with the error ${error}`);
-    return error === 0 ? body : undefined;
-  } catch (error) {
-    own.close();
-    if (session === own) session = undefined;
-    throw error;
-  }
+/** `allowed`: an error that is a valid response. */
+async function ask(code: number, fields: (string | number | Buffer)[], { connection, signal }: Link, allowed = 0) {
+  const { error, body } = await connection.ask(code, [path, ...fields], signal);
+  if (error !== 0 && error !== allowed) throw new Error(`ZooKeeper answers with the error ${error}`);
+  return error === 0 ? body : undefined;
 }
 
 export default defineApp({
@@ -66,8 +61,13 @@ export default defineApp({
     },
   },
   facts: { leader: /LEADING - LEADER ELECTION TOOK/ },
-  // Open to everybody, and persistent.
-  ready: (asked) => ask(codes.create, ["null", 1, 31, "world", "anyone", 0], asked, errors.nodeExists),
+  ready({ servers, signal }) {
+    const connection = new Session(servers[0]!);
+    // Open to everybody, and persistent.
+    const fields = ["null", 1, 31, "world", "anyone", 0];
+    return ask(codes.create, fields, { connection, signal }, errors.nodeExists).finally(() => connection.close());
+  },
+  connect: (server) => new Session(server),
   async operate(op, asked) {
     if (op.f === "write") return void (await ask(codes.setData, [JSON.stringify(op["value"]), -1], asked));
     for (;;) {

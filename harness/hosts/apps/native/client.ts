@@ -6,6 +6,7 @@ import type { Clients } from "../../common/maelstrom/client.ts";
 import { LineClient } from "../../common/maelstrom/line-client.ts";
 import { Machine, type MachineOptions } from "../../machine/machine.ts";
 import type { Process, ProcessHost } from "../../machine/process.ts";
+import { Contacts } from "../contacts.ts";
 import { longestStartMs, type Readiness } from "../startup/readiness.ts";
 import { type NativeLaunch, nativeNodeOf } from "./node.ts";
 
@@ -36,11 +37,13 @@ const refuseEarlyEnd: MachineOptions["onExit"] = ({ code }, isTerminating, { id 
 export class NativeClientMachine extends Machine<LineProcess> {
   private readonly own: NativeClientOptions;
   private readonly client: LineClient;
+  private readonly contacts = new Contacts();
 
   constructor(ctx: ClientContext, own: NativeClientOptions) {
     const onLine = (line: string): void => this.client.onLine(line);
     const launch: MachineOptions<LineProcess>["launch"] = (host) => own.start(host, onLine);
-    super(ctx as Context, { ...own.machine, isClient: true, isExternal: true, launch, onExit: refuseEarlyEnd });
+    const onTransmit: MachineOptions["onTransmit"] = (to, segment) => this.contacts.onTransmit(to, segment);
+    super(ctx as Context, { ...own.machine, isClient: true, isExternal: true, launch, onTransmit, onExit: refuseEarlyEnd });
     this.own = own;
     this.client = new LineClient(ctx, {
       policy: own.policy,
@@ -51,6 +54,7 @@ export class NativeClientMachine extends Machine<LineProcess> {
   }
 
   onRequest(request: Request): void {
+    this.contacts.route = this.ctx.beginRoute();
     this.attend(() => this.client.onRequest(request));
   }
 

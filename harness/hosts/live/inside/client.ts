@@ -8,12 +8,13 @@ import { pathToFileURL } from "node:url";
 import { operateApi } from "../../common/api-client/operate.ts";
 import { Permits } from "../../common/api-client/permits.ts";
 import { causes, explain } from "../../common/client-errors.ts";
-import type { App, Operation } from "../../common/define.ts";
+import type { App, Asked, Operation } from "../../common/define.ts";
 import { isExecutable } from "../../common/native-roles.ts";
+import { AppClient } from "../../common/operate.ts";
 import type { ClientResponse, Question, RunSpec } from "../orders.ts";
 import { blamingStubs } from "../stubs.ts";
 import { handleDatabaseRequest } from "./database-requests.ts";
-import { writesKey } from "./guard.ts";
+import { contactKey, writesKey } from "./guard.ts";
 import type { Routes } from "./routes.ts";
 
 /** How long it waits after an error before it goes on, and between two questions to `ready`, in ms. */
@@ -43,6 +44,7 @@ const around = blamingStubs(
 );
 const loaded = import(pathToFileURL(bundle).href).then((module: { readonly default: App }) => module.default);
 let prepared: Promise<unknown> = loaded;
+let appClient: AppClient | undefined;
 let controller = new AbortController();
 
 function say(response: ClientResponse): void {
@@ -82,7 +84,18 @@ function portOf(app: App, host: string): number | undefined {
   return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
 }
 
-async function operate({ id, op, only, run }: Question & { readonly ask: "operate" }): Promise<void> {
+/** Reports the route at once, because the operation may never return. */
+function callOperate(app: App, id: string, server: string, op: Operation, context: Asked): unknown {
+  const reported = new Set<string>();
+  Reflect.set(globalThis, contactKey, (contacted: string): void => {
+    if (!reported.has(contacted)) say({ id, contacted });
+    reported.add(contacted);
+  });
+  appClient ??= new AppClient(app);
+  return appClient.operate(op, context, { server, onUse: () => say({ id, usesServer: true }) });
+}
+
+async function operate({ id, op, only, server, run }: Question & { readonly ask: "operate" }): Promise<void> {
   controller = new AbortController();
   const { signal } = controller;
   const before = writes();
@@ -93,7 +106,7 @@ async function operate({ id, op, only, run }: Question & { readonly ask: "operat
     if (signal.aborted) return;
     const output = isApi
       ? await operateApi(op as Operation, { proc, app, signal, around, portOf: (host) => portOf(app, host) })
-      : await app.operate!(op as Operation, { ...common, servers: chosen, signal, session, run });
+      : await callOperate(app, id, server!, op as Operation, { ...common, servers: chosen, signal, session, run });
     say({ id, outcome: "ok", output: output ?? null });
   } catch (error) {
     // A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived.

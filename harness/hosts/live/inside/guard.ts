@@ -35,6 +35,8 @@ export function serve(server: net.Server, port: number, host = loopback): Promis
 
 /** Under this key of globalThis: how often the process has written to a connection. */
 export const writesKey = Symbol.for("seedquake.writes");
+/** Under this key, a client has a function that gets each node to which it connects or writes. */
+export const contactKey = Symbol.for("seedquake.contact");
 
 const failure = (code: string, syscall: string, what: string): Error =>
   Object.assign(new Error(`${syscall} ${code} ${what}`), { code, syscall });
@@ -99,7 +101,11 @@ function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell
   const own = new Map<number, number>();
   const ownPaths = new Set<string>();
   const connected = new WeakSet<object>();
-  const destination = ({ host, port }: Target) => {
+  const peers = new WeakMap<object, string>();
+  const reportContact = (socket: object): void => {
+    if (peers.has(socket)) Reflect.get(globalThis, contactKey)?.(peers.get(socket));
+  };
+  const destination = ({ host, port }: Target, onNode?: (node: string) => void) => {
     const all = routes();
     const id = where?.id ?? "";
     return destinationOf(
@@ -107,6 +113,7 @@ function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell
       id,
       host || "localhost",
       Number(port),
+      onNode,
     );
   };
   const refuse = (socket: net.Socket, error: Error): net.Socket => {
@@ -127,7 +134,8 @@ function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell
       tell(`a connection to ${path}`);
       return refuse(socket, failure("ENOENT", "connect", path));
     }
-    const found = destination(options);
+    const found = destination(options, (node) => peers.set(socket, node));
+    reportContact(socket);
     if ("error" in found) {
       if (found.isForeign) tell(`a connection to ${host}:${port}`);
       const isName = found.error === "ENOTFOUND";
@@ -148,6 +156,7 @@ function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell
     if (connected.has(this as object) && args[0] instanceof Uint8Array && postgresTlsRequest.equals(args[0]))
       acceptPostgresTls(this as net.Socket, () => unencrypted.add(this as object));
     if (connected.has(this as object)) Reflect.set(globalThis, writesKey, (Reflect.get(globalThis, writesKey) as number) + 1);
+    reportContact(this as object);
     return write!.apply(this, args);
   };
 

@@ -50,11 +50,19 @@ export function addressOf(routes: Routes, name: string): string | undefined {
   return at < 0 ? undefined : `127.77.${at >> 7}.${(at & 127) + 1}`;
 }
 
-export function destinationOf(routes: Routes, self: string, dialled: string, port: number): RouteResult {
+/** `onNode` gets the node that the name leads to, even if its port is closed. */
+export function destinationOf(
+  routes: Routes,
+  self: string,
+  dialled: string,
+  port: number,
+  onNode?: (node: string) => void,
+): RouteResult {
   const [, high, low] = /^127\.77\.(\d+)\.(\d+)$/.exec(dialled) ?? [];
   const looked = high === undefined ? undefined : allNames(routes)[Number(high) * 128 + Number(low) - 1];
   const host = (looked?.replace(/:\d+$/, "") ?? dialled).toLowerCase();
   const at = (node: string, wanted: number | undefined, viaHosts = false): RouteResult => {
+    onNode?.(node);
     const proxy = routes.open[node]?.find(([one]) => wanted === undefined || one === wanted)?.[1];
     return proxy === undefined ? { error: "ECONNREFUSED", isForeign: false } : { proxy, viaHosts };
   };

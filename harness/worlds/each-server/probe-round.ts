@@ -1,0 +1,162 @@
+/** Sends the same operations to each server of an app in turn, so that one which hangs or has diverged cannot hide behind the others. */
+
+import type { Settled } from "../../check/checkers/recording.ts";
+import type { NodeId } from "../../protocol.ts";
+import type { ClientOperation, Cluster } from "../../sim/index.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
+import { isMaintenance } from "../../workloads/servers/maintenance.ts";
+import type { Op } from "../../workloads/workload.ts";
+import type { Setup } from "../world.ts";
+import { type Attempt, judgeFailure } from "./expectations.ts";
+
+/** How long a server is retried that can get no more than a warning. */
+const suspectForUs = 3_000_000;
+/** The pause between retries doubles, as each failed write makes the history harder to check. */
+const retryPauseUs = { min: 100_000, max: 8_000_000 } as const;
+/** The first attempt may fail on a connection that a fault has broken. */
+const minAttempts = 2;
+
+export interface ProbeRoundOptions {
+  /** Part of the ids of its operations. */
+  readonly name: string;
+  /** What the servers did before this time shows how they behave without faults. */
+  readonly firstEffectUs: number;
+  /** Called for each server, and again after a failure, so that no value is written twice. */
+  readonly nextOperations: () => readonly Op[];
+  /** How long a server is retried before it is blamed, in microseconds. */
+  readonly patienceUs: number;
+}
+
+interface Progress {
+  readonly server: NodeId;
+  /** How many of the operations have succeeded, and how often the next has failed. */
+  done: number;
+  failures: number;
+  firstFailure?: ClientOperation;
+  lastFailure?: ClientOperation;
+}
+
+export class ProbeRound {
+  private readonly setup: Setup;
+  private readonly cluster: Cluster;
+  private readonly options: ProbeRoundOptions;
+  private readonly client: NodeId;
+  private readonly servers: readonly NodeId[];
+  private readonly attempts: Attempt[];
+  private readonly unfinished: Set<Progress>;
+  private sent = 0;
+
+  constructor(setup: Setup, cluster: Cluster, options: ProbeRoundOptions) {
+    this.setup = setup;
+    this.cluster = cluster;
+    this.options = options;
+    this.client = setup.scenario.clients[0]!;
+    this.servers = cluster.routes.servers;
+    this.attempts = attemptsSoFar(cluster, options.firstEffectUs);
+    this.unfinished = new Set(this.servers.map((server) => ({ server, done: 0, failures: 0 })));
+  }
+
+  /** Whether every server has performed every operation. */
+  get isComplete(): boolean {
+    return this.unfinished.size === 0;
+  }
+
+  /** Runs the cluster until each server has succeeded, or is no longer worth waiting for. */
+  run(): void {
+    const { cluster } = this;
+    let due = [...this.unfinished];
+    for (let pauseUs: number = retryPauseUs.min; ; pauseUs = Math.min(2 * pauseUs, retryPauseUs.max)) {
+      for (const progress of due) if (cluster.stop === undefined) this.advance(progress);
+      if (cluster.stop !== undefined) return;
+      due = [...this.unfinished].filter((progress) => this.isRetried(progress));
+      if (due.length === 0) return;
+      cluster.linger(pauseUs);
+    }
+  }
+
+  /** The first server that is at fault, or else the warnings. */
+  result(): Settled {
+    const remarks: Remark[] = [];
+    if (this.cluster.stop !== undefined) return { unanswered: [] };
+    for (const progress of this.unfinished) {
+      const verdict = this.judge(progress);
+      if (verdict === "wrong") return this.blame(progress);
+      if (verdict === "normal") continue;
+      const what = progress.lastFailure!.timedOut ? "did not respond to its probes" : "responded to its probes with errors";
+      const text = `${progress.server} ${what} after the faults had ended; that is correct only for a follower or a standby`;
+      remarks.push({ kind: "warning", text });
+    }
+    return { unanswered: [], ...(remarks.length > 0 && { remarks }) };
+  }
+
+  private blame({ server, firstFailure, lastFailure }: Progress): Settled {
+    const { id, op } = lastFailure!;
+    const asking = this.setup.workload.describe(op as Op, undefined);
+    return {
+      unanswered: [{ client: this.client, asking, server, sinceUs: firstFailure!.invokedAtUs }],
+      failedProbe: { id, forUs: this.options.patienceUs },
+    };
+  }
+
+  private advance(progress: Progress): void {
+    for (const op of this.options.nextOperations().slice(progress.done)) {
+      const operation = this.perform(op, progress.server);
+      if (operation === undefined) return;
+      this.attempts.push(attemptOf(operation, progress.server, "final"));
+      if (operation.outcome !== "ok") {
+        if (progress.failures++ === 0) progress.firstFailure = operation;
+        progress.lastFailure = operation;
+        return;
+      }
+      progress.done++;
+      progress.failures = 0;
+    }
+    this.unfinished.delete(progress);
+  }
+
+  /** Undefined if the run has stopped. Otherwise the client's timeout ends the operation. */
+  private perform(op: Op, server: NodeId): ClientOperation | undefined {
+    const { cluster, client } = this;
+    const id = `probe-${client}-${this.options.name}-${this.sent++}`;
+    let ended: ClientOperation | undefined;
+    cluster.onReturn = (operation) => {
+      if (operation.id !== id) return;
+      ended = operation;
+      cluster.finish();
+    };
+    cluster.routes.direct(id, server);
+    cluster.offer(cluster.nowUs, client, id, op);
+    while (ended === undefined && cluster.stop === undefined) cluster.linger(this.options.patienceUs);
+    cluster.goOn();
+    return ended;
+  }
+
+  private isRetried(progress: Progress): boolean {
+    if (progress.failures < minAttempts) return true;
+    const waitedUs = progress.lastFailure!.invokedAtUs - progress.firstFailure!.invokedAtUs;
+    const limitsUs = { wrong: this.options.patienceUs, suspect: suspectForUs, normal: 0 };
+    return waitedUs < limitsUs[this.judge(progress)];
+  }
+
+  /** A server with damaged files may refuse to work, but what it does return is checked. */
+  private judge({ server, lastFailure }: Progress): ReturnType<typeof judgeFailure> {
+    if (this.cluster.damagedServers.has(server)) return "normal";
+    return judgeFailure(attemptOf(lastFailure!, server, "final"), this.attempts, this.servers);
+  }
+}
+
+function attemptOf({ op, outcome, timedOut }: ClientOperation, server: NodeId, phase: Attempt["phase"]): Attempt {
+  const failure = timedOut ? "timeout" : "error";
+  return { server, op: op as Op, result: outcome === "ok" ? "ok" : failure, phase };
+}
+
+function attemptsSoFar({ operations, routes }: Cluster, firstEffectUs: number): Attempt[] {
+  // A maintenance operation may move the leadership.
+  const maintenanceUs = operations.find(({ op }) => isMaintenance(op))?.invokedAtUs ?? Number.POSITIVE_INFINITY;
+  const calmUntilUs = Math.min(maintenanceUs, firstEffectUs);
+  return operations.flatMap((operation) => {
+    const route = routes.of(operation);
+    if (route?.isUsed !== true || operation.outcome === "open" || isMaintenance(operation.op)) return [];
+    return attemptOf(operation, route.server, operation.returnedAtUs < calmUntilUs ? "calm" : "disturbed");
+  });
+}

@@ -1,0 +1,229 @@
+/** The final reads and the probes, by which clients show after the heal that the system works again. */
+
+import type { Settled } from "../check/checkers/recording.ts";
+import { type Legacy, legacyOf } from "../compat/formats.ts";
+import type { NodeId } from "../protocol.ts";
+import type { ClientOperation, Cluster } from "../sim/index.ts";
+import type { Op, RunSoFar } from "../workloads/workload.ts";
+import { ProbeRound } from "./each-server/probe-round.ts";
+import type { Setup } from "./world.ts";
+
+/** How long a client waits before it retries a final read that got a response. */
+const retryPauseUs = 50_000;
+/** A damaged server may never catch up, so with one a final read is given up after this many retries. */
+const maxRetriesWithDamage = 50;
+
+/** How long a single server may take to recover while others serve, unless `settle` is longer. */
+const slowRecoveryUs = 120_000_000;
+
+export interface ProbeOptions {
+  /** Whether the system is an app or a program. Its clients read before their probes in every format. */
+  readonly isHosted: boolean;
+  /** When a fault first had an effect beyond the usual network conditions; Infinity if none had. */
+  readonly firstEffectUs: () => number;
+}
+
+interface SendOptions {
+  readonly endUs: number;
+  readonly lastsUntilEnd?: boolean;
+  /** Default: the reads, and then the probes. */
+  readonly only?: "reads" | "probes";
+}
+
+/** How far one client has got. */
+interface Progress {
+  readonly client: NodeId;
+  round: number;
+  at: number;
+  ops: readonly Op[];
+  /** Time that does not count against the time to settle. */
+  creditUs: number;
+  /** In an app that uses the server that it is given: the one for the next operation. */
+  server?: NodeId;
+}
+
+export class Probes {
+  private readonly setup: Setup;
+  private readonly cluster: Cluster;
+  private readonly options: ProbeOptions;
+  private readonly legacy: Legacy;
+  private readonly settings: unknown;
+  private readonly readsFirst: boolean;
+  private readonly run: RunSoFar;
+  /** The lowest round that no client has used. Rounds make ids and written values unique. */
+  private freshRound = 0;
+
+  constructor(setup: Setup, cluster: Cluster, options: ProbeOptions) {
+    const { scenario, format = 1 } = setup;
+    this.setup = setup;
+    this.cluster = cluster;
+    this.options = options;
+    this.legacy = legacyOf(format);
+    this.settings = scenario.workload.settings;
+    const chosen = (this.settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"];
+    this.readsFirst = chosen ?? (options.isHosted || !this.legacy.probesFirst);
+    this.run = { clients: scenario.clients.length, operations: cluster.operations.map(({ op }) => op as Op) };
+  }
+
+  /** Whether the clients have been seen to use the server that they are given, and there are several. */
+  get canAskEachServer(): boolean {
+    const { routes, stop } = this.cluster;
+    return routes.areUsed && routes.servers.length > 1 && !this.legacy.undirectedProbes && stop === undefined;
+  }
+
+  /**
+   * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all get a response or the
+   * time is up at `endUs`.
+   */
+  send({ endUs, lastsUntilEnd = false, only }: SendOptions): Settled {
+    const { cluster, freshRound: round } = this;
+    const startUs = cluster.nowUs;
+    const waiting = new Map<NodeId, Progress>();
+    for (const client of this.setup.scenario.clients) {
+      const ops = this.operationsOf(client, round, only);
+      if (ops.length > 0) waiting.set(client, { client, round, at: 0, ops, creditUs: 0 });
+    }
+    let tookUs = 0;
+    cluster.onReturn = (operation) => {
+      const progress = waiting.get(operation.client.id);
+      if (progress === undefined || !operation.id.startsWith("probe-")) return;
+      this.advance(progress, operation, only);
+      if (progress.at < progress.ops.length) return;
+      waiting.delete(progress.client);
+      tookUs = cluster.nowUs - startUs;
+      if (waiting.size === 0 && !lastsUntilEnd) cluster.finish();
+    };
+    for (const progress of waiting.values()) this.offer(progress);
+    if (waiting.size > 0 || lastsUntilEnd) cluster.runUntil(endUs);
+    const creditUs = Math.max(0, ...[...waiting.values()].map((progress) => progress.creditUs + this.searchUs));
+    if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
+    if (waiting.size === 0) return { tookUs, unanswered: [] };
+    return {
+      unanswered: [...waiting.values()].map(({ client, at, ops }) => ({
+        client,
+        asking: this.setup.workload.describe(ops[at]!, undefined),
+        sinceUs: cluster.operations.find(({ id }) => id === `probe-${client}-${round}-0`)?.invokedAtUs,
+      })),
+    };
+  }
+
+  /** Like `send`, but reads from each server before a probe can overwrite a difference. That does not count against the time. */
+  sendAfterReadingEachServer(endUs: number): Settled {
+    const { setup, cluster } = this;
+    const all = setup.scenario.clients.flatMap((client) => this.readsOf(client, 0)).filter(this.onlyReads);
+    const reads = [...new Map(all.map((op) => [JSON.stringify(op), op])).values()];
+    if (reads.length === 0) return this.send({ endUs });
+    const read = this.send({ endUs, only: "reads" });
+    if (read.tookUs === undefined || cluster.stop !== undefined) return read;
+    const startUs = cluster.nowUs;
+    // A server may catch up only with the next write, so none is blamed yet.
+    new ProbeRound(setup, cluster, {
+      name: "read",
+      firstEffectUs: this.options.firstEffectUs(),
+      nextOperations: () => reads,
+      patienceUs: setup.scenario.settleUs,
+    }).run();
+    const fromUs = cluster.nowUs;
+    const probed = this.send({
+      endUs: Math.max(endUs - startUs, Math.floor(setup.scenario.settleUs / 2)) + fromUs,
+      only: "probes",
+    });
+    return probed.tookUs === undefined ? { ...probed, fromUs } : { ...probed, tookUs: read.tookUs + probed.tookUs };
+  }
+
+  /** Probes each server, once the system as a whole works. The reads come first, and show whether the last writes have reached it. */
+  sendToEachServer(): Settled {
+    const { setup, cluster } = this;
+    const { clients, settleUs } = setup.scenario;
+    const nextOperations = (): readonly Op[] => {
+      const round = this.freshRound++;
+      return [...this.readsOf(clients[0]!, round).filter(this.onlyReads), ...this.operationsOf(clients[0]!, round, "probes")];
+    };
+    const probes = new ProbeRound(setup, cluster, {
+      name: "each",
+      firstEffectUs: this.options.firstEffectUs(),
+      nextOperations,
+      patienceUs: Math.max(slowRecoveryUs, settleUs),
+    });
+    probes.run();
+    const result = probes.result();
+    if (probes.isComplete || cluster.stop !== undefined) return result;
+    // Checkers expect a history to end with probes that succeed, such as the drain of a queue.
+    const fromUs = cluster.nowUs;
+    const { unanswered } = this.send({ endUs: fromUs + settleUs, only: "probes" });
+    return result.unanswered.length === 0 && unanswered.length > 0 ? { unanswered, fromUs } : result;
+  }
+
+  private readonly onlyReads = (op: Op): boolean => this.setup.workload.model?.readOnly?.(op) === true;
+
+  private finalReadsOf(client: NodeId): readonly Op[] | undefined {
+    const { scenario, workload } = this.setup;
+    return this.readsFirst ? workload.finalReads?.(this.settings, scenario.clients.indexOf(client), this.run) : undefined;
+  }
+
+  /** The reads before the probes. A write would hide what was lost, or at least lengthen its story. */
+  private readsOf(client: NodeId, round: number): readonly Op[] {
+    if (!this.readsFirst) return [];
+    const probes = this.setup.workload.probes(this.settings, client, round);
+    return this.finalReadsOf(client) ?? (probes.slice(0, 1).every(this.onlyReads) ? [] : probes.filter(this.onlyReads));
+  }
+
+  private operationsOf(client: NodeId, round: number, only: SendOptions["only"]): readonly Op[] {
+    const reads = only === "probes" ? [] : this.readsOf(client, round);
+    return only === "reads" ? reads : [...reads, ...this.setup.workload.probes(this.settings, client, round)];
+  }
+
+  private offer({ client, round, at, ops, server }: Progress, afterUs = 0): void {
+    const { cluster } = this;
+    const id = `probe-${client}-${round}-${at}`;
+    this.freshRound = Math.max(this.freshRound, round + 1);
+    if (server !== undefined) cluster.routes.direct(id, server);
+    cluster.offer(cluster.nowUs + afterUs, client, id, ops[at]);
+  }
+
+  /** Sends what follows an operation that has ended. */
+  private advance(progress: Progress, operation: ClientOperation, only: SendOptions["only"]): void {
+    // A damaged server may refuse, but what it does return is judged. So it is asked until the first failure.
+    if (operation.outcome !== "ok") this.cluster.avoidDamagedServers();
+    if (this.canAskEachServer) this.chooseServer(progress, operation);
+    if (operation.outcome !== "ok") {
+      progress.ops = this.operationsOf(progress.client, ++progress.round, only);
+      this.offer(progress);
+    } else if (only !== "probes" && this.isRetriedRead(progress, operation)) {
+      progress.round++;
+      this.offer(progress, retryPauseUs);
+    } else {
+      if (this.isForStory(progress)) progress.creditUs += this.cluster.nowUs - operation.invokedAtUs;
+      if (++progress.at < progress.ops.length) this.offer(progress);
+    }
+  }
+
+  /** A client stays with a server that works, and otherwise tries the next. */
+  private chooseServer(progress: Progress, operation: ClientOperation): void {
+    const { routes } = this.cluster;
+    const server = routes.of(operation)?.server;
+    if (server === undefined) return;
+    progress.server = server;
+    if (operation.outcome === "ok") return;
+    const { servers } = routes;
+    progress.server = servers[(servers.indexOf(server) + 1) % servers.length]!;
+  }
+
+  private isRetriedRead({ client, round, at }: Progress, { op, output }: ClientOperation): boolean {
+    if (this.cluster.damagedServers.size > 0 && round >= maxRetriesWithDamage) return false;
+    return this.setup.workload.retriesFinalRead?.(op as Op, output) === true && at < (this.finalReadsOf(client)?.length ?? 0);
+  }
+
+  /** Whether the current operation is a read that was only added for the story. */
+  private isForStory({ ops, at }: Progress): boolean {
+    if (!this.readsFirst || at >= ops.findIndex((op) => !this.onlyReads(op))) return false;
+    // The first response also waits for the recovery, which does count.
+    return this.setup.workload.finalReads === undefined || (!this.options.isHosted && at > 0);
+  }
+
+  /** The time to find the only server that responds. It may take two tries of each, since a fault may have broken the connections. */
+  private get searchUs(): number {
+    if (!this.canAskEachServer) return 0;
+    return 2 * this.cluster.routes.servers.length * Math.ceil(this.setup.scenario.policy.timeoutMs * 1_000);
+  }
+}
