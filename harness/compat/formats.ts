@@ -62,6 +62,9 @@ const lastFormatWith = {
 
   /** The final probes of an app do not ask each server. */
   undirectedProbes: 5,
+
+  /** Only the first process of a Linux server is judged, by `appSupervisor`, and a server need not listen again after the heal. */
+  unjudgedExits: 5,
 } as const;
 
 export const earlierSystemFiles: ReadonlySet<string> = new Set([

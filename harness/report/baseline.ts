@@ -7,7 +7,7 @@ import { type Evidence, exampleSchema, type Match, matches } from "../campaign/f
 import { isExpected } from "../campaign/verdict.ts";
 import { CodedError } from "../codes.ts";
 import { changesNote, describeSearch } from "../run/failure/nearby.ts";
-import { kindOf } from "../run/failure/violation-shape.ts";
+import { exitCause, kindOf } from "../run/failure/violation-shape.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../worlds/scenario.ts";
 
@@ -30,7 +30,10 @@ const known = z.strictObject({
   /** For a finding of `race`: what it leaves wrong, and the tests that show it, each as "file > name". */
   effect: z.string().min(1).optional(),
   tests: z.array(z.string()).optional(),
-  /** In place of `effect` in baselines of 0.5.0: the conflicting statements. Without either, the entry accepts any finding on its route. */
+  /**
+   * Why a process has ended. In baselines of 0.5.0 also, in place of `effect`, the conflicting statements of a finding. Without it, the entry
+   * accepts any cause.
+   */
   cause: z.array(z.string().min(1)).optional(),
   /** In how many of how many runs it occurred. Absent if the runs were not independent. */
   failed: z.int().min(1).optional(),
@@ -134,9 +137,16 @@ function findingsOf(campaign: Campaign): readonly Finding[] {
 }
 
 /** Two failures of one check may still be two bugs: their shrunk stories tell them apart. One that was not shrunk has no such story. */
-function signatureField({ signature, shrinkRuns, fromTest }: Failure): Pick<BaselineEntry, "signature" | "cause"> {
+export function signatureField({
+  signature,
+  shrinkRuns,
+  fromTest,
+  violation,
+}: Failure): Pick<BaselineEntry, "signature" | "cause"> {
   if (fromTest?.cause !== undefined) return { signature, cause: fromTest.cause };
-  return shrinkRuns === 0 && fromTest === undefined ? {} : { signature };
+  const cause = exitCause(violation);
+  const hasStory = shrinkRuns > 0 || fromTest !== undefined;
+  return { ...(hasStory && { signature }), ...(cause !== undefined && { cause: [cause] }) };
 }
 
 /** Whether `known` lists each conflict at least as often as `found` does. */
@@ -154,11 +164,12 @@ function matchOf({ example }: BaselineEntry, { evidence }: Finding): Match | und
 }
 
 function covers(entry: BaselineEntry, found: Finding): boolean {
-  if (!hasSameCheck(entry, found)) return false;
+  if (matchOf(entry, found) === "reclassified") return true;
+  if (!hasSameCheck(entry, found) || !coversCause(entry.cause, found.cause)) return false;
   if (entry.signature === undefined) return true;
   const match = matchOf(entry, found);
   if (match !== undefined) return matches[match].isKnown;
-  return found.signature === undefined || (entry.signature === found.signature && coversCause(entry.cause, found.cause));
+  return found.signature === undefined || entry.signature === found.signature;
 }
 
 /** Why a violation of a listed check is new, or what was compared if that does not show that it is the known bug. */
@@ -214,10 +225,15 @@ export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): 
 }
 
 /** The rate of an entry of `failuresOf`, or of its whole check. Undefined for a limit, and if the runs are not independent. */
-function rateOf(campaign: Campaign, { verdict, check, signature }: BaselineEntry, isWholeCheck = false): FailureRate | undefined {
+function rateOf(
+  campaign: Campaign,
+  { verdict, check, signature, cause }: BaselineEntry,
+  isWholeCheck = false,
+): FailureRate | undefined {
   if (verdict !== "violation" || campaign.scenario.testCommand !== undefined || !hasFailureRates(campaign)) return undefined;
   const failed = campaign.failures
     .filter((failure) => kindOf(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature))
+    .filter((failure) => isWholeCheck || coversCause(cause, signatureField(failure).cause))
     .reduce((sum, failure) => sum + failedRunsOf(failure, campaign), 0);
   return failed === 0 ? undefined : { failed, runs: campaign.runs };
 }

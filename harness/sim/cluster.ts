@@ -175,13 +175,13 @@ export class Cluster extends FaultableCluster {
   }
 
   /** Records a fact about a node from outside its handlers. Monitors and waiting faults see it like any other. */
-  stateFact(id: NodeId, name: string): void {
+  stateFact(id: NodeId, name: string, data: object = {}): void {
     const { recorder, watches } = this.parts;
     const node = this.find(id);
     watches.trigger(node, "before", "fact", name);
     recorder.addToDigest(digestKind.fact, node.key, hashText(name));
-    if (recorder.tracing) recorder.record(id, 0, { kind: "fact", name, data: {} });
-    this.parts.monitors.fact(name, {}, () => ({ node: id, atMs: this.nowUs / 1000 }));
+    if (recorder.tracing) recorder.record(id, 0, { kind: "fact", name, data });
+    this.parts.monitors.fact(name, data, () => ({ node: id, atMs: this.nowUs / 1000 }));
     watches.trigger(node, "after", "fact", name);
   }
 
@@ -254,16 +254,19 @@ export class Cluster extends FaultableCluster {
 
   /** After `finish`: goes on as long as a monitor waits for something, until `untilUs` at most. */
   runWhileAwaited(untilUs: number): void {
+    this.runWhile(untilUs, () => this.parts.monitors.awaits);
+  }
+
+  /** Goes on as long as a condition holds, until `untilUs` at most. */
+  runWhile(untilUs: number, condition: () => boolean): void {
     this.loop.finished = false;
-    while (this.loop.stop === undefined && this.loop.nowUs < untilUs && this.parts.monitors.awaits)
-      this.runUntil(Math.min(untilUs, this.loop.nowUs + lookEveryUs));
+    while (this.loop.stop === undefined && condition() && this.nowUs < untilUs)
+      this.runUntil(Math.min(untilUs, this.nowUs + lookEveryUs));
   }
 
   /** After the heal: goes on until the outcome of every membership change is known, for this long at most. */
   settleChanges(maxUs: number): void {
-    const untilUs = this.nowUs + maxUs;
-    while (this.loop.stop === undefined && this.nowUs < untilUs && this.operator?.hasOpenChanges === true)
-      this.runUntil(Math.min(untilUs, this.nowUs + lookEveryUs));
+    this.runWhile(this.nowUs + maxUs, () => this.operator?.hasOpenChanges === true);
     this.operator?.retire();
   }
 

@@ -60,6 +60,8 @@ export interface Variation {
   readonly postponesPlan?: boolean;
   /** Called after the heal. It may run the cluster until a program has ended. */
   readonly awaitEnd?: () => void;
+  /** Called before the probes, unless the faults have exceeded the tolerance. It may run the cluster until its servers listen. */
+  readonly awaitListeners?: () => void;
   /** Called when all probes have succeeded, unless the faults have exceeded the tolerance. It may run the cluster until its servers have started. */
   readonly awaitStarts?: (cluster: Cluster) => void;
   /** Called when a run has settled. It may run the cluster further, and returns the recording with what it has found. */
@@ -167,6 +169,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         cluster.settleChanges(setup.scenario.settleUs);
         cluster.shutDownRemoved(setup.scenario.settleUs);
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
+        if (!isExcused) variation.awaitListeners?.();
         const firstEffectUs = (): number => firstEffectOf(setup, plan, cluster);
         settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused, firstEffectUs });
         if (settled.unanswered.length === 0 && !isExcused) variation.awaitStarts?.(cluster);

@@ -27,6 +27,10 @@ export type Example = z.output<typeof exampleSchema>;
 /** How a failure compares with an example, from the strongest evidence that it is the same bug to the weakest. */
 export const matches = {
   same: { isKnown: true, remark: undefined },
+  reclassified: {
+    isKnown: true,
+    remark: "a known counterexample of an earlier version now fails in this way; record it again with --update-baseline",
+  },
   "other-story": {
     isKnown: true,
     remark: "the known counterexample still fails. Its story differs from the known one, so it may also be a second bug",

@@ -6,11 +6,13 @@
  * and a failure of the same check is another one. Stories decide only where a change of timing may have hidden the known bug.
  */
 
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
 import type { NearbySearch } from "../../run/failure/nearby.ts";
+import { sameKind } from "../../run/failure/shrink/search.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
 import { shapeIn } from "../../run/failure/signature.ts";
-import { kindOf, violationShape } from "../../run/failure/violation-shape.ts";
+import { exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
 import type { Run } from "../../run/run.ts";
 import { asExplicit, type Catalogue, loadScenario, type Scenario, ScenarioError, writeExplicit } from "../../scenario/index.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
@@ -26,6 +28,7 @@ import type { Evidence, Example, Match } from "./evidence.ts";
 export interface KnownBug {
   readonly check?: string | undefined;
   readonly signature?: string | undefined;
+  readonly cause?: readonly string[] | undefined;
   readonly example?: Example | undefined;
 }
 
@@ -56,8 +59,10 @@ export async function withEvidence(
   const failures = campaign.failures.filter(({ violation }) => !isExpected(campaign.scenario, violation));
   for (const failure of failures) {
     const matches = await comparer.compare(failure);
-    // A baseline has one entry for each signature.
-    const first = failures.find(({ signature }) => signature === failure.signature)!;
+    // A baseline has one entry for each signature and cause.
+    const first = failures.find(
+      ({ signature, violation }) => signature === failure.signature && exitCause(violation) === exitCause(failure.violation),
+    )!;
     const example = records ? (evidence.get(first.seed)?.example ?? (await comparer.exampleOf(failure))) : undefined;
     if (example !== undefined) matches.set(example, "same");
     evidence.set(failure.seed, { matches, example });
@@ -116,7 +121,18 @@ class Comparer {
       if (recurrence !== undefined && (hasSameShape || recurrence === "recurs"))
         matches.set(known.example, matchOf(recurrence, known, failure, found));
     }
+    for (const { example } of this.known)
+      if (example !== undefined && !matches.has(example) && (await this.isReclassified(example, failure)))
+        matches.set(example, "reclassified");
     return matches;
+  }
+
+  /** Up to format 5, the same death of a server may have violated another check, such as liveness. */
+  private async isReclassified(example: Example, { scenario: explicit, violation }: Failure): Promise<boolean> {
+    if (exitCause(violation) === undefined || !legacyOf(Number(example.run["format"])).unjudgedExits) return false;
+    const current = { ...example, run: { ...example.run, format: latestFormat } };
+    const scenario = scenarioOf(current, explicit, this.campaign.scenario, this.catalogue);
+    return scenario !== undefined && sameKind((await this.runOf(scenario.explicit!.seed, scenario))?.violation, violation);
   }
 
   async exampleOf(failure: Failure): Promise<Example | undefined> {
@@ -167,8 +183,7 @@ class Comparer {
     return undefined;
   }
 
-  private async runOf(firstSeed: number): Promise<Run | undefined> {
-    const { scenario } = this.campaign;
+  private async runOf(firstSeed: number, scenario = this.campaign.scenario): Promise<Run | undefined> {
     return (await runBatch(this.executor, { kind: "batch", scenario, firstSeed, count: 1, once: true }))?.[0];
   }
 
@@ -190,7 +205,8 @@ class Comparer {
   }
 
   private candidatesFor({ violation }: Failure): Recorded[] {
-    return this.known.flatMap(({ check, signature, example }) =>
+    const withCause = this.known.filter(({ cause }) => cause === undefined || cause[0] === exitCause(violation));
+    return withCause.flatMap(({ check, signature, example }) =>
       check === kindOf(violation) && example !== undefined && signature !== undefined ? { signature, example } : [],
     );
   }

@@ -12,8 +12,6 @@ import type { Machine, MachineOptions } from "../machine/machine.ts";
 import { describeExit } from "../machine/process.ts";
 import { reportCrash, type Supervisor } from "../machine/supervisor.ts";
 
-const lookEveryUs = 20_000;
-
 /** A program is started again only if a fault has made it exit. */
 const runOnce: Supervisor = (ended, host) => {
   host.ctx.fact(describeExit(ended));
@@ -79,8 +77,7 @@ export class ProgramEnds {
     const { cluster } = this;
     const untilUs = cluster.nowUs + this.setup.scenario.settleUs;
     const waits = (): boolean => this.unfinished.length > 0 && this.failure === undefined;
-    while (waits() && cluster.stop === undefined && cluster.nowUs < untilUs)
-      cluster.runUntil(Math.min(untilUs, cluster.nowUs + lookEveryUs));
+    cluster.runWhile(untilUs, waits);
   }
 
   /** Undefined for servers. */

@@ -27,6 +27,7 @@ import { confirmingDeadlocks } from "./deadlocks.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { listThreads } from "./executables/launch.ts";
 import { runningGoProcesses } from "./go/machines.ts";
+import { Recovery } from "./lifetime/recovery.ts";
 import { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import { withServerWords } from "./server-faults.ts";
@@ -108,6 +109,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       let app: ReturnType<Hosting["begin"]> | undefined;
       let readyAtUs: number | undefined;
       let probe: Probe | undefined;
+      let recovery: Recovery | undefined;
       const boots: Boot[] = [];
       const hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
       const legacy = legacyOf(setup.format ?? latestFormat);
@@ -131,12 +133,17 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
           if (background !== undefined) afterRun(followJobs(() => background.enter()));
         }
         app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe, cluster);
+        if (app === undefined || legacy.unjudgedExits) return;
+        const { waits, readiness } = app;
+        recovery = new Recovery(setup, cluster, () => waits && !readiness.areClientsReady);
+        readiness.onMachine = (machine) => recovery!.watch(machine);
       };
       const start = (cluster: Cluster): void => {
         if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
       };
       const awaitStarts = (cluster: Cluster): void => {
-        if (app !== undefined) awaitLastStarts(cluster, app.readiness.restarts, boots);
+        if (recovery !== undefined) recovery.awaitServers();
+        else if (app !== undefined) awaitLastStarts(cluster, app.readiness.restarts, boots);
       };
       // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
       const later: typeof observer =
@@ -159,6 +166,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
             findsDeadlocks: checksEnd && options.script === undefined,
             awaitEnd: () => app?.ends?.awaitEnd(),
             ...(!legacy.uncheckedLastStarts && { awaitStarts }),
+            ...(hasServers && { awaitListeners: () => recovery?.awaitListeners() }),
             postponesPlan: hosting?.hasNativePrograms === true,
             deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
             instruments: () => probe,

@@ -128,7 +128,15 @@ export interface NativeProgram extends Pick<AppRole, "files">, Pick<CommandRole,
 export interface NativeRole extends NativeProgram, Pick<AppRole, "nodes" | "empty" | "hosts" | "envFile"> {
   /** Its ports by name, for `node.port` and `node.address`. Clients use the first. A live run needs them. */
   readonly ports?: Readonly<Record<string, number>>;
+  /**
+   * Ways in which it may stop on purpose in the simulation, besides stopping on an injected error. They are counted, and are no violation.
+   * The server must still come back.
+   */
+  readonly expectedExits?: readonly ExpectedExit[];
 }
+
+/** An exit code, which is 128 plus the number for a signal, or a pattern for the crash or for the last error that the process printed. */
+export type ExpectedExit = number | RegExp;
 
 /** A client that is a Go program. It gets each operation as a line of JSON on its standard input, in the form that a Maelstrom node gets. */
 export interface GoClient extends NativeProgram {

@@ -1,6 +1,7 @@
 /** What the simulation and live runs have in common for roles and clients that are Go packages or executables. */
 
 import { posix } from "node:path";
+import { types } from "node:util";
 import type {
   App,
   CommandNode,
@@ -20,6 +21,7 @@ export const goRoleFields = [
   "empty",
   "hosts",
   "envFile",
+  "expectedExits",
   "cover",
 ] as const satisfies (keyof GoRole)[];
 
@@ -40,6 +42,7 @@ export const executableRoleFields = [
   "empty",
   "hosts",
   "envFile",
+  "expectedExits",
   "setup",
 ] as const satisfies (keyof ExecutableRole)[];
 
@@ -105,6 +108,9 @@ export function findNativeProblem(app: App): string | undefined {
       return `expected a list of import paths or false as \`cover\` of ${whose}, found ${JSON.stringify(cover)}; write ["example.com/library/..."]`;
     if (cpus !== undefined && !(Number.isInteger(cpus) && cpus >= 1 && cpus <= maxCpus))
       return `expected a whole number from 1 to ${maxCpus} as \`cpus\` of ${whose}, found ${JSON.stringify(cpus)}; write cpus: 4`;
+    const { expectedExits = [] } = program as GoRole;
+    if (!Array.isArray(expectedExits) || !expectedExits.every((one) => Number.isInteger(one) || types.isRegExp(one)))
+      return `expected a list of exit codes and regular expressions as \`expectedExits\` of ${whose}, found ${String(expectedExits)}; write [3, /lease expired/]`;
     const isPort = (port: unknown): boolean => Number.isInteger(port) && (port as number) > 0 && (port as number) < 65_536;
     if (typeof ports !== "object" || ports === null || Array.isArray(ports) || !Object.values(ports).every(isPort))
       return `expected port numbers by name as \`ports\` of ${whose}, found ${JSON.stringify(ports)}; write { client: 2379, peer: 2380 }`;

@@ -1,5 +1,6 @@
 /** Any Linux executable as the process of a simulated machine, together with its threads and the processes that it starts. */
 
+import { basename } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
@@ -7,6 +8,7 @@ import { shortened } from "../../text/data.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
 import { Descriptors } from "../linux/descriptors.ts";
+import { FailedCalls } from "../linux/failed-calls.ts";
 import { errorNameOf } from "../linux/failure.ts";
 import { Kernel, type KernelOptions } from "../linux/kernel.ts";
 import { variantOf } from "../linux/legacy/variants.ts";
@@ -47,7 +49,7 @@ export interface ExecutableOptions extends Omit<KernelOptions, "bootNs"> {
   readonly volumes: readonly RealVolume[];
   /** Gets the lines of the standard output. With this, the standard input is a pipe: see `write`. */
   readonly onLine?: ((line: string) => void) | undefined;
-  /** Called when a process other than the first has crashed. `name`: that of its executable. */
+  /** Called when a process other than the first has crashed, unless that is judged. `name`: that of its executable. */
   readonly onChildCrash?: ((name: string, crash: Crash) => void) | undefined;
   /** Says how to make a file visible that a failed program has looked for; undefined if the real machine lacks it too. */
   readonly explainAbsent?: ((path: string) => string | undefined) | undefined;
@@ -174,21 +176,26 @@ export class ExecutableProcess implements Process {
 
   private onExit(process: LinuxProcess, status: number, thread: Thread): void {
     const signal = signalOf(status);
-    const crash = this.kernel.part(Crashes).crashOf(thread, status);
+    const code = signal === 0 ? status >> 8 : 128 + signal;
+    const crashes = this.kernel.part(Crashes);
+    const crash = crashes.crashOf(thread, status, process === this.first);
+    const calls = crashes.callsBefore(crash) ?? this.kernel.part(FailedCalls).explain(thread, crash !== undefined);
     if (process !== this.first) {
       if (crash === undefined) return;
       this.host.log(`its process ${thread.name} (${process.pid}) dies of ${crash.message}`);
-      this.options.onChildCrash?.(process.executable, crash);
+      const { life } = this.host;
+      // A parent may try a feature in a child, and do without it.
+      if (life === undefined || this.limitReached() !== undefined) this.options.onChildCrash?.(process.executable, crash);
+      else life.onChildCrash(basename(process.executable), { code, crash, lastLine: crashes.lastLineOf(process), ...calls });
       return;
     }
     this.output.flush();
-    const code = signal === 0 ? status >> 8 : 128 + signal;
     const limit = code === 0 ? this.leftDaemon() : this.limitReached();
     if (limit !== undefined) throw new CannotHostError(`${this.host.id} ${limit}`);
     const ending = signal === 0 ? `the exit code ${code}` : nameOfSignal(signal);
     const lastLine = code === 0 ? undefined : shortened(reasonAmong(this.output.lastLines) ?? ending, 300);
     this.kill();
-    this.host.exited(this, { code, crash, lastLine, followsDiskError: this.runner.diskErrors.isPending });
+    this.host.exited(this, { code, crash, lastLine, ...calls });
   }
 
   private leftDaemon(): string | undefined {

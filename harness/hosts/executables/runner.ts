@@ -4,12 +4,12 @@ import { CannotHostError } from "../../sim/contract/violation.ts";
 import { PROT_READ, PROT_WRITE } from "../linux/abi/memory.ts";
 import { RLIMIT_STACK } from "../linux/abi/process.ts";
 import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../linux/abi/signals.ts";
-import { continuationOf, Dispatcher, invoke, isDiskError } from "../linux/dispatch.ts";
+import { continuationOf, Dispatcher, invoke } from "../linux/dispatch.ts";
+import { FailedCalls } from "../linux/failed-calls.ts";
 import { errorNumber, Failure } from "../linux/failure.ts";
 import type { Kernel } from "../linux/kernel.ts";
 import { limitOf } from "../linux/process-calls.ts";
 import type { Arguments, Blocked, Handler } from "../linux/task.ts";
-import { DiskErrors } from "../machine/disk/disk-errors.ts";
 import { printing } from "../machine/printing.ts";
 import { executableCalls } from "./calls/table.ts";
 import { yieldTurn } from "./calls/thread-calls.ts";
@@ -69,7 +69,7 @@ const dispatcher = new Dispatcher<Thread>(executableCalls);
 export type CallObserver = (thread: Thread, call: Call, result: number | Blocked) => void;
 
 export class Runner {
-  readonly diskErrors = new DiskErrors();
+  private readonly failedCalls: FailedCalls;
   private readonly kernel: Kernel;
   private readonly pageCache: PageCache;
   private readonly delays: ThreadDelays;
@@ -87,6 +87,7 @@ export class Runner {
     this.delays = kernel.part(ThreadDelays);
     this.breakpoints = kernel.part(Breakpoints);
     this.lockPoints = kernel.part(LockPoints);
+    this.failedCalls = kernel.part(FailedCalls);
     this.observer = observer;
   }
 
@@ -237,12 +238,13 @@ export class Runner {
     thread.process.table.calling = undefined;
     this.observer?.(thread, call, result);
     if (typeof result !== "number") {
+      // A thread that is giving up may still wait for a lock, or flush its log.
+      if (name !== "futex" && result.onSignal !== "wait") this.failedCalls.onWait(thread);
       thread.blocked = result;
       thread.wakeMs = result.untilMs === undefined ? undefined : Math.max(result.untilMs, nowMs + timerSlackMs);
       return;
     }
-    if (isDiskError(result)) this.diskErrors.onFailure(nowMs);
-    else if (this.diskErrors.isPending && name.endsWith("sync")) this.diskErrors.onSuccess(nowMs);
+    this.failedCalls.onResult(thread, name, call.args, result);
     if (!thread.hasNewContext) thread.setRegister(registers.rax, result);
     thread.hasNewContext = false;
     // The mask of a call such as ppoll stays in force only for a signal that has interrupted it.

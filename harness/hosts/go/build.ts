@@ -5,9 +5,9 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } 
 import { dirname, join, relative, sep } from "node:path";
 import { countOf } from "../../text/count.ts";
 import { ourCacheFolder } from "../common/cache.ts";
+import type { SourceRoots } from "../machine/go-panic.ts";
 import type { Overlay } from "./overlay.ts";
 import { type Replacements, usersReplacements, writeOverlay } from "./overlay-file.ts";
-import type { SourceRoots } from "./panic.ts";
 import { CommandError, type Go, GoBuildError, type GoSettings, openToolchain, type ToolchainOptions } from "./toolchain.ts";
 
 /** Runs `go build` once, with further flags. @throws CommandError */

@@ -31,6 +31,8 @@ export class Kernel {
   readonly pollers = new Set<() => void>();
   hasListened = false;
   private readonly substitutes: Substitutes | undefined;
+  /** The processes that have called `listen`. */
+  readonly listeners = new WeakSet<object>();
   private readonly parts = new Map<Part<unknown>, unknown>();
 
   constructor(host: ProcessHost, options: KernelOptions, substitutes?: Substitutes) {

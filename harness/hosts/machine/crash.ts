@@ -1,5 +1,8 @@
 /** Why a process died, in any language. */
 
+import { shortened } from "../../text/data.ts";
+import { parseLogLine, patternOf } from "../../text/log-lines.ts";
+
 /** A panic, a fatal error of a language runtime, or a trap. */
 export interface Crash {
   /** Such as "panic: assignment to entry in nil map". */
@@ -10,4 +13,31 @@ export interface Crash {
   readonly sourceLine: string | undefined;
   /** True if the runtime has detected an error such as a nil pointer, and the program did not choose to stop. */
   readonly isAccidental?: boolean;
+  readonly isAssertion?: boolean;
+  /** Whether it is an uncaught exception, and no signal or panic. */
+  readonly isException?: boolean;
+  /** Where it happened, if `message` does not say so. */
+  readonly functionName?: string | undefined;
+}
+
+/** A text with # for each number or id, so that it is the same in every run. */
+export function withoutValues(line: string): string {
+  return shortened(line.replace(/\b(?:0x)?[\da-f]*\d[\da-f]*\b|\d+/g, "#"), 200);
+}
+
+/** Equal for ends with the same cause, also after an edit that moves their line. Baselines store it, so it is never reworded. */
+export function causeOf({
+  crash,
+  lastLine,
+}: {
+  readonly crash?: Crash | undefined;
+  readonly lastLine?: string | undefined;
+}): string {
+  const patternIn = (line: string): string => patternOf(parseLogLine(line)).trim();
+  if (crash === undefined) return patternIn(lastLine ?? "an exit");
+  const { message, printed, functionName, isAssertion, isAccidental } = crash;
+  const what = functionName === undefined ? withoutValues(message) : `${patternIn(message)} in ${functionName}`;
+  if (printed === undefined || isAccidental === true) return what;
+  // The condition of an assertion is in quotes, which a pattern leaves out.
+  return `${what}: ${isAssertion === true ? withoutValues(printed).replace(/\S*\//g, "") : patternIn(printed)}`;
 }

@@ -8,7 +8,7 @@ import { leaveHandler } from "../../sim/contract/guards.ts";
 import type { BreakOrder, CrashWitness, MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { DiskModelName } from "../../sim/contract/write-order.ts";
-import type { Facts } from "../common/define.ts";
+import type { ExpectedExit, Facts } from "../common/define.ts";
 import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
 import { forwardedPorts, type HostName, isLoopback, roleOfHost } from "../common/hosts.ts";
@@ -26,7 +26,7 @@ import { UdpStack } from "./network/udp.ts";
 import { printing } from "./printing.ts";
 import type { Exit, Launcher, Process, ProcessHost } from "./process.ts";
 import { type CallPosition, Progress } from "./progress.ts";
-import { appSupervisor, type Supervisor } from "./supervisor.ts";
+import { appSupervisor, type Life, type Supervisor } from "./supervisor.ts";
 
 /** The working directory of a new process. */
 export const home = "/app";
@@ -63,7 +63,7 @@ export interface MachineOptions<P extends Process = Process> {
   /** Unless the scenario has the key `disk`. Default: strict. */
   readonly diskModel?: DiskModelName;
   /** Set if the process is a real executable. `port`: the first that its role declares. */
-  readonly executable?: { readonly port: number | undefined };
+  readonly executable?: { readonly port: number | undefined; readonly expectedExits?: readonly ExpectedExit[] | undefined };
   /** A client's process is restarted even if it has never listened. */
   readonly isClient?: boolean;
   /** See `isExternal` of MachineNode. Every kind of process but Node.js needs it. */
@@ -126,6 +126,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   readonly diskCrash: MachineNode["diskCrash"];
   readonly writtenBack: MachineNode["writtenBack"];
   readonly remainsOf: MachineNode["remainsOf"];
+  life: Life | undefined;
   protected options: MachineOptions<P>;
   /** The tasks of TCP and of the supervisor, which go on while the process stands still. */
   protected readonly kernel: EventLoop;
@@ -218,6 +219,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.ctx.log(line);
     activity?.onLine(line);
     this.options.onPrint?.(line);
+    if (this.life !== undefined) this.life.lastLine = line;
     this.match(() => line);
   }
   match(line: () => string): void {
@@ -265,7 +267,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.options.onExit?.(exit, wasTerminating, this);
     this.stop();
     const uptimeMs = this.elapsed() - this.startedMs;
-    const next = this.supervisor({ ...exit, hasListened: process.hasListened, uptimeMs, wasTerminating }, this);
+    const ended = { ...exit, hasListened: process.hasListened, uptimeMs, wasTerminating };
+    const next = this.life?.onExit(ended) ?? this.supervisor(ended, this);
     if (next === "failed") return;
     if (wasTerminating) this.reportTerminated();
     else if (next === "finished") this.finished = this.progress.mark();
@@ -439,7 +442,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   private scheduleRestart(): void {
     const { min, max } = restartMs;
     const { restartTimer } = this.options;
-    if (restartTimer === undefined) this.kernel.after(min + (this.draw() % (max - min)), () => this.restart());
+    const backoff = this.life?.backoff ?? 1;
+    if (restartTimer === undefined) this.kernel.after(backoff * (min + (this.draw() % (max - min))), () => this.restart());
     else this.ctx.setTimer(restartTimer, this.ctx.random.integer(min, max));
   }
 
@@ -488,6 +492,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       this.armedMs = next;
       this.ctx.setTimer(wakeTimer, Math.max(0, next - this.elapsed()));
     }
+    this.life?.onIdle();
     const { failure } = this;
     this.failure = undefined;
     if (failure !== undefined) throw failure.error;
@@ -502,6 +507,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   private transmit(to: NodeId, segment: Segment): void {
     const { packetRefusal } = this.options;
     this.options.onTransmit?.(to, segment);
+    const isContact = segment.kind === "connect" || segment.kind === "datagram";
+    if (isContact && to !== this.id && this.ctx.servers.includes(to)) this.life?.onPeerContact();
     if (packetRefusal === undefined) this.ctx.send(to, segment);
     else this.escaped(new CannotHostError(packetRefusal));
   }
@@ -513,6 +520,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (this.executable === undefined) discovery?.executables.delete(this.id);
     else discovery?.executables.add(this.id);
     activity?.onStart();
+    this.life?.onStart();
     onBoot?.(this.id);
     this.finished = undefined;
     this.startedMs = this.elapsed();

@@ -69,6 +69,26 @@ export interface Exit {
   readonly lastLine?: string | undefined;
   /** Whether the process gave up after a fault had failed one of its file calls. */
   readonly followsDiskError?: boolean;
+  /** That call, if it was this very process that made it or if it has not crashed: "fsync failed with EIO". */
+  readonly diskError?: string | undefined;
+  readonly peerError?: PeerError | undefined;
+}
+
+/** A call that has failed on a connection to another server. */
+export interface PeerError {
+  readonly peer: NodeId;
+  /** "a connection to db failed". */
+  readonly what: string;
+  /** Whether the thread that ended the process made the call, and has neither waited nor received anything since. */
+  readonly isLastEvent: boolean;
+}
+
+/** What a process may use of the code that follows the life of its node. */
+export interface LifeOfProcess {
+  /** The running process of any server. */
+  processOf(node: NodeId): Process | undefined;
+  /** A process other than the first has crashed. `name`: that of its executable. */
+  onChildCrash(name: string, exit: Exit): void;
 }
 
 /** What a process may use of its machine, during a call from that machine. */
@@ -82,6 +102,8 @@ export interface ProcessHost {
   readonly recordsStacks?: boolean;
   /** The simulator's context of the node, for facts and violations. Its messages and timers belong to the machine. */
   readonly ctx: MachineContext;
+  /** Undefined for clients, for setup commands and in earlier formats. */
+  readonly life?: LifeOfProcess | undefined;
   /** What `now` adds to `ctx.now`, in ms: a whole number of seconds. */
   readonly epochMs: number;
   /** `FileSystem` adds descriptors to these. */

@@ -1,9 +1,34 @@
 /** The invariant of every app: its processes can restart, whatever a fault has left on their disks. */
 
 import type { Invariant, NodeId } from "../../protocol.ts";
+import { causeOf } from "./crash.ts";
+import type { Exit } from "./process.ts";
 
 /** The fact that a machine states when its process has died at several starts in a row. */
 export const cannotStart = "cannot start";
+
+/** The fact that a server has failed to come back, with a `RecoveryFailure`. */
+export const cannotRecover = "cannot recover";
+
+/** Stories show the data of a fact, so the rest is in `details`. */
+export interface RecoveryFailure {
+  readonly error: string;
+}
+
+interface Details {
+  /** Continues the name of the node. */
+  readonly sentence: string;
+  /** See `causeOf`. */
+  readonly cause: string;
+}
+
+const details = new WeakMap<RecoveryFailure, Details>();
+
+export function recoveryFailure(error: string, more: Details): RecoveryFailure {
+  const failure = { error };
+  details.set(failure, more);
+  return failure;
+}
 
 interface Failure {
   readonly times: number;
@@ -19,6 +44,17 @@ export function failedStart(times: number, error: string, line: string | undefin
   const failure = { times, error };
   if (line !== undefined) lines.set(failure, line);
   return failure;
+}
+
+/** `exit`: how the last of `times` processes in a row has ended. */
+export function failedRecovery(exit: Exit, times: number): RecoveryFailure {
+  const { code, crash, lastLine } = exit;
+  const printed = crash === undefined ? lastLine : crash.printed;
+  const ending = crash?.message ?? `code ${code}`;
+  const error = printed === undefined ? ending : `${ending}: ${printed}`;
+  const how = `${crash === undefined ? "exited" : "crashed"} ${times === 1 ? "on startup" : `${times} times in a row, last`}`;
+  const place = crash?.sourceLine === undefined ? "" : ` (${crash.sourceLine})`;
+  return recoveryFailure(error, { sentence: `cannot be restarted: it ${how} with ${error}${place}`, cause: causeOf(exit) });
 }
 
 /**
@@ -51,6 +87,10 @@ export const starts: Invariant = {
         else excused.delete(node);
       },
       facts: {
+        [cannotRecover](failure: RecoveryFailure, { node }) {
+          const { sentence, cause } = details.get(failure)!;
+          fail(`${node} ${sentence}`, "cannot-start", { node, error: failure.error, cause });
+        },
         [cannotStart](failure: Failure, { node }) {
           if (excused.has(node)) return;
           const { times, error } = failure;

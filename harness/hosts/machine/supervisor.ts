@@ -2,8 +2,8 @@
 
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { shortened } from "../../text/data.ts";
-import type { Crash } from "./crash.ts";
-import { describeExit, type Exit, type ProcessHost } from "./process.ts";
+import { type Crash, causeOf } from "./crash.ts";
+import { describeExit, type Exit, type LifeOfProcess, type ProcessHost } from "./process.ts";
 import { cannotStart, failedStart } from "./restart-invariant.ts";
 
 /** What the machine knows about a process that has ended. */
@@ -20,15 +20,31 @@ export type AfterExit = "restart" | "finished" | "failed";
 /** Records an exit, and says what follows. */
 export type Supervisor = (ended: EndedProcess, host: ProcessHost) => AfterExit;
 
+/** What a machine reports about its processes, to code that outlives its power cuts. */
+export interface Life extends LifeOfProcess {
+  /** The factor on the wait for the next restart. */
+  readonly backoff: number;
+  lastLine: string | undefined;
+  onStart(): void;
+  /** The process has begun to talk to another server. */
+  onPeerContact(): void;
+  /** The machine has handled an event. */
+  onIdle(): void;
+  /** Undefined leaves the decision to the machine's supervisor. */
+  onExit(ended: EndedProcess): AfterExit | undefined;
+}
+
 /** A process that dies within this time counts as a failed start. */
 export const startingMs = 100;
 /** After this many failed starts in a row, the process counts as unable to start. */
 const maxFailedStarts = 3;
 /** How often a process may give up while the app starts. With the waits between them, that allows for about ten seconds. */
-const maxEarlyExits = 20;
+export const maxEarlyExits = 20;
 
 /**
- * The rules for the roles of an app, for one machine. A crash of the first process is a violation, and so is an exit with an error before
+ * The rules for Node.js roles and for clients, and for Linux servers up to format 5. Today those follow hosts/apps/lifetime/rule.ts.
+ *
+ * A crash of the first process is a violation, and so is an exit with an error before
  * any fault. A job is not restarted, such as a migration that exits with code 0 and has never listened. Any other process is.
  *
  * Go has no uncaught errors of the kind that a lost connection causes in JavaScript. So a panic is also a violation in a later process,
@@ -65,19 +81,20 @@ export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
 }
 
 /** Whether a server may exit because it is no member any more, or because the members are not those that it was told to join. */
-function isChanging({ id, ctx: { roster, spares } }: ProcessHost): boolean {
+export function isChanging({ id, ctx: { roster, spares } }: ProcessHost): boolean {
   const standing = roster?.standingOf(id);
   if (standing === undefined) return false;
   return standing !== "member" || (spares.includes(id) && !roster!.isFinal);
 }
 
 /** Ends the run with the violation `handler-threw`. */
-export function reportCrash(ctx: MachineContext, { message, printed, sourceLine }: Crash): void {
+export function reportCrash(ctx: MachineContext, crash: Crash, who: string = ctx.id): void {
+  const { message, printed, sourceLine } = crash;
   const error = shortened(message, 300);
   ctx.breach({
-    sentence: `${ctx.id} died of ${error}${printed === undefined ? "" : `: ${printed}`}`,
+    sentence: `${who} died of ${error}${printed === undefined ? "" : `: ${printed}`}`,
     code: "handler-threw",
-    data: { node: ctx.id, handler: "message", error },
+    data: { node: ctx.id, handler: "message", error, ...(!ctx.legacy.unjudgedExits && { cause: causeOf({ crash }) }) },
     ...(sourceLine !== undefined && { where: sourceLine }),
   });
 }

@@ -1,7 +1,7 @@
 /** Explains why a WebAssembly process ended, from its last lines on the standard error. */
 
-import { panicIn, type SourceRoots } from "../go/panic.ts";
 import type { Crash } from "../machine/crash.ts";
+import { panicIn, type SourceRoots } from "../machine/go-panic.ts";
 import { reasons } from "./limits.ts";
 
 /** What language runtimes print when they reach a limit of the simulation, instead of making a call that could be refused. */

@@ -3,7 +3,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
-import { type BaselineEntry, describeBaselineEntry, failuresOf } from "../baseline.ts";
+import { type BaselineEntry, describeBaselineEntry, failuresOf, signatureField } from "../baseline.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { standing } from "../words/sentences.ts";
 import { json } from "../words/text.ts";
@@ -35,8 +35,7 @@ function findings(campaign: Campaign, setting: Setting): object[] {
   const byPrint = new Map(failuresOf(campaign).map((found) => [fingerprint(found), found]));
   return [...byPrint].map(([print, found]) => {
     const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
-    const own =
-      ofCheck.find(({ signature, fromTest }) => signature === found.signature && fromTest?.cause === found.cause) ?? ofCheck[0];
+    const own = ofCheck.find((failure) => fingerprint({ ...found, ...signatureField(failure) }) === print) ?? ofCheck[0];
     return {
       description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}`,
       check_name: `seedquake/${found.check ?? found.verdict}`,

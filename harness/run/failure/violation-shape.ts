@@ -16,8 +16,14 @@ const shapeKeys = 64;
 
 /** Under which key a campaign counts a failing run until it is shrunk. */
 export function shapeKey(violation: Violation): string {
-  const shape = crashSite(violation) ?? violation.cycle ?? violationShape(violation);
+  const shape = exitCause(violation) ?? crashSite(violation) ?? violation.cycle ?? violationShape(violation);
   return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
+}
+
+/** Why a process has ended, without values and line numbers; undefined for other violations. Different causes are different failures. */
+export function exitCause({ code = "", data }: Violation): string | undefined {
+  const cause = ["handler-threw", "error-exit", "cannot-start"].includes(code) ? data?.["cause"] : undefined;
+  return typeof cause === "string" ? cause : undefined;
 }
 
 /**

@@ -134,7 +134,9 @@ export interface MachineContext extends Context {
   /** States the fact that an HTTP request, such as "GET /notes", got a response. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
-  exitedWithError(code: number): void;
+  exitedWithError(code: number, cause?: string): void;
+  /** Whether no fault has begun. */
+  readonly isCalm: boolean;
   /** Ends the run with a violation of the contract, after what the handler has done so far. */
   breach(violation: ContractViolation): void;
   /** Says that the process which got SIGTERM has ended. */

@@ -193,13 +193,17 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.state(`${request} -> ${status}`, body, request.length);
   }
 
-  exitedWithError(code: number): void {
-    if (!this.deps.isCalm()) return;
+  get isCalm(): boolean {
+    return this.deps.isCalm();
+  }
+
+  exitedWithError(code: number, cause?: string): void {
+    if (!this.isCalm) return;
     const node = this.node.id;
     this.breach({
       sentence: `${node} exited with code ${code}, although there was no fault`,
       code: "error-exit",
-      data: { node, code },
+      data: { node, code, ...(cause !== undefined && { cause }) },
     });
   }
 

@@ -9,9 +9,9 @@ import { watchCertificates } from "./certificates.ts";
 /** The options of a machine that runs an executable with these fields and files. */
 export function executableOptions(
   ctx: Pick<MachineContext, "id" | "role" | "epochMs" | "legacy">,
-  { ports = {} }: Pick<NativeRole, "ports">,
+  { ports = {}, expectedExits }: Pick<NativeRole, "ports" | "expectedExits">,
   image: Image,
 ): Pick<MachineOptions, "image" | "executable" | "onFileAccess" | "onPrint"> {
   if (ctx.legacy.uncheckedExecutables) return { image };
-  return { image, executable: { port: Object.values(ports)[0] }, ...watchCertificates(ctx, image) };
+  return { image, executable: { port: Object.values(ports)[0], expectedExits }, ...watchCertificates(ctx, image) };
 }

@@ -1,5 +1,5 @@
 /**
- * The end of a run waits for the servers that are starting. The final probes may succeed on the other servers within milliseconds, long
+ * In format 5, the end of a run waits for the servers that are starting. The final probes may succeed on the other servers within milliseconds, long
  * before the invariant `starts` could tell that a server cannot start.
  */
 
@@ -8,7 +8,6 @@ import type { Cluster } from "../../../sim/index.ts";
 import { startingMs } from "../../machine/supervisor.ts";
 import type { Restarts } from "./restarts.ts";
 
-const lookEveryUs = 20_000;
 /** Enough for three failed starts and the delays between them, whatever the scenario's `settle` is. */
 const maxWaitUs = 4_000_000;
 
@@ -28,6 +27,5 @@ export function awaitLastStarts(cluster: Cluster, restarts: Restarts, boots: rea
   };
   const untilUs = cluster.nowUs + maxWaitUs;
   const servers = [...restarts.servers.keys()];
-  while (cluster.stop === undefined && cluster.nowUs < untilUs && servers.some(isStarting))
-    cluster.runUntil(Math.min(untilUs, cluster.nowUs + lookEveryUs));
+  cluster.runWhile(untilUs, () => servers.some(isStarting));
 }

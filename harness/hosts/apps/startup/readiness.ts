@@ -28,6 +28,8 @@ export class Readiness {
   readonly sessions = new Map<NodeId, unknown>();
   readonly clients: readonly NodeId[];
   readonly restarts = new Restarts();
+  /** Gets each machine that is watched. */
+  onMachine: ((machine: Machine) => void) | undefined;
   private readonly machines = new Map<NodeId, Machine>();
 
   constructor(clients: readonly NodeId[]) {
@@ -43,6 +45,7 @@ export class Readiness {
   watch(machine: Machine): void {
     const { id } = machine;
     this.machines.set(id, machine);
+    this.onMachine?.(machine);
     this.ports.set(id, () => machine.port);
     // Nothing waits for a server that clients do not use themselves, nor for one without `ports` that has exited.
     recordLimit(`the port of ${id}`, {

@@ -3,13 +3,16 @@
 import { constants } from "node:os";
 import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
-import { parseLogLine } from "../../../text/log-lines.ts";
-import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
+import { parseLogLine, reasonAmong } from "../../../text/log-lines.ts";
+import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPIPE, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
+import { FailedCalls } from "../../linux/failed-calls.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import type { Crash } from "../../machine/crash.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
 import { signalOf, statusOfExit } from "../tasks/exit.ts";
-import type { Thread } from "../tasks/tasks.ts";
+import { bitOf } from "../tasks/signal-state.ts";
+import type { LinuxProcess, Thread } from "../tasks/tasks.ts";
+import { uncaughtIn } from "./exceptions.ts";
 import { describeFrame, stackOf, Warnings } from "./stacks.ts";
 
 /** With SIGABRT a program chooses to stop, and with SIGILL or SIGTRAP it often does. */
@@ -22,6 +25,13 @@ const maxLoggedFrames = 12;
 const maxNamedPlaces = 100;
 /** A line names its place within so many characters. */
 const maxPlaceOffset = 300;
+
+/** What a process has printed within this time before its end may say why it ended. A JVM takes 300 ms to exit. */
+const lastWords = { ms: 1_000, lines: 2_000 } as const;
+/** How C libraries, Rust and most assertion macros word a failure. */
+const assertionMessage = /\bassert(?:ion)?\b.*\bfail|\bfailed assert|\bcheck failed: /i;
+
+type Calls = ReturnType<FailedCalls["explain"]>;
 
 export const nameOfSignal = (signal: number): string =>
   Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `signal ${signal}`;
@@ -51,6 +61,13 @@ export class Crashes {
   /** The latest printed lines that name a place in the source, by that place, such as "server.c:3604". */
   private readonly namedPlaces = new Map<string, string>();
 
+  private readonly printed = new WeakMap<LinuxProcess, { readonly line: string; readonly atMs: number }[]>();
+  /** The failed calls of the thread that has printed last. Another thread may end the process after an exception. */
+  private readonly callsAtLastLine = new WeakMap<LinuxProcess, Calls>();
+  private readonly callsOfCrashes = new WeakMap<Crash, Calls>();
+  /** The latest child to end, if that may be a server whose exit code its start script passes on. */
+  private lastChild: { readonly code: number; readonly crash: Crash } | undefined;
+
   constructor(kernel: Kernel) {
     this.kernel = kernel;
   }
@@ -58,6 +75,7 @@ export class Crashes {
   /** Follows what a thread prints, since the runtimes of Rust, Java and Python report the death of a thread in no other way. */
   onLine(thread: Thread, line: string): void {
     this.rememberPlace(line);
+    this.rememberLine(thread, line);
     const panic = this.panics.get(thread);
     if (panic !== undefined && panic.crash === undefined) this.completePanic(thread, panic, line);
     else if (/^thread '.*' (?:\(\d+\) )?panicked at .*:$/.test(line)) {
@@ -72,8 +90,56 @@ export class Crashes {
   }
 
   /** Undefined for an exit, or a signal that does not come from an error of the program. `thread`: the one that ends the process. */
-  crashOf(thread: Thread, status: number): Crash | undefined {
+  crashOf(thread: Thread, status: number, isFirst: boolean): Crash | undefined {
+    const fatal = this.fatalSignalOf(thread, status);
+    if (fatal !== undefined || this.kernel.host.life === undefined) return fatal;
+    const { process } = thread;
     const signal = signalOf(status);
+    const code = signal === 0 ? status >> 8 : 128 + signal;
+    const hasListened = this.kernel.listeners.has(process);
+    let crash: Crash | undefined;
+    if (signal === SIGPIPE) crash = { message: "SIGPIPE", sourceLine: stackOf(thread).find((one) => !one.isLibrary)?.line };
+    else if (code !== 0 || hasListened) crash = uncaughtIn(this.lastWordsOf(process), code);
+    if (crash !== undefined && signal === 0) this.callsOfCrashes.set(crash, this.callsAtLastLine.get(process)!);
+    if (isFirst) return crash ?? (this.lastChild?.code === code ? this.lastChild.crash : undefined);
+    // Scripts run commands that fail in these ways all the time, so they count only if they end a server.
+    if (
+      hasListened ||
+      (process.parent !== undefined && this.kernel.listeners.has(process.parent) && crash?.isAccidental === true)
+    )
+      return crash;
+    this.lastChild = crash && { code, crash };
+    return undefined;
+  }
+
+  /** The calls that had failed when an exception was reported. Undefined for other crashes. */
+  callsBefore(crash: Crash | undefined): Calls | undefined {
+    return crash && this.callsOfCrashes.get(crash);
+  }
+
+  lastLineOf(process: LinuxProcess): string | undefined {
+    return reasonAmong(this.lastWordsOf(process));
+  }
+
+  private lastWordsOf(process: LinuxProcess): string[] {
+    return (this.printed.get(process) ?? []).flatMap(({ line, atMs }) => (atMs >= this.kernel.nowMs - lastWords.ms ? line : []));
+  }
+
+  private rememberLine(thread: Thread, line: string): void {
+    const lines = this.printed.get(thread.process) ?? [];
+    this.printed.set(thread.process, lines);
+    if (lines.push({ line, atMs: this.kernel.nowMs }) > 2 * lastWords.lines) lines.splice(0, lastWords.lines);
+    this.callsAtLastLine.set(thread.process, this.kernel.part(FailedCalls).explain(thread, true));
+  }
+
+  /** The signal of a fault whose handler the thread is still in, as when that prints a report and exits. Otherwise 0. */
+  private handledFaultOf({ process: { lastFault }, mask }: Thread, status: number): number {
+    if (lastFault === undefined || status === 0 || this.kernel.host.life === undefined) return 0;
+    return (mask & bitOf(lastFault.signal)) === 0n ? 0 : lastFault.signal;
+  }
+
+  private fatalSignalOf(thread: Thread, status: number): Crash | undefined {
+    const signal = signalOf(status) || this.handledFaultOf(thread, status);
     const panic = this.panics.get(thread)?.crash;
     if (panic !== undefined && (signal === SIGABRT || status === statusOfExit(panicCode))) return panic;
     if (!crashes.includes(signal)) return undefined;
@@ -86,7 +152,10 @@ export class Crashes {
     const printed = assertion && shortened(parseLogLine(this.lineAbout(assertion)!).text, 200);
     const message = `${nameOfSignal(signal)} in ${frame.name}`;
     this.log(thread, printed === undefined ? message : `${message}: ${printed}`, stack);
-    return { message, printed, sourceLine: frame.line, isAccidental };
+    const stated = isAccidental ? undefined : this.lastWordsOf(thread.process).findLast((line) => assertionMessage.test(line));
+    const isAssertion = stated !== undefined || stack.some(({ name }) => name === "__assert_fail");
+    const text = printed ?? (stated && shortened(parseLogLine(stated).text, 200));
+    return { message, printed: text, sourceLine: frame.line, isAccidental, isAssertion };
   }
 
   private rememberPlace(line: string): void {
@@ -110,7 +179,7 @@ export class Crashes {
 
   private completePanic(thread: Thread, panic: Panic, line: string): void {
     const sourceLine = panic.stack.find((frame) => frame.line !== undefined)?.line;
-    panic.crash = { message: `panic: ${shortened(line, 200)}`, sourceLine };
+    panic.crash = { message: `panic: ${shortened(line, 200)}`, sourceLine, isAssertion: assertionMessage.test(line) };
     this.log(thread, panic.crash.message, panic.stack);
     if (thread.tid !== thread.process.pid) this.warn(thread, sourceLine === undefined ? "a panic" : `a panic at ${sourceLine}`);
   }

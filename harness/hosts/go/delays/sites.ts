@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { DelaySite } from "../../../sim/model/delays.ts";
-import type { SourceRoots } from "../panic.ts";
+import type { SourceRoots } from "../../machine/go-panic.ts";
 import { noDelay, operations } from "./edits.ts";
 
 /** What says whose code a source file is. */

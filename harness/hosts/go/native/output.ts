@@ -1,7 +1,7 @@
 /** What a Go process prints, with what its runtime prints wherever descriptor 2 leads. */
 
 import { Output } from "../../linux/output.ts";
-import { panicIn } from "../panic.ts";
+import { panicIn } from "../../machine/go-panic.ts";
 
 const maxRuntimeLength = 2_000_000;
 

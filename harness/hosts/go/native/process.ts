@@ -12,7 +12,8 @@ import { narrowArguments } from "../../linux/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
 import { CallFiles } from "../../linux/call-files.ts";
 import { toleranceMs } from "../../linux/clock.ts";
-import { continuationOf, Dispatcher, invoke, isDiskError } from "../../linux/dispatch.ts";
+import { continuationOf, Dispatcher, invoke } from "../../linux/dispatch.ts";
+import { FailedCalls } from "../../linux/failed-calls.ts";
 import { Kernel, type KernelOptions } from "../../linux/kernel.ts";
 import { variantOf, variants } from "../../linux/legacy/variants.ts";
 import { StandardStreams } from "../../linux/standard-streams.ts";
@@ -20,10 +21,9 @@ import type { Blocked, Handler } from "../../linux/task.ts";
 import { RealVolume } from "../../linux/tree/real-volume.ts";
 import { Tree } from "../../linux/tree/tree.ts";
 import type { Crash } from "../../machine/crash.ts";
-import { DiskErrors } from "../../machine/disk/disk-errors.ts";
+import { panicIn, recoveredPanicIn } from "../../machine/go-panic.ts";
 import { maxSleepMs, type Process, type ProcessHost } from "../../machine/process.ts";
 import { DelaySites, type GoSources } from "../delays/sites.ts";
-import { panicIn, recoveredPanicIn } from "../panic.ts";
 import { goCalls } from "./calls.ts";
 import { type Call, Channel, ChannelClosed } from "./channel.ts";
 import { limitOf, maxCallsPerWakeup, reasons } from "./limits.ts";
@@ -84,7 +84,7 @@ export class GoProcess implements Process {
   private readonly task: GoTask;
   private readonly output: GoOutput;
   private readonly streams: StandardStreams;
-  private readonly diskErrors = new DiskErrors();
+  private readonly failedCalls: FailedCalls;
   private readonly sites: DelaySites;
   /** The handlers of the calls that Linux does not have, by name. */
   private readonly own = this.ownCalls();
@@ -111,6 +111,7 @@ export class GoProcess implements Process {
     const variant = variantOf(host.ctx.legacy);
     this.kernel = new Kernel(host, options, variant.substitutes);
     this.dispatcher = dispatchers.get(variant)!;
+    this.failedCalls = this.kernel.part(FailedCalls);
     this.offsetsNs = { monotonic: 1e9 + (host.draw() % 1e9), wall: host.draw() % 100_000 };
     this.output = new GoOutput(host, options.onLine);
     this.sites = new DelaySites(host.ctx, program);
@@ -267,6 +268,7 @@ export class GoProcess implements Process {
     const deadlineMs = Math.ceil((deadlineNs - this.offsetsNs.monotonic) / 1_000) / 1_000;
     // A deadline that has passed is the end of a time slice. Such a process is busy, and does not wait for anything.
     if (deadlineNs < 0 || deadlineMs > nowMs + minWaitMs || this.parkedCalls.size > 0) this.output.onWait();
+    if (deadlineNs < 0 || deadlineMs > nowMs + minWaitMs) this.failedCalls.onWait(this.task);
     this.busyWakeups = deadlineNs >= 0 && deadlineMs <= nowMs + polling.pauseMs ? this.busyWakeups + 1 : 0;
     const shortestWaitMs = this.busyWakeups > polling.wakeups ? polling.waitMs : minWaitMs;
     return {
@@ -295,7 +297,7 @@ export class GoProcess implements Process {
     const limit = code === 0 ? undefined : (limitOf(lastWords) ?? this.kernel.missing.explainDeath(this.nowMs, lastWords));
     if (limit !== undefined) this.refuse(limit);
     const lastLine = code === 0 ? undefined : shortened(lastLines.at(-1) ?? `the exit code ${code}`, 300);
-    this.host.exited(this, { code, crash, lastLine, followsDiskError: this.diskErrors.isPending });
+    this.host.exited(this, { code, crash, lastLine, ...this.failedCalls.explain(this.task, crash !== undefined) });
   }
 
   // Serving calls
@@ -396,8 +398,7 @@ export class GoProcess implements Process {
     const { name, pattern, handler } = this.dispatcher.entryOf(number);
     this.task.data = data;
     const result = invoke(continuation ?? this.own[name] ?? handler, this.task, narrowArguments(pattern, args), files);
-    if (isDiskError(result)) this.diskErrors.onFailure(this.nowMs);
-    else if (name.endsWith("sync")) this.diskErrors.onSuccess(this.nowMs);
+    this.failedCalls.onResult(this.task, name, args, result);
     return result;
   }
 }

@@ -121,6 +121,7 @@ function listen(task: Task, fd: number, backlog: number): void {
   const socket = socketOf(task, fd);
   socket.listen(Math.min(backlog >>> 0, SOMAXCONN), task);
   socket.refresh();
+  task.kernel.listeners.add(task.process);
 }
 
 function accept(task: Task, fd: number, at: number, lengthAt: number, flags: number): Result {

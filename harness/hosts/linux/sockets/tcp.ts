@@ -1,9 +1,11 @@
 /** TCP sockets, on the machine's simulated TCP. See tcp(7). */
 
+import type { NodeId } from "../../../protocol.ts";
 import { packetBytes } from "../../machine/network/connection.ts";
 import type { Connection, SocketEnd } from "../../machine/network/tcp.ts";
 import { timeoutsOf } from "../../machine/network/timeouts.ts";
 import { type Endpoint, loopback } from "../../machine/network/udp.ts";
+import type { Process } from "../../machine/process.ts";
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from "../abi/files.ts";
 import {
   AF_UNSPEC,
@@ -59,6 +61,8 @@ class PolledSockets {
 
 export class TcpSocket extends Socket implements SocketEnd, PortUser {
   local: Endpoint;
+  /** The node at the other end of its latest connection, and the process that ran there when that began. */
+  remote: { readonly node: NodeId; readonly process?: Process | undefined } | undefined;
   private readonly ports: TcpPorts;
   private readonly polled: Set<TcpSocket>;
   private readonly input: TcpInput;
@@ -97,6 +101,9 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   override get isWritable(): boolean {
     if (this.state !== "connected") return this.state === "failed" || this.state === "new";
     return this.connection!.state === "closed" || this.connection!.room >= this.minRoomBytes || this.isWriteShut;
+  }
+  get hasFailed(): boolean {
+    return this.state === "failed";
   }
   private get hasEnded(): boolean {
     return this.isReadShut || this.state === "failed";
@@ -244,6 +251,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (local.port === 0) this.ports.remove(this);
     this.local = { address, port: local.port || this.ports.freePort() };
     this.peer = peer;
+    this.remote = { node };
     this.state = "connecting";
     this.error = undefined;
     this.isConnectPending = true;
@@ -428,6 +436,8 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   // What the connection reports
 
   connected(): void {
+    const { peer } = this.connection!;
+    this.remote = { node: peer, process: this.kernel.host.life?.processOf(peer) };
     this.state = "connected";
     this.configureConnection();
     this.notify();

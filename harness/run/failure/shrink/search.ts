@@ -11,6 +11,7 @@ import type { Plan, Scenario } from "../../../worlds/scenario.ts";
 import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
 import type { Run, Violation } from "../../run.ts";
 import { type Heartbeat, record, runOnce, tracedOf } from "../../simulate.ts";
+import { exitCause } from "../violation-shape.ts";
 
 /** The input of one run, which shrinking tries to reduce. */
 export interface Candidate {
@@ -40,9 +41,10 @@ const longer = { times: 1.25, events: 1_500 } as const;
 /** How often a candidate is run in a world whose runs do not repeat. */
 const tries = 3;
 
-/** Two violations of the same kind: the same family and the same check. Of alerts, also the same error of the same alert. */
+/** Two violations of the same kind: the same family, check and cause of an exit. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
   if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
+  if (exitCause(a) !== exitCause(b)) return false;
   if (a.check === upgradeCheck) return a.code === b.code && a.data?.["field"] === b.data?.["field"];
   return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
 }

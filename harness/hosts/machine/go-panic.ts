@@ -1,6 +1,6 @@
 /** Reads a panic or a fatal error from what a Go program has written to its standard error. */
 
-import type { Crash } from "../machine/crash.ts";
+import type { Crash } from "./crash.ts";
 
 /** Frames that only raise a panic on behalf of their caller: the runtime, and the methods of loggers. */
 const raisesPanic = /^(?:panic\(|runtime[./]|internal\/|sync[./]|log[./])|\.(?:Panic|Fatal)\w*\(/;
@@ -22,7 +22,8 @@ export function panicIn(lines: readonly string[], roots: SourceRoots): Crash | u
   const root = roots.find(([prefix]) => file?.startsWith(prefix));
   const message = lines[start]!;
   const sourceLine = root === undefined ? file : root[1] + file!.slice(root[0].length);
-  return { message, sourceLine, ...(goRuntimeError.test(message) && { isAccidental: true }) };
+  const functionName = frame < 0 ? undefined : lines[frame - 1]!.replace(/\([^()]*\)$/, "");
+  return { message, sourceLine, functionName, ...(goRuntimeError.test(message) && { isAccidental: true }) };
 }
 
 /** `text`: the line of a panic, and the stack of the deferred function that has recovered it. */

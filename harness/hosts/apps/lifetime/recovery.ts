@@ -1,0 +1,142 @@
+/** Waits after the heal until the servers of a run have recovered, and names one that does not. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { Cluster } from "../../../sim/index.ts";
+import { formatUs } from "../../../text/units.ts";
+import type { Setup } from "../../../worlds/world.ts";
+import { remark } from "../../machine/activity.ts";
+import { withoutValues } from "../../machine/crash.ts";
+import type { Machine } from "../../machine/machine.ts";
+import type { Process } from "../../machine/process.ts";
+import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
+import { unrecovered } from "./rule.ts";
+import { type LifeContext, ServerLife } from "./server-life.ts";
+
+/** How long a server may take to recover, unless the scenario's `settle` is longer. */
+const maxRecoveryUs = 120_000_000;
+
+export class Recovery implements LifeContext {
+  readonly checksStarts: boolean;
+  readonly isAppStarting: () => boolean;
+  private readonly setup: Setup;
+  private readonly cluster: Cluster;
+  private readonly lives = new Map<NodeId, ServerLife>();
+  /** By role: how many servers listened at once before any fault had an effect. */
+  private readonly usualListeners = new Map<string, number>();
+  /** Servers that have not recovered, and are not waited for again. */
+  private readonly abandoned = new Set<ServerLife>();
+
+  constructor(setup: Setup, cluster: Cluster, isAppStarting: () => boolean) {
+    this.setup = setup;
+    this.cluster = cluster;
+    this.isAppStarting = isAppStarting;
+    this.checksStarts = setup.invariants.some(({ name }) => name === starts.name);
+  }
+
+  /** Called for the machine of each server, also after a power cut. */
+  watch(machine: Machine): void {
+    const { workload, protocol } = this.setup;
+    const isTest = workload.runsToEnd === true && machine.ctx.role === protocol.roles[0]!.name;
+    const life = this.lives.get(machine.id) ?? new ServerLife(machine, this, isTest);
+    this.lives.set(machine.id, life);
+    life.machine = machine;
+    machine.life = life;
+  }
+
+  nowUs(): number {
+    return this.cluster.nowUs;
+  }
+
+  processOf(node: NodeId): Process | undefined {
+    return this.lives.get(node)?.machine.process;
+  }
+
+  onListening({ machine: { ctx } }: ServerLife): void {
+    const isUndisturbed = this.isAppStarting() || this.cluster.firstEffectsUs.size === 0;
+    if (!isUndisturbed) return;
+    const listeners = this.serversOf(ctx.role).filter(({ isListening }) => isListening).length;
+    this.usualListeners.set(ctx.role, Math.max(listeners, this.usualListeners.get(ctx.role) ?? 0));
+  }
+
+  /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
+  awaitListeners(): void {
+    this.awaitAll(() => this.unrecovered().filter(({ hasServed, isListening }) => hasServed && !isListening));
+  }
+
+  /** After the final requests, which may have succeeded on other servers: runs until every server has outlived its start. */
+  awaitServers(): void {
+    this.awaitAll(() => this.unrecovered());
+    if (this.cluster.stop !== undefined) return;
+    for (const life of this.lives.values()) {
+      if (!life.hasServed || life.isListening || !this.mustRecover(life)) continue;
+      const { role } = life.machine.ctx;
+      remark(
+        "warning",
+        `a server of ${role} no longer listened at the end; it counts as a standby, since another had taken over`,
+      );
+    }
+  }
+
+  private awaitAll(pending: () => readonly ServerLife[]): void {
+    const { cluster } = this;
+    const limitUs = Math.max(maxRecoveryUs, this.setup.scenario.settleUs);
+    // Servers that recycle their processes need not all be up at the same moment.
+    let waiting = pending();
+    cluster.runWhile(cluster.nowUs + limitUs, () => {
+      waiting = pending().filter((life) => waiting.includes(life));
+      return waiting.length > 0;
+    });
+    // One that keeps failing is more likely the cause than those that wait for it.
+    for (const life of waiting.toSorted((a, b) => suspicionOf(b) - suspicionOf(a)))
+      if (cluster.stop === undefined) this.blame(life, limitUs);
+  }
+
+  private blame(life: ServerLife, waitedUs: number): void {
+    const { id, failures, machine } = life;
+    this.abandoned.add(life);
+    const peer = this.lives.get(failures?.last.peerError?.peer ?? "");
+    const subject = `a server of ${machine.ctx.role} did not recover`;
+    if (peer !== undefined && !this.mustRecover(peer)) remark("warning", `${subject}, because it needs a peer that stays away`);
+    else if (!this.checksStarts) remark("warning", `${subject}, which passes only because \`check\` lacks \`starts\``);
+    else if (failures !== undefined && !life.isRunning)
+      this.cluster.stateFact(id, cannotRecover, failedRecovery(failures.last, failures.count));
+    else this.cluster.stateFact(id, cannotRecover, notListening(life, waitedUs));
+  }
+
+  private unrecovered(): ServerLife[] {
+    return this.setup.protocol.roles.flatMap(({ name }) => {
+      const usual = this.usualListeners.get(name) ?? 0;
+      // Without standbys at the start, the spares that have joined since must listen too.
+      const hasStandbys = usual < this.setup.scenario.servers.filter(({ role, spare }) => role === name && spare !== true).length;
+      const servers = this.serversOf(name).filter((life) => this.mustRecover(life));
+      return unrecovered(servers, hasStandbys ? usual : servers.length);
+    });
+  }
+
+  private serversOf(role: string): ServerLife[] {
+    return [...this.lives.values()].filter(({ machine }) => machine.ctx.role === role);
+  }
+
+  private mustRecover(life: ServerLife): boolean {
+    const { cluster } = this;
+    const { id } = life;
+    const isMember = (cluster.operator?.standingOf(id) ?? "member") === "member";
+    return isMember && !life.isTest && !cluster.isGone(id) && !cluster.damagedServers.has(id) && !this.abandoned.has(life);
+  }
+}
+
+function suspicionOf({ failures }: ServerLife): number {
+  if (failures === undefined) return 1;
+  return failures.last.peerError === undefined ? 2 : 0;
+}
+
+function notListening({ machine, lastLine }: ServerLife, waitedUs: number): RecoveryFailure {
+  const port = machine.executable?.port;
+  const state = machine.process === undefined ? "its process has ended" : "its process is running";
+  const error = `does not listen ${port === undefined ? "on any port" : `on port ${port}`}`;
+  const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
+  return recoveryFailure(error, {
+    sentence: `does not serve again: ${formatUs(waitedUs)} after the faults have ended, it still ${error}; ${state}${quote}`,
+    cause: withoutValues(error),
+  });
+}

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { type Circumstances, judgeExit, unrecovered } from "./rule.ts";
+
+const serving = { isRunning: true, isListening: true, hasServed: true };
+const silent = { ...serving, isListening: false };
+
+it("takes a silent server for a standby only if another has taken over", () => {
+  expect(unrecovered([serving, silent], 1)).toEqual([]);
+  expect(unrecovered([serving, silent], 2)).toEqual([silent]);
+  expect(unrecovered([{ ...silent, hasServed: false }, silent], 1)).toEqual([silent]);
+});
+
+it("requires a standby to run", () => {
+  const dead = { isRunning: false, isListening: false, hasServed: false };
+  expect(unrecovered([serving, dead], 1)).toEqual([dead]);
+});
+
+it("excuses a failed assertion after a disk error in a server, and never in a test", () => {
+  const exit = { code: 134, crash: { message: "SIGABRT", sourceLine: undefined, isAssertion: true }, diskError: "fsync failed" };
+  const node = { expectedExits: [] } as unknown as Circumstances;
+  expect(judgeExit(exit, node).kind).toBe("legitimate");
+  expect(judgeExit(exit, { ...node, isTest: true, expectedExits: [/SIGABRT/] }).kind).toBe("violation");
+});

@@ -1,0 +1,65 @@
+/** Reads the report that a language runtime prints when an uncaught exception ends a program. The exit code alone looks like any `exit(1)`. */
+
+import { shortened } from "../../../text/data.ts";
+import type { Crash } from "../../machine/crash.ts";
+import { panicIn } from "../../machine/go-panic.ts";
+
+/** The errors that the runtimes raise for a mistake in the program, like a nil pointer in Go. */
+const mistakes =
+  /^(?:java\.\w+\.)?(?:(?:Key|Index|Attribute|Type|Name|UnboundLocal|ZeroDivision|Recursion|Reference|NoMethod|StackOverflow)Error|(?:NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic|ConcurrentModification)Exception)\b/;
+
+/** The named groups of each line that matches. */
+function framesIn(lines: readonly string[], pattern: RegExp): Record<string, string>[] {
+  return lines.map((line) => pattern.exec(line)?.groups).filter((groups) => groups !== undefined);
+}
+
+function exception(text: string, functionName: string | undefined, sourceLine: string | undefined): Crash {
+  const [type = "", ...details] = text.split(": ");
+  return {
+    message: `an uncaught ${type}${functionName === undefined ? "" : ` in ${functionName}`}`,
+    printed: details.length === 0 ? undefined : shortened(details.join(": "), 200),
+    sourceLine: sourceLine?.replace(/^(?:file:\/\/)?\/app\//, ""),
+    isException: true,
+    // Node.js reports a failed fetch as a TypeError.
+    isAccidental: mistakes.test(type) && text !== "TypeError: fetch failed",
+    isAssertion: /\bAssertionError\b/.test(type),
+  };
+}
+
+/** A handled exception has a trace too, but that begins in the function that has caught it. */
+function fromPython(lines: readonly string[]): Crash | undefined {
+  const start = lines.lastIndexOf("Traceback (most recent call last):");
+  const end = lines.findIndex((line, i) => i > start && /^\S/.test(line));
+  if (start < 0 || end < 0) return undefined;
+  const frames = framesIn(lines.slice(start, end), /^ {2}File "(?<file>.*)", line (?<number>\d+), in (?<name>.*)/);
+  if (!["<module>", "_run_module_as_main", "_bootstrap_inner", "_bootstrap"].includes(frames[0]?.["name"] ?? ""))
+    return undefined;
+  const { file, number, name } =
+    frames.findLast((frame) => !/\/lib\/python[\d.]+\/(?!\w+-packages)/.test(frame["file"]!)) ?? frames.at(-1)!;
+  return exception(lines[end]!, name, `${file}:${number}`);
+}
+
+function fromJava(lines: readonly string[]): Crash | undefined {
+  const heading = /^Exception in thread ".*?" /;
+  const start = lines.findLastIndex((line) => heading.test(line));
+  if (start < 0) return undefined;
+  // The frames of the JDK have a module and a slash before their class.
+  const [frame] = framesIn(lines.slice(start), /^\s+at (?<name>[^\s/]+)\((?<place>.*)\)/);
+  return exception(lines[start]!.replace(heading, ""), frame?.["name"], frame?.["place"]);
+}
+
+function fromNode(lines: readonly string[]): Crash | undefined {
+  if (!/^Node\.js v\d+\.\d+\.\d+$/.test(lines.at(-1) ?? "")) return undefined;
+  const start = lines.findLastIndex((line) => /^\w*Error\b/.test(line));
+  if (start < 0) return exception("exception", undefined, undefined);
+  const frame = /^\s+at (?:(?<name>.*) \()?(?<place>.*:\d+):\d+/.exec(lines[start + 1] ?? "")?.groups;
+  return exception(lines[start]!, frame?.["name"], frame?.["place"]);
+}
+
+/** `lines`: what a process has printed just before it exited with `code`. Undefined if it has not ended by an exception. */
+export function uncaughtIn(lines: readonly string[], code: number): Crash | undefined {
+  if (code === 2) return panicIn(lines, []);
+  // The code is 0 if the thread was the last one, but not the main one.
+  if (code === 0 && !lines.some((line) => line.startsWith("Exception in thread "))) return undefined;
+  return code <= 1 ? (fromPython(lines) ?? fromJava(lines) ?? fromNode(lines)) : undefined;
+}
