@@ -60,7 +60,12 @@ export const systems: Readonly<Record<string, System>> = {
 
   redis: { install: installRedis, borrows: common, build: [splitRename] },
   leveldb: { install: fromCondaForge("leveldb"), borrows: common, build: [compileDriver("lsm.c -lleveldb"), splitRename] },
-  rocksdb: { install: fromCondaForge("rocksdb"), borrows: common, build: [compileDriver("-DROCKSDB lsm.c -lrocksdb")] },
+  // The library allocates with jemalloc, whose `free` must come before that of the C library.
+  rocksdb: {
+    install: fromCondaForge("rocksdb"),
+    borrows: common,
+    build: [compileDriver("-DROCKSDB lsm.c -ljemalloc -lrocksdb")],
+  },
   sqlite: { install: fromCondaForge("libsqlite"), borrows: common, build: [compileDriver("driver.c -lsqlite3")] },
   duckdb: {
     install: fromNpm(duckdb, []),
