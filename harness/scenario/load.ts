@@ -356,7 +356,7 @@ function compile(
     ...diskModel(file, worldOf(protocol), report),
     ...firstStart(file, worldOf(protocol), report),
     ...dated,
-    ...streamTimeout(file.network, protocol.transport, report),
+    ...streamTimeout(file.network, worldOf(protocol).nodeKind === "machines" ? "stream" : protocol.transport, report),
     faults,
     ...longestOutage(file, faults, catalogue, report),
     settleUs,

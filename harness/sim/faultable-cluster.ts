@@ -152,6 +152,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   abandon(id: FaultId, node: NodeId, how: "down" | "cut-off", beyond = false): void {
     if (this.abandoned.has(node) || this.operator?.tryToLose(node, beyond) === false) return;
     this.abandoned.set(node, { by: id, how });
+    this.find(node).isGone = true;
     if (how === "down") this.stopForGood(id, node);
     else this.isolate(id, node);
   }

@@ -175,6 +175,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     format,
     diskModel,
     epochMs,
+    streamTimeoutUs: options.streamTimeoutUs,
     loop,
     random,
     recorder,

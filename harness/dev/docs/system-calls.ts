@@ -19,7 +19,7 @@ This page lists what the [simulated machine](machine.md#linux-programs) offers t
 |---|---|
 | full | It behaves as on Linux, and a test compares it with the real kernel. Its flags and options have their own degrees. |
 | partial | It works, and the note says how it differs. |
-| absent | It fails as it does on real systems that lack it, so there is no warning. |
+| absent | It fails as it does on real systems that lack it, so there is no warning. A program that dies of it before it goes on with its work gets no verdict. |
 | missing | It fails, and a warning names it. A program that dies of it gets no verdict ([\`cannot-host\`](errors.md#cannot-host)). |
 
 Any call, flag or option that is not listed is missing, and so is any other path under \`/dev\`, \`/proc\` and \`/sys\`.`;

@@ -4,7 +4,7 @@ import { CannotHostError } from "../../sim/contract/violation.ts";
 import { PROT_READ, PROT_WRITE } from "../linux/abi/memory.ts";
 import { RLIMIT_STACK } from "../linux/abi/process.ts";
 import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../linux/abi/signals.ts";
-import { continuationOf, Dispatcher, invoke } from "../linux/dispatch.ts";
+import { continuationOf, Dispatcher, invoke, recordProgress } from "../linux/dispatch.ts";
 import { FailedCalls } from "../linux/failed-calls.ts";
 import { errorNumber, Failure } from "../linux/failure.ts";
 import type { Kernel } from "../linux/kernel.ts";
@@ -236,6 +236,7 @@ export class Runner {
     thread.process.table.calling = thread;
     const result = invoke(handler, thread, call.args, thread.callFiles);
     thread.process.table.calling = undefined;
+    recordProgress(thread, name, call.args, result);
     this.observer?.(thread, call, result);
     if (typeof result !== "number") {
       // A thread that is giving up may still wait for a lock, or flush its log.

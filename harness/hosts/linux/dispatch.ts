@@ -4,7 +4,7 @@ import { systemCalls } from "./abi/amd64.ts";
 import { argumentPatternOf } from "./abi/arguments.ts";
 import type { CallFiles } from "./call-files.ts";
 import { type ErrorName, errorNameOf, errorNumber } from "./failure.ts";
-import type { CallTable } from "./support.ts";
+import type { CallTable, Degree } from "./support.ts";
 import type { Arguments, Blocked, Handler, Task } from "./task.ts";
 
 export interface Entry<T extends Task> {
@@ -22,8 +22,8 @@ export class Dispatcher<T extends Task> {
   constructor(table: CallTable<T>, numbers: ReadonlyMap<string, number> = systemCalls) {
     for (const name of Object.keys(table)) if (!numbers.has(name)) throw new Error(`there is no system call ${name}`);
     for (const [name, number] of numbers) {
-      const { handler, error } = table[name] ?? {};
-      this.entries[number] = { name, pattern: argumentPatternOf(name), handler: handler ?? refusal(name, error) };
+      const { handler, error, degree } = table[name] ?? {};
+      this.entries[number] = { name, pattern: argumentPatternOf(name), handler: handler ?? refusal(name, error, degree) };
     }
   }
 
@@ -32,8 +32,17 @@ export class Dispatcher<T extends Task> {
   }
 }
 
-function refusal(name: string, error?: ErrorName): Handler {
-  return ({ kernel }: Task) => kernel.unsupported(`the system call ${name}`, error);
+function refusal(name: string, error: ErrorName = "ENOSYS", degree: Degree = "missing"): Handler {
+  const what = `the system call ${name}`;
+  return ({ kernel, tid }: Task) => (degree === "absent" ? kernel.absent(tid, what, error) : kernel.unsupported(what, error));
+}
+
+/** Records that a thread has got on since its last refusal, unless this call has failed too. */
+export function recordProgress({ kernel, tid }: Task, name: string, args: Readonly<Arguments>, result: number | Blocked): void {
+  const { absent } = kernel.missing;
+  const waits = typeof result !== "number";
+  if (name === "exit_group" && args[0] === 0) absent.forget(tid);
+  else if (waits || result >= 0) absent.onCall(tid, name, waits, kernel.nowMs);
 }
 
 /** Whether a result is an error that only a fault of the disk causes. */

@@ -85,7 +85,13 @@ export class Kernel {
   /** Called when a process begins to wait for requests. */
   onListen(): void {
     this.hasListened = true;
-    this.missing.onListen();
+    this.missing.onListen(this.nowMs);
+  }
+
+  /** Like `unsupported`, for a feature that is absent on purpose. `tid`: the thread that has asked for it. */
+  absent(tid: number, what: string, error: ErrorName): never {
+    this.missing.absent.record({ what, error, tid, atMs: this.nowMs });
+    return fail(error);
   }
 
   /** Fails the call, and remembers that in case the program dies of it. `what` comes from the table of calls: see support.ts. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decodeText, encodeText } from "./abi/text.ts";
-import { Failure } from "./failure.ts";
+import { type ErrorName, Failure, fail } from "./failure.ts";
 import { MissingFeatures } from "./missing.ts";
 import { Choices, Flags } from "./support.ts";
 import type { Task } from "./task.ts";
@@ -20,9 +20,19 @@ describe("a missing feature", () => {
 
   it("does not hide the failure of a restart, if the first start did without it", () => {
     const survived = new Set<string>();
-    met(survived).onListen();
+    met(survived).onListen(100);
     expect(met(survived).explainDeath(101, ["the log is corrupt"])).toBeUndefined();
     expect(met(new Set()).explainDeath(101, ["the log is corrupt"])).toBeDefined();
+  });
+
+  it("does not explain a crash by an old warning, once the program has accepted a connection or has started before", () => {
+    const survived = new Set<string>();
+    const [missing, lines] = [met(survived), ["tee: Function not implemented, so data is copied"]];
+    missing.onAccept(110);
+    expect(missing.explainDeath(120, lines)).toBeDefined();
+    missing.onAccept(300);
+    expect(missing.explainDeath(310, lines)).toBeUndefined();
+    expect(met(survived).explainDeath(101, lines)).toBeUndefined();
   });
 
   it("may be a file of the system that the last words name", () => {
@@ -39,7 +49,10 @@ describe("the table", () => {
       throw new Error(what);
     };
     try {
-      features.check({ kernel: { unsupported } } as unknown as Task, value);
+      features.check(
+        { kernel: { unsupported, absent: (_tid: number, _what: string, error: ErrorName) => fail(error) } } as unknown as Task,
+        value,
+      );
       return "supported";
     } catch (error) {
       return error instanceof Failure ? error.code : (error as Error).message;

@@ -1,9 +1,12 @@
 /** Remembers what a program has asked for that the simulated Linux lacks, and decides whether that explains its death. */
 
 import { shortened } from "../../text/data.ts";
+import { AbsentFeatures } from "./absent.ts";
 
 /** A program that has lived this long after a refusal does without the feature. */
 const survivalMs = 1_000;
+/** A program that gives up may still accept connections for this long. */
+const reactionMs = 100;
 
 /** How C libraries and Go word the errors that only a missing feature causes. */
 const refusalMessage = /function not implemented|ENOSYS|operation not supported|EOPNOTSUPP|file too large/i;
@@ -22,12 +25,15 @@ export function describeMissing(what: string, lastWords: string | undefined): st
 }
 
 export class MissingFeatures {
+  readonly absent = new AbsentFeatures(survivalMs);
   private readonly onUnsupported: MissingOptions["onUnsupported"];
   private readonly survived: Set<string>;
   /** When the program first asked for each. */
   private readonly askedAtMs = new Map<string, number>();
   private readonly absentPaths = new Set<string>();
-  private last: string | undefined;
+  /** The latest refusal, unless the program has done without that feature. Its last words can blame it at any time. */
+  private last: { readonly what: string; readonly atMs: number } | undefined;
+  private listenedAtMs: number | undefined;
 
   constructor({ onUnsupported, survived = new Set() }: MissingOptions) {
     this.onUnsupported = onUnsupported;
@@ -35,7 +41,7 @@ export class MissingFeatures {
   }
 
   record(what: string, nowMs: number): void {
-    this.last = what;
+    if (this.listenedAtMs !== undefined || !this.survived.has(what)) this.last = { what, atMs: nowMs };
     if (this.askedAtMs.has(what)) return;
     this.askedAtMs.set(what, nowMs);
     this.onUnsupported?.(what);
@@ -47,8 +53,17 @@ export class MissingFeatures {
   }
 
   /** The program has begun to serve requests, so it does without everything that it has asked for so far. */
-  onListen(): void {
-    for (const what of this.askedAtMs.keys()) this.survived.add(what);
+  onListen(nowMs: number): void {
+    this.listenedAtMs = nowMs;
+    for (const what of [...this.askedAtMs.keys(), ...this.absent.asked]) this.survived.add(what);
+  }
+
+  /** The program takes a new connection, so it is not about to end because of an earlier refusal. */
+  onAccept(nowMs: number): void {
+    const untilMs = Math.max(nowMs - reactionMs, this.listenedAtMs ?? 0);
+    for (const [what, atMs] of this.askedAtMs) if (atMs <= untilMs) this.survived.add(what);
+    if (this.last !== undefined && this.last.atMs <= untilMs) this.last = undefined;
+    this.absentPaths.clear();
   }
 
   /** If a missing feature may have ended the program, a sentence without its subject that says so. `lastLines`: what it printed last. */
@@ -59,9 +74,10 @@ export class MissingFeatures {
   }
 
   private causeOfDeath(nowMs: number, lastLines: readonly string[]): string | undefined {
-    const suspects = [...this.askedAtMs].filter(([what, atMs]) => !this.survived.has(what) && nowMs - atMs < survivalMs);
-    if (suspects.length > 0) return suspects.map(([what]) => what).join(" and ");
-    if (this.last !== undefined && lastLines.some((line) => refusalMessage.test(line))) return this.last;
+    const recent = [...this.askedAtMs].filter(([, atMs]) => nowMs - atMs < survivalMs).map(([what]) => what);
+    const suspects = [...recent, ...this.absent.causesOfDeath(nowMs, lastLines)].filter((what) => !this.survived.has(what));
+    if (suspects.length > 0) return suspects.join(" and ");
+    if (this.last !== undefined && lastLines.some((line) => refusalMessage.test(line))) return this.last.what;
     const complaints = lastLines.filter((line) => /no such file|not found|cannot open/i.test(line));
     const path = [...this.absentPaths].findLast((one) => complaints.some((line) => line.includes(one)));
     return path && `the file ${path}`;

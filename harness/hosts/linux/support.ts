@@ -4,12 +4,13 @@
  * - full: as on Linux. A seeded test compares it with the real kernel.
  * - partial: it works, and the note says how it differs.
  * - missing: it fails, a warning names it, and a program that dies of it gets no verdict.
- * - absent: it fails as it does on real systems that lack it. Programs must be prepared for that, so there is no warning.
+ * - absent: it fails as it does on real systems that lack it. Most programs are prepared for that, so there is no warning.
+ *   One that dies of it gets no verdict: see absent.ts.
  *
  * Whatever the table does not list is missing.
  */
 
-import { type ErrorName, fail } from "./failure.ts";
+import type { ErrorName } from "./failure.ts";
 import type { Handler, Task } from "./task.ts";
 
 export type Degree = "full" | "partial" | "missing" | "absent";
@@ -21,9 +22,9 @@ export interface Support {
 }
 
 export interface SystemCall<T extends Task = Task> extends Support {
-  /** A missing call needs none. */
+  /** A missing or absent call needs none. */
   readonly handler?: Handler<T>;
-  /** The error of a missing call. Default: ENOSYS. */
+  /** The error of such a call. Default: ENOSYS. */
   readonly error?: ErrorName;
   /** The flags and options that its handler checks. */
   readonly features?: readonly Features[];
@@ -45,7 +46,7 @@ export function missing(note?: string, error: ErrorName = "ENOSYS"): SystemCall 
 }
 
 export function absent(note: string, error: ErrorName = "ENOSYS"): SystemCall {
-  return { degree: "absent", note, handler: () => fail(error) };
+  return { degree: "absent", note, error };
 }
 
 /** The same entry for each of these calls, whose names are separated by spaces. */
@@ -92,8 +93,8 @@ export abstract class Features {
   /** Fails the call unless the value is supported. */
   abstract check(task: Task, value: number): void;
 
-  protected refuse({ kernel }: Task, feature: Feature | undefined, unknown: string): never {
-    if (feature?.degree === "absent") fail(this.error);
+  protected refuse({ kernel, tid }: Task, feature: Feature | undefined, unknown: string): never {
+    if (feature?.degree === "absent") return kernel.absent(tid, `${this.subject} with ${feature.name}`, this.error);
     return kernel.unsupported(`${this.subject} with ${feature?.name ?? unknown}`, this.error);
   }
 }

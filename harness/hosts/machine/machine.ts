@@ -21,6 +21,7 @@ import { findLosses } from "./disk/losses.ts";
 import { createDiskModel } from "./disk/models.ts";
 import type { Overlay } from "./disk/overlay.ts";
 import { EventLoop, running } from "./loop.ts";
+import { StallWatcher } from "./network/stalls.ts";
 import { type Segment, TcpStack } from "./network/tcp.ts";
 import { UdpStack } from "./network/udp.ts";
 import { printing } from "./printing.ts";
@@ -174,9 +175,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       { send: (to, segment) => this.transmit(to, segment), draw: () => (this.draw() % 2_147_483_646) + 1 },
       this.kernel,
       () => this.elapsed(),
-      options.timeoutMs,
+      this.ctx.streamTimeoutMs ?? options.timeoutMs,
       this.progress,
     );
+    if (!this.isClient && this.ctx.streamTimeoutMs === undefined) this.tcp.watcher = new StallWatcher(this.ctx);
     this.udp = new UdpStack({
       id: this.id,
       resolve: (address) => this.resolve(address),

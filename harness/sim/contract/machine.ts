@@ -115,6 +115,10 @@ export interface MachineContext extends Context {
   /** All servers, the spares last. Unlike `nodes()` of a client, it never changes. */
   readonly servers: readonly NodeId[];
   roleOf(node: NodeId): string;
+  /** Whether a server stays away after the heal. */
+  isGone(node: NodeId): boolean;
+  /** The scenario's `stream-timeout`, if it has that key. */
+  readonly streamTimeoutMs: number | undefined;
   /** Whether a fault has changed bytes of its files. */
   readonly isDamaged: boolean;
   /** Only in a scenario whose members change. */

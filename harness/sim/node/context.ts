@@ -36,6 +36,7 @@ export interface ContextDependencies extends RandomSource {
   readonly roster?: MachineContext["roster"];
   readonly diskModel: MachineContext["diskModel"];
   readonly epochMs: number;
+  readonly streamTimeoutUs?: number | undefined;
 }
 
 /** Timers are set less than this far ahead. */
@@ -77,6 +78,15 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   roleOf(node: NodeId): string {
     return this.deps.membership.role(node);
+  }
+
+  isGone(node: NodeId): boolean {
+    return this.deps.membership.nodes.some(({ id, isGone }) => id === node && isGone);
+  }
+
+  get streamTimeoutMs(): number | undefined {
+    const { streamTimeoutUs } = this.deps;
+    return streamTimeoutUs === undefined ? undefined : streamTimeoutUs / 1_000;
   }
 
   get isDamaged(): boolean {

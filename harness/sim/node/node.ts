@@ -101,6 +101,8 @@ export class SimNode implements NodeIdentity {
   crashes = 0;
   /** A machine of an app whose process was killed, and not started since. */
   killed = false;
+  /** Whether it stays away after the heal. */
+  isGone = false;
   /** The kill that falls between two effects, until the first of them is done. */
   killedBy: FaultId | undefined = undefined;
   /** Set from a SIGTERM until the process has ended. `untilUs`: when it is killed. */

@@ -12,7 +12,7 @@ import { narrowArguments } from "../../linux/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
 import { CallFiles } from "../../linux/call-files.ts";
 import { toleranceMs } from "../../linux/clock.ts";
-import { continuationOf, Dispatcher, invoke } from "../../linux/dispatch.ts";
+import { continuationOf, Dispatcher, invoke, recordProgress } from "../../linux/dispatch.ts";
 import { FailedCalls } from "../../linux/failed-calls.ts";
 import { Kernel, type KernelOptions } from "../../linux/kernel.ts";
 import { variantOf, variants } from "../../linux/legacy/variants.ts";
@@ -398,6 +398,7 @@ export class GoProcess implements Process {
     const { name, pattern, handler } = this.dispatcher.entryOf(number);
     this.task.data = data;
     const result = invoke(continuation ?? this.own[name] ?? handler, this.task, narrowArguments(pattern, args), files);
+    if (this.own[name] === undefined || name === "wait") recordProgress(this.task, name, args, result);
     this.failedCalls.onResult(this.task, name, args, result);
     return result;
   }

@@ -121,6 +121,15 @@ describe("the standard library", () => {
   });
 });
 
+it("a panic is blamed on an absent feature, unless the program has fallen back", () => {
+  expect(simulate(program, { a: ["needs-sctp", "gives-up"] }).cluster.stop?.sentence).toContain("with IPPROTO_SCTP");
+  expect(
+    simulate(program, { a: ["needs-sctp", "falls-back"] })
+      .lines("a")
+      .at(-1),
+  ).toContain("exit 2");
+});
+
 it("SIGTERM ends a process at once, unless it has a handler", () => {
   const endedMs: Record<string, number> = {};
   const during = (cluster: Cluster) =>

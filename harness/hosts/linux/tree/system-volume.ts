@@ -150,7 +150,10 @@ export const systemVolume: Volume = {
   onAbsent(task, path) {
     const key = keyOf(path);
     const isGone = subjectOf(task, path) === undefined || key.startsWith(`${descriptorFolder}/`);
-    if (isGone || absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`))) return;
-    task.kernel.missing.record(`the file ${key}`, task.kernel.nowMs);
+    if (isGone) return;
+    const { missing, nowMs } = task.kernel;
+    if (absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`)))
+      missing.absent.record({ what: `the file ${key.replace("PID", "self")}`, error: "ENOENT", tid: task.tid, atMs: nowMs });
+    else missing.record(`the file ${key}`, nowMs);
   },
 };

@@ -20,6 +20,14 @@ export interface SocketEnd {
   drained(): void;
 }
 
+/** Sees the data of the connections that a machine has accepted, and the timeouts of all that its program has open. */
+export interface TrafficWatcher {
+  onRequest(from: NodeId): void;
+  onResponse(to: NodeId): void;
+  /** `linuxTimeoutMs`: how long Linux would have waited. */
+  onTimeout(peer: NodeId, linuxTimeoutMs: number): void;
+}
+
 /** What a connection needs of its machine's TCP stack. */
 export interface Stack {
   readonly loop: EventLoop;
@@ -32,6 +40,7 @@ export interface Stack {
   /** Calls `connection.notify` as soon as the process runs. */
   wake(connection: Connection): void;
   forget(connection: Connection): void;
+  readonly watcher?: TrafficWatcher | undefined;
 }
 
 const keepAliveType = "keep-alive";
@@ -134,6 +143,10 @@ export class Connection {
     this.number = number;
   }
 
+  private get isAccepted(): boolean {
+    return this.number < 0;
+  }
+
   // What the process calls
 
   /** Whether the process waits for something here, which keeps it alive. */
@@ -161,6 +174,7 @@ export class Connection {
   write(bytes: Buffer): boolean {
     if (this.state === "closed" || this.hasEnded) return true;
     this.stack.writes++;
+    if (this.isAccepted) this.stack.watcher?.onResponse(this.peer);
     this.rest = this.rest === undefined ? bytes : Buffer.concat([this.rest, bytes]);
     return this.takeRest();
   }
@@ -425,6 +439,7 @@ export class Connection {
     const now = this.stack.now();
     if (this.isHeld(first)) this.waitingSinceMs = now;
     if (now - this.waitingSinceMs >= this.timeoutMs) {
+      if (!this.isOrphan) this.stack.watcher?.onTimeout(this.peer, this.linuxTimeoutMs);
       this.fail("ETIMEDOUT");
       return;
     }
@@ -501,6 +516,7 @@ export class Connection {
     }
     this.ackTask ??= this.stack.loop.after(ackDelayMs, () => this.acknowledge());
     if (segment.n < this.nextIn) return;
+    if (this.isAccepted && bytesIn(segment) > 0) this.stack.watcher?.onRequest(this.peer);
     this.early.set(segment.n, segment);
     for (let next = this.early.get(this.nextIn); next !== undefined; next = this.early.get(this.nextIn)) {
       this.early.delete(this.nextIn++);

@@ -7,10 +7,10 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { EventLoop } from "../loop.ts";
 import { type CallPosition, Progress } from "../progress.ts";
-import { Connection, type SocketEnd, type Stack } from "./connection.ts";
+import { Connection, type SocketEnd, type Stack, type TrafficWatcher } from "./connection.ts";
 import type { Segment } from "./segment.ts";
 
-export type { Connection, Segment, SocketEnd };
+export type { Connection, Segment, SocketEnd, TrafficWatcher };
 
 /** "drop": the backlog is full, so the client tries again later. */
 export type Admission = "accept" | "refuse" | "drop";
@@ -27,7 +27,7 @@ export interface Network {
   draw(): number;
 }
 
-/** How long a side retransmits before it gives up, in ms. Linux takes minutes, but a run lasts only seconds. */
+/** How long a side retransmits before it gives up, in ms, unless the scenario has `stream-timeout`. Linux takes minutes, but a run lasts only seconds. */
 export const defaultTimeoutMs = 5_000;
 
 const ephemeralPorts = { first: 40_000, last: 65_535 } as const;
@@ -45,6 +45,7 @@ export class TcpStack implements Stack {
   forwarded: readonly number[] = [];
   /** False in earlier formats, in which ports grow past 65535. */
   reusesPorts = true;
+  watcher: TrafficWatcher | undefined;
   private readonly network: Network;
   private readonly listeners = new Map<number | string, Acceptor>();
   private readonly connections = new Map<string, Connection>();

@@ -78,6 +78,13 @@ func init() {
 		read(old[0])
 		read(old[1])
 	}
+	probes["needs-sctp"] = func(args []string) {
+		_, err := Socket(AF_INET, SOCK_STREAM, IPPROTO_SCTP)
+		if args[0] == "falls-back" {
+			must(Socket(AF_INET, SOCK_STREAM, 0))
+		}
+		check(err)
+	}
 	probes["backlog"] = func([]string) {
 		server, address := listenOnLoopback(1)
 		var clients []int
