@@ -14,6 +14,7 @@ import { countOf } from "../text/count.ts";
 import { warning } from "../text/notes.ts";
 import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
+import { checkersOf } from "../workloads/checkers.ts";
 import type { FaultItem, Scenario, When } from "../worlds/scenario.ts";
 import type { Campaign, Failure } from "./campaign.ts";
 import { upgradeNotes, whyUpgradeUntested } from "./findings/upgrades.ts";
@@ -330,9 +331,12 @@ export function uncheckedWarning({ scenario, protocol, world, invariants, checke
   // The invariants that come with a hosted system, such as `starts`, judge no response.
   const judging = invariants.filter((invariant) => world.runs === "protocol" || !protocol.invariants.includes(invariant));
   if (!isSearch || judging.length + chosen.length + scenario.limits.length > 0) return undefined;
+  const consequence = "so only an error or a missing response can fail a run";
+  const omitted = checkersOf(workload).find(({ onRequest }) => onRequest !== true);
+  if (omitted !== undefined) return `no check judges the responses, ${consequence}. Add ${omitted.name} to \`check\``;
   const advice =
     world.runs === "protocol" ? "Add `invariants`; --suggest proposes some" : "Use a workload with a model, or add `invariants`";
-  return `${noChecks(workload.name)}, so only an error or a missing response can fail a run. ${advice}`;
+  return `${noChecks(workload.name)}, ${consequence}. ${advice}`;
 }
 
 /** That nothing was checked, or that a check which the scenario names observed nothing. */
