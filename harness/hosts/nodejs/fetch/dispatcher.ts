@@ -63,7 +63,9 @@ function headersOf(headers: Request["headers"]): Record<string, string | string[
   } else if (headers != null && typeof (headers as { [Symbol.iterator]?: unknown })[Symbol.iterator] === "function") {
     list.push(...(headers as Iterable<readonly [string, string]>));
   } else list.push(...Object.entries(headers ?? {}));
-  for (const [name, value] of list) {
+  for (const [name, given] of list) {
+    // fetch appends the body's length to that of the caller, and Node's own dispatcher sends only the first number.
+    const value = name.toLowerCase() === "content-length" ? String(given).split(",")[0]! : given;
     const before = all[name];
     all[name] = before === undefined ? value : [before, value].flat();
   }
