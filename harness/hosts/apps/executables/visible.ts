@@ -120,8 +120,11 @@ export class VisibleFiles {
     };
   }
 
+  /** A project inside a system folder, such as /usr/src/app, is no part of the system. */
   private isSystem(path: string): boolean {
-    return this.system!.some((folder) => isWithin(path, folder));
+    const { root } = this.project;
+    const isOwn = (folder: string): boolean => isWithin(path, root) && !isWithin(folder, root);
+    return this.system!.some((folder) => isWithin(path, folder) && !isOwn(folder));
   }
 
   /** What is in the project is under /app, so that a run does not depend on where the project is. */
