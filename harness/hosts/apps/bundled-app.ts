@@ -91,8 +91,8 @@ export class BundledApp {
   resultCache(): ResultCache | undefined {
     const { hosted, programs, programOf } = this;
     if (this.secrets.length > 0) return undefined;
-    // Executables are not part of the description, so two projects with the same one may run different programs.
-    const description = JSON.stringify(this.hasExecutables ? [hosted, this.root] : hosted);
+    // Executables and `readable` files are not part of the description, so two projects with the same one may differ.
+    const description = JSON.stringify(this.nativePrograms.length > 0 ? [hosted, this.root] : hosted);
     this.results ??= { cache: cacheOfApp({ ownBundle: this.folder, description, programs, programOf }) };
     return this.results.cache;
   }

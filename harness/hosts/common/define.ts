@@ -122,6 +122,12 @@ export interface NativeProgram extends Pick<AppRole, "files">, Pick<CommandRole,
   readonly args?: Arguments | ((node: CommandNode) => Arguments);
   /** How many processors it sees in the simulation, from 1 to 1,024. Default: 4. */
   readonly cpus?: number;
+  /** Further real files and folders that it may read, such as a folder of jars. Unlike `files`, they are not copied and cannot be changed. */
+  readonly readable?: readonly string[];
+  /** Returns files that are written into `node.folder` before the node's first start, as their contents by their paths from there. */
+  readonly config?: (node: CommandNode) => Readonly<Record<string, string>>;
+  /** The command that builds or installs it, such as "cargo build". It is never run, but shown if the executable or a `readable` path is missing. */
+  readonly install?: string;
 }
 
 /** The fields that they have only as roles. They run in the simulation on Linux with x86-64, and as real processes with `--live`. */
@@ -133,6 +139,11 @@ export interface NativeRole extends NativeProgram, Pick<AppRole, "nodes" | "empt
    * The server must still come back.
    */
   readonly expectedExits?: readonly ExpectedExit[];
+  /**
+   * Commands that prepare a node's disk, such as `initdb`. They run once for each node, with the role's `env` and without other nodes, and
+   * every run starts from the disk that they leave.
+   */
+  readonly setup?: ExecutableSetup | readonly ExecutableSetup[];
 }
 
 /** An exit code, which is 128 plus the number for a signal, or a pattern for the crash or for the last error that the process printed. */
@@ -157,28 +168,16 @@ export interface ExecutableClient extends NativeProgram {
    * read the system's folders, and the virtual environment, conda environment or JDK that it belongs to.
    */
   readonly executable: string | ((node: CommandNode) => string);
-  /** Further real files and folders that it may read, such as a folder of jars. Unlike `files`, they are not copied and cannot be changed. */
-  readonly readable?: readonly string[];
-  /** Returns files that are written into `node.folder` before the node's first start, as their contents by their paths from there. */
-  readonly config?: (node: CommandNode) => Readonly<Record<string, string>>;
-  /** The command that builds or installs it, such as "cargo build". It is never run, but shown if the executable or a `readable` path is missing. */
-  readonly install?: string;
 }
 
-/** A command of an executable's `setup`. */
+/** A command of the `setup` of a Go role or an executable. */
 export interface ExecutableSetup extends Pick<NativeProgram, "args"> {
-  /** Default: that of the role. */
+  /** Default: the role's own program. */
   readonly executable?: ExecutableClient["executable"];
 }
 
 /** An unchanged Linux server in any language. */
-export interface ExecutableRole extends ExecutableClient, NativeRole {
-  /**
-   * Commands that prepare a node's disk, such as `initdb`. They run once for each node, with the role's `env` and without other nodes, and
-   * every run starts from the disk that they leave.
-   */
-  readonly setup?: ExecutableSetup | readonly ExecutableSetup[];
-}
+export interface ExecutableRole extends ExecutableClient, NativeRole {}
 
 /**
  * A program in any language that prepares a real database, such as `alembic upgrade head`. It gets the `cwd` and `env` of the first role with

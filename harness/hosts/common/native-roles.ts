@@ -13,38 +13,19 @@ import type {
   NativeProgram,
 } from "./define.ts";
 
-export const goClientFields = ["go", "args", "env", "files", "cpus"] as const satisfies (keyof GoClient)[];
-export const goRoleFields = [
-  ...goClientFields,
-  "nodes",
-  "ports",
-  "empty",
-  "hosts",
-  "envFile",
-  "expectedExits",
-  "cover",
-] as const satisfies (keyof GoRole)[];
+const programFields = ["args", "env", "files", "cpus", "readable", "config", "install"] as const;
+const roleFields = ["nodes", "ports", "empty", "hosts", "envFile", "expectedExits", "setup"] as const;
 
-export const executableClientFields = [
-  "executable",
-  "args",
-  "env",
-  "files",
-  "cpus",
-  "readable",
-  "config",
-  "install",
-] as const satisfies (keyof ExecutableClient)[];
-export const executableRoleFields = [
-  ...executableClientFields,
-  "nodes",
-  "ports",
-  "empty",
-  "hosts",
-  "envFile",
-  "expectedExits",
-  "setup",
-] as const satisfies (keyof ExecutableRole)[];
+export const goClientFields = ["go", ...programFields] as const satisfies (keyof GoClient)[];
+export const goRoleFields = [...goClientFields, ...roleFields, "cover"] as const satisfies (keyof GoRole)[];
+export const executableClientFields = ["executable", ...programFields] as const satisfies (keyof ExecutableClient)[];
+export const executableRoleFields = [...executableClientFields, ...roleFields] as const satisfies (keyof ExecutableRole)[];
+
+/** The fields of any such role or client. A Go program has no `executable`. */
+export type NativeFields = Partial<ExecutableRole>;
+
+/** In a command, stands for the executable that seedquake has built from the role's Go package. */
+export const builtProgram = "";
 
 /** The size of Linux's usual CPU set. */
 const maxCpus = 1_024;
@@ -67,19 +48,25 @@ function findGoProblem(whose: string, program: GoRole): string | undefined {
 const isNameOrFunction = (value: unknown): boolean => typeof value === "function" || (typeof value === "string" && value !== "");
 
 function findExecutableProblem(whose: string, program: ExecutableRole): string | undefined {
-  const { executable, config, install = "", setup = [] } = program;
+  const { executable } = program;
   if (!isNameOrFunction(executable))
     return `expected a name or a path as \`executable\` of ${whose}, found ${JSON.stringify(executable)}; write "redis-server" or "../target/debug/server", and the arguments under \`args\``;
   const other = ["go", "entry", "command"].find((field) => field in program);
   if (other !== undefined) return `${whose} has \`executable\` and also \`${other}\`; remove one of them`;
+  return undefined;
+}
+
+function findDiskProblem(whose: string, { config, install = "", setup = [] }: NativeFields): string | undefined {
   if (config !== undefined && typeof config !== "function")
     return `expected a function as \`config\` of ${whose}, found ${JSON.stringify(config)}; write config: (node) => ({ "server.conf": "..." })`;
   if (typeof install !== "string")
     return `expected a string as \`install\` of ${whose}, found ${JSON.stringify(install)}; write install: "cargo build"`;
   for (const command of [setup].flat()) {
-    const { executable: own = executable, args = [], ...unknown } = Object(command) as ExecutableRole;
+    const { executable, args = [], ...unknown } = Object(command) as ExecutableRole;
     const isValid =
-      isNameOrFunction(own) && (Array.isArray(args) || typeof args === "function") && Object.keys(unknown).length === 0;
+      (executable === undefined || isNameOrFunction(executable)) &&
+      (Array.isArray(args) || typeof args === "function") &&
+      Object.keys(unknown).length === 0;
     if (typeof command !== "object" || !isValid)
       return `expected commands as \`setup\` of ${whose}, found ${JSON.stringify(setup)}; write { executable: "initdb", args: ["-D", "/data/pg"] }, or a list of those`;
   }
@@ -92,10 +79,11 @@ export function findNativeProblem(app: App): string | undefined {
   const programs = Object.entries(roles).flatMap(([name, role]) => (isNative(role) ? [[`the role ${name}`, role] as const] : []));
   for (const [whose, program] of client === undefined ? programs : [...programs, ["the client", client] as const]) {
     const { args, env, files, empty, readable, cpus, cover = false, ports = {} } = Object(program) as GoRole & ExecutableRole;
-    const problem =
+    const ofKind =
       "executable" in Object(program)
         ? findExecutableProblem(whose, program as ExecutableRole)
         : findGoProblem(whose, program as GoRole);
+    const problem = ofKind ?? findDiskProblem(whose, program);
     if (problem !== undefined) return problem;
     if (args !== undefined && typeof args !== "function" && !Array.isArray(args))
       return `expected a list or a function as \`args\` of ${whose}, found ${JSON.stringify(args)}; write ${JSON.stringify(String(args).split(" "))}`;
@@ -129,17 +117,18 @@ export function argumentsOf({ args = [] }: Pick<NativeProgram, "args">, node: Co
 }
 
 /** The executable of one node, as the app file names it. @throws if the user's function returns no name */
-export function executableOf({ executable }: Pick<ExecutableClient, "executable">, node: CommandNode): string {
+export function executableOf(
+  { executable }: { readonly executable?: ExecutableClient["executable"] | undefined },
+  node: CommandNode,
+): string {
+  if (executable === undefined) return builtProgram;
   const name: unknown = typeof executable === "function" ? executable(node) : executable;
   if (typeof name === "string" && name !== "") return name;
   throw new Error(`expected \`executable\` of ${node.id} to be a name or a path, found ${JSON.stringify(name)}`);
 }
 
 /** The commands of one node's setup, each as an executable and its arguments. @throws as the two functions above do */
-export function setupCommandsOf(
-  { setup = [], executable }: Pick<ExecutableRole, "setup" | "executable">,
-  node: CommandNode,
-): string[][] {
+export function setupCommandsOf({ setup = [], executable }: NativeFields, node: CommandNode): string[][] {
   return [setup]
     .flat()
     .map((command) => [executableOf({ executable: command.executable ?? executable }, node), ...argumentsOf(command, node)]);
@@ -149,7 +138,7 @@ export function setupCommandsOf(
  * The contents of one node's configuration files, by their paths from `node.folder`. `move` translates a path of the simulated machine.
  * @throws if one is no text or lies elsewhere
  */
-export function configOf({ config }: ExecutableClient, node: CommandNode, move = (path: string) => path): Record<string, string> {
+export function configOf({ config }: NativeProgram, node: CommandNode, move = (path: string) => path): Record<string, string> {
   const files: unknown = config === undefined ? {} : config(node);
   if (typeof files !== "object" || files === null || Array.isArray(files))
     throw new Error(`expected \`config\` of ${node.id} to return texts by their paths, found ${JSON.stringify(files)}`);

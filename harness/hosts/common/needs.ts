@@ -1,7 +1,7 @@
 /** Finds out which executables and folders an app names, before there is a cluster whose nodes could be asked. */
 
 import type { App, CommandNode, ExecutableRole } from "./define.ts";
-import { executableOf } from "./native-roles.ts";
+import { builtProgram, executableOf, isNative } from "./native-roles.ts";
 
 /** What one role or the client needs on this computer. Paths count from the file that defines the app. */
 export interface Needs {
@@ -54,6 +54,7 @@ function needsOfRole(whose: string, role: string, fields: ExecutableRole): Needs
       });
       try {
         const name = executableOf({ executable: command.executable ?? fields.executable }, node);
+        if (name === builtProgram) continue;
         possible.add(name);
         if (isCertain) certain.add(name);
       } catch {
@@ -68,6 +69,8 @@ export function needsOf({ roles = {}, client }: Partial<App>): Needs[] {
   const all = Object.entries(roles).map(([role, fields]): [string, string, unknown] => [`the role ${role}`, role, fields]);
   all.push(["the client", "client", client]);
   return all
-    .filter(([, , fields]) => "executable" in Object(fields))
+    .filter(
+      ([, , fields]) => isNative(Object(fields)) && ["executable", "setup", "readable"].some((field) => field in Object(fields)),
+    )
     .map(([whose, role, fields]) => needsOfRole(whose, role, fields as ExecutableRole));
 }

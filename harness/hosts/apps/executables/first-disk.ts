@@ -1,4 +1,4 @@
-/** The disk from which the node of an executable starts: the role's files, the node's `config`, and what the role's `setup` makes of them. */
+/** The disk from which the node of a Go role or an executable starts: the role's files, the node's `config`, and what the role's `setup` makes of them. */
 
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
@@ -9,6 +9,7 @@ import { hashOfContents } from "../../executables/files/hashes.ts";
 import { contentsOf } from "../../linux/files/read-only-file.ts";
 import { encodeFiles, type Image, makeImage, type StartFiles } from "../../machine/disk/image.ts";
 import { addressOf, usualFolders } from "../../machine/machine.ts";
+import type { BuiltGoProgram } from "../go/prepare.ts";
 import { dataFolder, fromAppFile, type NodeHost, nativeNodeOf } from "../native/node.ts";
 import { type FileHashes, noteFiles, withOpenedFiles } from "./inputs.ts";
 import { commandsOf, type ExecutableLaunch } from "./launch.ts";
@@ -22,12 +23,16 @@ export class FirstDisks {
   private readonly hasSecrets: boolean;
   /** Without the files that hold secrets. */
   private readonly hashes: FileHashes;
+  private readonly goProgram: BuiltGoProgram | undefined;
   private readonly images = new Map<string, SetupResult>();
 
-  constructor(files: StartFiles, secretFiles: StartFiles) {
+  /** `goProgram`: that of a Go role, with its real path. */
+  constructor(files: StartFiles, secretFiles: StartFiles, goProgram?: BuiltGoProgram) {
+    this.goProgram = goProgram;
     this.files = [...files, ...secretFiles];
     this.hasSecrets = secretFiles.length > 0;
-    const regular = files.filter(([path]) => !path.endsWith("/"));
+    // The counterexample of a Go role records the hash of its program instead.
+    const regular = goProgram === undefined ? files.filter(([path]) => !path.endsWith("/")) : [];
     this.hashes = Object.fromEntries(regular.map(([path, bytes]) => [path, hashOfContents(contentsOf(bytes))]));
   }
 
@@ -40,14 +45,25 @@ export class FirstDisks {
   /** @throws CannotHostError if the setup fails */
   afterSetup(ctx: MachineContext, launch: ExecutableLaunch): Image {
     const image = this.configured(ctx, launch);
+    const { goProgram } = this;
+    if (goProgram !== undefined && launch.fields.setup === undefined) return image;
     const commands = commandsOf(hostOf(ctx, launch), launch);
     if (commands.setup.length === 0) return image;
     const { setup, env, cpus } = commands;
     const config = this.configFiles(ctx, launch);
     const nodes = ctx.servers;
-    const key = JSON.stringify([ctx.id, nodes, ctx.epochMs, launch.directory, setup, env, cpus, config]);
+    const key = JSON.stringify([ctx.id, nodes, ctx.epochMs, launch.directory, setup, env, cpus, config, goProgram?.hash]);
     return this.remember(launch, key, () => {
-      const options = { id: ctx.id, role: ctx.role, nodes, epochMs: ctx.epochMs, directory: launch.directory, image, commands };
+      const options = {
+        id: ctx.id,
+        role: ctx.role,
+        nodes,
+        epochMs: ctx.epochMs,
+        directory: launch.directory,
+        image,
+        commands,
+        goProgram,
+      };
       const run = (): SetupResult => withOpenedFiles(commands.volumes, () => runSetup(options));
       if (this.hasSecrets) return run();
       return cachedSetup(createHash("sha256").update(key).update(encodeFiles(this.files)).digest("hex"), commands.volumes, run);

@@ -5,8 +5,8 @@ import { basename } from "node:path/posix";
 import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { NodeGoroutines } from "../../../sim/model/goroutines.ts";
-import type { CommandNode, ExecutableClient, ExecutableRole } from "../../common/define.ts";
-import { argumentsOf, executableOf, setupCommandsOf } from "../../common/native-roles.ts";
+import type { CommandNode } from "../../common/define.ts";
+import { argumentsOf, builtProgram, executableOf, type NativeFields, setupCommandsOf } from "../../common/native-roles.ts";
 import { unsupportedPlatform } from "../../executables/limits.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import { describeCall } from "../../executables/strace.ts";
@@ -19,7 +19,7 @@ import { notePrograms } from "./inputs.ts";
 import type { VisibleFiles } from "./visible.ts";
 
 export interface ExecutableLaunch extends NativeLaunch {
-  readonly fields: ExecutableClient & Pick<ExecutableRole, "setup">;
+  readonly fields: NativeFields;
   readonly visible: VisibleFiles;
 }
 
@@ -52,9 +52,10 @@ export function commandsOf(host: NodeHost, launch: ExecutableLaunch): Commands {
   const node = nativeNodeOf(host, launch);
   return fromAppFile(host, () => {
     const all = [[executableOf(fields, node), ...argumentsOf(fields, node)], ...setupCommandsOf(fields, node)];
-    const { executables, volumes, path } = visible.of([...new Set(all.map(([name]) => name!))], fields.readable ?? []);
+    const names = all.map(([name]) => name!).filter((name) => name !== builtProgram);
+    const { executables, volumes, path } = visible.of([...new Set(names)], fields.readable ?? []);
     notePrograms(executables);
-    const [main, ...setup] = all.map(([name, ...args]) => [executables.get(name!)!, ...args]);
+    const [main, ...setup] = all.map(([name, ...args]) => [executables.get(name!) ?? builtProgram, ...args]);
     const env = environmentOf(node, fields, launch, [...path]);
     const explainAbsent = (absent: string): string | undefined => visible.explainAbsent(absent);
     return { node, main: main!, setup, env, volumes, cpus: fields.cpus, explainAbsent, onCall: straceObserver() };

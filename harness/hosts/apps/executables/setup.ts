@@ -1,4 +1,4 @@
-/** Runs the `setup` of an executable's role: on the node's disk, in a simulation of its own without faults and without other nodes. */
+/** Runs the `setup` of a Go role or an executable: on the node's disk, in a simulation of its own without faults and without other nodes. */
 
 import { basename } from "node:path/posix";
 import type { NodeId } from "../../../protocol.ts";
@@ -7,10 +7,12 @@ import { leaveHandler } from "../../../sim/contract/guards.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { roots } from "../../../sim/core/chance.ts";
 import { defaultBudgets } from "../../../sim/model/budgets.ts";
+import { builtProgram } from "../../common/native-roles.ts";
 import { ExecutableProcess } from "../../executables/process.ts";
+import { GoProcess, type GoProgram } from "../../go/native/process.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import { Machine } from "../../machine/machine.ts";
-import { describeExit, type Exit } from "../../machine/process.ts";
+import { describeExit, type Exit, type Process } from "../../machine/process.ts";
 import { missingOptionsOf } from "../native/processes.ts";
 import type { Commands } from "./launch.ts";
 
@@ -28,15 +30,18 @@ export interface SetupOptions {
   readonly directory: string;
   readonly image: Image;
   readonly commands: Commands;
+  /** What `builtProgram` stands for. */
+  readonly goProgram: GoProgram | undefined;
 }
 
 function runCommand(
-  { id, role, nodes, epochMs, directory, image, commands }: SetupOptions,
+  { id, role, nodes, epochMs, directory, image, commands, goProgram }: SetupOptions,
   argv: readonly string[],
   seed: number,
 ): Image {
   let ended: { readonly exit: Exit; readonly image: Image } | undefined;
-  let process: ExecutableProcess | undefined;
+  const isGo = argv[0] === builtProgram;
+  let process: Process | undefined;
   const printed: string[] = [];
   const cluster: Cluster = new Cluster({
     roots: roots(seed),
@@ -58,7 +63,10 @@ function runCommand(
         onPrint: (line) => void printed.push(line),
         launch(host) {
           host.files.home = directory;
-          process = new ExecutableProcess(host, { ...commands, ...missingOptionsOf(id, `the setup of the role ${role}`), argv });
+          const options = { ...commands, ...missingOptionsOf(id, `the setup of the role ${role}`) };
+          process = isGo
+            ? new GoProcess(host, goProgram!, { ...options, args: argv.slice(1) })
+            : new ExecutableProcess(host, { ...options, argv });
           return process;
         },
         supervisor(exit) {
@@ -78,7 +86,7 @@ function runCommand(
     leaveHandler();
   }
   if (ended?.exit.code === 0) return ended.image;
-  const whose = `${basename(argv[0]!)} in the setup of the role ${role}`;
+  const whose = `${basename(isGo ? goProgram!.importPath : argv[0]!)} in the setup of the role ${role}`;
   if (cluster.stop !== undefined) throw new CannotHostError(`${whose} has failed: ${cluster.stop.sentence}`);
   const what = ended === undefined ? `does not exit within ${longestMs / 60_000} minutes` : describeExit(ended.exit);
   const lastLines = printed.filter((line) => line.trim() !== "").slice(-linesShown);

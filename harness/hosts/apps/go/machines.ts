@@ -4,13 +4,13 @@ import { fileURLToPath } from "node:url";
 import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { shortened } from "../../../text/data.ts";
-import type { GoClient } from "../../common/define.ts";
 import { argumentsOf } from "../../common/native-roles.ts";
 import { GoProcess } from "../../go/native/process.ts";
 import type { Crash } from "../../machine/crash.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { noticeLater } from "../../nodejs/diagnostics/notices.ts";
-import { environmentOf, fromAppFile, type NativeLaunch, nativeNodeOf } from "../native/node.ts";
+import type { ExecutableLaunch } from "../executables/launch.ts";
+import { environmentOf, fromAppFile, nativeNodeOf } from "../native/node.ts";
 import { missingOptionsOf, register, runningProcesses } from "../native/processes.ts";
 import { counterReader } from "./coverage.ts";
 import type { HostedGoProgram } from "./prepare.ts";
@@ -27,11 +27,10 @@ export function allowDebugger(onStart: (node: NodeId) => void): void {
   onDebuggedStart = onStart;
 }
 
-export interface GoLaunch extends NativeLaunch {
+export interface GoLaunch extends ExecutableLaunch {
   readonly program: HostedGoProgram;
   /** The URL of the folder that has its executable. */
   readonly folder: string;
-  readonly fields: GoClient;
 }
 
 /** @throws CannotHostError if the program was not built, or the app's file cannot say how to start it */
@@ -50,6 +49,7 @@ export function launchGo(host: ProcessHost, launch: GoLaunch): GoProcess {
     args,
     env,
     cpus: fields.cpus,
+    volumes: fields.readable === undefined ? [] : launch.visible.of([], fields.readable).volumes,
     ...missingOptionsOf(host.id, program.importPath),
     onRecovered,
     beforeMain,

@@ -26,6 +26,23 @@ function scenarioOf(name: string, fields: string, ...lines: string[]): string {
   return write(`${name}.yaml`, `app: ./${name}.app.ts`, workload, "runs: 2", ...lines);
 }
 
+it.each([[[]], [["--live"]]])("a Go role has config, setup and readable, with the flags %j", async (flags) => {
+  write("lib/word", "readable");
+  const fields = `roles: { shown: {
+    go: "./probes",
+    ports: { http: 8080 },
+    readable: ["./lib"],
+    config: (node) => ({ first: node.id }),
+    setup: [{ args: ["copy", "/data/first", "/data/second"] }, { executable: "cp", args: ["/data/second", "/data/third"] }],
+    args: (node) => ["show", node.host + ":" + node.port(), "/data/third", "lib/word"],
+  } },
+  facts: { complete: /^has shown readable$/ },
+  ${operate}`;
+  const file = scenarioOf("prepared", fields, "check: invariants", "reach: [complete]");
+  const { said, status } = await run(file, "--runs", "1", "--shrink", "none", ...flags);
+  expect(status, said).toBe(0);
+});
+
 it("a Go role relays between two Node.js roles, and has files, envFile, facts and ready", async () => {
   write(
     "front.js",

@@ -17,7 +17,7 @@ import type { RoleHost } from "./role-host.ts";
 
 function loadNativeProgram(app: BundledApp, program: HostedNative, secretFiles: StartFiles): NativeProgramHost {
   const files = app.filesOf(program);
-  return program.go ? hostGoProgram(app, program.go, [...files, ...secretFiles]) : hostExecutable(app, files, secretFiles);
+  return program.go ? hostGoProgram(app, program.go, files, secretFiles) : hostExecutable(app, files, secretFiles);
 }
 
 async function loadRole(app: BundledApp, role: HostedApp["roles"][number]): Promise<RoleHost> {

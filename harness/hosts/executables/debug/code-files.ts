@@ -3,7 +3,7 @@
 import { PROT_EXEC } from "../../linux/abi/memory.ts";
 import type { Contents } from "../../linux/files/read-only-file.ts";
 import { home } from "../../machine/machine.ts";
-import { Elf, type FunctionSymbol, PF_X, SHT_DYNSYM, SHT_SYMTAB } from "../elf/elf.ts";
+import { Elf, type ElfSymbol, PF_X, SHT_DYNSYM, SHT_SYMTAB } from "../elf/elf.ts";
 import type { Region } from "../memory/regions.ts";
 import type { LinuxProcess } from "../tasks/tasks.ts";
 import { FrameTable } from "./frame-table.ts";
@@ -12,7 +12,7 @@ import { FrameTable } from "./frame-table.ts";
 export class CodeFile {
   readonly elf: Elf;
   readonly hasDebugInfo: boolean;
-  private symbols: readonly FunctionSymbol[] | undefined;
+  private symbols: readonly ElfSymbol[] | undefined;
   private table: FrameTable | undefined;
 
   constructor(elf: Elf) {
@@ -21,7 +21,7 @@ export class CodeFile {
   }
 
   /** By address. Of several names for one function, the shortest is last. */
-  get functions(): readonly FunctionSymbol[] {
+  get functions(): readonly ElfSymbol[] {
     this.symbols ??= [...this.elf.functions(SHT_SYMTAB), ...this.elf.functions(SHT_DYNSYM)]
       .filter(({ size }) => size > 0)
       .sort((a, b) => a.address - b.address || b.name.length - a.name.length);
@@ -34,7 +34,7 @@ export class CodeFile {
     return this.table;
   }
 
-  functionAt(address: number): FunctionSymbol | undefined {
+  functionAt(address: number): ElfSymbol | undefined {
     const { functions } = this;
     let [low, high] = [0, functions.length];
     while (low < high) {

@@ -48,7 +48,7 @@ export interface Section {
   readonly link: number;
 }
 
-export interface FunctionSymbol {
+export interface ElfSymbol {
   readonly name: string;
   readonly address: number;
   readonly size: number;
@@ -185,17 +185,22 @@ export class Elf {
   }
 
   /** The functions that it defines, from the tables of this type. */
-  functions(tableType: number): FunctionSymbol[] {
+  functions(tableType: number): ElfSymbol[] {
+    return this.symbols(tableType, STT_FUNC);
+  }
+
+  /** The symbols that it defines in the tables of this type: those of one kind, or all. */
+  symbols(tableType: number, kind?: number): ElfSymbol[] {
     const { sections, contents } = this;
-    const found: FunctionSymbol[] = [];
+    const found: ElfSymbol[] = [];
     for (const table of sections.filter(({ type }) => type === tableType)) {
       const nameSection = sections[table.link];
       if (nameSection === undefined) continue;
       const names = contents.readAt(nameSection.offset, nameSection.size);
       const entries = contents.readAt(table.offset, table.size);
       for (let at = 0; at + symbolLayout.bytes <= entries.length; at += symbolLayout.bytes) {
-        if ((entries[at + symbolLayout.info]! & 0xf) !== STT_FUNC || entries.readUInt16LE(at + symbolLayout.section) === 0)
-          continue;
+        const isWanted = kind === undefined || (entries[at + symbolLayout.info]! & 0xf) === kind;
+        if (!isWanted || entries.readUInt16LE(at + symbolLayout.section) === 0) continue;
         found.push({
           name: textAt(names, entries.readUInt32LE(at + symbolLayout.name)),
           address: wordIn(entries, at + symbolLayout.value),

@@ -3,7 +3,8 @@
 import { readFileSync } from "node:fs";
 import { basename, join, posix } from "node:path";
 import type { CodeBlock, CodeFile, CodeFunction } from "../../../sim/model/servers.ts";
-import { findSymbols } from "./elf.ts";
+import { Elf, SHT_SYMTAB } from "../../executables/elf/elf.ts";
+import { contentsOf } from "../../linux/files/read-only-file.ts";
 
 /** Plain data. Blocks are numbered through all functions of `files`, in order. */
 export interface CoverageLayout {
@@ -60,14 +61,16 @@ function isGenerated(path: string): boolean {
 
 /** `folders`: that of each covered package, by its import path. Undefined if the executable has no symbols. */
 export function readLayout(executable: Buffer, folders: ReadonlyMap<string, string>): CoverageLayout | undefined {
-  const symbols = findSymbols(executable, /^runtime\.e?covctrs$|^internal\/coverage\/rtcov\.Meta$|\.goCover_\w+_M$/);
+  const elf = Elf.read(contentsOf(executable));
+  if (elf === undefined) return undefined;
+  const symbols = elf.symbols(SHT_SYMTAB);
   const [from, to, registryAt] = ["runtime.covctrs", "runtime.ecovctrs", "internal/coverage/rtcov.Meta"].map(
     (wanted) => symbols.find(({ name }) => name === wanted)?.address,
   );
   if (from === undefined || to === undefined || registryAt === undefined) return undefined;
   const packages = symbols
-    .filter(({ name }) => name.endsWith("_M"))
-    .map(({ address, contents }) => ({ address, ...describePackage(contents) }))
+    .filter(({ name }) => /\.goCover_\w+_M$/.test(name))
+    .map(({ address, size }) => ({ address, ...describePackage(elf.contents.readAt(elf.offsetOf(address)!, size)) }))
     .sort((a, b) => (a.importPath < b.importPath ? -1 : 1));
   const files: CodeFile[] = [];
   const firstBlocks: Record<number, number[]> = {};

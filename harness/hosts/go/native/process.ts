@@ -41,6 +41,8 @@ export interface GoProgram extends GoSources {
 export interface GoProcessOptions extends KernelOptions {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Real folders that it may read. */
+  readonly volumes?: readonly RealVolume[];
   /** Gets the lines of the standard output. With this, the standard input is a pipe: see `write`. */
   readonly onLine?: (line: string) => void;
   /** Called for a panic that net/http has recovered. */
@@ -116,6 +118,7 @@ export class GoProcess implements Process {
     this.output = new GoOutput(host, options.onLine);
     this.sites = new DelaySites(host.ctx, program);
     const executable = `/usr/local/bin/${basename(program.importPath.replace(/\/v\d+$/, ""))}`;
+    for (const volume of options.volumes ?? []) this.kernel.part(Tree).mount(volume.at, volume);
     this.kernel.part(Tree).mount(executable, new RealVolume(executable, program.file));
     this.task = new GoTask(this.kernel, {
       pid: 100 + (host.draw() % 4_000_000),

@@ -89,7 +89,12 @@ test.each(plainCalls)("a plain call sends what Node's fetch sends: %#", async (i
 test("a Content-Length of the caller is sent once", async () => {
   const init = { method: "PUT", body: "abc", headers: { "Content-Length": "3" } };
   const { requests } = await play(true, [[ok]], async (fetch) => (await fetch(url, init)).text());
-  expect(requests[0]!.toLowerCase().match(/content-length: [\d, ]+/g)).toEqual(["content-length: 3"]);
+  expect(
+    requests
+      .join()
+      .toLowerCase()
+      .match(/content-length: [\d, ]+/g),
+  ).toEqual(Array(2).fill("content-length: 3"));
 });
 
 const otherCalls: readonly (readonly [string, unknown?])[] = [

@@ -2,7 +2,7 @@
 
 import { delimiter, join, resolve } from "node:path";
 import type { CommandNode, ExecutableRole, GoRole } from "../../../common/define.ts";
-import { argumentsOf, configOf, executableOf, setupCommandsOf } from "../../../common/native-roles.ts";
+import { argumentsOf, builtProgram, configOf, executableOf, setupCommandsOf } from "../../../common/native-roles.ts";
 import { findExecutable, installationOf } from "../../../executables/files/locate.ts";
 import type { NativeEntry } from "../../orders.ts";
 import type { Launch } from "../child.ts";
@@ -45,11 +45,27 @@ function placeOf(
   };
 }
 
+/** Writes the node's files, and returns those of its `config`. */
+function install({ release, entry, fields, node, folder }: NativeStart): Record<string, string> {
+  const texts = configOf(fields, node, (path) => movePaths(path, folder.path));
+  const config = Object.fromEntries(Object.entries(texts).map(([path, text]) => [path, movePaths(text, folder.path)]));
+  folder.install({ entry, root: release.files.root, config });
+  return config;
+}
+
 function goLaunchesOf(launches: Launches, start: NativeStart, file: string): NativeLaunches {
-  const { release, entry, fields, node, folder } = start;
-  folder.install({ entry, root: release.files.root, config: {} });
-  const command = [join(release.files.kept, file), ...moveAll(argumentsOf(fields, node), folder)];
-  return { main: { command, ...placeOf(launches, start) } };
+  const { release, fields, node, folder } = start;
+  const { from, kept } = release.files;
+  const config = install(start);
+  const place = placeOf(launches, start);
+  const programOf = (name: string): string =>
+    name === builtProgram ? join(kept, file) : (findExecutable(name, from) ?? missingProgram("it", name, from, fields.install));
+  const written = [[builtProgram, ...argumentsOf(fields, node)], ...setupCommandsOf(fields, node)];
+  const [main, ...commands] = written.map(([name, ...args]) => ({
+    ...place,
+    command: [programOf(name!), ...moveAll(args, folder)],
+  }));
+  return { main: main!, ...(commands.length > 0 && { setup: { id: node.id, folder, commands, config } }) };
 }
 
 function executableLaunchesOf(launches: Launches, start: NativeStart, fields: ExecutableRole): NativeLaunches {
@@ -63,9 +79,7 @@ function executableLaunchesOf(launches: Launches, start: NativeStart, fields: Ex
     .filter((path) => !Object.values(entry.readable).some((copied) => resolve(root, copied) === path));
   const { owner, prefix } = userFor([folder.path, ...programs, ...installations.flatMap(({ paths }) => paths), ...inPlace]);
 
-  const texts = configOf(fields, node, (path) => movePaths(path, folder.path));
-  const config = Object.fromEntries(Object.entries(texts).map(([path, text]) => [path, movePaths(text, folder.path)]));
-  folder.install({ entry, root, config });
+  const config = install(start);
   handOverAll(folder.path, owner);
 
   const folders = [...installations.flatMap(({ programFolders }) => programFolders), ...inPlace.map((one) => join(one, "bin"))];

@@ -28,6 +28,17 @@ func init() {
 			}
 		})))
 	}
+	// Copies its first argument to its second.
+	probes["copy"] = func(args []string) { check(os.WriteFile(args[1], must(os.ReadFile(args[0])), 0o644)) }
+	// Prints the files in its other arguments on one line, and serves an empty register at its first.
+	probes["show"] = func(args []string) {
+		line := "has"
+		for _, path := range args[1:] {
+			line += " " + string(must(os.ReadFile(path)))
+		}
+		fmt.Println(line)
+		check(http.ListenAndServe(args[0], http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "null") })))
+	}
 	probes["echo"] = func([]string) {
 		for listener := must(net.Listen("tcp", ":7")); ; {
 			connection := must(listener.Accept())
