@@ -1,0 +1,100 @@
+/** The entries of the corpus, its file of results, and the figures that are computed from that. */
+
+import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, normalize } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { readPage } from "../../testing/transcripts.ts";
+import { aliases, bugsOfAlias } from "./aliases.ts";
+import { type Bug, readBugs, selectBugs } from "./bugs.ts";
+import { parseCommandLine } from "./options.ts";
+import { corpusFolder } from "./paths.ts";
+import { scenarioOf, sourcesOf } from "./project.ts";
+import { appendPart, emptyResult, type Result, readResults } from "./results.ts";
+import { comparisonTable, medianRatio, ratioOf, withTables } from "./tables.ts";
+
+const bugs = readBugs();
+const namesOf = (some: readonly Bug[]): string[] => some.map(({ name }) => name);
+
+function resultOf(bug: string, label: string, failing: number, seconds = 60): Result {
+  const empty = emptyResult({ bug, label, release: "faulty", build: "a", project: "b", args: [], firstSeed: 1 });
+  const found = Array.from({ length: failing }, (_, index) => ({ seed: index + 1, seconds: 5 }));
+  return { ...empty, runs: 100, seconds, found };
+}
+
+describe("the entries", () => {
+  it("have scenarios whose app files exist", () => {
+    for (const bug of bugs) {
+      const kinds = (["general", "aimed"] as const).filter((kind) => bug[kind] !== undefined);
+      expect(kinds, bug.name).not.toEqual([]);
+      const files = [...sourcesOf(bug.system).keys()];
+      for (const kind of kinds) expect(files, bug.name).toContain(normalize(String(scenarioOf(bug, "faulty", kind)["app"])));
+    }
+  });
+
+  it("list no faults in a general scenario, except for two bugs of NATS", () => {
+    const listing = bugs.filter((bug) => bug.general && String(scenarioOf(bug, "faulty", "general")["faults"]) !== "tolerated");
+    expect(namesOf(listing)).toEqual(["nats-6888", "nats-7567"]);
+  });
+
+  it("that are set aside are selected only on request", () => {
+    expect(namesOf(selectBugs(bugs, ["raft"], "exclude"))).toEqual(["raft-local-read", "raft-replaced-entry"]);
+    expect(selectBugs(bugs, ["raft"], "only")).toHaveLength(4);
+    expect(selectBugs(bugs, ["raft"], "include")).toHaveLength(6);
+    expect(selectBugs(bugs, ["raft-late-sync"], "exclude")).toMatchObject([{ setAside: true }]);
+    expect(() => selectBugs(bugs, ["rafts"], "exclude")).toThrow('found "rafts"');
+  });
+
+  it("are selected by the arguments of the aliases", () => {
+    expect(Object.keys(aliases).map((alias) => bugsOfAlias(alias, []).length)).toEqual([4, 10, 6]);
+    expect(namesOf(bugsOfAlias("bench:servers", ["3.5.17", "7567"]))).toEqual(["etcd-19179", "nats-7567"]);
+    expect(namesOf(bugsOfAlias("bench:etcd", ["3.5.4", "3.5.9"]))).toEqual(["etcd-14370", "etcd-3-5-9"]);
+  });
+});
+
+it.each(["--seconds=0", "--minutes=soon", "--runs=1.5", "--set-aside=yes"])("refuses %s", (option) => {
+  expect(() => parseCommandLine(["search", option])).toThrow(/^expected .* after --/);
+});
+
+describe("results", () => {
+  it("add up within one search, and not across builds", () => {
+    const folder = mkdtempSync(join(tmpdir(), "results-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, "results.jsonl");
+    appendPart(file, resultOf("torn-commit", "new", 0));
+    appendPart(file, { ...resultOf("torn-commit", "new", 0), build: "other" });
+    appendPart(file, resultOf("torn-commit", "new", 1));
+    expect(readResults(file)).toMatchObject([{ runs: 200, seconds: 120, found: [{ seconds: 65 }] }, { runs: 100 }]);
+    appendFileSync(file, '{"bug":');
+    expect(() => readResults(file)).toThrow(`${file}:4: expected a result`);
+  });
+
+  it.each([
+    { before: 2, after: 3, ratio: 3 },
+    { before: 0, after: 3, ratio: 12 },
+    { before: 4, after: 0, ratio: 0.25 },
+    { before: 0, after: 0, ratio: 1 },
+  ])("give $ratio for $before failing runs, and then $after in half the time", ({ before, after, ratio }) => {
+    expect(ratioOf(resultOf("a", "old", before), resultOf("a", "new", after, 30))).toBeCloseTo(ratio);
+  });
+
+  it("have a median that favours neither build", () => {
+    expect(medianRatio([10, 2, 3])).toBe(3);
+    expect(medianRatio([4, 0.25])).toBe(1);
+  });
+
+  it("are compared separately for the bugs that are set aside, and name a lost bug", () => {
+    const old = [resultOf("torn-commit", "old", 2), resultOf("raft-late-sync", "old", 1)];
+    const now = [resultOf("torn-commit", "new", 8), resultOf("raft-late-sync", "new", 0)];
+    const text = comparisonTable(bugs, [...old, ...now], ["old", "new"]);
+    expect(text).toContain("Used for tuning: the median ratio is **4.0** over 1 bug");
+    expect(text).toMatch(/Set aside: the median ratio is \*\*0.5\*\*.*\n.*Lost: raft-late-sync/);
+    expect(() => comparisonTable(bugs, [...old, { ...now[0]!, project: "c" }], ["old", "new"])).toThrow("torn-commit changed");
+  });
+
+  it("are what the manual shows", () => {
+    const page = readPage("docs/internals/corpus.md");
+    expect(withTables(page, bugs, readResults(join(corpusFolder, "results.jsonl")))).toBe(page);
+    expect(withTables(page, bugs, [resultOf("torn-commit", "new", 8)])).toContain("| run 1, 5 s | 8 of 100, 60 s | 8.0 |");
+  });
+});
