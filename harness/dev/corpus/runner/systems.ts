@@ -61,10 +61,11 @@ export const systems: Readonly<Record<string, System>> = {
   redis: { install: installRedis, borrows: common, build: [splitRename] },
   leveldb: { install: fromCondaForge("leveldb"), borrows: common, build: [compileDriver("lsm.c -lleveldb"), splitRename] },
   // The library allocates with jemalloc, whose `free` must come before that of the C library.
+  // Without source lines in the driver, threads are also delayed at the library's mutexes.
   rocksdb: {
     install: fromCondaForge("rocksdb"),
     borrows: common,
-    build: [compileDriver("-DROCKSDB lsm.c -ljemalloc -lrocksdb")],
+    build: [compileDriver("-g0 -DROCKSDB lsm.c -ljemalloc -lrocksdb")],
   },
   sqlite: { install: fromCondaForge("libsqlite"), borrows: common, build: [compileDriver("driver.c -lsqlite3")] },
   duckdb: {
