@@ -65,7 +65,17 @@ const lastFormatWith = {
 
   /** Only the first process of a Linux server is judged, by `appSupervisor`, and a server need not listen again after the heal. */
   unjudgedExits: 5,
+
+  /** A thread is delayed only at the `earlierDelayedCalls`. */
+  fewDelayedCalls: 5,
 } as const;
+
+export const earlierDelayedCalls: ReadonlySet<string> = new Set(
+  `futex semop semtimedop flock clone fork vfork kill wait4 nanosleep clock_nanosleep
+  epoll_wait epoll_pwait epoll_ctl poll ppoll select pselect6 accept accept4 connect shutdown close
+  read readv pread64 preadv recvfrom recvmsg write writev pwrite64 pwritev sendto sendmsg sendfile
+  open openat fsync fdatasync msync ftruncate rename renameat renameat2 link unlink unlinkat mkdir`.split(/\s+/),
+);
 
 export const earlierSystemFiles: ReadonlySet<string> = new Set([
   ...["null", "zero", "random", "urandom", "stdin", "stdout", "stderr"].map((name) => `/dev/${name}`),

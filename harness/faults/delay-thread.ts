@@ -10,6 +10,7 @@ import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { aliasFault } from "./alias.ts";
 import { checkUs, generateBySize, generateUs, shrinkAmount } from "./amount.ts";
+import { Spread } from "./delay-spread.ts";
 import type { Fault, Problem } from "./fault.ts";
 import { nodeFault } from "./node-fault.ts";
 import { target, targetDoc } from "./target.ts";
@@ -21,16 +22,18 @@ interface Options {
   readonly threads?: "any" | readonly string[] | undefined;
   readonly count?: number | undefined;
   readonly pick?: number | undefined;
+  readonly spread?: number | undefined;
   readonly extra?: string | undefined;
   readonly inside?: Stop | undefined;
 }
 
-/** Either a list, or `count` and `pick`. With `threads`, whole threads are delayed, at all of their system calls. */
+/** A list, `count` and `pick`, or `spread`. With `threads`, whole threads are delayed, at all of their system calls. */
 type How = {
   readonly lines?: readonly string[];
   readonly threads?: "any" | readonly string[];
   readonly count?: number;
   readonly pick?: number;
+  readonly spread?: number;
   readonly extraUs: number;
   readonly inside?: Stop;
 };
@@ -81,6 +84,13 @@ const options = {
     .max(pickRange - 1)
     .describe("decides which lines are chosen (default: random). Counterexamples that were not shrunk contain it")
     .optional(),
+  spread: z
+    .int()
+    .min(1)
+    .describe(
+      "delays one point of an executable after another, for up to this many threads each time, and prefers rare call sites. `lines` keeps only some of those delays",
+    )
+    .optional(),
   extra: durations
     .describe("the longest delay, or a range for it (default: 1ms..200ms, short ones as often as long ones)")
     .optional(),
@@ -114,6 +124,24 @@ function isWanted({ lines, threads, count = 1, pick = 0 }: How, pass: SitePass):
   return distanceOf(thread, pick) < (pickRange * count) / threadCount;
 }
 
+function maxDelayUs({ plannedHealUs = Number.POSITIVE_INFINITY, nowUs }: FaultTarget): number {
+  return Math.max(0, plannedHealUs - nowUs) + maxAfterHealUs;
+}
+
+/** `lines` is applied last, so that shrinking removes delays without adding others. */
+function spreadRule(world: FaultTarget, id: FaultId, node: NodeId, how: How, onDelay: DelayRule["onDelay"]): DelayRule {
+  const spread = new Spread(how.spread!);
+  return {
+    onDelay,
+    delayAt(pass) {
+      const random = world.draw(id, `${node} ${pass.line} ${pass.callSite} ${world.nowUs}`);
+      const us = Math.min(1 + below(finish(random), how.extraUs), maxDelayUs(world));
+      if (!spread.choose(pass, world.nowUs, us, random)) return 0;
+      return how.lines === undefined || isWanted(how, pass) ? us : 0;
+    },
+  };
+}
+
 /** The delays at one site, or of one whole thread, add up to no more than half of the fault's time, so that a busy loop still makes progress. */
 function ruleFor(world: FaultTarget, id: FaultId, node: NodeId, how: How, onDelay: DelayRule["onDelay"]): DelayRule {
   const { extraUs } = how;
@@ -129,7 +157,7 @@ function ruleFor(world: FaultTarget, id: FaultId, node: NodeId, how: How, onDela
       if (spent > (world.nowUs - beganUs) / 2 + extraUs) return 0;
       // Keyed by the time, so that the removal of an operation changes no other delay.
       const drawnUs = how.inside === undefined ? 1 + below(world.draw(id, `${node} ${line} ${world.nowUs}`), extraUs) : extraUs;
-      const us = Math.min(drawnUs, Math.max(0, (world.plannedHealUs ?? Number.POSITIVE_INFINITY) - world.nowUs) + maxAfterHealUs);
+      const us = Math.min(drawnUs, maxDelayUs(world));
       spentUs.set(subject, spent + us);
       return us;
     },
@@ -158,7 +186,8 @@ function delayOn(world: FaultTarget, id: FaultId, node: NodeId, how: How): () =>
     // The simulator may wake a process a microsecond early.
     world.later(Math.max(0, us - 10), stop);
   };
-  world.delayGoroutines?.(id, node, ruleFor(world, id, node, how, onDelay));
+  const createRule = how.spread === undefined ? ruleFor : spreadRule;
+  world.delayGoroutines?.(id, node, createRule(world, id, node, how, onDelay));
   return end;
 }
 
@@ -178,6 +207,14 @@ function checkThreads({ lines, threads, count, pick }: Options, hasThreads: bool
     return [{ path, code: "either-or", message: '"lines" and "threads" both say what is delayed; remove one' }];
   if (threads === "any" || (count ?? pick) === undefined) return [];
   return [{ path, code: "either-or", message: '"count" and "pick" choose threads; remove them, or write threads: any' }];
+}
+
+function checkSpread({ spread, threads, count, pick }: Options, hasThreads: boolean): Problem[] {
+  if (spread === undefined) return [];
+  const path = ["spread"];
+  if (!hasThreads) return [{ path, message: 'only an executable has call sites to spread delays over; remove "spread"' }];
+  if ((threads ?? count ?? pick) === undefined) return [];
+  return [{ path, code: "either-or", message: '"spread" chooses what is delayed; remove it, or "threads", "count" and "pick"' }];
 }
 
 export const delayThread: Fault = {
@@ -203,8 +240,9 @@ export const delayThread: Fault = {
         ? [{ path: ["lines"], code: "either-or", message: '"count" and "pick" choose lines; remove them, or "lines"' } as const]
         : []),
       ...checkThreads(item, hasThreads === true),
+      ...checkSpread(item, hasThreads === true),
     ],
-    draw: ({ lines, threads, count, pick, extra, inside }) =>
+    draw: ({ lines, threads, count, pick, spread, extra, inside }) =>
       fc
         .record({
           count:
@@ -216,9 +254,10 @@ export const delayThread: Fault = {
         })
         .map(
           ({ extraUs, ...choice }): How => ({
-            ...(lines === undefined && !Array.isArray(threads) && choice),
+            ...(lines === undefined && spread === undefined && !Array.isArray(threads) && choice),
             ...(lines && { lines }),
             ...(threads && { threads }),
+            ...(spread && { spread }),
             extraUs,
             ...(inside && { inside }),
           }),
@@ -226,9 +265,12 @@ export const delayThread: Fault = {
     explicit: ({ extraUs, ...rest }) => ({ ...rest, extra: formatUs(extraUs) }),
     milder(how) {
       const { inside, ...onlyDelay } = how;
+      const { spread, ...everyPass } = how;
       return [
         ...fewerLines(how.lines ?? []).map((lines) => ({ ...how, lines })),
         ...fewerLines(Array.isArray(how.threads) ? how.threads : []).map((threads) => ({ ...how, threads })),
+        // Which passes `spread` chooses changes with each operation that is removed.
+        ...(spread === undefined || how.lines === undefined ? [] : [everyPass]),
         ...(inside === undefined ? [] : [onlyDelay]),
         ...(inside === "power-cut" ? [{ ...how, inside: "kill" } as const] : []),
         ...shrinkAmount(how.extraUs, minExtraUs).map((extraUs) => ({ ...how, extraUs })),
@@ -251,5 +293,5 @@ export const delayGoroutine: Fault = aliasFault(delayThread, {
   doc: "In a Go program, goroutines wait at a few lines, before a lock, a channel operation, an atomic or a server's system call, while the others run on. An alias of delay-thread.",
   effect: "a goroutine was delayed",
   target: target.describe(`whose goroutines are delayed: ${targetDoc}`).meta({ examples: ["any", "all"] }),
-  without: ["threads"],
+  without: ["threads", "spread"],
 }) as Fault;

@@ -351,6 +351,7 @@ test("every fault has its effect shown in one of these tests, except those that 
     "delay-thread",
     "downgrade",
     "fail-over",
+    "remove-others",
     "remove-server",
     "replace-server",
     "resubmit",

@@ -31,6 +31,7 @@ import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
 import { powerCut } from "./power-cut.ts";
 import { readError } from "./read-error.ts";
+import { removeOthers } from "./remove-others.ts";
 import { reorder } from "./reorder.ts";
 import { replay } from "./replay.ts";
 import { resubmit } from "./resubmit.ts";
@@ -78,6 +79,7 @@ export const faults: readonly Fault[] = [
   pause,
   powerCut,
   readError,
+  removeOthers,
   removeServer,
   reorder,
   replaceServer,

@@ -123,8 +123,12 @@ function choiceFor(kind: Kind, value: Target, cluster: Cluster): Choice {
   return value === "all" ? { pool, min: pool.length, max: pool.length } : { ...choice, pool };
 }
 
-function checkChange(kind: Kind, value: Target, cluster: Cluster): readonly Problem[] {
-  const word = `${kind}-server`;
+/** Generates a target among the servers of the role whose members change. */
+export function generateMember(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
+  return generateChoice(choiceFor("remove", value, cluster));
+}
+
+export function checkChange(kind: Kind, value: Target, cluster: Cluster, word = `${kind}-server`): readonly Problem[] {
   const problem = (message: string): readonly Problem[] => [{ path: [word], code: "cluster", message }];
   const { membership } = cluster;
   if (membership === false)

@@ -349,3 +349,34 @@ it("does not wait for what only a removed server can do", () => {
   const text = textOf("{ remove-server: n2, at: 1s }", "invariants: [{ after: promised, eventually: kept, per: node }]");
   expect(["n2", "n3"].map((server) => traced(text, using(owing(server))).verdict)).toEqual(["valid", "invalid"]);
 });
+
+describe("overlapping changes", () => {
+  it("asks only the server that is cut off, for each of the others", () => {
+    const asked = new Set<string>();
+    class Refuses extends Counter {
+      override onMembershipChange(request: Request<MembershipChange>): void {
+        asked.add(`${this.ctx.id} ${request.op.f} ${request.op.server}`);
+        this.ctx.fail(request, "no");
+      }
+    }
+    const run = traced(textOf("{ remove-others: n1, at: 1s, for: 1s }"), using(Refuses));
+    expect([...asked]).toEqual(["n1 remove n2", "n1 remove n3"]);
+    expect(run.verdict).toBe("valid");
+    expect(Object.values(run.effects)[0]).toBeGreaterThan(0);
+  });
+
+  it("are part of tolerated only if they are declared", () => {
+    const wordsWith = (supports: string): string[] =>
+      loadScenario(textOf("tolerated", `supports: [${supports}]`), "a.yaml", catalogueOf()).faults.map(({ fault }) => fault);
+    expect(wordsWith("membership")).not.toContain("remove-others");
+    expect(wordsWith("membership, overlapping-changes")).toContain("remove-others");
+    expect(() => wordsWith("overlapping-changes")).toThrow('add "membership"');
+  });
+
+  it("do no harm to Raft, whose other servers begin an election meanwhile", () => {
+    const text = `protocol: raft\nworkload: { register: { operations: 30, within: 3s } }\nfaults: [{ remove-others: leader, at: 1s, for: 1500ms }]`;
+    expect(campaign(text, 4).failures).toEqual([]);
+    const { trace } = traced(text);
+    expect(trace.some((one) => one.kind === "fact" && one.name === "term" && one.atUs > 1e6 && one.atUs < 2.5e6)).toBe(true);
+  });
+});

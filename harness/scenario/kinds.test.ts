@@ -634,6 +634,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("read-error: [n1, n1]"),
     item("read-error: n1, record: log"),
   ],
+  "remove-others": [
+    changing("remove-others: leader"),
+    changing("remove-others: c1"),
+    changing("remove-others: n9"),
+    item("remove-others: any"),
+  ],
   "remove-server": [
     changing("remove-server: leader, min: 2"),
     changing("remove-server: c1"),
@@ -853,6 +859,10 @@ test("every fault", () => {
       3:24: faults[0].read-error: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:24: faults[0].read-error: the node "n1" is listed twice; list it once.
       3:28: faults[0].record: unknown key; read-error has no such option; remove it.
+    remove-others
+      4:27: faults[0].remove-others: c1 is a client, and only servers can be members; name a server.
+      4:27: faults[0].remove-others: "n9" is not a node, role or selector of this cluster; expected one of server1, server2, server3, server4, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:27: faults[0].remove-others: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a program or an app needs \`supports: [membership]\` in its scenario.
     remove-server
       4:27: faults[0].remove-server: c1 is a client, and only servers can be members; name a server.
       3:27: faults[0].remove-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a program or an app needs \`supports: [membership]\` in its scenario.
@@ -1045,7 +1055,7 @@ test("every kind of user module", () => {
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, delay-goroutine, delay-thread, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, delay-goroutine, delay-thread, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector

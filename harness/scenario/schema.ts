@@ -131,8 +131,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "sha256:3f9a1c5e77b04d21",
     ).optional(),
     supports: doc(
-      z.array(z.enum(["persistence", "membership", "disk-errors", "clock-jumps", "damaged-files"])),
-      "What the nodes of a program or an app can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. For a protocol with a `membership` role, [] keeps the members fixed.",
+      z.array(z.enum(["persistence", "membership", "overlapping-changes", "disk-errors", "clock-jumps", "damaged-files"])),
+      "What the nodes of a program or an app can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(

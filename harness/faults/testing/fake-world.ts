@@ -61,6 +61,7 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
   };
   readonly operator: MembershipTarget = {
     members: [],
+    standingOf: () => "member",
     request: (_id, { kind, server }) => void this.calls.push(`${kind} ${server}`),
     waitFor: (occasion) => void this.calls.push(`wait for ${occasion}`),
   };

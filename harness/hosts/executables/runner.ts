@@ -48,7 +48,7 @@ const syscallBytes = 2;
 /** TRAP_TRACE: the si_code after a single step. */
 const stepCode = 2;
 
-/** These depend on the libraries and on the allocator, and nothing outside the thread can see them. */
+/** These depend on the libraries and on the allocator, so no other thread runs at them unless a fault delays this one. */
 const memoryCallNames = new Set(["brk", "mmap", "munmap", "mprotect", "madvise", "mremap"]);
 const clockCallNames = new Set(["clock_gettime", "gettimeofday", "time", "gettid"]);
 /** These neither read nor change anything that a store into a mapped file could be ordered with. */
@@ -212,10 +212,11 @@ export class Runner {
     const args: Arguments = [0, 0, 0, 0, 0, 0];
     for (let i = 0; i < args.length; i++) args[i] = stub.argument(i, pattern[i]);
     thread.call = { entry, number, args };
-    const isFree = (memoryCallNames.has(name) || (rip >= loader.start && rip < loader.end)) && this.freeCalls < maxFreeCalls;
+    const isLoader = rip >= loader.start && rip < loader.end;
+    const isFree = (memoryCallNames.has(name) || isLoader) && this.freeCalls < maxFreeCalls;
     this.freeCalls = isFree ? this.freeCalls + 1 : 0;
     if (!isFree) this.charge(thread, name);
-    if (!isFree && this.delays.holdBeforeCall(thread, name)) return true;
+    if (!(isFree && isLoader) && this.delays.holdBeforeCall(thread, name)) return true;
     this.handle(thread, entry.handler);
     return !isFree || thread.blocked !== undefined || thread.hasEnded;
   }

@@ -15,7 +15,7 @@ export type ProgramWorld = Omit<World, "runs" | "nodeKind">;
 export const faultsOn = {
   messages: "partition hold loss duplicate reorder slow-link slow-lane bandwidth jam bias swizzle".split(" "),
   processes: ["kill", "pause", "terminate", "upgrade", "downgrade"],
-  members: ["add-server", "remove-server", "replace-server"],
+  members: ["add-server", "remove-others", "remove-server", "replace-server"],
   machines: "power-cut slow clock-jump clock-drift clock-offset clock-freeze".split(" "),
   goroutines: ["delay-goroutine", "delay-thread"],
   disks: "full-disk sync-error slow-sync lost-sync torn-write bit-rot read-error old-disk".split(" "),

@@ -20,6 +20,13 @@ export function changingRole(
   report: Report,
 ): Role | undefined {
   const { runs, isLive } = worldOf(protocol);
+  const overlapping = file.supports?.indexOf("overlapping-changes") ?? -1;
+  if (overlapping >= 0 && !file.supports?.includes("membership"))
+    report(
+      ["supports", overlapping],
+      "does-not-go-together",
+      'overlapping-changes is about membership changes; add "membership"',
+    );
   if (runs !== "protocol") {
     if (!file.supports?.includes("membership") || (runs === "app" && isLive === true)) return undefined;
     if (runs === "app" && file.old !== undefined)

@@ -27,6 +27,9 @@ export const latePacketsItem = "tolerated-late-packets";
 /** The id of the item that delays threads on all executables, at points that the seed chooses. */
 export const threadDelayItem = "tolerated-thread-delay-all";
 
+/** The id of the item that delays one point after another, for long enough that a flush or a checkpoint can finish meanwhile. */
+export const spreadDelayItem = "tolerated-thread-delay-spread";
+
 /** Times are shares of `withinUs`, the time in which clients work. The order of the items decides the plan of each seed. */
 export function faultKinds(
   system: System,
@@ -96,6 +99,17 @@ export function faultKinds(
     "supports: [damaged-files]",
     { name: "bit-rot", "bit-rot": firstRole, ...rarely },
     ...(supports.includes("persistence") ? [{ name: "bit-rot-restart", "bit-rot": firstRole, restart: true, ...sometimes }] : []),
+  );
+
+  const allowsOverlaps = supports.includes("overlapping-changes");
+  const longOutage = { ...rarely, for: percent(15, 50) };
+  const overlappingChanges = optIn(
+    "overlapping membership changes",
+    allowsOverlaps,
+    "supports: [overlapping-changes]",
+    { name: "leader-removes-others", "remove-others": "leader", ...longOutage },
+    { name: "remove-others", "remove-others": "any", ...longOutage },
+    { name: "remove-several", "remove-server": "majority", ...rarely },
   );
 
   return [
@@ -215,6 +229,7 @@ export function faultKinds(
       executableRoles.length > 0,
       ...onExecutables("thread-delay", "any", outage),
       ...onExecutables("thread-delay-all", "all", phase),
+      ...onExecutables("thread-delay-spread", "all", { spread: 3, extra: "20ms..200ms", ...phase }),
       ...onExecutables("thread-lag", "all", lag),
       ...(supports.includes("persistence")
         ? [
@@ -223,6 +238,8 @@ export function faultKinds(
           ]
         : []),
     ),
+    // The note about what is not tested mentions it only to complete servers whose members change.
+    ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];
 }
 

@@ -37,6 +37,8 @@ interface Change {
   readonly onAccepted: (() => void) | undefined;
   /** Whether a request is repeated after a timeout before the heal. */
   readonly retriesOnTimeout: boolean;
+  /** See `receiver` of ChangeOrder. */
+  readonly receiver: NodeId | undefined;
   /** The ids of requests without a definite response. The change may still happen through each of them. */
   readonly unanswered: Set<string>;
   outcome: "open" | "accepted" | "refused";
@@ -119,16 +121,16 @@ export class Operator implements MembershipTarget, RosterView {
     };
   }
 
-  /** The faults that requested changes, of which none was accepted. */
+  /** The faults that requested changes, of which none was accepted, unless a refusal is what they test. */
   get unacceptedFaults(): readonly FaultId[] {
     const accepted = new Set(this.changes.flatMap(({ by, outcome }) => (outcome === "accepted" ? by : [])));
-    return this.changes.flatMap(({ by }) => (accepted.has(by) ? [] : by));
+    return this.changes.flatMap(({ by, receiver }) => (accepted.has(by) || receiver !== undefined ? [] : by));
   }
 
-  request(by: FaultId, { kind, server, min = 0, shutsDown = false, retry = true }: ChangeOrder): void {
+  request(by: FaultId, { kind, server, min = 0, shutsDown = false, retry = true, receiver }: ChangeOrder): void {
     const remove = (): void => {
       if (this.mayRemove(server, min))
-        this.begin(by, { f: "remove", server }, retry, shutsDown ? () => this.toShutDown.set(server, by) : undefined);
+        this.begin(by, { f: "remove", server }, retry, shutsDown ? () => this.toShutDown.set(server, by) : undefined, receiver);
     };
     if (kind === "remove") remove();
     else if (kind === "add") {
@@ -178,7 +180,8 @@ export class Operator implements MembershipTarget, RosterView {
       this.end(change, "accepted");
       return;
     }
-    const to = response.kind === "redirect" ? response.to : undefined;
+    const mayRedirect = change.receiver === undefined || this.isHealed;
+    const to = response.kind === "redirect" && mayRedirect ? response.to : undefined;
     const backoffUs = backoffsUs[change.refusals];
     if (to !== undefined && this.roster.standingOf(to) !== undefined && change.hops++ < maxHops) this.retryAfter(0, change, to);
     else if (backoffUs !== undefined) {
@@ -219,7 +222,7 @@ export class Operator implements MembershipTarget, RosterView {
     );
   }
 
-  private begin(by: FaultId, op: MembershipChange, retriesOnTimeout: boolean, onAccepted?: () => void): void {
+  private begin(by: FaultId, op: MembershipChange, retriesOnTimeout: boolean, onAccepted?: () => void, receiver?: NodeId): void {
     const counters = { requests: 0, refusals: 0, hops: 0, retry: 0 };
     const overlapsFault = this.roster.members.some((member) => !this.isUp(member) || this.node(member).paused);
     const change: Change = {
@@ -227,6 +230,7 @@ export class Operator implements MembershipTarget, RosterView {
       op: Object.freeze(op),
       onAccepted,
       retriesOnTimeout,
+      receiver,
       unanswered: new Set(),
       outcome: "open",
       overlapsFault,
@@ -261,6 +265,7 @@ export class Operator implements MembershipTarget, RosterView {
 
   /** Mostly the leader. The selector may be wrong, so every other retry goes to a random server that may be a member. */
   private chooseReceiver(change: Change): NodeId | undefined {
+    if (change.receiver !== undefined && !this.isHealed) return change.receiver;
     const isFirst = change.requests === 0;
     const possible = this.roster.possibleMembers.filter((server) => this.isUp(server));
     const leader = possible.find((server) => server === this.deps.monitors.select("leader"));

@@ -1,5 +1,7 @@
 /** Delays of single threads or goroutines: what a process reports, and what a fault decides. */
 
+import type { CallStack } from "./servers.ts";
+
 /** A place at which a thread or a goroutine can be delayed. */
 export interface DelaySite {
   /** A source line, "store.go:88", or a system call of the threads with one name, "worker-* before fsync". */
@@ -39,6 +41,10 @@ export interface SitePass extends DelaySite {
   /** The name of the thread, and how many different ones the machine has had. Absent for a goroutine. */
   readonly thread?: string;
   readonly threadCount?: number;
+  /** Tells apart the places in an executable that lead to one system call or lock function. */
+  readonly callSite?: number;
+  /** Reads the thread's stack. Only in a run that is traced for a report. */
+  readonly stack?: (() => CallStack | undefined) | undefined;
 }
 
 /** How one fault delays the goroutines of one node. */
@@ -57,6 +63,7 @@ export interface Delay extends Omit<DelaySite, "isOwn"> {
   readonly thread?: string;
   /** See `callOf`. */
   readonly call?: string;
+  readonly stack?: CallStack;
 }
 
 /** The lines that the processes of a run have run, and those of them at which a goroutine was delayed. */

@@ -17,6 +17,8 @@ export interface ChangeOrder {
   readonly shutsDown?: boolean | undefined;
   /** If false, a request that gets no response is not repeated until the heal. */
   readonly retry?: boolean | undefined;
+  /** The only server that is asked for a removal before the heal. It is expected to refuse. */
+  readonly receiver?: NodeId | undefined;
 }
 
 /** "election": the selector `leader` names another server. "change": the operator begins another change. */
@@ -39,6 +41,8 @@ export interface RosterView {
 export interface MembershipTarget {
   /** The servers that are certainly members. */
   readonly members: readonly NodeId[];
+  /** Undefined for a node of another role. */
+  standingOf(server: NodeId): Standing | undefined;
   /** Begins a change. Does nothing if it does not apply to that server now, or would exceed what the system tolerates. */
   request(faultId: string, order: ChangeOrder): void;
   /** Calls `action` in an event of its own, right after the next such occasion. After the heal it is not called any more. */

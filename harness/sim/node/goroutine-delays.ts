@@ -57,6 +57,7 @@ export class GoroutineDelays {
           if (!forUs) continue;
           const { line, operation, thread } = pass;
           const call = callOf(line);
+          const stack = pass.stack?.();
           const delay: Delay = {
             by,
             forUs,
@@ -64,6 +65,7 @@ export class GoroutineDelays {
             operation,
             ...(thread !== undefined && { thread }),
             ...(call !== undefined && { call }),
+            ...(stack !== undefined && { stack }),
           };
           deps.handler.effects.add(effectKind.delay, delay, rule, 0, mix(hashText(pass.line), forUs));
           break;

@@ -62,7 +62,33 @@ it.skipIf(!canRun("rustc", "addr2line"))("tolerated finds a race between two cri
   expect((await search(40)).status).toBe(0);
 });
 
+const c = `#include <netinet/in.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <unistd.h>
+static int last;
+static int take(void) { void *page = mmap(0, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  int id = last + 1; munmap(page, 4096); return last = id; }
+static void *serve(void *fd) { dprintf((long)fd, "%d", take()); close((long)fd); return 0; }
+int main(void) { struct sockaddr_in address = {AF_INET, htons(7000)}; int server = socket(AF_INET, SOCK_STREAM, 0);
+  bind(server, (void *)&address, sizeof address); listen(server, 64);
+  for (pthread_t thread;;) pthread_create(&thread, 0, serve, (void *)(long)accept(server, 0, 0)); }`;
+
 describe("delays at system calls", () => {
+  it.skipIf(!canRun("gcc"))("reach munmap from format 6 on, and the story has the stack", { tags: "gate" }, async () => {
+    write("ids.c", c);
+    build("gcc -pthread ids.c -o ids");
+    define({ executable: "./ids" }, "faults: [{ delay-thread: all, spread: 2, extra: 20ms }]");
+    const { said } = await search(30, "--shrink", "none");
+    expect(said).toMatch(/(before|after) munmap, in take < serve/);
+    expect((await replay(counterexampleIn(said))).said).toContain("the digest matches");
+    const earlier = write("earlier.yaml", read(counterexampleIn(said)).replace(/^format: \d+/m, "format: 5"));
+    const replayed = (await replay(earlier)).said;
+    expect(replayed).toContain("digest");
+    expect(replayed).not.toContain("munmap");
+  });
+
   it.skipIf(!canRun("/usr/bin/python3"))("find a race in Python, and shrinking names the call", async () => {
     write("ids.py", python);
     const role = (version: string) => ({ executable: "/usr/bin/python3", args: ["-S", "ids.py", version], files: ["ids.py"] });

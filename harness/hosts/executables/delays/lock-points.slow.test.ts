@@ -72,6 +72,21 @@ describe.skipIf(!canRun("gcc"))("a program in C without debug information", () =
   });
 });
 
+it.skipIf(!canRun("/bin/sh"))("a delay at every call, such as execve and the return from a handler, changes no result", () => {
+  const calls = new Set<string>();
+  const during = (cluster: Cluster): void =>
+    cluster.delayGoroutines("delay", "n1", {
+      onDelay() {},
+      delayAt({ operation }) {
+        calls.add(operation);
+        return 300;
+      },
+    });
+  const script = "sleep 0.01; trap 'echo caught' USR1; kill -USR1 $$; /bin/echo piped | cat; (exit 3) & wait $!; echo $?";
+  expect(run(["/bin/sh", "-c", script], { during }).lines).toEqual(["caught", "piped", "3", "exit 0"]);
+  expect([...calls]).toEqual(expect.arrayContaining(["execve", "rt_sigreturn", "exit_group", "brk"]));
+});
+
 it.skipIf(!canRun("/usr/bin/python3"))("a thread of Python loses the GIL after a delay at a lock that is long enough", () => {
   const argv = ["/usr/bin/python3", "-S", "-c", python];
   expect(runWith(argv, "sem_post", undefined).count).toBe(40);

@@ -1,17 +1,15 @@
 /** The delay points of one machine's programs. Asks the faults how long a thread that has reached one must wait. */
 
-import { type DelaySite, type NodeDelays, withoutNumbers } from "../../../sim/model/delays.ts";
+import { earlierDelayedCalls } from "../../../compat/formats.ts";
+import { type DelaySite, type NodeDelays, type SitePass, withoutNumbers } from "../../../sim/model/delays.ts";
+import type { CallStack } from "../../../sim/model/servers.ts";
+import { wordIn } from "../../linux/abi/structures.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import type { Blocked } from "../../linux/task.ts";
+import { stackRecorder } from "../../machine/call-stacks.ts";
+import { stackOf } from "../debug/stacks.ts";
 import type { Thread } from "../tasks/tasks.ts";
 
-/** The calls through which a thread affects others, or learns of them. How often a program makes the rest may depend on its libraries. */
-const delayedCalls = new Set(
-  `futex semop semtimedop flock clone fork vfork kill wait4 nanosleep clock_nanosleep
-  epoll_wait epoll_pwait epoll_ctl poll ppoll select pselect6 accept accept4 connect shutdown close
-  read readv pread64 preadv recvfrom recvmsg write writev pwrite64 pwritev sendto sendmsg sendfile
-  open openat fsync fdatasync msync ftruncate rename renameat renameat2 link unlink unlinkat mkdir`.split(/\s+/),
-);
 /** Threads without a name of their own are numbered up to this. A server may start one for each connection. */
 const maxNumber = 8;
 
@@ -24,6 +22,13 @@ const assumedPasses = 16;
 /** A fault prefers points that have seldom run. With fewer points than this it would choose all of them, and only slow the program down. */
 const minCallPoints = 64;
 
+/** Many calls are made only during the start. They would thin out the choice of points, so a point counts from this pass on. */
+const countedPass = 3;
+/** Recursion and coroutines give one point any number of call sites. Further ones count as one. */
+const maxCallSites = 128;
+/** In a program with source lines, only so many call sites get stacks, since each new one has addr2line read all debug information. */
+const maxSlowStacks = 24;
+
 const never = (): boolean => false;
 
 /** Whether a thread waits because a fault delays it before its call. */
@@ -33,6 +38,8 @@ export const isDelay = ({ isOver }: Blocked): boolean => isOver === never;
 interface Point {
   readonly line: string;
   passes: number;
+  /** The number of each call site, by its address and its depth in the stack. */
+  readonly callSites: Map<string, number>;
 }
 
 /** Threads with the same name, apart from numbers. */
@@ -51,6 +58,16 @@ interface Identity {
   readonly label: string;
 }
 
+/**
+ * Most programs lock and make system calls through wrappers, so the address alone says little. The depth of the stack tells their callers
+ * apart without unwinding it. It is measured from the thread's control block, which the C library puts at the top of the stack.
+ */
+function callSiteOf({ callSites }: Point, thread: Thread, address: number): number {
+  const key = `${address} ${thread.fs - thread.rsp}`;
+  if (!callSites.has(key) && callSites.size < maxCallSites) callSites.set(key, callSites.size);
+  return callSites.get(key) ?? maxCallSites;
+}
+
 export class ThreadDelays {
   private readonly kernel: Kernel;
   private readonly faults: NodeDelays;
@@ -61,6 +78,7 @@ export class ThreadDelays {
   /** The epochs in which each line has run, and those in which any has. */
   private readonly epochsOfLines = new Map<string, Set<number>>();
   private readonly epochs = new Set<number>();
+  private readonly sitesWithStacks = new Set<string>();
   private pointCount = 0;
 
   constructor(kernel: Kernel) {
@@ -80,7 +98,7 @@ export class ThreadDelays {
 
   /** Makes a thread wait before the call that it has begun. Returns false if it goes on at once. */
   holdBeforeCall(thread: Thread, call: string): boolean {
-    if (!delayedCalls.has(call)) return false;
+    if (this.kernel.legacy.fewDelayedCalls && !earlierDelayedCalls.has(call)) return false;
     thread.returnsFrom = call;
     const untilMs = this.passCall(thread, "before", call);
     if (untilMs === undefined) return false;
@@ -114,7 +132,8 @@ export class ThreadDelays {
 
   /** The same before a lock function of the C library. */
   delayAtLock(thread: Thread, lock: string): number | undefined {
-    return this.delayAtCall(thread, "before", lock);
+    const caller = wordIn(thread.memory.stub.read(thread.rsp, 8), 0);
+    return this.delayAtCall(thread, "before", lock, caller);
   }
 
   /** What faults and stories call a thread. */
@@ -124,31 +143,45 @@ export class ThreadDelays {
 
   /** When the thread may go on, or undefined for at once. */
   private passCall(thread: Thread, side: "before" | "after", call: string): number | undefined {
-    const us = this.delayAtCall(thread, side, call);
+    const us = this.delayAtCall(thread, side, call, thread.rip);
     return us ? this.kernel.nowMs + us / 1_000 : undefined;
   }
 
-  private delayAtCall(thread: Thread, side: "before" | "after", call: string): number | undefined {
+  private delayAtCall(thread: Thread, side: "before" | "after", call: string, address: number): number | undefined {
     const { group, label } = this.identityOf(thread);
     let point = group[side].get(call);
     if (point === undefined) {
-      point = { line: `${group.name} ${side} ${call}`, passes: 0 };
+      point = { line: `${group.name} ${side} ${call}`, passes: 0, callSites: new Map() };
       group[side].set(call, point);
-      this.pointCount++;
       this.faults.ran({ line: point.line, operation: call, isOwn: true });
     }
     point.passes++;
+    if (point.passes === (this.kernel.legacy.fewDelayedCalls ? 1 : countedPass)) this.pointCount++;
     if (this.faults.epoch === 0) return undefined;
+    const { line } = point;
+    const callSite = callSiteOf(point, thread, address);
+    const stack = stackRecorder && (() => this.stackAt(thread, `${line} ${callSite}`, address));
     // Source lines are preferred, since they tell the reader more.
-    const site = { line: point.line, operation: call, isOwn: this.lines.size === 0 };
+    const site = { line, operation: call, isOwn: this.lines.size === 0, callSite, stack };
     return this.ask(site, point.passes, Math.max(minCallPoints, this.siteCount), label);
+  }
+
+  private stackAt(thread: Thread, site: string, address: number): CallStack | undefined {
+    if (this.lines.size === 0 || this.sitesWithStacks.size < maxSlowStacks) this.sitesWithStacks.add(site);
+    // The frame of a lock's caller has the address before the one that the call returns to.
+    return this.sitesWithStacks.has(site) ? stackOf(thread, address - 1) : undefined;
   }
 
   private get siteCount(): number {
     return this.pointCount + this.lines.size;
   }
 
-  private ask(site: DelaySite, passes: number, siteCount: number, thread: string): number | undefined {
+  private ask(
+    site: Omit<SitePass, "passes" | "siteCount">,
+    passes: number,
+    siteCount: number,
+    thread: string,
+  ): number | undefined {
     return this.faults.at({ ...site, passes, siteCount, thread, threadCount: this.labels.size });
   }
 

@@ -15,7 +15,8 @@ const stops = { "power-cut": "loses power", kill: "is killed", terminate: "stops
 const recentUs = 20_000;
 
 const ownFrames = (stack: CallStack = []): StackFrame[] => stack.filter(({ isLibrary }) => isLibrary !== true);
-const frameText = ({ name, line }: StackFrame): string => `${visible(name)}${line === undefined ? "" : ` (${shortSite(line)})`}`;
+export const frameText = ({ name, line }: StackFrame): string =>
+  `${visible(name)}${line === undefined ? "" : ` (${shortSite(line)})`}`;
 
 /** "os.Rename < snap.Save (snap.go:88) < main.run (main.go:40)" */
 function stackText(stack: CallStack, frames: number): string {

@@ -5,6 +5,7 @@ import { eventWords, type OperationWords, type RecordOf, withoutImportPath } fro
 import { meanwhileText } from "../delays.ts";
 import { groupBy } from "../group-by.ts";
 import { type Clue, doublings, stepAt } from "./clue.ts";
+import { frameText } from "./crash.ts";
 import { distanceUs, type Focus } from "./focus.ts";
 
 type Delay = RecordOf<"delay">;
@@ -14,6 +15,14 @@ export interface DelayClue extends Clue {
   readonly isRelevant: boolean;
   /** Its node and its line. */
   readonly place: string;
+}
+
+const maxFrames = 5;
+
+/** ", in unmap < checkpoint (store.c:24)". Libraries are included, since the code under test may be one, but not frames without a symbol. */
+function callersText({ stack = [], operation }: Delay): string {
+  const named = stack.filter(({ name }) => name !== operation && !/0x[\da-f]+$/.test(name));
+  return named.length === 0 ? "" : `, in ${named.slice(0, maxFrames).map(frameText).join(" < ")}`;
 }
 
 /** The best delay of each fault at each line, the most telling first. `hasFewFaults`: what the node did meanwhile is worth its lines. */
@@ -51,7 +60,7 @@ export function rankDelays(run: TracedRun, words: OperationWords, focus: Focus, 
     return {
       word: delay.thread === undefined ? "delay-goroutine" : "delay-thread",
       source: delay.by,
-      step: stepAt(delay, `${text}${meanwhile}`),
+      step: stepAt(delay, `${text}${callersText(delay)}${meanwhile}`),
       isRelevant,
       place: `${delay.node} ${delay.line}`,
     };
