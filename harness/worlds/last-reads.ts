@@ -10,6 +10,13 @@ import type { Setup } from "./world.ts";
 /** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */
 const maxDirectedTries = 3;
 
+interface LastReadOptions {
+  readonly isHosted: boolean;
+  readonly endUs: number;
+  /** The servers that are not read. */
+  readonly standbys: readonly NodeId[];
+}
+
 /**
  * Each client sends `reads` to each server, with the server's name in the field `replica`, and retries those that fail. Returns the clients
  * that are not done at `endUs`. From format 3 on, the time is extended for as long as responses arrive, as there may be many reads.
@@ -18,15 +25,14 @@ export function makeLastReads(
   { scenario, workload, format = 1 }: Setup,
   cluster: Cluster,
   reads: readonly Op[],
-  isHosted: boolean,
-  endUs: number,
+  { isHosted, endUs, standbys }: LastReadOptions,
 ): Settled["unanswered"] {
   const role = scenario.policy.role ?? scenario.servers[0]?.role;
   const initial = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
   const servers = (role === scenario.membership ? cluster.operator?.members : undefined) ?? initial;
   const replicasOf = (client: NodeId): readonly NodeId[] =>
     !legacyOf(format).probesFirst
-      ? servers.filter((id) => !cluster.isGone(id) && !cluster.damagedServers.has(id))
+      ? servers.filter((id) => !cluster.isGone(id) && !cluster.damagedServers.has(id) && !standbys.includes(id))
       : isHosted
         ? servers
         : [client];

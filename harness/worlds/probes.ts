@@ -147,11 +147,26 @@ export class Probes {
     });
     probes.run();
     const result = probes.result();
-    if (probes.isComplete || cluster.stop !== undefined) return result;
+    if (probes.failingServers.length === 0 || cluster.stop !== undefined) return result;
     // Checkers expect a history to end with probes that succeed, such as the drain of a queue.
     const fromUs = cluster.nowUs;
     const { unanswered } = this.send({ endUs: fromUs + settleUs, only: "probes" });
     return result.unanswered.length === 0 && unanswered.length > 0 ? { unanswered, fromUs } : result;
+  }
+
+  /** The servers that may be excused from these last reads: while others serve them, they fail them as a standby would. */
+  findStandbys(reads: readonly Op[]): readonly NodeId[] {
+    if (!this.canAskEachServer) return [];
+    const { setup, cluster } = this;
+    const round = new ProbeRound(setup, cluster, {
+      name: "standby",
+      firstEffectUs: this.options.firstEffectUs(),
+      nextOperations: (replica) => [{ ...reads[0]!, replica }],
+      patienceUs: Math.max(slowRecoveryUs, setup.scenario.settleUs),
+    });
+    round.run();
+    const { failingServers } = round;
+    return round.result().unanswered.length === 0 && failingServers.length < cluster.routes.servers.length ? failingServers : [];
   }
 
   private readonly onlyReads = (op: Op): boolean => this.setup.workload.model?.readOnly?.(op) === true;

@@ -31,8 +31,12 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   );
   const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
   const isQuietFirst = !legacyOf(format).probesFirst && options.seed % probesFirstEvery !== 0;
-  const read = (endUs: number): Settled["unanswered"] =>
-    lastReads.length === 0 || cluster.stop !== undefined ? [] : makeLastReads(setup, cluster, lastReads, options.isHosted, endUs);
+  const read = (endUs: number): Settled["unanswered"] => {
+    if (lastReads.length === 0 || cluster.stop !== undefined) return [];
+    const leftUs = endUs - cluster.nowUs;
+    const standbys = new Probes(setup, cluster, options).findStandbys(lastReads);
+    return makeLastReads(setup, cluster, lastReads, { isHosted: options.isHosted, endUs: cluster.nowUs + leftUs, standbys });
+  };
 
   // A delayed message can outlast its fault. The system gets at least half of the settle time after the last one.
   const deadlineUs = (): number =>

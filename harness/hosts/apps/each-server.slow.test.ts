@@ -70,6 +70,7 @@ describe("the final probes", { tags: "gate" }, () => {
   it.each([
     ["a slow recovery", 0, [kill, "env: { AFTER_RESTART: slow }"]],
     ["followers that refuse", 0, [kill, "env: { STANDBY: refuse }"]],
+    ["followers that refuse their last reads", 0, ["check: [converges]", "env: { STANDBY: refuse }"]],
     ["standbys that do not listen", 0, [kill, "env: { STANDBY: closed }"]],
     ["standbys that never respond", 2, [kill, "env: { STANDBY: hang }", "settle: 3s"]],
     ["a server that is gone", 0, ["faults: [{ gone: api2, at: 900ms }]"]],

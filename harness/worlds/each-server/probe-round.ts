@@ -22,7 +22,7 @@ export interface ProbeRoundOptions {
   /** What the servers did before this time shows how they behave without faults. */
   readonly firstEffectUs: number;
   /** Called for each server, and again after a failure, so that no value is written twice. */
-  readonly nextOperations: () => readonly Op[];
+  readonly nextOperations: (server: NodeId) => readonly Op[];
   /** How long a server is retried before it is blamed, in microseconds. */
   readonly patienceUs: number;
 }
@@ -56,9 +56,9 @@ export class ProbeRound {
     this.unfinished = new Set(this.servers.map((server) => ({ server, done: 0, failures: 0 })));
   }
 
-  /** Whether every server has performed every operation. */
-  get isComplete(): boolean {
-    return this.unfinished.size === 0;
+  /** The servers that have not performed every operation. */
+  get failingServers(): readonly NodeId[] {
+    return [...this.unfinished].map(({ server }) => server);
   }
 
   /** Runs the cluster until each server has succeeded, or is no longer worth waiting for. */
@@ -99,7 +99,7 @@ export class ProbeRound {
   }
 
   private advance(progress: Progress): void {
-    for (const op of this.options.nextOperations().slice(progress.done)) {
+    for (const op of this.options.nextOperations(progress.server).slice(progress.done)) {
       const operation = this.perform(op, progress.server);
       if (operation === undefined) return;
       this.attempts.push(attemptOf(operation, progress.server, "final"));
