@@ -44,6 +44,7 @@ echo child $(ps -o s= --ppid $pid)
 ps aux | grep -c " $pid .* $0$"
 ss -Hlnp | grep "pid=$pid," | sort | while read kind state _ _ local _; do echo $kind $state \${local%:*}; done
 ss -Hltn "sport = :$port" | wc -l
+: /pro?/"'"
 kill $pid
 wait $pid
 ps -p $pid >/dev/null || echo ended`;

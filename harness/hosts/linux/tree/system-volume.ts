@@ -32,6 +32,9 @@ for (const leaf of [...present, descriptorFolder, threadFolder]) {
 /** Where the volume is mounted. Programs may have files of their own in /etc, so there it is each single file. */
 export const systemMountPoints = ["/dev", "/proc", "/sys", ...present.filter((path) => path.startsWith("/etc/"))];
 
+/** The kernel has no files with other characters. A shell looks for such names when it expands a pattern. */
+const possiblePath = /^[\w/.:,+@-]+$/;
+
 const processPrefix = /^\/proc\/(\d+)(?:\/task\/(\d+))?(?=\/|$)/;
 
 /** The key of a path in the table. The folder of a thread has the files of its process. */
@@ -150,7 +153,7 @@ export const systemVolume: Volume = {
   onAbsent(task, path) {
     const key = keyOf(path);
     const isGone = subjectOf(task, path) === undefined || key.startsWith(`${descriptorFolder}/`);
-    if (isGone) return;
+    if (isGone || !possiblePath.test(key)) return;
     const { missing, nowMs } = task.kernel;
     if (absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`)))
       missing.absent.record({ what: `the file ${key.replace("PID", "self")}`, error: "ENOENT", tid: task.tid, atMs: nowMs });
