@@ -38,7 +38,8 @@ static void inodes(void) {
 }
 
 static void *sleep_forever(void *unused) {
-  for (;;) pause();
+  pause();
+  return 0;
 }
 
 static void thread_names(void) {
