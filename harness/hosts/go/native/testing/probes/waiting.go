@@ -63,7 +63,6 @@ func init() {
 	probes["closed-while-waiting"] = func([]string) {
 		old, next := must(Socketpair(AF_UNIX, SOCK_STREAM, 0)), tcpPair(func(int) {})
 		check(SetNonblock(next[0], true))
-		must(Write(next[1], []byte("next")))
 		read := func(fd int) {
 			bytes := make([]byte, 8)
 			count, err := Read(fd, bytes)
@@ -72,6 +71,8 @@ func init() {
 		time.AfterFunc(time.Second, func() {
 			check(Dup2(next[0], old[0]))
 			check(Close(next[0]))
+			must(Write(next[1], []byte("next")))
+			time.Sleep(10 * time.Millisecond)
 			must(Write(old[1], []byte("old")))
 		})
 		read(old[0])
