@@ -13,6 +13,7 @@ import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { unaskedNotes } from "./servers/requests.ts";
+import { searchNotes } from "./servers/search-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
 
 type Results = Pick<
@@ -33,6 +34,7 @@ export function notesOf(
     ...ofSystem,
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
+    ...(isPass && results.metrics.search ? searchNotes(results.metrics.search) : []),
     ...delayNotes(scenario, results),
     ...(results.notes ?? []),
     ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),

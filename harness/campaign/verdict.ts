@@ -9,6 +9,7 @@ import { isPromised, type Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
 import { replacesFaults } from "../run/strategies/index.ts";
+import { describeNeeds, isProfile } from "../scenario/plan/profiles.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
 import { warning } from "../text/notes.ts";
@@ -242,6 +243,11 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   const unproven = unprovenSentence(totals.alerts, scenario.observe);
   if (unproven !== undefined) return { code: "alert-unproven", reason: unproven };
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
+  const strategy = strategyOf(scenario);
+  if (isProfile(strategy) && totals.metrics.metrics().search?.profiles[strategy] === undefined) {
+    const reason = `no run had the profile ${strategy}, which needs simulated Go roles or executables, ${describeNeeds(strategy)}`;
+    return { code: "no-effect", reason };
+  }
   if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)
     return { code: "not-answered", reason: `none of ${countOf(asked, "operation")} succeeded, so the runs show nothing` };
   // A client that waits does not get to all of its planned operations.

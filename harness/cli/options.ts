@@ -5,6 +5,7 @@ import { InvalidArgumentError, Option } from "commander";
 import type { Shrinking } from "../campaign/shrink-failures.ts";
 import { logLevels } from "../report/reporter.ts";
 import { isStrategy, type Scenario, type StrategyName, strategyNames, usualStrategy } from "../scenario/index.ts";
+import { profileNames } from "../scenario/plan/profiles.ts";
 import { nearCount, nearDurations } from "../text/near-miss.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { parseDuration } from "../text/units.ts";
@@ -48,7 +49,7 @@ export function duration(text: string): number {
 export const strategyOption = (): Option =>
   new Option(
     "--strategy <name>",
-    `how schedules are searched: ${strategyNames.join(", ")} (default: the scenario's choice, or ${usualStrategy})`,
+    `how schedules are searched: ${strategyNames.join(", ")}, or a profile for servers such as disk-crashes (default: the scenario's choice, or ${usualStrategy})`,
   ).argParser(strategyName);
 
 /** The scenario with this strategy. Explicit scenarios have a fixed plan, so nothing is searched. */
@@ -58,7 +59,7 @@ export function withStrategy(scenario: Scenario, name: StrategyName | undefined)
 
 export function strategyName(text: string): StrategyName {
   if (isStrategy(text)) return text;
-  throw new InvalidArgumentError(`there is no strategy "${text}"; ${didYouMean(text, strategyNames)}.`);
+  throw new InvalidArgumentError(`there is no strategy "${text}"; ${didYouMean(text, [...strategyNames, ...profileNames])}.`);
 }
 
 export const caseOption = (): Option => new Option("--case <name>", "one case of the file");

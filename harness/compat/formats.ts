@@ -68,6 +68,11 @@ const lastFormatWith = {
 
   /** A thread is delayed only at the `earlierDelayedCalls`. */
   fewDelayedCalls: 5,
+
+  /** A disk has no steps, a program no moment before its sync, and a power cut does not prefer torn states. */
+  unaimedDisk: 5,
+  /** The remainders of a seed decide how a run of complete servers starts and ends, and a long outage does not extend `settle`. */
+  periodicSeeds: 5,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -29,6 +29,10 @@ const options = {
     )
     .optional(),
   beyond,
+  clients: z
+    .literal("reset", { error: "expected reset" })
+    .describe("for an app: the connections of its clients are reset when it is back, so that they do not wait for their timeouts")
+    .optional(),
   between: z
     .enum(["handlers", "any", "effects", "persists", "sends"], { error: "expected handlers, any, effects, persists or sends" })
     .describe(
@@ -64,6 +68,7 @@ interface Options {
   readonly disk?: "keep" | "wipe" | undefined;
   readonly spread?: string | undefined;
   readonly beyond?: boolean | undefined;
+  readonly clients?: "reset" | undefined;
   readonly between?: "handlers" | "any" | "effects" | "persists" | "sends" | undefined;
   readonly cut?: Pick<CutPlace, "handler" | "after"> | undefined;
 }
@@ -75,6 +80,7 @@ type How = Beyond & {
   readonly where?: CutCondition | "any" | { readonly handler: string; readonly after: number };
   /** Absent: all at once. */
   readonly spreadUs?: number;
+  readonly resetsClients?: true;
 };
 
 /** How long a crash with "any" waits for a handler that it can interrupt, in microseconds. */
@@ -120,13 +126,15 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
           disk: item.disk ?? "keep",
           ...(where !== undefined && { where }),
           ...beyondOf(item),
+          ...(item.clients === "reset" && { resetsClients: true }),
         }),
       );
       if (item.spread === undefined) return how;
       return fc.tuple(how, generateUs(item.spread)).map(([generated, spreadUs]) => ({ ...generated, spreadUs }));
     },
     exact: (item) => (item.between === undefined && item.cut === undefined ? { ...item, between: "handlers" } : item),
-    explicit: ({ disk, where, spreadUs, ...rest }) => ({
+    explicit: ({ disk, where, spreadUs, resetsClients, ...rest }) => ({
+      ...(resetsClients && { clients: "reset" as const }),
       ...(disk === "wipe" && { disk }),
       ...beyondOf(rest),
       ...(typeof where === "object" ? { cut: where } : { between: where === "two-effects" ? "effects" : (where ?? "handlers") }),
@@ -182,6 +190,8 @@ function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): re
       code: "does-not-go-together",
       message: '"beyond" applies only with disk: wipe; remove it',
     });
+  if (item.clients !== undefined && cluster.usesTcp !== true)
+    problems.push({ path: ["clients"], message: 'only the clients of an app have connections; remove "clients"' });
   if (item.between !== undefined && item.cut !== undefined) {
     problems.push({
       path: ["between"],
@@ -214,7 +224,7 @@ function crashOne(
   world: FaultTarget,
   id: string,
   node: NodeId,
-  { where, disk, beyond }: How,
+  { where, disk, beyond, resetsClients }: How,
   forUs: number | undefined,
   only: ProcessOnly | undefined,
 ): () => void {
@@ -227,6 +237,7 @@ function crashOne(
   const end = (): void => {
     if (state === "armed") world.disarmCrash(id, node);
     if (state === "down") world.restart(id, node, only);
+    if (state === "down" && resetsClients === true) for (const client of world.clients) world.disconnect(id, client, node, "one");
     state = "up";
   };
   if (where === undefined) {

@@ -9,7 +9,7 @@ import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";
 
 /** What makes one of these faults differ from another. */
 export interface DiskFaultKind<W extends string>
-  extends Pick<NodeFaultKind<W, object, Beyond>, "word" | "doc" | "effect" | "whose"> {
+  extends Pick<NodeFaultKind<W, object, Beyond>, "word" | "doc" | "effect" | "whose" | "traits"> {
   /**
    * Set if the fault destroys durable state; it then accepts `beyond`. `always`: reject it if the protocol tolerates no
    * such damage.

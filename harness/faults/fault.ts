@@ -67,6 +67,8 @@ export type PlannedMoment = {
   readonly nth: number;
   /** An occurrence counts only if the node has had none of the same name for this long. */
   readonly quietUs?: number;
+  /** Only occurrences from this time on count. */
+  readonly fromUs?: number;
   /** The fault begins this long after the moment. */
   readonly delayUs?: number;
 };
@@ -112,6 +114,8 @@ export interface Traits {
   readonly removesNodes?: true;
   /** Nodes lose durable state, in whatever way its parameters say. */
   readonly destroysState?: true;
+  /** File calls fail with an error. "writes" includes syncs. */
+  readonly failsCalls?: "reads" | "writes";
   /** Some nodes cannot reach others for a while; what is sent meanwhile is lost. */
   readonly isolatesNode?: true;
   /** Messages arrive later than the network alone would deliver them, or are handled later. */

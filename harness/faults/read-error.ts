@@ -6,6 +6,7 @@ export const readError = diskFault({
   word: "read-error",
   doc: "Every read from a node's disk fails. A node that does not catch the error dies and is restarted until it can read. Writes work.",
   effect: "a read failed",
+  traits: { failsCalls: "reads" },
   whose: "whose reads fail",
   defect: () => ({ kind: "unreadable" }),
 });

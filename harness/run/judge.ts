@@ -15,6 +15,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
+import { longestOutageOf } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
@@ -87,6 +88,7 @@ export function judgeRun(
     ...(recording.traffic && { traffic: recording.traffic }),
     ...(recording.membership && { membership: recording.membership }),
     ...(recording.delayCoverage && { delaySites: delaySitesOf(recording.delayCoverage, listedLines(prepared.scenario)) }),
+    ...searchOf(prepared, plan, recording),
     ...(recording.activity && { activity: recording.activity }),
     ...(recording.serverRequests && { serverRequests: recording.serverRequests }),
     ...(recording.inputs && { inputs: recording.inputs }),
@@ -116,6 +118,16 @@ function withServerNamed(finding: Finding, { history }: Recording): Finding {
   const what = evidence.culprit === undefined ? "the operations went to" : "the response came from";
   const sentence = finding.violation.sentence.replace(/\.?$/, (stop) => ` (${what} ${[...servers].join(", ")})${stop}`);
   return { ...finding, violation: { ...finding.violation, sentence } };
+}
+
+function searchOf(prepared: Prepared, plan: Plan, recording: Recording): Pick<Run, "search"> {
+  const { world, scenario } = prepared;
+  if (world.runs !== "app") return {};
+  const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
+  if (world.hasCompleteServers !== true && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
+  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs } = recording;
+  const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
+  return { search: { profiles, longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs), steps } };
 }
 
 /** The functions under `reach` that the run has reached. */

@@ -18,6 +18,9 @@ import type { Plan, Scenario } from "../worlds/scenario.ts";
 import { assessor } from "./alerts.ts";
 import { makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./lead.ts";
 import { keptOnDisk } from "./on-disk.ts";
+import { withoutTolerated } from "./planner/draft.ts";
+import { fromStart } from "./planner/from-start.ts";
+import { addMaintenance } from "./planner/maintenance.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { withSecrets } from "./secrets.ts";
@@ -26,8 +29,6 @@ import { record } from "./simulate.ts";
 import { Chance } from "./strategies/chance.ts";
 import { type Planner, planner, replacesFaults } from "./strategies/index.ts";
 import { Census, type Profile } from "./strategies/profile.ts";
-import { fromStart } from "./strategies/servers/from-start.ts";
-import { addMaintenance } from "./strategies/servers/maintenance.ts";
 import type { Site } from "./strategies/strategy.ts";
 
 /** @throws when the scenario was loaded with another catalogue. */
@@ -63,8 +64,9 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   // Without the planted bug, so that runs with and without it have the same plans and can be compared.
   const forDryRuns = (): Prepared => withoutPlantedBug(withoutLemmas(prepared));
   // The strategy "random" needs no profile, so for it the start alone is cheaper.
-  const hasSingleDryRun = world.runCost === "highest" && strategyOf(scenario) !== "random";
-  const singleDryRun = (): SingleDryRun => (shared.single ??= makeSingleDryRun(forDryRuns(), planOfSeed));
+  const hasSingleDryRun = (world.hasCompleteServers === true || world.runCost === "highest") && strategyOf(scenario) !== "random";
+  const singleDryRun = (): SingleDryRun =>
+    (shared.single ??= makeSingleDryRun(forDryRuns(), (seed) => maintained(withoutTolerated(scenario, planOfSeed(seed)), seed)));
   const startUp = (): StartUp => (measured ??= hasSingleDryRun ? singleDryRun().startUp : measureStartUp(forDryRuns()));
   const leadUs = (): number => startUp().leadUs;
   const timed = (plan: Plan, seed: number): Plan =>
@@ -133,7 +135,8 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     usesTcp: world.nodeKind === "machines",
     hasProcesses: world.nodeKind !== "handlers",
     hasCompleteServers: world.hasCompleteServers === true,
-    hasExecutableRoles: (world.executableRoles ?? []).length > 0,
+    needsOverlap: workload.needsOverlap === true,
+    startUpUs: leadUs,
     allowsReordering: protocol.transport === "datagram",
     ignoresWallClock: protocol.ignoresWallClock === true,
     orders: protocol.orders ?? {},
@@ -201,7 +204,7 @@ const firstDrySeed = -1_000;
 function takeProfile(prepared: Prepared, planOfSeed: (seed: number) => Plan): Profile {
   return keptOnDisk(prepared, "profile", () => {
     const census = new Census();
-    for (let i = 0; i < (prepared.world.hasCompleteServers ? dryRuns / 2 : dryRuns); i++) {
+    for (let i = 0; i < dryRuns; i++) {
       const seed = firstDrySeed - i;
       record(prepared, seed, { plan: planOfSeed(seed), observer: census.begin() });
     }

@@ -16,6 +16,7 @@ import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { DelaySitesData } from "./metrics/delay-sites.ts";
 import type { Figures } from "./metrics/figures.ts";
+import type { SearchFigures } from "./metrics/search.ts";
 import type { UsualLogs } from "./metrics/servers.ts";
 
 export type { MessageFates, RecordedOperation, Violation };
@@ -24,6 +25,8 @@ export interface Run {
   readonly seed: number;
   /** 16 hex digits over everything that happened, in order. */
   readonly digest: string;
+  /** For complete servers, and for apps with replicas under `tolerated`: its profile, and how far its faults went. */
+  readonly search?: SearchFigures;
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly violation?: Violation;
   /** Why "unknown", in a sentence. */

@@ -164,10 +164,9 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     openWithSteadyTimers: _steady,
     longestOutageUs: _longest,
     hasExtraClients: _extra,
-    isOftenBusy: _busy,
     ...own
   } = sized(scenario, seed);
-  const { options = scenario.options, ...planned } = plan;
+  const { options = scenario.options, profile: _profile, ...planned } = plan;
   const format = formatOf(scenario, catalogue);
   const start = startOf({ scenario, protocol: protocolOf(scenario, catalogue), format }, seed);
   return {

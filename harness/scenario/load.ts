@@ -345,7 +345,6 @@ function compile(
     ...(worldOf(protocol).isLive && { live: true }),
     ...(fewest === undefined ? {} : { fewest }),
     ...(extraClients && { fewest: fewest ?? {}, extraClients }),
-    ...(hasServerDefaults && workload.needsOverlap && { isOftenBusy: true }),
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
     options,

@@ -9,6 +9,7 @@ import type { Catalogue } from "./catalogue.ts";
 import { claim } from "./docs/claims.ts";
 import { argumentList, check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
+import { profileNames } from "./plan/profiles.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
@@ -222,13 +223,13 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     limits: limits.optional(),
     runs: doc(count, "The number of runs, each with its own seed (default: 100).", 500).optional(),
     strategy: doc(
-      z.enum(strategyNames, {
+      z.enum([...strategyNames, ...profileNames], {
         error: ({ input }) =>
           typeof input === "string"
-            ? `there is no strategy "${input}"; ${didYouMean(input, strategyNames)}`
+            ? `there is no strategy "${input}"; ${didYouMean(input, [...strategyNames, ...profileNames])}`
             : `expected one of ${strategyNames.join(", ")}`,
       }),
-      `How the schedules are searched: ${strategyNames.join(", ")} (default: ${usualStrategy}).`,
+      `How the schedules are searched: ${strategyNames.join(", ")} (default: ${usualStrategy}), or one profile for Go roles and executables.`,
       "places",
     ).optional(),
     format: doc(

@@ -1,6 +1,7 @@
 /** The search strategies by name, with a description of each. They are implemented in run/strategies. */
 
-import type { StrategyName } from "../worlds/scenario.ts";
+import type { ProfileName, StrategyName } from "../worlds/scenario.ts";
+import { isProfile } from "./plan/profiles.ts";
 
 export type { StrategyName };
 
@@ -20,7 +21,7 @@ export const strategies = {
     "crashes a node at every effect of a run in turn. Points where the node has responded before syncing are tried more often, with the receivers of the response cut off. After the restart, requests that the node accepted or rejected are retried",
   exhaustive:
     "for tiny scenarios: takes a base schedule and tries every way to add one crash or late message, then two, and so on",
-} as const satisfies Record<StrategyName, string>;
+} as const satisfies Record<Exclude<StrategyName, ProfileName>, string>;
 
 export const strategyNames = Object.keys(strategies) as readonly StrategyName[];
 
@@ -28,5 +29,5 @@ export const strategyNames = Object.keys(strategies) as readonly StrategyName[];
 export const usualStrategy: StrategyName = "mixture";
 
 export function isStrategy(name: string): name is StrategyName {
-  return Object.hasOwn(strategies, name);
+  return Object.hasOwn(strategies, name) || isProfile(name);
 }

@@ -7,6 +7,7 @@ import { forgetHashes } from "./contract/plain.ts";
 import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
 import type { Stop } from "./model/budgets.ts";
+import type { StepPass } from "./model/disk-steps.ts";
 import type { FaultId } from "./model/fault-target.ts";
 import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
 import type { MutationSeen } from "./mutation/mutator.ts";
@@ -15,6 +16,7 @@ import { createParts } from "./parts.ts";
 import type { Moment } from "./trace/moments.ts";
 import type { SilentCheck } from "./trace/monitors.ts";
 import { digestKind, type Recorder } from "./trace/recorder.ts";
+import type { StepWatches } from "./trace/step-watches.ts";
 
 /** How often it is checked whether monitors still wait for something. */
 const lookEveryUs = 20_000;
@@ -36,6 +38,7 @@ export class Cluster extends FaultableCluster {
 
   /** The system is ready. `isWarm`: what its nodes have written so far becomes durable, as if they had been up for a while. */
   endStartUp(isWarm: boolean): void {
+    this.steps.endStartUp();
     for (const { disk } of this.parts.membership.nodes) {
       if (isWarm) disk.sync(this.nowUs);
       else disk.markStartUp();
@@ -52,6 +55,7 @@ export class Cluster extends FaultableCluster {
     const { recorder } = this;
     this.healed = true;
     this.parts.watches.clear();
+    this.steps.clear();
     this.parts.transport.calm();
     recorder.addToDigest(digestKind.heal, 0, 0);
     if (recorder.tracing) recorder.record("", 0, { kind: "heal" });
@@ -106,11 +110,15 @@ export class Cluster extends FaultableCluster {
     this.parts.watches.add({ id, moment, counts, then, seen: 0 });
   }
 
+  get steps(): StepWatches {
+    return this.parts.steps;
+  }
+
   /** Records that a planned fault begins or ends. `fault` is its word, `what` its description. */
-  faultRecord(id: FaultId, phase: "begin" | "end", fault: string, what = fault): void {
+  faultRecord(id: FaultId, phase: "begin" | "end", fault: string, what = fault, step?: StepPass): void {
     const { recorder } = this;
     recorder.addToDigest(digestKind.call, hashText(id), phase.length);
-    if (recorder.tracing) recorder.record("", 0, { kind: "fault", id, fault, phase, what });
+    if (recorder.tracing) recorder.record("", 0, { kind: "fault", id, fault, phase, what, ...(step && { step }) });
     if (this.monitor === undefined) return;
     if (phase === "begin") this.faultPeriods.set(id, { fromUs: this.nowUs, toUs: Number.POSITIVE_INFINITY });
     else if (this.faultPeriods.get(id)?.toUs === Number.POSITIVE_INFINITY) this.endPeriod(id);

@@ -36,6 +36,7 @@ import { Watches } from "./trace/moments.ts";
 import { Monitors } from "./trace/monitors.ts";
 import { Recorder } from "./trace/recorder.ts";
 import { StateHistory } from "./trace/states.ts";
+import { StepWatches } from "./trace/step-watches.ts";
 
 export interface ClusterParts {
   readonly random: CurrentRoots;
@@ -56,6 +57,7 @@ export interface ClusterParts {
   readonly routes: Routes;
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
+  readonly steps: StepWatches;
   readonly delays: GoroutineDelays;
   readonly effectRunner: EffectRunner;
   readonly lifecycle: Lifecycle;
@@ -102,6 +104,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const timers = new Timers(loop);
   const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers });
   const tolerance = (): Tolerance | undefined => operator?.tolerance ?? options.tolerance;
+  const steps = new StepWatches(loop, random);
   const diskFaults: DiskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance });
   const delays = new GoroutineDelays({ handler, recorder, faultEffects });
   const changing = options.operator;
@@ -124,6 +127,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
       },
     });
   const crashes = new Crashes({
+    steps,
     loop,
     random,
     recorder,
@@ -184,6 +188,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     clockFaults,
     diskFaults,
     delays,
+    steps,
     isCalm,
     roster: operator,
     beginRoute: (client: NodeId) => routes.begin(client),
@@ -232,6 +237,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     clockFaults,
     diskFaults,
     delays,
+    steps,
     effectRunner,
     lifecycle,
     operator,

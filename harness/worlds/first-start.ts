@@ -4,11 +4,22 @@
  */
 
 import { latestFormat, legacyOf } from "../compat/formats.ts";
+import { stream } from "../sim/index.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Setup, System } from "./world.ts";
 
-/** Every seventh seed is a first start. The number shares no factor with the periods of other variations. */
+/** One run in so many is a first start. */
 const seedsPerFirstStart = 7;
+
+/** True for one seed in `count`. For complete servers the choice is random, so that it does not fall on the seeds of certain profiles. */
+export function isOneIn(
+  count: number,
+  { protocol, format = latestFormat }: Pick<Setup, "protocol" | "format">,
+  seed: number,
+): boolean {
+  const isRandom = (protocol as System).world?.hasCompleteServers === true && !legacyOf(format).periodicSeeds;
+  return (isRandom ? stream("one in", count, seed)() : seed) % count === 0;
+}
 
 /** The scenario's `start`, or else what the seed decides. Undefined where every run is a first start. */
 export function startOf(
@@ -17,7 +28,7 @@ export function startOf(
 ): Scenario["start"] {
   if (scenario.start !== undefined) return scenario.start;
   if ((protocol as System).world?.hasCompleteServers !== true || legacyOf(format ?? latestFormat).coarseDisk) return undefined;
-  return seed % seedsPerFirstStart === 0 ? "first" : "warm";
+  return isOneIn(seedsPerFirstStart, { protocol, format: format ?? latestFormat }, seed) ? "first" : "warm";
 }
 
 /** The scenario with the start of this seed, whatever seed it is run with. */

@@ -1,5 +1,6 @@
 /** Moves a plan to a later time, at which the system is ready for it. */
 
+import type { PlannedFault } from "../faults/fault.ts";
 import type { Plan } from "./scenario.ts";
 
 /** When its first operation, timed fault or heal is due, in microseconds. */
@@ -8,12 +9,19 @@ export function beginningOf({ operations, faults, healAtUs }: Plan): number {
   return timed.reduce((first, { atUs }) => Math.min(first, atUs), healAtUs);
 }
 
+/** The fault with another time for its start, or for the start of its wait for a moment. */
+export function retimed(fault: PlannedFault, change: (us: number) => number): PlannedFault {
+  const { moment } = fault;
+  if (moment === undefined) return { ...fault, atUs: change(fault.atUs) };
+  return moment.fromUs === undefined ? fault : { ...fault, moment: { ...moment, fromUs: change(moment.fromUs) } };
+}
+
 export function postponed(plan: Plan, leadUs: number): Plan {
   if (leadUs === 0) return plan;
   return {
     ...plan,
     operations: plan.operations.map((operation) => ({ ...operation, atUs: operation.atUs + leadUs })),
-    faults: plan.faults.map((fault) => (fault.moment === undefined ? { ...fault, atUs: fault.atUs + leadUs } : fault)),
+    faults: plan.faults.map((fault) => retimed(fault, (us) => us + leadUs)),
     healAtUs: plan.healAtUs + leadUs,
   };
 }

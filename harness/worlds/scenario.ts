@@ -91,7 +91,25 @@ export type StrategyName =
   | "pos"
   | "coverage"
   | "crash-points"
-  | "exhaustive";
+  | "exhaustive"
+  | ProfileName;
+
+/** The kinds of run of complete servers. */
+export type ProfileName =
+  | "busy"
+  | "damaged-files"
+  | "disk-crashes"
+  | "disk-errors"
+  | "failovers"
+  | "listed"
+  | "long-outage"
+  | "membership"
+  | "mixed"
+  | "random-crashes"
+  | "recovery"
+  | "role-crashes"
+  | "rolling-outages"
+  | "thread-races";
 
 /** A scenario's file (as in `Scenario.name`) and case. */
 export type ScenarioName = Pick<Scenario, "name" | "case">;
@@ -161,8 +179,6 @@ export interface Scenario {
   readonly extraClients?: readonly NodeId[] | undefined;
   /** Set in the scenario of a run that has those clients. */
   readonly hasExtraClients?: true;
-  /** Twice as many runs as usual are busy ones, because complete servers are tested with a workload that needs overlapping operations. */
-  readonly isOftenBusy?: true;
   readonly clients: readonly NodeId[];
   /** Groups of nodes that can fail together, as targets of faults. */
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
@@ -240,6 +256,8 @@ export function isCase({ case: own, aliases = [] }: Pick<Scenario, "case" | "ali
 
 /** The plan of one run. Plain JSON. Each part has an id and an absolute time, so that removing one part does not move the others. */
 export interface Plan {
+  /** The profile that has planned it. Counterexamples do not keep it. */
+  readonly profile?: ProfileName;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly PlannedFault[];
   /** Instead of the scenario's. */

@@ -1,9 +1,10 @@
 /** Begins and ends the planned faults of a run, at their times or at the moments that they wait for. */
 
-import type { Params, PlannedMoment } from "../faults/fault.ts";
+import { isCrash, type Params, type PlannedMoment } from "../faults/fault.ts";
 import { selectNodes } from "../faults/target.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
+import type { StepPass } from "../sim/model/disk-steps.ts";
 import { inWords } from "../text/flow.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
@@ -23,10 +24,10 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
     const fault = setup.faults.get(word);
     if (fault === undefined) throw new Error(`no fault is called "${word}"`);
     const end = (): void => endFault(id, word);
-    const begin = (): void => {
+    const begin = (step?: StepPass): void => {
       if (cluster.healed) return;
       // Only a trace shows the words, and a run has hundreds of faults.
-      cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word);
+      cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word, step);
       active.set(id, fault.begin(cluster, id, params, forUs));
       if (fault.lasts === "moment" && fault.traits?.removesNodes !== true) cluster.endPeriod(id);
       if (fault.lasts === "moment") active.delete(id);
@@ -37,6 +38,11 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
     else if (moment.what === "start") {
       if (moment.delayUs === undefined) begin();
       else cluster.at(moment.delayUs, begin);
+    } else if (moment.what === "step") {
+      const { traits = {} } = fault;
+      const kind = traits.failsCalls !== undefined ? "call" : isCrash(traits) && fault.pin !== undefined ? "crash" : "other";
+      const counts = nodesOfMoment(cluster, id, moment, params);
+      cluster.steps.add({ ...moment, id, fromUs: moment.fromUs ?? 0, untilUs: plan.healAtUs, kind, counts, begin });
     } else {
       // A restart is part of the end of another fault, which must finish first.
       const delayUs = moment.delayUs ?? (moment.what === "restart" ? 0 : undefined);
@@ -61,8 +67,9 @@ function occurrenceFilter(
   moment: PlannedMoment,
   params: Params,
 ): (node: NodeId, name: string) => boolean {
-  const { what, quietUs } = moment;
-  const isMeant = nodesOfMoment(cluster, id, moment, params);
+  const { what, quietUs, fromUs } = moment;
+  const isAtNode = nodesOfMoment(cluster, id, moment, params);
+  const isMeant = fromUs === undefined ? isAtNode : (node: NodeId) => cluster.nowUs >= fromUs && isAtNode(node);
   // What an app sends to its database while it starts, such as migrations, does not count.
   const counts =
     what === "sql" || what === "command" ? (node: NodeId) => cluster.operations.length > 0 && isMeant(node) : isMeant;

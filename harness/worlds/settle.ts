@@ -3,6 +3,7 @@
 import type { Settled } from "../check/checkers/recording.ts";
 import { legacyOf } from "../compat/formats.ts";
 import type { Cluster } from "../sim/index.ts";
+import { isOneIn } from "./first-start.ts";
 import { makeLastReads } from "./last-reads.ts";
 import { type ProbeOptions, Probes } from "./probes.ts";
 import type { Setup } from "./world.ts";
@@ -30,7 +31,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
     scenario.check.includes(checker.name) ? (checker.lastReads?.(scenario.workload.settings) ?? []) : [],
   );
   const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
-  const isQuietFirst = !legacyOf(format).probesFirst && options.seed % probesFirstEvery !== 0;
+  const isQuietFirst = !legacyOf(format).probesFirst && !isOneIn(probesFirstEvery, setup, options.seed);
   const read = (endUs: number): Settled["unanswered"] => {
     if (lastReads.length === 0 || cluster.stop !== undefined) return [];
     const leftUs = endUs - cluster.nowUs;

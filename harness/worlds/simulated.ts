@@ -11,6 +11,7 @@ import { countRequests, soleServerOf } from "./each-server/requests.ts";
 import { startOf } from "./first-start.ts";
 import { membershipOf } from "./membership.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
+import { longestOutageOf } from "./outages.ts";
 import { beginningOf, postponed } from "./postponed.ts";
 import type { Plan } from "./scenario.ts";
 import { scheduleFaults, withStartFaults } from "./schedule-faults.ts";
@@ -58,6 +59,8 @@ export interface Variation {
   readonly start?: (cluster: Cluster) => void;
   /** If the start has taken until after the plan's first item, postpones the whole plan instead. */
   readonly postponesPlan?: boolean;
+  /** Whether the time to settle grows by an outage that is longer than it. */
+  readonly outagesExtendSettle?: boolean;
   /** Called after the heal. It may run the cluster until a program has ended. */
   readonly awaitEnd?: () => void;
   /** Called before the probes, unless the faults have exceeded the tolerance. It may run the cluster until its servers listen. */
@@ -171,7 +174,12 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
         if (!isExcused) variation.awaitListeners?.();
         const firstEffectUs = (): number => firstEffectOf(setup, plan, cluster);
-        settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused, firstEffectUs });
+        settled = settle(variation.outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup, cluster, {
+          isHosted: variation.finalReads === true,
+          seed,
+          isExcused,
+          firstEffectUs,
+        });
         if (settled.unanswered.length === 0 && !isExcused) variation.awaitStarts?.(cluster);
       }
     }
@@ -188,6 +196,13 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     else cluster.clear();
     release();
   }
+}
+
+/** A server that doubles the wait between its retries may make the next one as long after an outage as that has lasted. */
+function afterOutages(setup: Setup, plan: Plan, cluster: Cluster): Setup {
+  const { scenario } = setup;
+  const outageUs = longestOutageOf(setup, plan, cluster.firstEffectsUs);
+  return outageUs <= scenario.settleUs ? setup : { ...setup, scenario: { ...scenario, settleUs: scenario.settleUs + outageUs } };
 }
 
 function resolveOperations({ workload }: Setup, cluster: Cluster): void {
@@ -229,6 +244,7 @@ function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Return
     settled,
     stop: cluster.stop,
     exceeded: exceededTolerance(setup, plan, cluster),
+    ...(cluster.steps.coverage && { steps: cluster.steps.coverage }),
     ...(cluster.delayCoverage && { delayCoverage: cluster.delayCoverage }),
     ...(cluster.operator && { membership: cluster.operator.counts, unacceptedFaults: cluster.operator.unacceptedFaults }),
     destroyed: cluster.destroyed,
@@ -289,7 +305,7 @@ function exceededTolerance(setup: Setup, plan: Plan, cluster: Cluster): string |
 
 function firstFaultOf({ faults }: Setup, plan: Plan): number {
   return plan.faults.reduce(
-    (first, { fault, atUs }) => (atUs < first && faults.get(fault)?.ordinary !== true ? atUs : first),
+    (first, { fault, atUs, moment }) => (faults.get(fault)?.ordinary === true ? first : Math.min(first, moment?.fromUs ?? atUs)),
     Number.POSITIVE_INFINITY,
   );
 }

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Stop } from "../../sim/model/budgets.ts";
 import type { DelayCoverage } from "../../sim/model/delays.ts";
+import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { Deadlock, NodeGoroutines } from "../../sim/model/goroutines.ts";
 import type { RunInputs } from "../../sim/model/inputs.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
@@ -152,6 +153,8 @@ export interface EndedProgram {
 
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
+  /** Only if a Linux server has written to its disk. */
+  readonly steps?: StepCoverage;
   /** The background jobs that the plan has started. No client performs them, so they are not in the history. */
   readonly jobs?: readonly RecordedOperation[];
   /** The maintenance operations and membership changes that clients have performed. They are not in the history either. */

@@ -1,8 +1,10 @@
 /** Turns a bundled app into a `System`, the form in which scenarios, runs, shrinking and reports use it. */
 
 import { fileURLToPath } from "node:url";
+import { likelyLeaderName } from "../../sim/membership/likely-leader.ts";
 import { programsIn, type System, type World } from "../../worlds/world.ts";
 import { selectorOf } from "../common/facts.ts";
+import { likelyLeaderOfServers } from "../machine/network/likely-leader.ts";
 import { starts } from "../machine/restart-invariant.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
 import { dropNotices, printNotices } from "../nodejs/diagnostics/notices.ts";
@@ -31,7 +33,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     return run;
   });
   const system = programsIn(world, {
-    ...describe(hosted),
+    ...describe(hosted, world),
     load: () => (loaded ??= roles.load()),
     surround() {
       if (loaded === undefined)
@@ -73,7 +75,7 @@ function refusalOf({ hosted, firstRole }: BundledApp, fault: string, role: strin
 }
 
 /** What scenarios need to know of the app. */
-function describe(hosted: HostedApp): Parameters<typeof programsIn>[1] {
+function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<typeof programsIn>[1] {
   const { name, description, roles, facts, maintenance, doesNotTolerate, timeoutMs } = hosted;
   // A fact named like a role gets no selector, so that the name still targets the role.
   const selectable = facts.filter((fact) => !roles.some((role) => role.name === fact));
@@ -91,7 +93,10 @@ function describe(hosted: HostedApp): Parameters<typeof programsIn>[1] {
     goals: [...new Set([...facts, ...maintenance])],
     maintenance,
     doesNotTolerate,
-    selectors: Object.fromEntries(selectable.map((fact) => [fact, selectorOf(fact)])),
+    selectors: {
+      ...(hasCompleteServers && { [likelyLeaderName]: likelyLeaderOfServers }),
+      ...Object.fromEntries(selectable.map((fact) => [fact, selectorOf(fact)])),
+    },
   };
 }
 

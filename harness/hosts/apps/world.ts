@@ -167,6 +167,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
             awaitEnd: () => app?.ends?.awaitEnd(),
             ...(!legacy.uncheckedLastStarts && { awaitStarts }),
             ...(hasServers && { awaitListeners: () => recovery?.awaitListeners() }),
+            outagesExtendSettle: hasServers && !legacy.periodicSeeds,
             postponesPlan: hosting?.hasNativePrograms === true,
             deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
             instruments: () => probe,

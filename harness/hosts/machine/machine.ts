@@ -5,7 +5,14 @@
 
 import type { Context, NodeId } from "../../protocol.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
-import type { BreakOrder, CrashWitness, MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import type {
+  BreakOrder,
+  CrashWitness,
+  DamageOrder,
+  MachineContext,
+  MachineNode,
+  MachineOrder,
+} from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { DiskModelName } from "../../sim/contract/write-order.ts";
 import type { ExpectedExit, Facts } from "../common/define.ts";
@@ -20,6 +27,7 @@ import type { Image } from "./disk/image.ts";
 import { findLosses } from "./disk/losses.ts";
 import { createDiskModel } from "./disk/models.ts";
 import type { Overlay } from "./disk/overlay.ts";
+import { StepNames } from "./disk/steps.ts";
 import { EventLoop, running } from "./loop.ts";
 import { StallWatcher } from "./network/stalls.ts";
 import { type Segment, TcpStack } from "./network/tcp.ts";
@@ -163,6 +171,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.diskCrash = model.crash;
     this.writtenBack = model.writtenBack;
     this.remainsOf = legacy.plainFaults ? undefined : model.remainsOf;
+    if (this.hasSteps) this.remainsOf = (...crash) => model.remainsOf(...crash, { prefersTears: true });
     this.files = new Files(this.ctx.drive(), home, () => this.now(), options.image, {
       model,
       copiesOnWrite: legacy.plainFaults,
@@ -170,6 +179,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       syncsMoves: legacy.syncingRenames,
       isCoarse: legacy.coarseDisk,
     });
+    if (!legacy.unaimedDisk && options.packetRefusal === undefined) this.files.onSyncBegin = () => this.ctx.beforeSync();
     this.files.onAccess = options.onFileAccess;
     this.tcp = new TcpStack(
       { send: (to, segment) => this.transmit(to, segment), draw: () => (this.draw() % 2_147_483_646) + 1 },
@@ -403,8 +413,17 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       });
     } else if (what === "terminate") this.attend(() => this.terminate());
     else if ("killAfter" in what) this.kill(what.killAfter);
-    else if ("damage" in what) this.attend(() => what.perform(() => damageFile(this.files, what.damage, what.draw)));
+    else if ("damage" in what) this.attend(() => what.perform(() => this.damage(what)));
     else this.attend(() => this.deliver(() => this.breakConnections(what)));
+  }
+
+  /** The writes of a fault are no steps of the process. */
+  private damage({ damage, draw }: DamageOrder): string | undefined {
+    const { steps } = this.files;
+    this.files.steps = undefined;
+    const description = damageFile(this.files, damage, draw);
+    this.files.steps = steps;
+    return description;
   }
 
   /** A kill leaves the machine running. It may interrupt a handler, whose later writes, sends and timer then never happen. */
@@ -515,6 +534,16 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     else this.escaped(new CannotHostError(packetRefusal));
   }
 
+  private get hasSteps(): boolean {
+    return this.executable !== undefined && !this.isClient && !this.ctx.legacy.unaimedDisk;
+  }
+
+  private passStep(step: string, weight: number): void {
+    const { current, ctx } = this;
+    if (current === undefined || this.progress.isStopped) return;
+    ctx.beforeStep(`${ctx.role}${current.hasListened ? "" : " starting"}: ${step}`, weight);
+  }
+
   protected boot(): void {
     const { launch, overlay, discovery, onBoot, onProcess } = this.options;
     this.starts++;
@@ -526,6 +555,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     onBoot?.(this.id);
     this.finished = undefined;
     this.startedMs = this.elapsed();
+    this.files.steps = this.hasSteps ? new StepNames((step, weight) => this.passStep(step, weight)) : undefined;
     this.files.home = home;
     this.files.deploy(overlay?.());
     const process = launch(this);

@@ -162,6 +162,16 @@ const campaign = z.looseObject({
       .describe("For Go programs and executables: how many delay points ran, and at how many of them something was ever delayed")
       .optional(),
     facts: record(count).describe("For complete servers: how often each declared fact occurred").optional(),
+    search: z
+      .object({
+        profiles: record(count).describe("The number of runs of each profile"),
+        longestOutageUs: count,
+        steps: z
+          .object({ ran: z.array(z.string()), crashed: z.array(z.string()) })
+          .describe("The steps on disk that ran, and those with a crash"),
+      })
+      .describe("For complete servers and replicated apps: how far the search went")
+      .optional(),
     failedMaintenance: record(count).describe("For complete servers: how often each maintenance operation failed").optional(),
     membership: z
       .looseObject({

@@ -5,6 +5,7 @@
 
 import { finish, hashText } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { retimed } from "../../worlds/postponed.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Prepared } from "../prepared.ts";
 import type { TracedRun, Violation } from "../run.ts";
@@ -129,8 +130,7 @@ export function variation(prepared: Prepared, index: number, { keepsFaultsShort 
     ...plan,
     operations: plan.operations.map((operation) => ({ ...operation, atUs: stretch(operation.atUs) })),
     faults: plan.faults.map((fault) => ({
-      ...fault,
-      atUs: stretch(fault.atUs),
+      ...retimed(fault, stretch),
       ...(fault.forUs !== undefined && { forUs: duration(fault.forUs) }),
     })),
     healAtUs: stretch(plan.healAtUs),

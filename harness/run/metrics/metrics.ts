@@ -7,6 +7,7 @@ import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
 import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "./delay-sites.ts";
 import { type Figures, figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
+import { addSearches, type SearchFigures } from "./search.ts";
 import { ServerTotals, type ServerTotalsData } from "./servers.ts";
 
 /** Of one run. Lengths are in microseconds. */
@@ -43,6 +44,8 @@ export interface CampaignMetrics {
   readonly membership?: ChangeTotals;
   /** Only for Go programs and executables: how many delay points ran, and at how many something was delayed. */
   readonly delaySites?: DelaySiteCounts;
+  /** See `search` of Run. */
+  readonly search?: SearchFigures;
   /** Present for complete servers, and only for them: how often each declared fact occurred. */
   readonly facts?: ServerActivity["facts"];
   /** How often each maintenance operation of complete servers was sent and did not succeed. Absent if none failed. */
@@ -145,10 +148,12 @@ export interface MetricsData {
   readonly membership?: ChangeTotals;
   readonly delaySites?: DelaySitesData;
   readonly servers?: ServerTotalsData;
+  readonly search?: SearchFigures;
 }
 
 /** What a run contributes to the metrics of its campaign. */
 interface RunFigures {
+  readonly search?: SearchFigures;
   readonly seed?: number;
   readonly post: MessageFates;
   readonly figures: Figures;
@@ -173,8 +178,10 @@ export class MetricsTotals {
   private delaySites: DelaySiteTotals | undefined;
   /** Only for complete servers. */
   servers: ServerTotals | undefined;
+  private search: SearchFigures | undefined;
 
-  add({ seed, post, figures, traffic, membership, delaySites, activity, verdict }: RunFigures): void {
+  add({ search, seed, post, figures, traffic, membership, delaySites, activity, verdict }: RunFigures): void {
+    if (search !== undefined) this.search = addSearches(this.search, search);
     if (activity !== undefined) {
       this.servers ??= new ServerTotals();
       this.servers.add(activity, verdict === "valid");
@@ -211,7 +218,8 @@ export class MetricsTotals {
     this.delaySites.merge(data);
   }
 
-  merge({ post, traffic, membership, delaySites, servers, ...all }: MetricsData): void {
+  merge({ post, traffic, membership, delaySites, servers, search, ...all }: MetricsData): void {
+    if (search !== undefined) this.search = addSearches(this.search, search);
     if (servers !== undefined) {
       this.servers ??= new ServerTotals();
       this.servers.merge(servers);
@@ -235,6 +243,7 @@ export class MetricsTotals {
       unavailable: unavailable.data(),
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.data() } }),
       ...(this.delaySites && { delaySites: this.delaySites.data() }),
+      ...(this.search && { search: this.search }),
       ...(this.servers && { servers: this.servers.data() }),
       ...(this.membership && { membership: this.membership }),
     };
@@ -250,6 +259,7 @@ export class MetricsTotals {
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.quantiles() } }),
       ...(this.delaySites && { delaySites: this.delaySites.counts() }),
       ...this.servers?.counts(),
+      ...(this.search && { search: this.search }),
       ...(this.membership && { membership: this.membership }),
     };
   }

@@ -30,6 +30,7 @@ function news(those: readonly Step[], these: readonly Step[]): number {
       source: planSource(prepared.scenario, catalogue),
       traits: () => ({}),
       survivesWithout: {},
+      startUpUs: () => 0,
       ignoresWallClock: false,
       orders: {},
       dryWithoutBug() {},

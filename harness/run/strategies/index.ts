@@ -1,7 +1,11 @@
 /** Looks up a scenario's strategy by name, and uses it to make the plan of each seed. */
 
 import type { StrategyName } from "../../scenario/index.ts";
-import type { Plan } from "../../worlds/scenario.ts";
+import { isProfile } from "../../scenario/plan/profiles.ts";
+import type { Plan, ProfileName } from "../../worlds/scenario.ts";
+import { isLoadOpen, varyOperations } from "../planner/operations.ts";
+import { planByProfiles } from "../planner/planner.ts";
+import { spreadDelays } from "../planner/untried-lines.ts";
 import { Chance } from "./chance.ts";
 import { coverage } from "./coverage.ts";
 import { crashPoints, pointsOfARun } from "./crash-points.ts";
@@ -11,9 +15,7 @@ import { avoidIdleSpares } from "./membership/idle-spares.ts";
 import { mixture } from "./mixture.ts";
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
-import { appMixture, serverMixture } from "./servers/mixture.ts";
-import { spreadDelays } from "./servers/untried-lines.ts";
-import type { Site, Strategy } from "./strategy.ts";
+import type { Site, Strategy, Transform } from "./strategy.ts";
 import { swarm } from "./swarm.ts";
 
 /** Makes the plans of a scenario. */
@@ -23,6 +25,13 @@ export interface Planner {
   covered?(baseSeed: number, runs: number): string;
 }
 
+function usualTransform(site: Site, profile?: ProfileName): Transform {
+  if (site.hasCompleteServers === true) return planByProfiles(site, profile);
+  const mixFaults = mixture(site);
+  if (site.usesTcp !== true || !isLoadOpen(site)) return mixFaults;
+  return (plan, chance, seed) => mixFaults(varyOperations(site, plan, new Chance("load", seed)), chance, seed);
+}
+
 const transforms = {
   random: () => (plan) => plan,
   swarm,
@@ -30,12 +39,9 @@ const transforms = {
   fates,
   pct,
   pos,
-  mixture(site) {
-    if (site.hasCompleteServers === true) return serverMixture(site);
-    return site.usesTcp === true ? appMixture(site) : mixture(site);
-  },
+  mixture: usualTransform,
   "crash-points": crashPoints,
-} satisfies Readonly<Record<Exclude<StrategyName, "coverage" | "exhaustive">, Strategy>>;
+} satisfies Readonly<Record<Exclude<StrategyName, "coverage" | "exhaustive" | ProfileName>, Strategy>>;
 
 /** `generate` gives the plan that the scenario itself generates for a seed. */
 export function planner(name: StrategyName, site: Site, generate: (seed: number) => Plan): Planner {
@@ -45,7 +51,12 @@ export function planner(name: StrategyName, site: Site, generate: (seed: number)
     const { plan, covered } = exhaustive(site, () => planOfSeed(exhaustiveRoot));
     return { plan: (seed) => plan(planOfSeed(seed), new Chance(name, seed), seed), covered };
   }
-  const transform = name === "coverage" ? coverage(site, planOfSeed, mixture(site)) : transforms[name](site);
+  const transform =
+    name === "coverage"
+      ? coverage(site, planOfSeed, mixture(site))
+      : isProfile(name)
+        ? usualTransform(site, name)
+        : transforms[name](site);
   return {
     plan: (seed) => spreadDelays(site, transform(planOfSeed(seed), new Chance(name, seed), seed), strategyRoot(name, seed)),
   };

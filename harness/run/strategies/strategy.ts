@@ -3,7 +3,7 @@
  * need to know nothing of strategies.
  *
  * A strategy makes some schedules more likely, but allows no new ones. It may leave out, move and regenerate faults with `every`, and choose
- * delays within the limits of the network. Faults at a given time or moment stay.
+ * delays within the limits of the network. Faults at a given time or moment stay. Only the faults of `tolerated` may get other durations.
  */
 
 import type { Traits } from "../../faults/fault.ts";
@@ -31,8 +31,10 @@ export interface Site {
   readonly hasProcesses?: boolean;
   /** See `World`. */
   readonly hasCompleteServers?: boolean;
-  /** Whether any role is a Linux executable. */
-  readonly hasExecutableRoles?: boolean;
+  /** See `Workload`. */
+  readonly needsOverlap?: boolean;
+  /** How long the system takes until it is ready, in µs. */
+  startUpUs(): number;
   /** Whether a message may overtake an earlier one on the same link. */
   readonly allowsReordering?: boolean;
   readonly ignoresWallClock: boolean;

@@ -5,8 +5,9 @@ import { targetDoc } from "../../faults/target.ts";
 import type { Protocol } from "../../protocol.ts";
 import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
+import { describeNeeds, profileNames, profiles } from "../plan/profiles.ts";
 import { envelope } from "../schema.ts";
-import { strategies, strategyNames, usualStrategy } from "../strategies.ts";
+import { strategies, usualStrategy } from "../strategies.ts";
 import { suiteSchema } from "../suite.ts";
 import { momentWords } from "../words.ts";
 import { jsonSchema } from "./json-schema.ts";
@@ -219,10 +220,7 @@ The first three can leave requests without a response, as a long outage can. So 
 Nor can the runs with faults after rare events make it fail.
 
 Without \`require: { answered }\`, some runs of Go servers and executables, and of other apps under \`tolerated\`, leave out kinds of operation. Under \`tolerated\`, some have up to
-four times as many. For the servers, one run in five is then busy, or two in five with transactions: up to eight times the operations (at most 3,000), in bursts, with another latency,
-very few faults, and up to 12 clients unless \`clients\` is stated. A fifth of the other runs keep one server away for up to half of the time, and start further faults while it restarts or receives a large transfer.
-Some others take one minority away and then another, and crash the server that stays in between; a crash that the scenario lists sets that moment. With damaged files, two thirds of the remaining runs damage one server repeatedly.
-With executables, two runs in ten cut off one server after another, half of them with crashes of a server that stays, and one crashes all servers of a role at once under load, mostly while the messages from one of them to other servers are held. Without three servers in the first role, all three have such crashes.
+four times as many.
 
 In a third of its runs, \`mixture\` adds the scenario's repeating faults in the moments after one kind of rare event: an order or a membership change, a restart or an upgrade,
 or a message, fact or write that a node has not had for a while, such as the first message of a new leader. A hold may then apply to one type of message.
@@ -234,9 +232,20 @@ Counterexamples contain the whole plan, so they replay without the strategy. Wit
 
 | strategy | what it does |
 |---|---|
-${strategyNames.map((name) => `| \`${name}\`${name === usualStrategy ? " (default)" : ""} | ${strategies[name]} |`).join("\n")}
+${Object.entries(strategies)
+  .map(([name, description]) => `| \`${name}\`${name === usualStrategy ? " (default)" : ""} | ${description} |`)
+  .join("\n")}
 
-\`seedquake mutants --compare\` measures them.`;
+\`seedquake mutants --compare\` measures them.
+
+### Profiles
+
+For Go roles and executables, \`mixture\` divides the seeds among the profiles whose preconditions hold, in proportion to their weights. A pass counts the runs of each, and \`--strategy\` can name one.
+Profiles choose the targets, times and durations of the faults of \`tolerated\` themselves, and no outage of theirs is longer than \`longest-outage\`. A run has at most 3,000 operations, unless the workload has more.
+
+| profile | weight | needs | its runs have |
+|---|---|---|---|
+${profileNames.map((name) => `| \`${name}\` | ${[profiles[name].weight, profiles[name].weightWithTransactions ?? []].flat().join(", or with transactions ")} | ${describeNeeds(name)} | ${profiles[name].description} |`).join("\n")}`;
 
 const userFiles = `
 A path such as \`./mine.ts\`, relative to the scenario, can replace the name of a protocol, a workload, a fault, a target (selector) or a check (invariant):

@@ -6,11 +6,6 @@ import type { Scenario } from "../../worlds/scenario.ts";
 /** One seed in so many has the extra clients. Not four, since every fourth seed also ends its run differently. */
 const extraClientsEvery = 5;
 
-/** Whether this root seed has the extra clients, if the scenario has any. With complete servers, its run is a busy one in either case. */
-export function isBusySeed({ isOftenBusy }: Pick<Scenario, "isOftenBusy">, rootSeed: number): boolean {
-  return rootSeed % extraClientsEvery === 0 || (isOftenBusy === true && rootSeed % extraClientsEvery === 2);
-}
-
 /** The scenario with this many members of each role, which are the first ones. Spares stay. */
 export function withMembers<Some extends Pick<Scenario, "servers">>(
   scenario: Some,
@@ -35,7 +30,7 @@ export function sized(scenario: Scenario, rootSeed: number): Scenario {
     return [role, min + (stream("size", role, rootSeed)() % (max - min + 1))];
   });
   const generated = withMembers(fixed, Object.fromEntries(counts));
-  if (extraClients === undefined || !isBusySeed(scenario, rootSeed)) return generated;
+  if (extraClients === undefined || rootSeed % extraClientsEvery !== 0) return generated;
   const clients = [...scenario.clients, ...extraClients];
   // Every client sends probes after the faults, and a system that was fast enough for fewer of them must still be.
   const settleUs = Math.ceil((scenario.settleUs * clients.length) / scenario.clients.length);

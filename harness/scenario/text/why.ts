@@ -137,10 +137,11 @@ const happenings = {
   order: (name: string) => `the order ${name} is acted on`,
   restart: () => "a restart happens",
   start: () => "the run starts",
+  step: (name: string) => `the step on disk "${name}" is taken`,
   transfer: () => "a large transfer arrives",
 } as const;
 
-function describeMoment({ place, what, name, by, nth, quietUs, delayUs }: MomentRange): string {
+function describeMoment({ place, what, name, by, nth, quietUs, delayUs, fromUs }: MomentRange): string {
   const where = by === undefined ? "" : ` at ${by}`;
   const which =
     nth.min === nth.max
@@ -151,7 +152,7 @@ function describeMoment({ place, what, name, by, nth, quietUs, delayUs }: Moment
   const atOnce = place === "when" ? "when" : `just ${place}`;
   const start = delayUs === undefined ? atOnce : `${formatUs(delayUs)} after`;
   const gap = quietUs === undefined ? "" : ` after a gap of at least ${formatUs(quietUs)}`;
-  return `${start} ${happenings[what](name ?? "anything")}${where} ${which}${gap}`;
+  return `${start} ${happenings[what](name ?? "anything")}${where} ${which}${gap}${fromUs === undefined ? "" : ` from ${formatUs(fromUs)} on`}`;
 }
 
 function describeHeal({ settleUs, faults }: Scenario): string {

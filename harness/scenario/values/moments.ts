@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { Cluster, PlannedMoment } from "../../faults/fault.ts";
+import { rareStep } from "../../sim/model/disk-steps.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { formatUs, parseDuration } from "../../text/units.ts";
 import { duration } from "../../text/units-schema.ts";
@@ -35,6 +36,7 @@ const keys = z.strictObject({
     "1..5",
   ).optional(),
   quiet: doc(duration, "Counts a moment only if its node has had none of the same name for this long.", "200ms").optional(),
+  from: doc(duration, "Counts only the moments from this time on.", "2s").optional(),
   delay: doc(duration, "The fault begins this long after the moment (default: at once).", "5ms").optional(),
 });
 
@@ -77,10 +79,15 @@ export function compileMoment(
     report([...path, "nth"], "explicit", `an explicit scenario cannot have random values; write one number such as ${nth.min}`);
   }
   if (what === "start" && nth.max > 1) report([...path, "nth"], "moment", 'a run has only one start; remove "nth"');
-  const { by, quiet, delay } = written;
+  const { by, quiet, delay, from } = written;
   const onlyAfter = ["order", "restart", "start", "transfer"].includes(what) ? what : delay === undefined ? undefined : "delay";
   if (place === "before" && onlyAfter !== undefined)
     report([...path, onlyAfter], "moment", `"${onlyAfter}" cannot be used with "before"; write "after" or "when"`, "key");
+  if (what === "step" && (place !== "before" || quiet !== undefined))
+    report([...path, what], "moment", 'a step can only be used with "before", and without "quiet"', "key");
+  if (what === "step" && name === rareStep && nth.max > 1)
+    report([...path, "nth"], "moment", 'the seed chooses a rare step; remove "nth"');
+  if (what === "start" && from !== undefined) report([...path, "from"], "moment", 'a run has only one start; remove "from"');
   if (by !== undefined && by !== anyName) checkBy(by, [...path, "by"], cluster, report);
   return {
     place,
@@ -89,6 +96,7 @@ export function compileMoment(
     ...(name === anyName ? {} : { name }),
     ...(by === undefined || by === anyName ? {} : { by }),
     ...(quiet !== undefined && { quietUs: parseDuration(quiet)! }),
+    ...(from !== undefined && { fromUs: parseDuration(from)! }),
     ...(delay !== undefined && { delayUs: parseDuration(delay)! }),
   };
 }
@@ -113,8 +121,9 @@ function checkBy(by: string, path: Path, { servers, clients, selectors }: Cluste
 }
 
 /** The moment as an explicit scenario writes it: `{ before: { send: commit, nth: 2 } }`. */
-export function explicitMoment({ place, what, name, by, nth, quietUs, delayUs }: PlannedMoment): object {
+export function explicitMoment({ place, what, name, by, nth, quietUs, delayUs, fromUs }: PlannedMoment): object {
   const times = {
+    ...(fromUs !== undefined && { from: formatUs(fromUs) }),
     ...(quietUs !== undefined && { quiet: formatUs(quietUs) }),
     ...(delayUs !== undefined && { delay: formatUs(delayUs) }),
   };

@@ -24,12 +24,6 @@ const latestCopyUs = 5_000_000;
 /** The id of the item that delays single packets a little. */
 export const latePacketsItem = "tolerated-late-packets";
 
-/** The id of the item that delays threads on all executables, at points that the seed chooses. */
-export const threadDelayItem = "tolerated-thread-delay-all";
-
-/** The id of the item that delays one point after another, for long enough that a flush or a checkpoint can finish meanwhile. */
-export const spreadDelayItem = "tolerated-thread-delay-spread";
-
 /** Times are shares of `withinUs`, the time in which clients work. The order of the items decides the plan of each seed. */
 export function faultKinds(
   system: System,

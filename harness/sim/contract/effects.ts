@@ -21,6 +21,8 @@ export const effectKind = {
   breach: 16,
   tellOperator: 17,
   delay: 18,
+  step: 19,
+  syncBegins: 20,
 } as const;
 
 /** An effect that a mutation left out. It keeps its place among the others. */
@@ -54,6 +56,8 @@ export interface SkippedEffect {
  *     breach       Breach: it ends the run
  *     tellOperator the response        the change                                       of the response
  *     delay        Delay               the DelayRule                                    of the line and the time
+ *     step         the function that begins a fault at this step on the disk
+ *     syncBegins   a sync begins that ends with `synced`
  *     terminated   the process that got SIGTERM has ended
  *     skipped      SkippedEffect: a mutation left it out
  */

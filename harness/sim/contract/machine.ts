@@ -132,6 +132,10 @@ export interface MachineContext extends Context {
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */
   continues(record: number): void;
   drive(): Drive;
+  /** The process is about to take this step on its disk. A fault may begin here, and `weight` times as likely as at a usual step. */
+  beforeStep(name: string, weight: number): void;
+  /** The process begins a sync for which only the caller waits. A fault may begin here. */
+  beforeSync(): void;
   /** Calls `work`, between whose writes to the disk no fault may then fall. */
   inseparably(work: () => void): void;
   readonly delays: NodeDelays;

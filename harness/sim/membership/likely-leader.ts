@@ -34,3 +34,6 @@ export const likelyLeader: Selector = {
     };
   },
 };
+
+/** The name of the selector by which complete servers have it. */
+export const likelyLeaderName = "likely-leader";

@@ -2,6 +2,7 @@
 
 import type { Labels, NodeId } from "../../protocol.ts";
 import type { Delay } from "./delays.ts";
+import type { StepPass } from "./disk-steps.ts";
 import type { CallStack, PathLoss } from "./servers.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
@@ -178,6 +179,8 @@ export type TraceRecord = RecordBase &
         readonly id: string;
         readonly fault?: string;
         readonly phase: "begin" | "end";
+        /** The step on disk at which it began. */
+        readonly step?: StepPass;
         readonly what: string;
       }
     | { readonly kind: "heal" }

@@ -11,6 +11,7 @@ import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
 import type { Statement } from "../model/trace.ts";
 import type { Recorder } from "../trace/recorder.ts";
+import type { StepWatches } from "../trace/step-watches.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
 import { ContextChecks } from "./context-checks.ts";
@@ -27,6 +28,7 @@ export interface ContextDependencies extends RandomSource {
   readonly membership: Membership;
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
+  readonly steps: StepWatches;
   readonly delays: GoroutineDelays;
   readonly recorder: Recorder;
   /** Whether no fault has begun yet. */
@@ -220,6 +222,15 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   breach(violation: Parameters<MachineContext["breach"]>[0]): void {
     // An effect, so that the trace has what the process printed before.
     this.handler.effects.add(effectKind.breach, violation, undefined, 0, 0);
+  }
+
+  beforeStep(name: string, weight: number): void {
+    for (const begin of this.deps.steps.pass(this.node.id, name, weight))
+      this.handler.effects.add(effectKind.step, begin, undefined, 0, 0);
+  }
+
+  beforeSync(): void {
+    this.handler.effects.add(effectKind.syncBegins, undefined, undefined, 0, 0);
   }
 
   inseparably(work: () => void): void {

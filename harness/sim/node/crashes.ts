@@ -8,6 +8,7 @@ import type { FaultId } from "../model/fault-target.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
+import type { StepWatches } from "../trace/step-watches.ts";
 import { type DiskFaults, faultOf } from "./disk-faults.ts";
 import type { MutationHooks, OperationHooks } from "./hooks.ts";
 import type { Order, SimNode } from "./node.ts";
@@ -35,6 +36,7 @@ export interface CrashReason {
 }
 
 interface Dependencies {
+  readonly steps: StepWatches;
   readonly loop: EventLoop;
   readonly random: CurrentRoots;
   readonly recorder: Recorder;
@@ -62,7 +64,9 @@ export class Crashes {
     const witness = node.code?.witness;
     const before = witness && node.disk.snapshot();
     if (place === undefined) site ??= witness?.waitingSite();
-    const loss = { ...diskFaults.crash(node), ...(before && { losses: witness!.lossesOf(before, node.disk) }) };
+    // A crash at a step tears the same writes when shrinking moves that step to another time.
+    const occasion = this.deps.steps.fired.has(by) ? hashText(by) : undefined;
+    const loss = { ...diskFaults.crash(node, occasion), ...(before && { losses: witness!.lossesOf(before, node.disk) }) };
     mutation?.afterCrash(node);
     node.crashes++;
     node.killed = false;

@@ -149,10 +149,10 @@ export class DiskFaults {
   // Loss of durable state
 
   /** Applies a crash to the disk, and returns what was lost. */
-  crash(node: SimNode): Loss {
+  crash(node: SimNode, occasion = Math.floor(this.deps.loop.nowUs / 1000)): Loss {
     const { loop, random } = this.deps;
     const { disk } = node;
-    const key = mix(mix(random.roots.disks, node.key), Math.floor(loop.nowUs / 1000));
+    const key = mix(mix(random.roots.disks, node.key), occasion);
     const nextRandom = (i: number): number => finish(mix(key, i));
     disk.writeBack(node.code, loop.nowUs);
     if (disk.sound && disk.pretended === 0) return disk.crash(nextRandom, loop.nowUs, undefined, node.code);

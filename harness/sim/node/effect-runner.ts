@@ -13,7 +13,7 @@ import { acceptanceFacts } from "../model/membership.ts";
 import type { Statement } from "../model/trace.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
-import { momentOf, type Side, type Watches } from "../trace/moments.ts";
+import { type MomentWord, momentOf, type Side, type Watches } from "../trace/moments.ts";
 import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
@@ -124,6 +124,12 @@ export class EffectRunner {
         case effectKind.synced:
           this.sync(node, subjects[i] as string | undefined, cause, site, numbers[i]!, details[i] as Cover | undefined);
           break;
+        case effectKind.step:
+          if (!this.interrupt(node, effects, i + 1, cause, subjects[i] as () => void)) return;
+          break;
+        case effectKind.syncBegins:
+          if (isWatched && !this.interrupt(node, effects, i + 1, cause, this.dueAt(node, "before", "sync", ""))) return;
+          break;
         case effectKind.failedSync:
           deps.diskFaults.failSync(node, subjects[i] as string, details[i] as FailedSync);
           break;
@@ -209,15 +215,26 @@ export class EffectRunner {
     const moment = momentOf(effects.kinds[i]!, effects.subjects[i], effects.details[i], effects.numbers[i]!);
     // The moment before a slow sync was when it began.
     if (moment === undefined || (at === "before" && effects.kinds[i] === effectKind.synced)) return true;
-    const { handler, watches, loop, crashes } = this.deps;
     const next = at === "before" ? i : i + 1;
     if (effects.isJoined(next)) return true;
+    return this.interrupt(node, effects, next, cause, this.dueAt(node, at, moment.what, moment.name));
+  }
+
+  /** What begins the faults that wait for a moment; undefined if none does. */
+  private dueAt(node: SimNode, at: Side, what: MomentWord, name: string): (() => void) | undefined {
+    const { watches } = this.deps;
+    const due = watches.due(node, at, what, name);
+    return due && (() => watches.fire(due));
+  }
+
+  /** Begins faults before the effect `next`. False when the node cannot continue with its effects now. */
+  private interrupt(node: SimNode, effects: Effects, next: number, cause: number, begin: (() => void) | undefined): boolean {
+    const { handler, loop, crashes } = this.deps;
     const { incarnation } = node;
-    const due = watches.due(node, at, moment.what, moment.name);
-    if (due !== undefined) {
+    if (begin !== undefined) {
       const place = { handler: handler.label(), after: effects.base + next, of: effects.base + effects.count };
       this.position = { node, place, cause };
-      watches.fire(due);
+      begin();
       this.position = undefined;
       if (node.killedBy !== undefined) {
         const by = node.killedBy;
@@ -377,6 +394,8 @@ const observed: ReadonlySet<number> = new Set([
   effectKind.goal,
   effectKind.log,
   effectKind.delay,
+  effectKind.step,
+  effectKind.syncBegins,
 ]);
 
 /** The pairs of successive effects between which a crash makes a difference. Only facts, goals and log lines are between the two. */

@@ -22,7 +22,8 @@ export type MomentWord =
   | "order"
   | "restart"
   | "start"
-  | "transfer";
+  | "transfer"
+  | "step";
 
 /** `nth` counts from 1, over all nodes that match. "when" means "after", and reads better with facts. */
 export interface Moment {
@@ -127,9 +128,11 @@ function slotOf(at: Moment["place"], what: MomentWord): number {
       return side + 24;
     case "transfer":
       return side + 26;
+    case "step":
+      return side + 28;
   }
 }
-const slotCount = 28;
+const slotCount = 30;
 
 /** All faults that wait for moments. Indexed by kind and name, as almost no event has a fault that waits for it. */
 export class Watches {

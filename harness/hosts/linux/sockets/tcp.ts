@@ -302,6 +302,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.reportError();
     if (this.state !== "connected" || this.isWriteShut || connection!.state === "closed") fail("EPIPE");
     const count = Math.min(bytes.length, connection!.room, this.isNonBlocking ? this.maxWriteBytes : bytes.length);
+    if (count > 0) this.kernel.host.files.steps?.onSend();
     if (count > 0) connection!.write(bytes.subarray(0, count));
     this.afterSend(count < bytes.length);
     return count > 0 || bytes.length === 0 ? count : fail("EAGAIN");

@@ -1,5 +1,6 @@
 /** The interface of a disk model: what a file system guarantees in a power cut. */
 
+import type { remainsOf } from "./power-cut.ts";
 import type { DiskCrash, MachineNode } from "../../../sim/contract/machine.ts";
 import type { Cover } from "../../../sim/contract/write-order.ts";
 import type { Change } from "./changes.ts";
@@ -29,7 +30,7 @@ export interface DiskModel {
   /** Whether a file that replaces another, by a rename or after a truncation to zero, has its data on the disk before the metadata. */
   readonly flushesReplacements: boolean;
   readonly crash: DiskCrash;
-  readonly remainsOf: NonNullable<MachineNode["remainsOf"]>;
+  readonly remainsOf: typeof remainsOf;
   readonly writtenBack?: MachineNode["writtenBack"];
   /** What a sync makes durable. Undefined: the writes to that file or directory, and all that are ordered before them. */
   coverOf?(request: SyncRequest): Cover | undefined;

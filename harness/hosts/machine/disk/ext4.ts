@@ -110,11 +110,11 @@ export class Ext4 implements DiskModel {
     return lost;
   }
 
-  readonly remainsOf = (unsynced: readonly unknown[], nextRandom: (i: number) => number, tearsLast: boolean): Remains => {
+  readonly remainsOf: DiskModel["remainsOf"] = (unsynced, nextRandom, tearsLast, more) => {
     const changes = unsynced as readonly Change[];
     const newBlocks = new Extents();
     for (const change of changes) for (const range of this.circumstances.get(change)?.newBlocks ?? []) newBlocks.set(range);
-    return this.withCommittedSize(changes, remainsOf(changes, nextRandom, tearsLast, { growsLast: true, newBlocks }));
+    return this.withCommittedSize(changes, remainsOf(changes, nextRandom, tearsLast, { ...more, growsLast: true, newBlocks }));
   };
 
   /**

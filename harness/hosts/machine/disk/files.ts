@@ -20,6 +20,7 @@ import type { Entry, Image, SparseFile } from "./image.ts";
 import { strict } from "./models.ts";
 import type { Overlay } from "./overlay.ts";
 import { Space } from "./space.ts";
+import type { StepNames } from "./steps.ts";
 
 /** A sync that takes time. It covers what was written before it began. */
 export interface SlowSync {
@@ -101,6 +102,13 @@ export class Files {
   /** Hears of each read and each change of a file. */
   onAccess: ((id: string, how: "reads" | "writes") => void) | undefined;
 
+  /** Hears of each call that is about to change the disk. */
+  steps: StepNames | undefined;
+  /** Hears of each sync for which only the caller waits. */
+  onSyncBegin: (() => void) | undefined;
+  /** The name by which each file was last found. Its id has the name with which it was created. */
+  private readonly lastNames = new Map<string, string>();
+
   /** `now`: the wall clock, in ms. `image`: the initial contents of the disk. */
   constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, options: FilesOptions = {}) {
     this.model = options.model ?? strict;
@@ -154,6 +162,7 @@ export class Files {
         return this.find([...this.split(to), ...names.slice(i + 1)], follow, depth + 1);
       }
       at = next;
+      if (this.steps !== undefined && next.kind === "file") this.lastNames.set(next.id, name);
     }
     return at;
   }
@@ -236,6 +245,7 @@ export class Files {
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EEXIST");
     const parent = this.parent(names);
+    this.steps?.onCall("create", name);
     if (kind === "directory") this.space.need(parent.id);
     const id = this.freeId(`/${names.join("/")}`, kind);
     const entry: Entry = { id, kind, mode, ms: this.now(), ...(to === undefined ? {} : { to }) };
@@ -281,6 +291,7 @@ export class Files {
     const names = this.split(path);
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EBUSY");
+    this.steps?.onCall("unlink", name);
     this.changeNames(this.parent(names), [[name, undefined]]);
   }
 
@@ -300,6 +311,8 @@ export class Files {
     } else if (there !== undefined && entry.kind === "directory") throw new FileError("ENOTDIR");
     const source = this.parent(names);
     const destination = this.parent(target);
+    this.steps?.onCall("rename", from);
+    this.lastNames.set(entry.id, target.at(-1)!);
     const [removal, addition] = [[names.at(-1)!, undefined] as const, [target.at(-1)!, entry] as const];
     const { metadataOrder, flushesReplacements } = this.model;
     const orderedWith = flushesReplacements && there?.kind === "file" ? [...(metadataOrder ?? []), entry.id] : metadataOrder;
@@ -346,6 +359,7 @@ export class Files {
     this.linked.add(entry.id);
     const target = this.split(to);
     if (this.find(target, false) !== undefined) throw new FileError("EEXIST");
+    this.steps?.onCall("link", to);
     this.changeNames(this.parent(target), [[target.at(-1)!, entry]]);
   }
 
@@ -453,14 +467,24 @@ export class Files {
 
   /** The system call: returns how many bytes it wrote, which on a full disk may be fewer. @throws DiskError if it can write none */
   writeSome(file: Entry, at: number, bytes: Buffer): number {
+    this.step("write", file);
     if (this.copiesOnWrite) this.space.need(file.id);
     const count = this.space.roomFor(file.id, this.load(file), at, bytes.length);
-    this.store(file, at, bytes.subarray(0, count));
+    this.putBytes(file, at, bytes.subarray(0, count));
     return count;
   }
 
   /** Writes without asking for space, as a store into a mapping has no way to fail. */
   store(file: Entry, at: number, bytes: Buffer): void {
+    this.step("store", file);
+    this.putBytes(file, at, bytes);
+  }
+
+  private step(call: string, entry: Entry): void {
+    this.steps?.onCall(call, entry.kind === "directory" ? recordOf(entry) : (this.lastNames.get(entry.id) ?? entry.id));
+  }
+
+  private putBytes(file: Entry, at: number, bytes: Buffer): void {
     for (let from = 0; from < bytes.length; from += pieceBytes) {
       const piece = bytes.subarray(from, from + pieceBytes);
       const [start, oldSize, ms] = [at + from, this.size(file), this.now()];
@@ -478,6 +502,7 @@ export class Files {
   truncate(file: Entry, size: number): void {
     const contents = this.load(file);
     if (contents.size === size && contents.reserved.end <= blockEnd(size)) return;
+    this.step("truncate", file);
     if (this.copiesOnWrite) this.space.need(file.id);
     if (size === 0 && this.model.flushesReplacements) this.emptied.add(file.id);
     this.change(file, { size, ms: this.now() });
@@ -495,6 +520,7 @@ export class Files {
   }
 
   private reserve(file: Entry, how: Allocation["how"], at: number, length: number, keepsSize: boolean): void {
+    this.step("allocate", file);
     if (this.load(file).nextUnallocated(at) < at + length) this.space.need(file.id);
     this.change(file, { how, at, length, minSize: keepsSize ? 0 : at + length, ms: this.now() });
   }
@@ -558,11 +584,15 @@ export class Files {
 
   /** Like `sync`, for a caller that waits while its process goes on. `ms` is what a slow disk adds to its time. @throws FileError EIO */
   beginSync(entry: Entry, options: SyncOptions = {}): SlowSync {
+    this.step("sync", entry);
+    this.onSyncBegin?.();
     return { finish: this.startSync(entry, options).finish, ms: this.disk.syncMs() };
   }
 
   /** Like `beginSync`, for every file and directory that has changed. The others become durable even if a fault fails some. */
   beginSyncOfAll(): SlowSync & { readonly hasFailed: boolean } {
+    this.step("sync", root);
+    this.onSyncBegin?.();
     const syncs = [...this.changes.keys()].flatMap((name) => this.trySync(name, {}) ?? []);
     const finish = (): void => {
       for (const sync of syncs) sync.finish();

@@ -5,6 +5,8 @@ import type { Cluster } from "../../../sim/cluster.ts";
 import { boot, cutPower, type ScriptOptions } from "../testing/scripted.ts";
 import type { Files } from "./files.ts";
 import { makeImage } from "./image.ts";
+import { remainsOf } from "./power-cut.ts";
+import { finish, mix } from "../../../sim/core/chance.ts";
 
 const page = 4_096;
 const image = makeImage(
@@ -170,4 +172,20 @@ it.each(["ext4", "strict"] as const)("under %s, a large directory keeps a prefix
     file(files, "new");
   };
   expect(statesAfter(work, "f0 f1 f49 new", { diskModel })).toEqual(["   -", "-   -", "-  - ", "-  - -"]);
+});
+
+it("a preference for tears makes a header without its whole page common, and allows no new state", () => {
+  const write = (at: number, bytes: string) => ({ at, bytes, oldSize: page, ms: 0 });
+  const changes = [write(512, "p".repeat(1_536)), write(0, "h"), write(512, "q")];
+  const statesWith = (prefersTears: boolean) =>
+    Array.from({ length: 6_000 }, (_, seed) => {
+      const bytes = Buffer.alloc(2_048, "o");
+      const { entries } = remainsOf(changes, (i) => finish(mix(mix(7, seed), i)), false, { prefersTears });
+      for (const entry of entries as typeof changes) bytes.write(entry.bytes, entry.at);
+      return shown(bytes);
+    });
+  const [usual, preferred] = [statesWith(false), statesWith(true)];
+  const countTorn = (states: string[]) => states.filter((state) => /^h.*q.*o/.test(state)).length;
+  expect(countTorn(preferred)).toBeGreaterThan(3 * countTorn(usual));
+  expect([...new Set(preferred)].filter((state) => !usual.includes(state))).toEqual([]);
 });

@@ -5,7 +5,7 @@
 
 import type { Remains } from "../../../sim/contract/machine.ts";
 import { type Change, endOf, isAppend, isWrite, partOf, rangeOf, type Write } from "./changes.ts";
-import { blockBytes, blockStart, blocksOf, type Extents } from "./extents.ts";
+import { blockBytes, blockStart, blocksOf, type Extents, type Range } from "./extents.ts";
 
 const sectorBytes = 512;
 
@@ -17,6 +17,8 @@ export interface Guarantees {
   readonly growsLast?: boolean;
   /** The blocks that the changes allocate, each of which appears whole. With them, a file ends where a write or a block ends. */
   readonly newBlocks?: Extents;
+  /** No guarantee, but a preference: where several sectors are pending, half of the power cuts leave just one gap. */
+  readonly prefersTears?: boolean;
 }
 
 /** See `remainsOf` of MachineNode. */
@@ -30,6 +32,10 @@ export function remainsOf(
   const { length } = changes;
   // The fault asks for a torn write, whatever the file system guarantees.
   if (tearsLast) return inOrder(changes, length - 1, nextRandom(2), {});
+  if (guarantees.prefersTears === true && nextRandom(0) >= 2 ** 31) {
+    const writes = changes.filter(isWrite).filter((write) => endOf(write) > write.at);
+    if (spansSectors(writes)) return withOneGap(changes, writes, nextRandom, guarantees);
+  }
   const way = nextRandom(0) % 10;
   if (way < 3) return { entries: [], lost: length, torn: 0 };
   if (way < 5) return { entries: changes, lost: 0, torn: 0 };
@@ -38,6 +44,22 @@ export function remainsOf(
   const left = withoutLastAppends(changes, nextRandom(2));
   const remains = bySector(left, nextRandom, guarantees);
   return { ...remains, lost: remains.lost + length - left.length };
+}
+
+function spansSectors(writes: readonly Write[]): boolean {
+  const sectors = writes.flatMap((write) => [write.at, endOf(write) - 1]).map((offset) => Math.floor(offset / sectorBytes));
+  return sectors.some((sector) => sector !== sectors[0]);
+}
+
+/** Everything reaches the disk but one write, its end, or one of its sectors. A commit record then points at data that is not whole. */
+function withOneGap(changes: readonly Change[], writes: readonly Write[], nextRandom: RandomByIndex, guarantees: Guarantees): Remains {
+  const victim = writes[nextRandom(1) % writes.length]!;
+  const offset = victim.at + (nextRandom(2) % (endOf(victim) - victim.at));
+  const gaps: Range[] = [rangeOf(victim), [offset, endOf(victim)], [offset, offset + 1]];
+  const [from, to] = gaps[nextRandom(3) % gaps.length]!;
+  const index = changes.indexOf(victim);
+  if (guarantees.growsLast === true && isAppend(victim)) return inOrder(changes, index, nextRandom(2), guarantees);
+  return withSectors(changes, sectorBytes, guarantees, (start, bytes) => (start < to && start + bytes > from ? index : changes.length));
 }
 
 /** The first `whole` changes, and the beginning of the next. What it appends may end at any byte, what it overwrites only with a sector. */
@@ -71,16 +93,23 @@ function withoutLastAppends(changes: readonly Change[], chance: number): readonl
 }
 
 /** The size of the file has reached the disk, but not every sector. Those that were new read as zeroes, unless `growsLast` is set. */
-function bySector(changes: readonly Change[], nextRandom: RandomByIndex, { growsLast, newBlocks }: Guarantees): Remains {
+function bySector(changes: readonly Change[], nextRandom: RandomByIndex, guarantees: Guarantees): Remains {
   const unit = nextRandom(1) % 2 === 0 ? sectorBytes : blockBytes;
+  return withSectors(changes, unit, guarantees, (start) => {
+    const chance = nextRandom(3 + start / unit);
+    return chance % 3 === 0 ? changes.length : (chance >>> 8) % changes.length;
+  });
+}
+
+/** `choose` says how many of the changes a sector or a block has seen, where the guarantees leave that open. */
+function withSectors(changes: readonly Change[], unit: number, { growsLast, newBlocks }: Guarantees, choose: (start: number, bytes: number) => number): Remains {
   const firstAppend = changes.find(isAppend);
   /** How many of the changes the sector at this offset has seen. */
   const seenBy = (offset: number): number => {
     const isNew = newBlocks?.overlaps([offset, offset + 1]) === true;
     const [start, bytes] = isNew ? [blockStart(offset), blockBytes] : [offset, unit];
     if (growsLast === true && firstAppend !== undefined && start + bytes > firstAppend.oldSize) return changes.length;
-    const chance = nextRandom(3 + start / unit);
-    return chance % 3 === 0 ? changes.length : (chance >>> 8) % changes.length;
+    return choose(start, bytes);
   };
   const entries: Change[] = [];
   let [lost, torn] = [0, 0];

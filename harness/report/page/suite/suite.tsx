@@ -121,6 +121,10 @@ function Notes({ page: { notRun, skipped, scenarios } }: { readonly page: SuiteP
   const idle = scenarios.flatMap(({ name, faults }) =>
     faults.filter(({ planned, effective }) => planned > 0 && effective === 0).map(({ id }) => `${id} (${name})`),
   );
+  const spared = scenarios.flatMap(({ name, metrics }) => {
+    const { ran = [], crashed = [] } = metrics.search?.steps ?? {};
+    return crashed.length === 0 ? [] : ran.filter((step) => !crashed.includes(step)).map((step) => `${step} (${name})`);
+  });
   const note = (all: readonly string[], one: string, many: string, isOpen = false): JSX.Element | null =>
     all.length === 0 ? null : (
       <details open={isOpen}>
@@ -146,6 +150,7 @@ function Notes({ page: { notRun, skipped, scenarios } }: { readonly page: SuiteP
       {note(skipped?.lines ?? [], "scenario did not run", "scenarios did not run", true)}
       {note(dear, "limit was exceeded", "limits were exceeded", true)}
       {note(idle, "fault never had an effect", "faults never had an effect")}
+      {note(spared, "step on disk never had a crash", "steps on disk never had a crash")}
       {note(never, "goal was never reached", "goals were never reached")}
       {note(explained, "goal is out of reach, for a stated reason", "goals are out of reach, for a stated reason")}
     </>

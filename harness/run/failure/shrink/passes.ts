@@ -23,6 +23,7 @@ import {
   pinCrashes,
   pinDelayedLines,
   pinNumberedCrashes,
+  pinSteps,
   pinTimes,
   removeIdleTime,
   tidyTimes,
@@ -75,6 +76,7 @@ export function minimise(search: Search, isPinned = false): void {
 
 /** Writes into the plan what the run has decided, so that the removal of one part moves no other. */
 export function pinPlan(search: Search): void {
+  pinSteps(search);
   pinNumberedCrashes(search);
   removeIrrelevantParts(search);
   if (search.prepared.world.hasCompleteServers) endEarlier(search);

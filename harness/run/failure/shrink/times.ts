@@ -1,6 +1,7 @@
 /** Shrinks times: removes idle time, pins crashes to their exact place, and rounds numbers. */
 
 import type { PlannedFault } from "../../../faults/fault.ts";
+import { retimed } from "../../../worlds/postponed.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import { round, shrinkNumber } from "./numbers.ts";
 import type { Candidate, Search } from "./search.ts";
@@ -28,6 +29,18 @@ function pinMatchingCrashes(search: Search, meant: (fault: PlannedFault) => bool
     const placed = { ...rest, params: pin(planned.params, record.cut) };
     if (!search.accepts(search.withFault({ ...placed, atUs: record.atUs }))) search.accepts(search.withFault(placed));
   }
+}
+
+/** Writes into the plan the step on disk at which each fault began. Otherwise the removal of one would move all later ones. */
+export function pinSteps(search: Search): void {
+  if (!search.best.plan.faults.some(({ moment }) => moment?.what === "step")) return;
+  const begun = search.trace().filter((record) => record.kind === "fault");
+  const faults = search.best.plan.faults.flatMap((planned) => {
+    if (planned.moment?.what !== "step") return planned;
+    const step = begun.find(({ id }) => id === planned.id)?.step;
+    return step === undefined ? [] : { ...planned, moment: { ...planned.moment, ...step } };
+  });
+  search.accepts(search.with({ faults }));
 }
 
 /** Writes into the plan the source lines at which each fault has delayed something, or the threads. Otherwise they would change with the run. */
@@ -58,7 +71,8 @@ export function pinTimes(search: Search): void {
   );
   search.accepts(search.with({ operations: operations.sort((a, b) => a.atUs - b.atUs) }));
   const waiting = search.best.plan.faults.filter(
-    ({ id, moment }) => moment !== undefined && (moment.nth > 1 || moment.delayUs !== undefined) && began.has(id),
+    ({ id, moment }) =>
+      moment !== undefined && moment.what !== "step" && (moment.nth > 1 || moment.delayUs !== undefined) && began.has(id),
   );
   // Complete servers cannot spare runs for each fault.
   const groups = search.prepared.world.hasCompleteServers && waiting.length > 0 ? [waiting] : waiting.map((fault) => [fault]);
@@ -127,7 +141,7 @@ function shiftPlan({ operations, faults, healAtUs }: Plan, fromUs: number, byUs:
   return {
     operations: operations.map((operation) => ({ ...operation, atUs: moved(operation.atUs) })),
     faults: faults.map((fault) => {
-      if (fault.moment !== undefined) return fault;
+      if (fault.moment !== undefined) return retimed(fault, moved);
       const { atUs, forUs } = fault;
       if (forUs === undefined || atUs >= fromUs || atUs + forUs < fromUs) return { ...fault, atUs: moved(atUs) };
       return { ...fault, forUs: Math.max(1_000, forUs - byUs) };

@@ -3,10 +3,10 @@
  * none, and the others have about half of the kinds.
  */
 
-import type { NodeId } from "../../../protocol.ts";
-import { maintenanceOperation } from "../../../workloads/servers/maintenance.ts";
-import type { Plan } from "../../../worlds/scenario.ts";
-import type { Chance } from "../chance.ts";
+import type { NodeId } from "../../protocol.ts";
+import { maintenanceOperation } from "../../workloads/servers/maintenance.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import type { Chance } from "../strategies/chance.ts";
 
 /** How many there are of one kind, for 100 operations of the workload. A shorter one has as many. */
 const percents = [1, 4, 10];

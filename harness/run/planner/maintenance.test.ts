@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Chance } from "../chance.ts";
+import { Chance } from "../strategies/chance.ts";
 import { addMaintenance } from "./maintenance.ts";
 
 const operations = Array.from({ length: 20 }, (_, i) => ({ id: `o${i + 1}`, client: "c1", atUs: 1_000 * i, op: { f: "read" } }));

@@ -3,10 +3,9 @@
  * state that builds up slowly needs more operations than most runs can afford.
  */
 
-import type { NodeId } from "../../../protocol.ts";
-import type { Plan, Scenario } from "../../../worlds/scenario.ts";
-import type { Chance } from "../chance.ts";
-import type { Site } from "../strategy.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Chance } from "../strategies/chance.ts";
+import type { Site } from "../strategies/strategy.ts";
 
 /** No plan grows beyond this many operations. */
 const maxOperations = 3_000;
@@ -18,18 +17,15 @@ export function isLoadOpen({ scenario }: Site): boolean {
 
 const countsOperations = ({ workload }: Scenario): boolean => typeof Object(workload.settings).operations === "number";
 
-/** Generates `factor` times as many operations, for these clients. A workload that does not count its operations keeps them. */
-export function multiplyOperations(
-  { scenario, source }: Site,
-  plan: Plan,
-  factor: number,
-  chance: Chance,
-  clients: readonly NodeId[] = scenario.clients,
-): Plan {
+/** Generates `factor` times as many operations. A workload that does not count its operations keeps them. */
+export function multiplyOperations({ scenario, source }: Site, plan: Plan, factor: number, chance: Chance): Plan {
   if (!countsOperations(scenario)) return plan;
   const count = plan.operations.length;
   const operations = Math.max(count, Math.min(maxOperations, Math.round(count * factor)));
-  return { ...plan, operations: source.operations(chance.next, clients, { ...Object(scenario.workload.settings), operations }) };
+  return {
+    ...plan,
+    operations: source.operations(chance.next, scenario.clients, { ...Object(scenario.workload.settings), operations }),
+  };
 }
 
 /** Leaves kinds of operation out of about a third of the runs. The other kinds take their place. A required share of responses is about the stated mix. */
@@ -48,4 +44,25 @@ function leaveOutKinds(site: Site, plan: Plan, chance: Chance): Plan {
 export function varyOperations(site: Site, plan: Plan, chance: Chance): Plan {
   const isLonger = isLoadOpen(site) && chance.odds(15);
   return leaveOutKinds(site, isLonger ? multiplyOperations(site, plan, chance.between(2, 4), chance) : plan, chance);
+}
+
+/** So many times the operations are generated, so that a rare kind can fill a client's time. */
+const surplus = 10;
+
+/**
+ * Gives half of the clients only one kind of operation each. A rare kind then overlaps with the others, and a reader goes on using a server
+ * at which writes are stuck.
+ */
+export function dedicateClients(site: Site, plan: Plan, chance: Chance): Plan {
+  const { clients } = site.scenario;
+  const { operations } = multiplyOperations(site, plan, surplus, chance);
+  if (operations.length === plan.operations.length) return plan;
+  const kinds = chance.shuffled([...new Set(operations.map(({ op }) => op.f))]);
+  const kept = chance.shuffled(clients).flatMap((client, i) => {
+    const kind = i < clients.length / 2 ? kinds[i] : undefined;
+    const own = operations.filter((one) => one.client === client && (kind ?? one.op.f) === one.op.f);
+    return chance.some(own, Math.ceil(plan.operations.length / clients.length));
+  });
+  const isKept = new Set(kept);
+  return { ...plan, operations: operations.filter((one) => isKept.has(one)) };
 }

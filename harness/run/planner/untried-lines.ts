@@ -1,9 +1,9 @@
 /** Makes the delays of successive seeds take different source lines, so that every line is tried before any is tried often. */
 
-import { pickRange } from "../../../faults/delay-thread.ts";
-import type { Plan } from "../../../worlds/scenario.ts";
-import { itemOf } from "../groups.ts";
-import type { Site } from "../strategy.ts";
+import { pickRange } from "../../faults/delay-thread.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import { itemOf } from "../strategies/groups.ts";
+import type { Site } from "../strategies/strategy.ts";
 
 /**
  * Steps around the circle of lines, from one seed to the next and from one fault of a run to the next. They are the fractions of the golden

@@ -1,10 +1,10 @@
 /** Plans the faults of a program that ends. It may take no virtual time at all, so they count from its start, and some begin with it. */
 
-import type { PlannedFault } from "../../../faults/fault.ts";
-import type { Plan } from "../../../worlds/scenario.ts";
-import type { Chance } from "../chance.ts";
-import { groupFaults } from "../groups.ts";
-import type { Site } from "../strategy.ts";
+import type { PlannedFault } from "../../faults/fault.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import type { Chance } from "../strategies/chance.ts";
+import { groupFaults } from "../strategies/groups.ts";
+import type { Site } from "../strategies/strategy.ts";
 
 function atStart(fault: PlannedFault, delayUs: number): PlannedFault {
   if (fault.moment !== undefined) return fault;

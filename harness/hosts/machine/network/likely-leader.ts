@@ -1,0 +1,24 @@
+/** The selector `likely-leader` of complete servers, which needs no facts. */
+
+import type { NodeId, Selector } from "../../../protocol.ts";
+import { likelyLeader } from "../../../sim/membership/likely-leader.ts";
+import type { Segment } from "./segment.ts";
+
+/** Looks only at what the programs of the first role send, since every kernel sends acknowledgements. */
+export const likelyLeaderOfServers: Selector = {
+  states: "The last server of the first role that sent to several peers twice in a row, or else the last that sent anything.",
+  track(cluster) {
+    const isOfFirstRole = (node: NodeId): boolean => cluster.role(node) === cluster.role(cluster.nodes[0]!);
+    const broadcasts = likelyLeader.track({ ...cluster, nodes: cluster.nodes.filter(isOfFirstRole) });
+    let lastSender: NodeId | undefined;
+    return {
+      onSend(message, sending) {
+        const { kind } = message as Segment;
+        if ((kind !== "data" && kind !== "datagram") || !isOfFirstRole(sending.from)) return;
+        lastSender = sending.from;
+        broadcasts.onSend!(message, sending);
+      },
+      current: () => broadcasts.current() ?? lastSender,
+    };
+  },
+};

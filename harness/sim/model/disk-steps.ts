@@ -1,0 +1,18 @@
+/** The steps of a server on its disk, such as "db: rename draft after sync draft". Faults can wait for them. */
+
+/** In place of the name of a step: the seed chooses one, and prefers those that the run has seldom passed. */
+export const rareStep = "rare";
+
+/** One pass of a step: its `nth` by the node from `fromUs` on. */
+export interface StepPass {
+  readonly name: string;
+  readonly by: string;
+  readonly fromUs: number;
+  readonly nth: number;
+}
+
+/** The names of the steps that ran once the app was ready, and of those at which a server crashed. */
+export interface StepCoverage {
+  readonly ran: readonly string[];
+  readonly crashed: readonly string[];
+}
