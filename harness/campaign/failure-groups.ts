@@ -4,7 +4,7 @@ import { crashSite, exitCause, kindOf } from "../run/failure/violation-shape.ts"
 import type { Failure } from "./campaign.ts";
 import { type FailureGroup, maxSeeds } from "./totals.ts";
 
-/** How many shapes of one check are shrunk; the runs of the others are counted to the first. */
+/** How many shapes of one check are shrunk; the runs of the others are counted to the first. Each cause of an exit is shrunk. */
 const maxShrunk = 12;
 
 /** The failing runs that are shrunk: the lowest seed of each shape, and only a few shapes of one check. */
@@ -15,7 +15,7 @@ export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): Fai
     const check = kindOf(group.first.violation!);
     const list = byCheck.get(check) ?? [];
     byCheck.set(check, list);
-    if (list.length < maxShrunk) {
+    if (list.length < maxShrunk || exitCause(group.first.violation!) !== undefined) {
       list.push(group);
       continue;
     }

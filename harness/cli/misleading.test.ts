@@ -62,7 +62,9 @@ describe("no empty green", () => {
   it("fails a server that exits with an error code, unless a fault came first, and shows its last lines", async () => {
     const { out, codes } = await run("exits.yaml", "--shrink", "none");
     expect(out).toMatch(/violation +exits\.calm.*api exited with code 7.*api printed last:.*no database/s);
-    expect(out.slice(out.indexOf("exits.excused"), out.indexOf("2 scenarios"))).not.toContain("exited with code");
+    expect(out.slice(out.indexOf("exits.excused"), out.indexOf("2 scenarios"))).toMatch(
+      /^[^✗]*unplanned exit: api exited with code 7 \(in 1 run/,
+    );
     expect(codes).toContain("error-exit");
   });
 });

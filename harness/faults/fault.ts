@@ -116,6 +116,8 @@ export interface Traits {
   readonly destroysState?: true;
   /** File calls fail with an error. "writes" includes syncs. */
   readonly failsCalls?: "reads" | "writes";
+  /** Syncs take longer. */
+  readonly stallsSyncs?: true;
   /** Some nodes cannot reach others for a while; what is sent meanwhile is lost. */
   readonly isolatesNode?: true;
   /** Messages arrive later than the network alone would deliver them, or are handled later. */

@@ -232,7 +232,7 @@ test("a moment that is wrong", () => {
   ).toMatchInlineSnapshot(`
     "
     5:26: faults[0].before: expected a moment such as { send: commit, nth: 2 }, or every effect, found the text "commit".
-    5:26: faults[0].before: expected a moment (one of send, receive, write, sync, reply, timer, fact, sql, command, effect, order, restart, start, transfer) with a name, such as { send: commit, nth: 2 }, found none.
+    5:26: faults[0].before: expected a moment (one of send, receive, write, sync, reply, timer, fact, sql, command, effect, order, restart, start, transfer, step) with a name, such as { send: commit, nth: 2 }, found none.
     5:28: faults[0].before.sned: unknown key; did you mean "send"?
     5:42: faults[0].before.reply: expected one moment, found send and reply; remove one of them.
     5:47: faults[0].before.nth: expected a whole number of at least 1, found the number 0.

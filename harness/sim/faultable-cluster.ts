@@ -149,6 +149,13 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
     return this.find(node).paused;
   }
 
+  /** Whether a fault keeps `peer` from responding to `node` now. */
+  isUnreachable(node: NodeId, peer: NodeId): boolean {
+    const [own, other] = [this.find(node), this.find(peer)];
+    const { transport } = this.parts;
+    return !this.isUp(peer) || other.paused || transport.isBlocked(own, other) || transport.isBlocked(other, own);
+  }
+
   abandon(id: FaultId, node: NodeId, how: "down" | "cut-off", beyond = false): void {
     if (this.abandoned.has(node) || this.operator?.tryToLose(node, beyond) === false) return;
     this.abandoned.set(node, { by: id, how });

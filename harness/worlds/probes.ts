@@ -16,7 +16,12 @@ const maxRetriesWithDamage = 50;
 /** How long a single server may take to recover while others serve, unless `settle` is longer. */
 const slowRecoveryUs = 120_000_000;
 
+/** The pause between retries once the settle time is over. Each failed write makes the history harder to check. */
+const latePauseUs = 5_000_000;
+
 export interface ProbeOptions {
+  /** Whether a server has been restarted that may listen before it has recovered. It then gets more than the settle time. */
+  readonly mayRecoverSlowly?: boolean | undefined;
   /** Whether the system is an app or a program. Its clients read before their probes in every format. */
   readonly isHosted: boolean;
   /** When a fault first had an effect beyond the usual network conditions; Infinity if none had. */
@@ -52,6 +57,8 @@ export class Probes {
   private readonly run: RunSoFar;
   /** The lowest round that no client has used. Rounds make ids and written values unique. */
   private freshRound = 0;
+  /** Whether the probes have outlasted the settle time. */
+  isLate = false;
 
   constructor(setup: Setup, cluster: Cluster, options: ProbeOptions) {
     const { scenario, format = 1 } = setup;
@@ -97,6 +104,10 @@ export class Probes {
     if (waiting.size > 0 || lastsUntilEnd) cluster.runUntil(endUs);
     const creditUs = Math.max(0, ...[...waiting.values()].map((progress) => progress.creditUs + this.searchUs));
     if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
+    if (waiting.size > 0 && this.options.mayRecoverSlowly === true) {
+      this.isLate = true;
+      cluster.runWhile(startUs + slowRecoveryUs, () => waiting.size > 0);
+    }
     if (waiting.size === 0) return { tookUs, unanswered: [] };
     return {
       unanswered: [...waiting.values()].map(({ client, at, ops }) => ({
@@ -203,7 +214,7 @@ export class Probes {
     if (this.canAskEachServer) this.chooseServer(progress, operation);
     if (operation.outcome !== "ok") {
       progress.ops = this.operationsOf(progress.client, ++progress.round, only);
-      this.offer(progress);
+      this.offer(progress, this.isLate ? latePauseUs : 0);
     } else if (only !== "probes" && this.isRetriedRead(progress, operation)) {
       progress.round++;
       this.offer(progress, retryPauseUs);

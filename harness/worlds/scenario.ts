@@ -100,6 +100,7 @@ export type ProfileName =
   | "damaged-files"
   | "disk-crashes"
   | "disk-errors"
+  | "disk-stalls"
   | "failovers"
   | "listed"
   | "long-outage"

@@ -40,7 +40,8 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
       else cluster.at(moment.delayUs, begin);
     } else if (moment.what === "step") {
       const { traits = {} } = fault;
-      const kind = traits.failsCalls !== undefined ? "call" : isCrash(traits) && fault.pin !== undefined ? "crash" : "other";
+      const changesCall = traits.failsCalls !== undefined || traits.stallsSyncs === true;
+      const kind = changesCall ? "call" : isCrash(traits) && fault.pin !== undefined ? "crash" : "other";
       const counts = nodesOfMoment(cluster, id, moment, params);
       cluster.steps.add({ ...moment, id, fromUs: moment.fromUs ?? 0, untilUs: plan.healAtUs, kind, counts, begin });
     } else {

@@ -3,6 +3,7 @@
 import type { Settled } from "../check/checkers/recording.ts";
 import { legacyOf } from "../compat/formats.ts";
 import type { Cluster } from "../sim/index.ts";
+import type { Remark } from "../sim/model/remarks.ts";
 import { isOneIn } from "./first-start.ts";
 import { makeLastReads } from "./last-reads.ts";
 import { type ProbeOptions, Probes } from "./probes.ts";
@@ -18,6 +19,8 @@ export interface SettleOptions extends ProbeOptions {
 /** One seed in so many sends its probes right after the heal. */
 const probesFirstEvery = 4;
 
+const lateRecovery = { kind: "warning", text: "after a restart, clients waited longer than `settle` for a response" } as const;
+
 /**
  * Probes are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
  * the settle time without any request, then clients make the last reads, monitors judge the end, and only then the probes are sent.
@@ -32,10 +35,13 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   );
   const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
   const isQuietFirst = !legacyOf(format).probesFirst && !isOneIn(probesFirstEvery, setup, options.seed);
+  const remarks: Remark[] = [];
   const read = (endUs: number): Settled["unanswered"] => {
     if (lastReads.length === 0 || cluster.stop !== undefined) return [];
     const leftUs = endUs - cluster.nowUs;
     const standbys = new Probes(setup, cluster, options).findStandbys(lastReads);
+    for (const server of standbys)
+      remarks.push({ kind: "warning", text: `${server} failed the last reads as a standby would, so its data was not checked` });
     return makeLastReads(setup, cluster, lastReads, { isHosted: options.isHosted, endUs: cluster.nowUs + leftUs, standbys });
   };
 
@@ -68,5 +74,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   if (ofEachServer !== undefined && ofEachServer.unanswered.length > 0) return ofEachServer;
   const digest = cluster.digestText();
   cluster.runWhileAwaited(asksEachServer ? deadlineUs() : endUs);
-  return { ...probed, ...ofEachServer, digest };
+  remarks.push(...(ofEachServer?.remarks ?? []));
+  if (probes.isLate) remarks.push(lateRecovery);
+  return { ...probed, ...ofEachServer, ...(remarks.length > 0 && { remarks }), digest };
 }

@@ -59,6 +59,8 @@ export interface Variation {
   readonly start?: (cluster: Cluster) => void;
   /** If the start has taken until after the plan's first item, postpones the whole plan instead. */
   readonly postponesPlan?: boolean;
+  /** See `ProbeOptions`. */
+  readonly mayRecoverSlowly?: () => boolean;
   /** Whether the time to settle grows by an outage that is longer than it. */
   readonly outagesExtendSettle?: boolean;
   /** Called after the heal. It may run the cluster until a program has ended. */
@@ -178,6 +180,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
           isHosted: variation.finalReads === true,
           seed,
           isExcused,
+          mayRecoverSlowly: variation.mayRecoverSlowly?.(),
           firstEffectUs,
         });
         if (settled.unanswered.length === 0 && !isExcused) variation.awaitStarts?.(cluster);

@@ -287,6 +287,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       out(`report    ${page}`);
     }
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
+    for (const { kind, text } of bare.remarks ?? []) out(`${kind === "exit" ? "unplanned exit" : kind}: ${visible(text)}`);
     if (changed !== undefined) out(`note: ${visible(changed)}`);
     if (traced.digest !== bare.digest) {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");

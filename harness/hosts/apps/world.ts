@@ -168,6 +168,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
             ...(!legacy.uncheckedLastStarts && { awaitStarts }),
             ...(hasServers && { awaitListeners: () => recovery?.awaitListeners() }),
             outagesExtendSettle: hasServers && !legacy.periodicSeeds,
+            mayRecoverSlowly: () => hasServers && recovery?.mayBeSlow === true,
             postponesPlan: hosting?.hasNativePrograms === true,
             deployment: { migrate: (id, database) => app!.deployment!.migrate(id, database) },
             instruments: () => probe,

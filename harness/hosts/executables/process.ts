@@ -8,7 +8,7 @@ import { shortened } from "../../text/data.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
 import { Descriptors } from "../linux/descriptors.ts";
-import { FailedCalls } from "../linux/failed-calls.ts";
+import { FailedCalls } from "../linux/exits/failed-calls.ts";
 import { errorNameOf } from "../linux/failure.ts";
 import { Kernel, type KernelOptions } from "../linux/kernel.ts";
 import { variantOf } from "../linux/legacy/variants.ts";

@@ -5,7 +5,7 @@ import { PROT_READ, PROT_WRITE } from "../linux/abi/memory.ts";
 import { RLIMIT_STACK } from "../linux/abi/process.ts";
 import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../linux/abi/signals.ts";
 import { continuationOf, Dispatcher, invoke, recordProgress } from "../linux/dispatch.ts";
-import { FailedCalls } from "../linux/failed-calls.ts";
+import { FailedCalls } from "../linux/exits/failed-calls.ts";
 import { errorNumber, Failure } from "../linux/failure.ts";
 import type { Kernel } from "../linux/kernel.ts";
 import { limitOf } from "../linux/process-calls.ts";
@@ -211,6 +211,8 @@ export class Runner {
     const { pattern, name } = entry;
     const args: Arguments = [0, 0, 0, 0, 0, 0];
     for (let i = 0; i < args.length; i++) args[i] = stub.argument(i, pattern[i]);
+    // Both a return from a handler and a jump out of it unblock the signal.
+    if (thread.faultInHandler !== 0 && (thread.mask & bitOf(thread.faultInHandler)) === 0n) thread.faultInHandler = 0;
     thread.call = { entry, number, args };
     const isLoader = rip >= loader.start && rip < loader.end;
     const isFree = (memoryCallNames.has(name) || isLoader) && this.freeCalls < maxFreeCalls;
@@ -322,6 +324,7 @@ export class Runner {
       if (growStack(thread, address)) return false;
     }
     process.lastFault = { signal, rip };
+    thread.faultInHandler = signal;
     this.charge(thread, "");
     // A fault can be neither blocked nor ignored.
     if (effectOf(process, signal) === "handle" && (thread.mask & bitOf(signal)) === 0n)

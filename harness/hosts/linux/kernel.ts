@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import type { Legacy } from "../../compat/formats.ts";
 import { defaultCpus, type ProcessHost } from "../machine/process.ts";
 import { Clock } from "./clock.ts";
+import { MissingFeatures, type MissingOptions } from "./exits/missing.ts";
 import { type ErrorName, fail } from "./failure.ts";
-import { MissingFeatures, type MissingOptions } from "./missing.ts";
 
 export interface KernelOptions extends MissingOptions {
   /** How many processors programs see. */

@@ -87,6 +87,8 @@ export interface PeerError {
 export interface LifeOfProcess {
   /** The running process of any server. */
   processOf(node: NodeId): Process | undefined;
+  /** Whether another server is down, paused, cut off from this one, or has only just been restarted. */
+  isUnavailable(peer: NodeId): boolean;
   /** A process other than the first has crashed. `name`: that of its executable. */
   onChildCrash(name: string, exit: Exit): void;
 }

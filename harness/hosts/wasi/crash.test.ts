@@ -16,6 +16,7 @@ main.main()
 
 test("a panic is located at the code that asked for it, not in the logger", () => {
   expect(crashIn(goPanic, [])).toEqual({
+    functionName: "example.com/raft.(*raftLog).commitTo",
     message: "panic: tocommit(5) is out of range",
     sourceLine: "example.com/raft@v1.0.0/log.go:324",
   });

@@ -16,10 +16,12 @@ function shownNodes({ goroutines = [], violation }: TracedRun, suspect: string |
   const hasDeadlock = goroutines.some(({ cycle }) => cycle.length > 0);
   const isSilent = (node: string): boolean =>
     !hasDeadlock && (suspect === undefined ? violation?.check === "liveness" : node === suspect);
-  const unstarted = violation?.code === "cannot-start" ? violation.data?.["node"] : undefined;
+  const named = violation?.code === "cannot-start" || violation?.check === "liveness" ? violation.data?.["node"] : undefined;
   return goroutines
-    .filter(({ node, cycle, hasDied }) => cycle.length > 0 || hasDied || node === unstarted || isSilent(node))
-    .toSorted((a, b) => Number(b.cycle.length > 0) - Number(a.cycle.length > 0))
+    .filter(({ node, cycle, hasDied }) => cycle.length > 0 || hasDied || node === named || isSilent(node))
+    .toSorted(
+      (a, b) => Number(b.cycle.length > 0) - Number(a.cycle.length > 0) || Number(b.node === named) - Number(a.node === named),
+    )
     .slice(0, max.nodes);
 }
 

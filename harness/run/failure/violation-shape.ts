@@ -16,7 +16,9 @@ const shapeKeys = 64;
 
 /** Under which key a campaign counts a failing run until it is shrunk. */
 export function shapeKey(violation: Violation): string {
-  const shape = exitCause(violation) ?? crashSite(violation) ?? violation.cycle ?? violationShape(violation);
+  // A cause has no values, so there are few, and two of them must never share a key.
+  if (exitCause(violation) !== undefined) return `${kindOf(violation)}/${exitCause(violation)}`;
+  const shape = crashSite(violation) ?? violation.cycle ?? violationShape(violation);
   return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
 }
 

@@ -4,12 +4,13 @@
  */
 
 import type { NodeId } from "../../protocol.ts";
+import { profiles } from "../../scenario/plan/profiles.ts";
 import { maintenanceOperation } from "../../workloads/servers/maintenance.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "../strategies/chance.ts";
 
 /** How many there are of one kind, for 100 operations of the workload. A shorter one has as many. */
-const percents = [1, 4, 10];
+const usualPercents = [1, 4, 10];
 const maxOfOneKind = 50;
 /** How long before a crash an operation begins that it is to interrupt. */
 const maxLeadUs = 60_000;
@@ -23,10 +24,12 @@ export function addMaintenance(
   chance: Chance,
 ): Plan {
   const { operations } = plan;
-  if (names.length === 0 || operations.length === 0 || chance.odds(25)) return plan;
+  const own = plan.profile && profiles[plan.profile].maintenancePercents;
+  const percents = own ?? usualPercents;
+  if (names.length === 0 || operations.length === 0 || (own === undefined && chance.odds(25))) return plan;
   const repeated = (name: string): string[] => {
     const count = Math.ceil((Math.max(100, operations.length) * chance.pick(percents)) / 100);
-    return Array.from({ length: Math.min(maxOfOneKind, count) }, () => name);
+    return Array.from({ length: own === undefined ? Math.min(maxOfOneKind, count) : count }, () => name);
   };
   const drawn = names.flatMap((name) => (chance.odds(50) ? [] : repeated(name)));
   const kinds = drawn.length > 0 ? drawn : repeated(chance.pick(names));

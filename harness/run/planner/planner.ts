@@ -11,6 +11,7 @@ import { busy } from "./profiles/busy.ts";
 import { damagedFiles } from "./profiles/damaged-files.ts";
 import { diskCrashes } from "./profiles/disk-crashes.ts";
 import { diskErrors } from "./profiles/disk-errors.ts";
+import { diskStalls } from "./profiles/disk-stalls.ts";
 import { failovers } from "./profiles/failovers.ts";
 import { listed } from "./profiles/listed.ts";
 import { longOutage } from "./profiles/long-outage.ts";
@@ -28,6 +29,7 @@ const builders: Readonly<Record<ProfileName, ProfileBuilder>> = {
   "damaged-files": damagedFiles,
   "disk-crashes": diskCrashes,
   "disk-errors": diskErrors,
+  "disk-stalls": diskStalls,
   failovers,
   listed,
   "long-outage": longOutage,

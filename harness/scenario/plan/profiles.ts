@@ -25,6 +25,8 @@ export interface ProfileEntry {
   readonly weight: number;
   /** Its weight under a workload whose anomalies need overlapping operations more than they need faults. */
   readonly weightWithTransactions?: number;
+  /** If all its runs have maintenance: how many operations of one kind they may have for 100 of the workload. */
+  readonly maintenancePercents?: readonly number[];
   readonly needs: readonly Precondition[];
   /** What its runs have. */
   readonly description: string;
@@ -32,32 +34,38 @@ export interface ProfileEntry {
 
 export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   "disk-crashes": {
-    weight: 8,
+    weight: 12,
     needs: ["crashes", "writes", "openLoad"],
     description: "many quick crashes at the steps on disk, the rare steps first, also during recovery",
   },
   failovers: {
-    weight: 8,
+    weight: 14,
     needs: ["tolerated", "peers", "openLoad"],
     description: "one outage after another, mostly of the selector `likely-leader`, which is the server that sends to all others",
   },
   "thread-races": {
     weight: 4,
+    maintenancePercents: [10, 30, 60],
     needs: ["delays", "openLoad"],
-    description: "only delays of threads or goroutines, with requests in bursts",
+    description: "only delays of threads or goroutines, with requests in bursts and frequent maintenance",
   },
   "disk-errors": {
-    weight: 5,
+    weight: 10,
     needs: ["diskErrors", "writes", "openLoad"],
     description: "short disk errors at the steps on disk, and later a crash that shows what they have left",
+  },
+  "disk-stalls": {
+    weight: 3,
+    needs: ["crashes", "writes", "openLoad"],
+    description: "syncs that stall from a step on disk on, and a crash meanwhile",
   },
   mixed: {
     weight: 3,
     needs: ["tolerated"],
     description: "a few kinds of fault at random times, so that each kind gets its turn",
   },
-  "damaged-files": { weight: 12, needs: ["damage"], description: "repeated damage to the files of one server" },
-  membership: { weight: 8, needs: ["membership"], description: "a few kinds of membership change, beside one other fault" },
+  "damaged-files": { weight: 16, needs: ["damage"], description: "repeated damage to the files of one server" },
+  membership: { weight: 12, needs: ["membership"], description: "a few kinds of membership change, beside one other fault" },
   "rolling-outages": {
     weight: 3,
     needs: ["tolerated", "majority"],
@@ -75,7 +83,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   },
   busy: {
     weight: 2,
-    weightWithTransactions: 16,
+    weightWithTransactions: 20,
     needs: ["tolerated", "openLoad"],
     description: "up to eight times the operations, in bursts, with late packets and no outage",
   },

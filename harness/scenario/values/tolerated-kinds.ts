@@ -232,6 +232,10 @@ export function faultKinds(
           ]
         : []),
     ),
+    when(
+      hasCompleteServers && supports.includes("persistence"),
+      ...onAnyOwn("slow-sync", "slow-sync", { extra: percent(1, 5), ...outage }),
+    ),
     // The note about what is not tested mentions it only to complete servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];

@@ -28,8 +28,6 @@ interface Dependencies {
 }
 
 export class Routes {
-  /** Whether any operation has used its server. An app that ignores them chooses servers itself. */
-  areUsed = false;
   private readonly deps: Dependencies;
   /** Both by the id of the operation. */
   private readonly recorded = new Map<string, RecordedRoute>();
@@ -42,6 +40,17 @@ export class Routes {
   /** The servers that operations are sent to. After the heal, these are members that are not gone. */
   get servers(): readonly NodeId[] {
     return this.deps.membership.remainingOf(this.deps.role);
+  }
+
+  /** Whether operations use their servers. An app may also just copy `server` with its other arguments, and then choose another. */
+  get areUsed(): boolean {
+    const used = this.deps.operations.all.filter((operation) => this.of(operation)?.isUsed === true);
+    return used.length > 0 && !used.some((operation) => operation.outcome === "ok" && this.wentElsewhere(operation));
+  }
+
+  private wentElsewhere(operation: ClientOperation): boolean {
+    const { server, contacted } = this.of(operation)!;
+    return !contacted.has(server) && this.servers.some((other) => contacted.has(other));
   }
 
   /** Undefined unless its client has called `begin`. */
@@ -63,7 +72,6 @@ export class Routes {
       server: route.server,
       onUse: () => {
         route.isUsed = true;
-        this.areUsed = true;
       },
       onContact(node) {
         if (operation.outcome === "open") route.contacted.add(node);

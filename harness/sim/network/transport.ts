@@ -200,6 +200,12 @@ export class Transport {
     return this.deps.recorder.record(from.id, cause, { ...bare, ...more }, site);
   }
 
+  /** Whether a fault cuts or holds the messages in this direction. */
+  isBlocked(from: { readonly index: number }, to: { readonly index: number }): boolean {
+    const link = this.network.index(from.index, to.index);
+    return this.network.isCut(link) || this.network.isHeld(link);
+  }
+
   /** A message has travelled its link: it is delivered, unless a fault has cut the link meanwhile or holds its messages. */
   arrive(event: ScheduledEvent): void {
     const { network, deps } = this;

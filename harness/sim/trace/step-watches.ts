@@ -20,12 +20,14 @@ export interface StepWatch extends Omit<StepPass, "name" | "by"> {
 }
 
 /** The chance at the first pass of a step, while one fault waits. At the nth pass it is divided by n, so all steps get about as many faults. */
-const firstChance = 0.02;
+const firstChance = 0.04;
 /** A greater chance would crash a rare sequence of steps at its beginning, and hide the rest of it. */
 const maxChance = 0.2;
 
 interface Passes {
   count: number;
+  /** How many of them were chosen. */
+  hits: number;
   /** The last two different times, and how many passes had the last. */
   previousUs: number;
   lastUs: number;
@@ -70,11 +72,15 @@ export class StepWatches {
   /** A node is about to take a step. Returns what must be called at this place among its effects, for each fault that begins there. */
   pass(node: NodeId, name: string, weight = 1): (() => void)[] {
     if (this.doomedEvent === this.loop.events) return [];
-    const { count, previousUs, lastUs, atLast } = this.count(node, name);
+    const passes = this.count(node, name);
+    const { previousUs, lastUs, atLast } = passes;
     const waiting = [...this.watches.keys()].filter((watch) => watch.fromUs <= lastUs && watch.counts(node));
     const due = waiting.filter((watch) => (watch.name ?? name) === name && this.isNth(watch));
     const open = waiting.filter((watch) => watch.name === rareStep).sort((a, b) => a.fromUs - b.fromUs);
-    if (open.length > 0 && this.isChosen(open, name, count, weight)) due.push(open[0]!);
+    if (open.length > 0 && this.isChosen(open, name, passes, weight)) {
+      due.push(open[0]!);
+      passes.hits++;
+    }
     // Halfway from the previous pass, so that it names this one even if shrinking moves both a little.
     const pass = { name, by: node, fromUs: Math.ceil((previousUs + 1 + lastUs) / 2), nth: atLast };
     const later: (() => void)[] = [];
@@ -95,7 +101,7 @@ export class StepWatches {
 
   private count(node: NodeId, name: string): Passes {
     const key = `${node} ${name}`;
-    const passes = this.passes.get(key) ?? { count: 0, previousUs: -1, lastUs: -1, atLast: 0 };
+    const passes = this.passes.get(key) ?? { count: 0, hits: 0, previousUs: -1, lastUs: -1, atLast: 0 };
     this.passes.set(key, passes);
     this.ran.add(name);
     if (passes.lastUs !== this.loop.nowUs) {
@@ -115,11 +121,12 @@ export class StepWatches {
   }
 
   /** A few faults are kept in reserve for rare steps. The more are waiting, and the less time is left, the more readily one is spent. */
-  private isChosen(open: readonly StepWatch[], name: string, count: number, weight: number): boolean {
+  private isChosen(open: readonly StepWatch[], name: string, { count, hits }: Passes, weight: number): boolean {
     const { id, fromUs, untilUs } = open[0]!;
     const haste = (untilUs - fromUs) / Math.max(1, untilUs - this.loop.nowUs);
     const pressure = open.length * haste * haste;
-    const chance = Math.min(maxChance, (weight * firstChance * pressure * pressure) / count);
+    // Every crash leads to the steps of the start, which would otherwise take most of the next ones.
+    const chance = Math.min(maxChance, (weight * firstChance * pressure * pressure) / count) / (1 + hits / weight / haste);
     return randomForFault(this.random.roots, id, `${name} ${count}`) < chance * 2 ** 32;
   }
 }

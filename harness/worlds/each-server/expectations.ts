@@ -25,7 +25,9 @@ const isResponse = ({ result, phase }: Attempt): boolean => result === "ok" || (
 /** It used to respond, and two servers have responded to such an operation at the same time, so a leader is not the only one that does. */
 function mustRespond({ server, op }: Attempt, attempts: readonly Attempt[]): boolean {
   if (!attempts.some((attempt) => attempt.server === server && isResponse(attempt))) return false;
-  const responses = attempts.filter((attempt) => attempt.op.f === op.f && attempt.result !== "timeout");
+  const all = attempts.filter(({ result }) => result !== "timeout");
+  // A server that still responds to other kinds of operation may be a standby that leaves only writes waiting.
+  const responses = serversOf(all, "final").has(server) ? all.filter((attempt) => attempt.op.f === op.f) : all;
   const ofOthers = responses.filter((attempt) => attempt.server !== server);
   return serversOf(responses, "calm").size > 1 || serversOf(ofOthers, "final").size > 1;
 }

@@ -15,8 +15,8 @@ export default defineApp({
       ],
     },
   },
-  async operate(op, { signal }) {
-    if (op.f === "read") return Number(await send("redis", 6379, "GET total", signal));
-    return void (await send("redis", 6379, `INCRBY total ${op["value"]}`, signal));
+  async operate(op, { server, signal }) {
+    if (op.f === "read") return Number(await send(server, 6379, "GET total", signal));
+    return void (await send(server, 6379, `INCRBY total ${op["value"]}`, signal));
   },
 });

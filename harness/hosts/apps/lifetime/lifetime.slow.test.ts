@@ -23,6 +23,7 @@ describe("an executable", { tags: "gate" }, () => {
     ["relapses", kill, /ids2 cannot be restarted: .* the index is stale/],
     ["hangs", kill, /ids2 does not serve again.*port 7000.*recover \(\S*mortal\.c:\d+\)/],
     ["refuses", kill, /starts is violated.*the log is whole/],
+    ["asks", kill, /ids2 cannot be restarted: it crashed on startup with SIGABRT/],
     ["at-start", pause, /ids2 died of SIGABRT.*it is configured/],
     ["child", pause, /a child process on ids2, died of SIGSEGV in tick/],
     ["handles-fault", pause, /ids2 died of SIGSEGV in tick/],
@@ -38,7 +39,7 @@ describe("an executable", { tags: "gate" }, () => {
     ["slow", kill, /1 as expected/],
     ["fail-stop", failSync, /ids died of SIGABRT in tick after fsync failed with EIO/],
     ["needs-peer", killPeer, /ids died of SIGABRT in tick after a connection to ids failed/],
-    ["fences", pause, /ids exited with code 3 although no fault.*the lease has expired/],
+    ["fences", pause, /ids exited with code 3 for no reason.*the lease has expired/],
   ])("passes: %s", async (mode, fault, expected) => {
     const { said, status } = await runWith(mode, fault);
     expect(said).toMatch(expected);
@@ -59,6 +60,13 @@ describe("an executable", { tags: "gate" }, () => {
     expect((await gate("first-bug")).status).toBe(0);
     expect((await gate("second-bug")).status).toBe(1);
   });
+});
+
+it("waits for a server that listens before it has recovered, unless settle asks for a quick recovery", async () => {
+  expect((await runWith("loads", kill.replace("ids2", "ids1"))).said).toContain("liveness is violated");
+  const { said, status } = await run(write("ids.yaml", read("ids.yaml").replace("settle: 2s", "")), "--runs", "1");
+  expect(said).toContain("clients waited longer than `settle`");
+  expect(status).toBe(0);
 });
 
 it("refuses expected exits that are neither codes nor patterns", async () => {

@@ -3,7 +3,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { formatUs } from "../../../text/units.ts";
-import type { Setup } from "../../../worlds/world.ts";
+import type { Setup, System } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
 import type { Machine } from "../../machine/machine.ts";
@@ -14,6 +14,8 @@ import { type LifeContext, ServerLife } from "./server-life.ts";
 
 /** How long a server may take to recover, unless the scenario's `settle` is longer. */
 const maxRecoveryUs = 120_000_000;
+
+const watch = { maxUs: 30_000_000, minEvents: 300, shareOfEvents: 0.1 } as const;
 
 export class Recovery implements LifeContext {
   readonly checksStarts: boolean;
@@ -51,11 +53,22 @@ export class Recovery implements LifeContext {
     return this.lives.get(node)?.machine.process;
   }
 
+  isUnavailable(node: NodeId, peer: NodeId): boolean {
+    return this.cluster.isUnreachable(node, peer) || this.lives.get(peer)?.isRunning === false;
+  }
+
   onListening({ machine: { ctx } }: ServerLife): void {
     const isUndisturbed = this.isAppStarting() || this.cluster.firstEffectsUs.size === 0;
     if (!isUndisturbed) return;
     const listeners = this.serversOf(ctx.role).filter(({ isListening }) => isListening).length;
     this.usualListeners.set(ctx.role, Math.max(listeners, this.usualListeners.get(ctx.role) ?? 0));
+  }
+
+  /** Whether a server has been restarted, and the scenario does not ask for a recovery that is faster than usual. */
+  get mayBeSlow(): boolean {
+    const { scenario, protocol } = this.setup;
+    const isStrict = scenario.settleUs < ((protocol as System).world?.settleUs ?? 0);
+    return !isStrict && [...this.lives.values()].some(({ starts }) => starts > 1);
   }
 
   /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
@@ -65,6 +78,7 @@ export class Recovery implements LifeContext {
 
   /** After the final requests, which may have succeeded on other servers: runs until every server has outlived its start. */
   awaitServers(): void {
+    this.watchRestarted();
     this.awaitAll(() => this.unrecovered());
     if (this.cluster.stop !== undefined) return;
     for (const life of this.lives.values()) {
@@ -75,6 +89,14 @@ export class Recovery implements LifeContext {
         `a server of ${role} no longer listened at the end; it counts as a standby, since another had taken over`,
       );
     }
+  }
+
+  /** A server may die seconds after each start. Watching costs little while the cluster is quiet, so it is limited by events. */
+  private watchRestarted(): void {
+    const { cluster } = this;
+    if (![...this.lives.values()].some(({ starts, machine }) => starts > 1 && machine.executable !== undefined)) return;
+    const maxEvents = cluster.events + Math.max(watch.minEvents, cluster.events * watch.shareOfEvents);
+    cluster.runWhile(cluster.nowUs + watch.maxUs, () => cluster.events < maxEvents);
   }
 
   private awaitAll(pending: () => readonly ServerLife[]): void {
@@ -132,11 +154,13 @@ function suspicionOf({ failures }: ServerLife): number {
 
 function notListening({ machine, lastLine }: ServerLife, waitedUs: number): RecoveryFailure {
   const port = machine.executable?.port;
-  const state = machine.process === undefined ? "its process has ended" : "its process is running";
+  const { ports } = machine.tcp;
+  const running = ports.length === 0 ? "is running" : `listens on ${ports.join(" and ")}`;
+  const state = `its process ${machine.process === undefined ? "has ended" : running}`;
   const error = `does not listen ${port === undefined ? "on any port" : `on port ${port}`}`;
   const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
   return recoveryFailure(error, {
     sentence: `does not serve again: ${formatUs(waitedUs)} after the faults have ended, it still ${error}; ${state}${quote}`,
-    cause: withoutValues(error),
+    cause: `${machine.ctx.role} ${withoutValues(error)}`,
   });
 }

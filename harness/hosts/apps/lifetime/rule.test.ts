@@ -21,3 +21,14 @@ it("excuses a failed assertion after a disk error in a server, and never in a te
   expect(judgeExit(exit, node).kind).toBe("legitimate");
   expect(judgeExit(exit, { ...node, isTest: true, expectedExits: [/SIGABRT/] }).kind).toBe("violation");
 });
+
+it("lets a standby exit as its role expects, but only while another server listens", () => {
+  const waiting = { ...silent, isRunning: false, hasStoppedAsExpected: true };
+  expect(unrecovered([serving, waiting], 1)).toEqual([]);
+  expect(unrecovered([serving, waiting], 2)).toEqual([waiting]);
+});
+
+it("requires a new member to listen if all members do", () => {
+  const joined = { ...silent, hasServed: false };
+  expect(unrecovered([serving, joined], 2)).toEqual([joined]);
+});

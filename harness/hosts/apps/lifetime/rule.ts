@@ -15,7 +15,7 @@ export interface Circumstances {
   readonly isCalm: boolean;
   /** Whether it may find its peers unavailable without any fault, because the app or its own membership is not ready. */
   readonly isJoining: boolean;
-  /** Whether the process has contacted a peer, and is still starting. */
+  /** Whether the process is still starting, and has contacted a peer while some were unavailable. */
   readonly awaitsPeer: boolean;
   readonly isDamaged: boolean;
   readonly isRemoved: boolean;
@@ -66,14 +66,20 @@ export interface ServerState {
   readonly isListening: boolean;
   /** Whether it has listened at any time of the run. */
   readonly hasServed: boolean;
+  /** Whether it has not listened since an exit that its role expects. */
+  readonly hasStoppedAsExpected?: boolean;
 }
 
 /**
  * The servers of one role that have not recovered. `usualListeners`: how many listened at once before the faults. If that many do so again,
- * another server has taken over, and one that runs without listening is a standby.
+ * another server has taken over, and one that runs without listening, or exits as its role expects, is a standby.
  */
 export function unrecovered<Server extends ServerState>(servers: readonly Server[], usualListeners: number): Server[] {
   const listeners = servers.filter(({ isListening }) => isListening).length;
   const lacksListeners = listeners < Math.max(1, usualListeners);
-  return servers.filter(({ isRunning, isListening, hasServed }) => !isRunning || (hasServed && !isListening && lacksListeners));
+  const mustAllListen = usualListeners >= servers.length;
+  return servers.filter(({ isRunning, isListening, hasServed, hasStoppedAsExpected }) => {
+    if (!isListening && lacksListeners && (hasServed || mustAllListen)) return true;
+    return !isRunning && hasStoppedAsExpected !== true;
+  });
 }

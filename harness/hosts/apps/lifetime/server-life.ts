@@ -1,7 +1,7 @@
 /** Follows the processes of one node through a run, across power cuts, and acts on the verdict on each exit. */
 
-import { parseLogLine } from "../../../text/log-lines.ts";
 import type { NodeId } from "../../../protocol.ts";
+import { parseLogLine } from "../../../text/log-lines.ts";
 import { remark } from "../../machine/activity.ts";
 import { causeOf, withoutValues } from "../../machine/crash.ts";
 import type { Machine } from "../../machine/machine.ts";
@@ -18,7 +18,7 @@ import {
 import { type Circumstances, type ExitVerdict, judgeExit, type ServerState } from "./rule.ts";
 
 /** A restarted process counts as running after this long, or after twice the uptime of one that has failed, in µs. */
-const probationUs = { min: 500_000, max: 20_000_000 } as const;
+const probationUs = { min: 500_000, max: 60_000_000 } as const;
 /** From the third failure in a row, the wait for a restart doubles, up to this factor. It keeps a crash loop cheap to simulate. */
 const maxBackoff = 32;
 
@@ -29,6 +29,7 @@ export interface LifeContext {
   /** Whether the scenario checks the invariant `starts`. */
   readonly checksStarts: boolean;
   processOf(node: NodeId): Process | undefined;
+  isUnavailable(node: NodeId, peer: NodeId): boolean;
   onListening(life: ServerLife): void;
 }
 
@@ -37,13 +38,14 @@ export class ServerLife implements Life, ServerState {
   /** Replaced after each power cut. */
   machine: Machine;
   hasServed = false;
+  hasStoppedAsExpected = false;
   /** How its latest processes have ended, if they failed in a row. */
   failures: { readonly count: number; readonly last: EndedProcess } | undefined;
   /** What the running process has printed last. */
   lastLine: string | undefined;
   private readonly run: LifeContext;
   readonly isTest: boolean;
-  private starts = 0;
+  starts = 0;
   private startedUs = 0;
   private earlyExits = 0;
   private hasContactedPeer = false;
@@ -75,12 +77,16 @@ export class ServerLife implements Life, ServerState {
   get backoff(): number {
     const { failures } = this;
     if (failures === undefined || this.machine.executable === undefined || this.run.isAppStarting()) return 1;
-    if (failures.last.peerError !== undefined || failures.last.diskError !== undefined) return 1;
+    if (this.hasStoppedAsExpected || failures.last.peerError !== undefined || failures.last.diskError !== undefined) return 1;
     return Math.min(maxBackoff, 2 ** Math.max(0, failures.count - 2));
   }
 
   processOf(node: NodeId): Process | undefined {
     return this.run.processOf(node);
+  }
+
+  isUnavailable(peer: NodeId): boolean {
+    return this.run.isUnavailable(this.id, peer);
   }
 
   onStart(): void {
@@ -99,6 +105,7 @@ export class ServerLife implements Life, ServerState {
     if (this.isStartPending && this.isListening) {
       this.isStartPending = false;
       this.hasServed = true;
+      this.hasStoppedAsExpected = false;
       this.run.onListening(this);
     }
     if (this.failures !== undefined && (this.isListening || !this.hasServed) && this.isRunning) this.failures = undefined;
@@ -106,7 +113,10 @@ export class ServerLife implements Life, ServerState {
 
   onChildCrash(name: string, exit: Exit): void {
     const { ctx } = this.machine;
-    const verdict = judgeExit(exit, this.circumstances(false));
+    const verdict = judgeExit(
+      exit,
+      this.circumstances({ ...exit, wasTerminating: false, hasListened: this.machine.process?.hasListened === true }),
+    );
     if (verdict.kind === "violation") reportCrash(ctx, exit.crash!, `${name}, a child process on ${this.id},`);
     else count(`${name}, a child process of ${ctx.role},`, exit, verdict);
   }
@@ -115,10 +125,11 @@ export class ServerLife implements Life, ServerState {
     const { ctx, executable } = this.machine;
     const isClean = ended.code === 0 && ended.crash === undefined;
     const isPlanned = ended.wasTerminating || (isClean && !ended.hasListened && !this.hasServed);
-    const node = this.circumstances(ended.wasTerminating, ended.hasListened);
+    const node = this.circumstances(ended);
     const verdict = isClean ? undefined : judgeExit(ended, node);
+    this.hasStoppedAsExpected = verdict?.kind === "legitimate" && verdict.isDeclared === true;
     // A server that works for a while and then recycles its process has not failed.
-    const isRecycled = !this.isStartPending && (verdict === undefined || (verdict.kind === "legitimate" && verdict.isDeclared));
+    const isRecycled = !this.isStartPending && (verdict === undefined || this.hasStoppedAsExpected);
     this.failures = isPlanned || isRecycled ? undefined : { count: (this.failures?.count ?? 0) + 1, last: ended };
     if (executable === undefined) {
       if (!isClean && !ended.wasTerminating) count(ctx.role, ended, undefined);
@@ -143,19 +154,20 @@ export class ServerLife implements Life, ServerState {
     return isInterrupted ? "restart" : "finished";
   }
 
-  private circumstances(isTerminating: boolean, hasListened = this.machine.process?.hasListened === true): Circumstances {
+  private circumstances({ wasTerminating, hasListened, peerError }: Omit<EndedProcess, "uptimeMs">): Circumstances {
     const { ctx, executable } = this.machine;
     const isAppStarting = this.run.isAppStarting() && this.earlyExits < maxEarlyExits;
     const isJoining = isAppStarting || isChanging(this.machine);
     const isRestarting = !hasListened && !this.machine.isFirstStart && !ctx.isCalm;
+    const missesPeer = peerError !== undefined || ctx.servers.some((peer) => peer !== this.id && this.isUnavailable(peer));
     return {
       expectedExits: executable?.expectedExits ?? [],
       isCalm: ctx.isCalm,
       isJoining,
-      awaitsPeer: this.hasContactedPeer && (isAppStarting || isRestarting),
+      awaitsPeer: this.hasContactedPeer && (isAppStarting || (isRestarting && (missesPeer || isJoining))),
       isDamaged: ctx.isDamaged,
       isRemoved: ctx.roster?.standingOf(this.id) === "removed",
-      isTerminating,
+      isTerminating: wasTerminating,
       isTest: this.isTest,
     };
   }
@@ -180,6 +192,6 @@ function count(who: string, { code, crash, lastLine }: Exit, verdict: ExitVerdic
   else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
   else {
     const advice = "if that is intended, add it to the role's `expectedExits`";
-    remark("exit", `${who} ${how} although no fault had failed any of its calls${quote}; ${advice}`);
+    remark("exit", `${who} ${how} for no reason that its system calls show${quote}; ${advice}`);
   }
 }

@@ -1,7 +1,7 @@
 /** Keeps track of the real processes behind the machines of a run, and ends them. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { MissingOptions } from "../../linux/missing.ts";
+import type { MissingOptions } from "../../linux/exits/missing.ts";
 import type { Process } from "../../machine/process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import { afterRun } from "../../nodejs/leftovers.ts";

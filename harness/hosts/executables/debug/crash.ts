@@ -5,12 +5,11 @@ import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
 import { parseLogLine, reasonAmong } from "../../../text/log-lines.ts";
 import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPIPE, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
-import { FailedCalls } from "../../linux/failed-calls.ts";
+import { FailedCalls } from "../../linux/exits/failed-calls.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import type { Crash } from "../../machine/crash.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
 import { signalOf, statusOfExit } from "../tasks/exit.ts";
-import { bitOf } from "../tasks/signal-state.ts";
 import type { LinuxProcess, Thread } from "../tasks/tasks.ts";
 import { uncaughtIn } from "./exceptions.ts";
 import { describeFrame, stackOf, Warnings } from "./stacks.ts";
@@ -103,11 +102,10 @@ export class Crashes {
     if (crash !== undefined && signal === 0) this.callsOfCrashes.set(crash, this.callsAtLastLine.get(process)!);
     if (isFirst) return crash ?? (this.lastChild?.code === code ? this.lastChild.crash : undefined);
     // Scripts run commands that fail in these ways all the time, so they count only if they end a server.
-    if (
-      hasListened ||
-      (process.parent !== undefined && this.kernel.listeners.has(process.parent) && crash?.isAccidental === true)
-    )
-      return crash;
+    const isWorker = process.parent !== undefined && this.kernel.listeners.has(process.parent);
+    if (hasListened || (isWorker && (crash?.isAccidental === true || crash?.isAssertion === true))) return crash;
+    if (isWorker && crash?.isException === true)
+      this.kernel.part(Warnings).onWarning?.(`a child process has died of ${crash.message}`);
     this.lastChild = crash && { code, crash };
     return undefined;
   }
@@ -132,14 +130,10 @@ export class Crashes {
     this.callsAtLastLine.set(thread.process, this.kernel.part(FailedCalls).explain(thread, true));
   }
 
-  /** The signal of a fault whose handler the thread is still in, as when that prints a report and exits. Otherwise 0. */
-  private handledFaultOf({ process: { lastFault }, mask }: Thread, status: number): number {
-    if (lastFault === undefined || status === 0 || this.kernel.host.life === undefined) return 0;
-    return (mask & bitOf(lastFault.signal)) === 0n ? 0 : lastFault.signal;
-  }
-
   private fatalSignalOf(thread: Thread, status: number): Crash | undefined {
-    const signal = signalOf(status) || this.handledFaultOf(thread, status);
+    // The handler of a fault may print a report and exit.
+    const exitsInHandler = status !== 0 && this.kernel.host.life !== undefined;
+    const signal = signalOf(status) || (exitsInHandler ? thread.faultInHandler : 0);
     const panic = this.panics.get(thread)?.crash;
     if (panic !== undefined && (signal === SIGABRT || status === statusOfExit(panicCode))) return panic;
     if (!crashes.includes(signal)) return undefined;

@@ -31,6 +31,8 @@ function fromPython(lines: readonly string[]): Crash | undefined {
   const start = lines.lastIndexOf("Traceback (most recent call last):");
   const end = lines.findIndex((line, i) => i > start && /^\S/.test(line));
   if (start < 0 || end < 0) return undefined;
+  // A program that prints something after the trace of an ordinary error has caught it.
+  if (end < lines.length - 1 && !mistakes.test(lines[end]!) && !lines[end]!.startsWith("AssertionError")) return undefined;
   const frames = framesIn(lines.slice(start, end), /^ {2}File "(?<file>.*)", line (?<number>\d+), in (?<name>.*)/);
   if (!["<module>", "_run_module_as_main", "_bootstrap_inner", "_bootstrap"].includes(frames[0]?.["name"] ?? ""))
     return undefined;

@@ -44,6 +44,8 @@ export interface SignalTimer {
 }
 
 export class Thread implements Task {
+  /** The signal of a fault whose handler it has not left; otherwise 0. */
+  faultInHandler = 0;
   readonly kernel: Kernel;
   readonly process: LinuxProcess;
   tid: number;

@@ -13,7 +13,7 @@ import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
 import { CallFiles } from "../../linux/call-files.ts";
 import { toleranceMs } from "../../linux/clock.ts";
 import { continuationOf, Dispatcher, invoke, recordProgress } from "../../linux/dispatch.ts";
-import { FailedCalls } from "../../linux/failed-calls.ts";
+import { FailedCalls } from "../../linux/exits/failed-calls.ts";
 import { Kernel, type KernelOptions } from "../../linux/kernel.ts";
 import { variantOf, variants } from "../../linux/legacy/variants.ts";
 import { StandardStreams } from "../../linux/standard-streams.ts";

@@ -102,6 +102,8 @@ export class Files {
   /** Hears of each read and each change of a file. */
   onAccess: ((id: string, how: "reads" | "writes") => void) | undefined;
 
+  /** How many writes a full disk has cut short. */
+  shortWrites = 0;
   /** Hears of each call that is about to change the disk. */
   steps: StepNames | undefined;
   /** Hears of each sync for which only the caller waits. */
@@ -470,6 +472,7 @@ export class Files {
     this.step("write", file);
     if (this.copiesOnWrite) this.space.need(file.id);
     const count = this.space.roomFor(file.id, this.load(file), at, bytes.length);
+    if (count < bytes.length) this.shortWrites++;
     this.putBytes(file, at, bytes.subarray(0, count));
     return count;
   }

@@ -15,6 +15,8 @@ const send = "send";
 export class StepNames {
   private readonly pass: (step: string, weight: number) => void;
   private readonly kinds = new Map<string, string>();
+  /** The kinds of file that were written since their last sync. */
+  private readonly written = new Set<string>();
   private previous: string | undefined;
 
   /** `pass` is called before each step, with its name and its share of the faults. */
@@ -25,7 +27,9 @@ export class StepNames {
   onCall(call: string, path: string): void {
     const kind = this.kinds.get(path) ?? kindOfFile(path);
     this.kinds.set(path, kind);
-    this.take(`${call} ${kind}`, call === "sync" ? syncWeight : 1);
+    const isFlush = call === "sync" && this.written.delete(kind);
+    if (call === "write" || call === "store") this.written.add(kind);
+    this.take(`${call} ${kind}`, isFlush ? syncWeight : 1);
   }
 
   /** The first send after a step is a step too: a crash before it leaves a change that nobody has heard of. */

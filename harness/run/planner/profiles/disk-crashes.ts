@@ -8,7 +8,8 @@ const lastPercent = 75;
 
 export function diskCrashes(draft: Draft): void {
   const { chance, app } = draft;
-  draft.multiplyOperations(chance.between(1, 3));
+  // Rare steps, such as those of a snapshot, come only after many operations, and those cost less than restarts.
+  draft.multiplyOperations(chance.between(2, 4));
   const victim = chance.pick(app.writers);
   // Replicas repair what one server loses, so in some runs they crash with it.
   const nodes = chance.odds(50) ? [victim] : app.roles.find((role) => role.includes(victim))!;

@@ -9,7 +9,7 @@ export const maxDowntimeUs = 10_000;
 /** As many crashes as leave the servers time to start and to work. A slow start also costs much CPU time. */
 export function crashCount(draft: Draft): number {
   const fitting = Math.floor(draft.plan.healAtUs / (2 * draft.site.startUpUs() + minWorkUs));
-  return Math.max(3, Math.min(fitting, draft.inTurn([24, 12, 48])));
+  return Math.max(3, Math.min(fitting, draft.inTurn([16, 8, 32])));
 }
 
 export function randomCrashes(draft: Draft): void {

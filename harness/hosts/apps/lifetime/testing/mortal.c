@@ -38,6 +38,7 @@ static void recover(void) {
   if (is("quits")) exit(0);
   if (is("hangs")) pause();
   if (is("slow")) sleep(70);
+  if (is("asks") && reaches("ids3") && creat("/data/asked", 0600) >= 0 && link("/data/asked", "/data/once") == 0) abort();
   if (is("refuses")) assert(!"the log is whole");
 }
 
@@ -49,7 +50,7 @@ static void check(int is_restart, int ticks) {
 static void tick(int ticks, int is_restart, int file) {
   static int has_lost_peer;
   check(is_restart, ticks);
-  if (is("relapses") && is_restart) give_up("the index is stale");
+  if (is("relapses") && is_restart && ticks == 30) give_up("the index is stale");
   if (is("fences") && ticks == 4 && !is_restart) give_up("the lease has expired");
   if (is("aborts") && ticks == 4 && !is_restart) abort();
   if (is("handles-fault") && ticks == 4) *nowhere = 1;
@@ -74,6 +75,7 @@ int main(void) {
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};
   bind(listener, (struct sockaddr *)&address, sizeof address);
   listen(listener, 64);
+  if (is_restart && strcmp(getenv("MODE"), "loads") == 0) sleep(70);
   for (int ticks = 0;;) {
     if (poll(&(struct pollfd){listener, POLLIN}, 1, 50) == 0) {
       tick(++ticks, is_restart, file);

@@ -1,6 +1,6 @@
 /** Remembers what a program has asked for that the simulated Linux lacks, and decides whether that explains its death. */
 
-import { shortened } from "../../text/data.ts";
+import { shortened } from "../../../text/data.ts";
 import { AbsentFeatures } from "./absent.ts";
 
 /** A program that has lived this long after a refusal does without the feature. */

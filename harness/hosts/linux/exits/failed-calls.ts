@@ -1,20 +1,24 @@
 /** Remembers the system calls that have failed because of the disk or of another server. They may explain why a process stops. */
 
 import { getSystemErrorName } from "node:util";
-import { DiskErrors } from "../machine/disk/disk-errors.ts";
-import type { Exit, PeerError } from "../machine/process.ts";
-import { isDiskError } from "./dispatch.ts";
-import { errorNumber } from "./failure.ts";
-import type { Kernel } from "./kernel.ts";
-import { TcpSocket } from "./sockets/tcp.ts";
-import type { Arguments, Blocked, ProcessState, Task } from "./task.ts";
+import { DiskErrors } from "../../machine/disk/disk-errors.ts";
+import type { Exit, PeerError } from "../../machine/process.ts";
+import { isDiskError } from "../dispatch.ts";
+import { errorNumber } from "../failure.ts";
+import type { Kernel } from "../kernel.ts";
+import type { OpenFile } from "../open-file.ts";
+import { TcpSocket } from "../sockets/tcp.ts";
+import type { Arguments, Blocked, ProcessState, Task } from "../task.ts";
 
 const receivingCalls = new Set(["read", "readv", "recvfrom", "recvmsg"]);
 /** The calls by which a program learns about the connection in their first argument. */
 const socketCalls = new Set([...receivingCalls, "write", "writev", "sendto", "sendmsg", "sendfile", "connect", "getsockopt"]);
 const connectionErrors = (["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT"] as const).map((name) => -errorNumber(name));
 
-type Loss = Omit<PeerError, "isLastEvent">;
+type Loss = Omit<PeerError, "isLastEvent"> & { readonly atMs: number };
+
+/** A thread that is giving up may wait so long for a lock. After a longer wait it has taken up other work. */
+const maxLockWaitMs = 10;
 
 /** A part of the kernel. */
 export class FailedCalls {
@@ -23,6 +27,10 @@ export class FailedCalls {
   private readonly disk = new DiskErrors();
   private readonly diskByProcess = new WeakMap<ProcessState, DiskErrors>();
   private lastDiskError = "";
+  private failed: { readonly name: string; readonly file: OpenFile | undefined } | undefined;
+  /** The sockets on which something was sent, and nothing received since. */
+  private readonly awaitingResponse = new WeakSet<TcpSocket>();
+  private shortWrites: number;
   /** The latest loss of a peer that has sent nothing since. */
   private loss: Loss | undefined;
   /** For each thread that has neither waited nor received anything since it noticed a loss. */
@@ -30,25 +38,32 @@ export class FailedCalls {
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
+    this.shortWrites = kernel.host.files.shortWrites;
   }
 
   /** Called with the result of every system call. */
   onResult(task: Task, name: string, args: Readonly<Arguments>, result: number | Blocked): void {
-    const { nowMs } = this.kernel;
-    if (isDiskError(result)) {
+    const { nowMs, host } = this.kernel;
+    const isShort = host.files.shortWrites > this.shortWrites && host.life !== undefined;
+    this.shortWrites = host.files.shortWrites;
+    if (isDiskError(result) || isShort) {
       const own = this.diskByProcess.get(task.process) ?? new DiskErrors();
       this.diskByProcess.set(task.process, own);
+      this.failed = { name, file: task.descriptors.find(args[0]) };
       own.onFailure(nowMs);
       this.disk.onFailure(nowMs);
-      this.lastDiskError = `${name} failed with ${getSystemErrorName(result as number)}`;
-    } else if (name.endsWith("sync")) {
+      this.lastDiskError = isShort
+        ? `a full disk cut ${name} short`
+        : `${name} failed with ${getSystemErrorName(result as number)}`;
+    } else if (name.endsWith("sync") || this.repeatsFailedCall(task, name, args[0], result)) {
       this.disk.onSuccess(nowMs);
       this.diskByProcess.get(task.process)?.onSuccess(nowMs);
     } else if (typeof result !== "number") return;
+    else if (name === "futex" && nowMs > (this.unhandled.get(task)?.atMs ?? nowMs) + maxLockWaitMs) this.onWait(task);
     else if (socketCalls.has(name)) this.onSocketCall(task, name, args[0], result);
     // Runtimes implement the timeout of a socket by polling it alone.
     else if (name === "poll" && result === 0 && args[1] === 1 && args[2] > 0)
-      this.onSocketCall(task, name, task.memory.read(args[0], 4).readInt32LE(), -errorNumber("ETIMEDOUT"));
+      this.onSocketCall(task, name, task.memory.read(args[0], 4).readInt32LE(), -errorNumber("EAGAIN"));
   }
 
   /** The thread waits for new work, so it has dealt with any loss. */
@@ -68,11 +83,18 @@ export class FailedCalls {
     };
   }
 
+  /** Whether the call that failed last has now succeeded on the same file. */
+  private repeatsFailedCall({ descriptors }: Task, name: string, fd: number, result: number | Blocked): boolean {
+    if (this.failed?.name !== name || this.kernel.host.life === undefined) return false;
+    return typeof result === "number" && result > 0 && descriptors.find(fd) === this.failed.file;
+  }
+
   private onSocketCall(task: Task, name: string, fd: number, result: number): void {
     const socket = task.descriptors.find(fd);
     if (!(socket instanceof TcpSocket)) return;
     const { remote } = socket;
     if (result > 0 && receivingCalls.has(name)) {
+      this.awaitingResponse.delete(socket);
       this.unhandled.delete(task);
       if (this.loss?.peer === remote?.node) this.loss = undefined;
       return;
@@ -80,10 +102,14 @@ export class FailedCalls {
     const { host } = this.kernel;
     // A server must survive whatever happens to its clients.
     if (remote === undefined || remote.node === host.id || !host.ctx.servers.includes(remote.node)) return;
-    const hasTimedOut = result === -errorNumber("EAGAIN") && !socket.isNonBlocking && socket.timeoutMs("read") !== undefined;
+    const hasWaited = name === "poll" || (!socket.isNonBlocking && socket.timeoutMs("read") !== undefined);
+    // An idle connection times out too, so the peer must owe a response or be unavailable.
+    const isOverdue = this.awaitingResponse.has(socket) || host.life?.isUnavailable(remote.node) === true;
+    const hasTimedOut = result === -errorNumber("EAGAIN") && hasWaited && (isOverdue || !socket.isConnected);
+    if (result > 0) this.awaitingResponse.add(socket);
     const isCutShort = result === 0 && receivingCalls.has(name) && remote.process?.isDead === true;
     if (!connectionErrors.includes(result) && !socket.hasFailed && !hasTimedOut && !isCutShort) return;
-    this.loss = { peer: remote.node, what: `a connection to ${host.ctx.roleOf(remote.node)} failed` };
+    this.loss = { atMs: this.kernel.nowMs, peer: remote.node, what: `a connection to ${host.ctx.roleOf(remote.node)} failed` };
     this.unhandled.set(task, this.loss);
   }
 }

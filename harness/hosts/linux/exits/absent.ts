@@ -3,7 +3,7 @@
  * do without it, so a refusal explains a death only until the program goes on with its work.
  */
 
-import type { ErrorName } from "./failure.ts";
+import type { ErrorName } from "../failure.ts";
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
 

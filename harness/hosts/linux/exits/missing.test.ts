@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { decodeText, encodeText } from "./abi/text.ts";
-import { type ErrorName, Failure, fail } from "./failure.ts";
+import { decodeText, encodeText } from "../abi/text.ts";
+import { type ErrorName, Failure, fail } from "../failure.ts";
+import { Choices, Flags } from "../support.ts";
+import type { Task } from "../task.ts";
 import { MissingFeatures } from "./missing.ts";
-import { Choices, Flags } from "./support.ts";
-import type { Task } from "./task.ts";
 
 describe("a missing feature", () => {
   const met = (survived?: Set<string>): MissingFeatures => {
