@@ -114,8 +114,8 @@ export interface Traits {
   readonly removesNodes?: true;
   /** Nodes lose durable state, in whatever way its parameters say. */
   readonly destroysState?: true;
-  /** File calls fail with an error. "writes" includes syncs. */
-  readonly failsCalls?: "reads" | "writes";
+  /** File calls fail with an error. */
+  readonly failsCalls?: "reads" | "writes" | "syncs";
   /** Syncs take longer. */
   readonly stallsSyncs?: true;
   /** Some nodes cannot reach others for a while; what is sent meanwhile is lost. */

@@ -33,6 +33,8 @@ export function measureStartUp(prepared: Prepared): StartUp {
 export interface SingleDryRun {
   readonly startUp: StartUp;
   readonly profile: Profile;
+  /** False if its executables each had only one thread. */
+  readonly hasThreads: boolean;
 }
 
 /** One run for both the start-up time and the profile, in a world that postpones a plan by itself until the system is ready. */
@@ -43,7 +45,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const plan = withStartFaults(planOfSeed(measuredSeed), false);
     const recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
-    return { startUp, profile: census.profile() };
+    return { startUp, profile: census.profile(), hasThreads: recording.activity?.hasThreads !== false };
   };
   return keptOnDisk(prepared, "dry run", measure, true);
 }

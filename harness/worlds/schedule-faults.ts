@@ -1,6 +1,6 @@
 /** Begins and ends the planned faults of a run, at their times or at the moments that they wait for. */
 
-import { isCrash, type Params, type PlannedMoment } from "../faults/fault.ts";
+import { isCrash, type Params, type PlannedMoment, type Traits } from "../faults/fault.ts";
 import { selectNodes } from "../faults/target.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
@@ -43,7 +43,19 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
       const changesCall = traits.failsCalls !== undefined || traits.stallsSyncs === true;
       const kind = changesCall ? "call" : isCrash(traits) && fault.pin !== undefined ? "crash" : "other";
       const counts = nodesOfMoment(cluster, id, moment, params);
-      cluster.steps.add({ ...moment, id, fromUs: moment.fromUs ?? 0, untilUs: plan.healAtUs, kind, counts, begin });
+      const { fromUs = 0 } = moment;
+      // What an error or a stall has done shows only later, so it cannot wait for its step until the heal.
+      const untilUs = changesCall ? fromUs + Math.ceil(plan.healAtUs / 20) : plan.healAtUs;
+      cluster.steps.add({
+        ...moment,
+        id,
+        fromUs,
+        untilUs,
+        kind,
+        call: affectedCall(traits),
+        counts,
+        begin,
+      });
     } else {
       // A restart is part of the end of another fault, which must finish first.
       const delayUs = moment.delayUs ?? (moment.what === "restart" ? 0 : undefined);
@@ -54,6 +66,11 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
   return () => {
     for (const { id, fault } of plan.faults) endFault(id, fault, "");
   };
+}
+
+function affectedCall({ failsCalls, stallsSyncs }: Traits): "sync" | "write" | undefined {
+  if (failsCalls === "syncs" || stallsSyncs === true) return "sync";
+  return failsCalls === "writes" ? "write" : undefined;
 }
 
 /** The plan with only those faults that count from the start of the run, or with only the others. The former are scheduled before the boot. */

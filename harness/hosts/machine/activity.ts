@@ -10,6 +10,7 @@ import { parseLogLine, patternOf } from "../../text/log-lines.ts";
 const costUs = { event: 120, start: 20_000 } as const;
 
 class ActivityCounter {
+  hasThreads = false;
   private readonly facts = new Map<string, number>();
   private readonly failedMaintenance = new Map<string, number>();
   private readonly patterns = new Set<string>();
@@ -56,6 +57,7 @@ class ActivityCounter {
       facts: Object.fromEntries(this.facts),
       ...(this.failedMaintenance.size > 0 && { failedMaintenance: Object.fromEntries(this.failedMaintenance) }),
       logPatterns: [...this.patterns].map(hashText),
+      hasThreads: this.hasThreads,
       workUs: this.workUs + events * costUs.event,
     };
   }

@@ -45,6 +45,7 @@ export function factsOf(site: Site): AppFacts {
     diskErrors: has(({ failsCalls }) => failsCalls !== undefined),
     damage: has(({ destroysState }) => destroysState),
     membership: has(({ changesMembers }) => changesMembers),
+    threads: site.hasThreads?.() ?? true,
     delays: has(({ delaysGoroutines }) => delaysGoroutines),
     peers: members.length > 1,
     replicas: roles.some((nodes) => nodes.length > 1),

@@ -53,8 +53,9 @@ describe("the profiles", () => {
   });
 
   test("give each kind of fault a turn in 50 runs, but none that cannot have an effect", () => {
-    const wordsOf = (...lines: string[]) => new Set(plans("complete", "tolerated", 50, ...lines).flatMap((plan) => plan.faults.map(({ fault }) => fault)));
-    expect([...wordsOf("strategy: random")].filter((word) => word !== "duplicate").sort()).toEqual([...wordsOf()].sort());
+    const wordsOf = (...lines: string[]) =>
+      new Set(plans("complete", "tolerated", 50, ...lines).flatMap((plan) => plan.faults.map(({ fault }) => fault)));
+    expect(["bias", ...wordsOf("strategy: random")].filter((word) => word !== "duplicate").sort()).toEqual([...wordsOf()].sort());
     expect(wordsOf("nodes: 1")).not.toContain("hold");
   });
 
@@ -111,7 +112,7 @@ test("damage is repeated, and strikes one server", () => {
 test("races between requests or threads get more operations and no outage", () => {
   for (const { faults, operations } of [...ofProfile("busy"), ...ofProfile("thread-races")]) {
     expect(operations.length).toBeGreaterThanOrEqual(80);
-    expect(faults.filter(({ fault }) => !["slow-lane", "delay-goroutine"].includes(fault))).toEqual([]);
+    expect(faults.filter(({ fault }) => !["bias", "slow-lane", "delay-goroutine"].includes(fault))).toEqual([]);
   }
 });
 

@@ -33,6 +33,8 @@ export interface Site {
   readonly hasCompleteServers?: boolean;
   /** See `Workload`. */
   readonly needsOverlap?: boolean;
+  /** For complete servers: whether any has had several threads or processes in the dry run. */
+  hasThreads?(): boolean;
   /** How long the system takes until it is ready, in µs. */
   startUpUs(): number;
   /** Whether a message may overtake an earlier one on the same link. */

@@ -12,7 +12,8 @@ export const preconditions = {
   diskErrors: "`disk-errors`",
   damage: "`damaged-files`",
   membership: "`membership`",
-  delays: "threads that may be delayed",
+  threads: "several threads or processes on a node",
+  delays: "`tolerated` with its delays",
   peers: "several servers",
   replicas: "a role with several servers",
   majority: "three servers in the first role",
@@ -44,10 +45,10 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     description: "one outage after another, mostly of the selector `likely-leader`, which is the server that sends to all others",
   },
   "thread-races": {
-    weight: 4,
+    weight: 8,
     maintenancePercents: [10, 30, 60],
-    needs: ["delays", "openLoad"],
-    description: "only delays of threads or goroutines, with requests in bursts and frequent maintenance",
+    needs: ["threads", "delays", "openLoad"],
+    description: "only delays of threads or goroutines, with more requests and frequent maintenance",
   },
   "disk-errors": {
     weight: 10,
@@ -56,7 +57,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   },
   "disk-stalls": {
     weight: 3,
-    needs: ["crashes", "writes", "openLoad"],
+    needs: ["crashes", "writes", "threads", "openLoad"],
     description: "syncs that stall from a step on disk on, and a crash meanwhile",
   },
   mixed: {
@@ -83,7 +84,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   },
   busy: {
     weight: 2,
-    weightWithTransactions: 20,
+    weightWithTransactions: 28,
     needs: ["tolerated", "openLoad"],
     description: "up to eight times the operations, in bursts, with late packets and no outage",
   },

@@ -38,6 +38,8 @@ export interface ServerActivity {
   readonly logPatterns: readonly number[];
   /** By program: a bit for each block of its `CodeMap` that ran, in base64. Absent without coverage. */
   readonly reached?: Readonly<Record<string, string>>;
+  /** Whether an executable has had several threads or processes at once. */
+  readonly hasThreads?: boolean;
   /** An estimate of the run's CPU time in µs, from what happened in it. It is the same on every machine. */
   readonly workUs: number;
 }

@@ -11,10 +11,12 @@ export interface StepWatch extends Omit<StepPass, "name" | "by"> {
   readonly id: FaultId;
   /** Default: any. */
   readonly name?: string | undefined;
-  /** The time of the heal, towards which a rare step is chosen more and more readily. */
+  /** The time towards which a rare step is chosen more and more readily. */
   readonly untilUs: number;
   /** "call": the fault begins inside the system call, so that it can fail it. The others begin when the earlier effects have been applied. */
   readonly kind: "call" | "crash" | "other";
+  /** The only call that the fault affects. A rare step is chosen among those. */
+  readonly call?: string | undefined;
   counts(node: NodeId): boolean;
   begin(pass: StepPass): void;
 }
@@ -76,7 +78,9 @@ export class StepWatches {
     const { previousUs, lastUs, atLast } = passes;
     const waiting = [...this.watches.keys()].filter((watch) => watch.fromUs <= lastUs && watch.counts(node));
     const due = waiting.filter((watch) => (watch.name ?? name) === name && this.isNth(watch));
-    const open = waiting.filter((watch) => watch.name === rareStep).sort((a, b) => a.fromUs - b.fromUs);
+    const open = waiting
+      .filter((watch) => watch.name === rareStep && (watch.call === undefined || name.includes(`: ${watch.call} `)))
+      .sort((a, b) => a.fromUs - b.fromUs);
     if (open.length > 0 && this.isChosen(open, name, passes, weight)) {
       due.push(open[0]!);
       passes.hits++;

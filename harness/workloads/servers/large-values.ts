@@ -28,13 +28,15 @@ const minPadding = 6;
 const alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
 /**
- * A run has one of these. One value in `oneIn` has up to `large` bytes, and the others up to `small`. Half of the runs have only short values,
+ * A run has one of these. One value in `oneIn` has up to `large` bytes, and the others up to `small`. A quarter of the runs have only short values,
  * since bytes cost time. The others cross a page, a typical buffer, and reach the maximum.
  */
 const sizeClasses = [
-  ...Array.from({ length: 4 }, () => ({ small: 16, large: 100, oneIn: 4 })),
+  ...Array.from({ length: 2 }, () => ({ small: 16, large: 100, oneIn: 4 })),
   { small: 600, large: 3_000, oneIn: 2 },
   { small: 100, large: 10_000, oneIn: 4 },
+  { small: 3_000, large: 16_000, oneIn: 2 },
+  { small: 100, large: 24_000, oneIn: 2 },
   { small: 600, large: 40_000, oneIn: 4 },
   { small: 600, large: Number.POSITIVE_INFINITY, oneIn: 10 },
 ];

@@ -73,6 +73,7 @@ export function launchExecutable(host: ProcessHost, launch: ExecutableLaunch): E
     onLine: launch.onLine,
     onCall(thread, call, result) {
       activity?.addWork(workPerCallUs);
+      if (activity !== undefined && thread.process.table.threads.length > 1) activity.hasThreads = true;
       commands.onCall?.(thread, call, result);
     },
     onWarning: (text) => notice(`in the role ${host.ctx.role}, ${text}`),

@@ -8,5 +8,9 @@ export function busy(draft: Draft): void {
   draft.sendInBursts();
   // A late packet keeps one transaction open while several others begin and end.
   const late = draft.app.items.find(({ id }) => id === latePacketsItem);
-  if (late !== undefined) draft.add(draft.strike(late), 0);
+  if (late !== undefined && draft.inTurn([true, true, false, true])) draft.add(draft.strike(late), 0);
+  // The other packets are fast, so that more transactions fit into that time.
+  const nodes = draft.site.scenario.servers.map(({ id }) => id);
+  const params = { nodes, direction: "both", clients: true, toward: draft.inTurn(["early", "early", "either"]) };
+  draft.plan = { ...draft.plan, faults: [...draft.plan.faults, { id: "varied-latency", fault: "bias", atUs: 0, params }] };
 }
