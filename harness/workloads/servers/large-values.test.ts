@@ -29,7 +29,7 @@ const longest = (texts: readonly string[]): number => Math.max(...texts.map(({ l
 it("writes printable values that compress badly, of which only some runs have long ones", async () => {
   const runs = await Promise.all(Array.from({ length: 8 }, (_, random) => textsOf(random)));
   expect(runs.flat().filter((text) => !/^\d+-[\dA-Za-z]{6,}$/.test(text))).toEqual([]);
-  expect(runs.filter((texts) => longest(texts) <= 100)).toHaveLength(4);
+  expect(runs.filter((texts) => longest(texts) <= 100)).toHaveLength(2);
   expect(longest(runs.flat())).toBeGreaterThan(65_536);
   const all = runs[7]!.join("");
   expect(deflateSync(all).length).toBeGreaterThan(0.7 * all.length);

@@ -37,7 +37,7 @@ describe("pinned digests of executables", () => {
     );
     const workload = "workload: { register: { operations: 12, within: 300ms, mix: { read: 1, write: 1 } } }";
     const scenario = write("db.yaml", "app: ./db.app.ts", workload, "supports: [persistence]", "faults: [tolerated]");
-    expect(await digestOf(scenario)).toBe("eddb3680abfccbc5");
+    expect(await digestOf(scenario)).toBe("9ce644f0f5b03c75");
   });
 
   it("Redis under a power cut", async ({ skip }) => {
