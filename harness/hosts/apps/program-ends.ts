@@ -66,7 +66,7 @@ export class ProgramEnds {
       if (machine.isFinished === true && !this.firstEndsUs.has(node)) this.firstEndsUs.set(node, this.lastExitsUs.get(node) ?? 0);
   }
 
-  private isProgram(): boolean {
+  isProgram(): boolean {
     this.recordEnds();
     return this.isDeclared || (this.firstEndsUs.size === this.nodes.length && this.cluster.damagedServers.size === 0);
   }

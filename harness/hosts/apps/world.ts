@@ -142,6 +142,8 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
       };
       const awaitStarts = (cluster: Cluster): void => {
+        // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
+        if (recovery !== undefined && setup.workload.runsToEnd !== true && app?.ends?.isProgram() === true) return;
         if (recovery !== undefined) recovery.awaitServers();
         else if (app !== undefined) awaitLastStarts(cluster, app.readiness.restarts, boots);
       };

@@ -103,6 +103,7 @@ export function comparisonTable(bugs: readonly Bug[], results: readonly Result[]
     if (before === undefined || after === undefined) continue;
     if (before.project !== after.project)
       throw new Error(`${bug.name} changed between ${labels.join(" and ")}; compare them again`);
+    if (before.clock !== after.clock) throw new Error(`${bug.name} was timed with two different clocks; compare them again`);
     pairs.push({ bug, before, after });
   }
   const rows = pairs.map((pair) => {

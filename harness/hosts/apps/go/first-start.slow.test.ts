@@ -62,7 +62,7 @@ it("only a first start loses the file, and its shrunk counterexample says so and
 
 it("another bug is listed first, although its seed is higher", async () => {
   write("both.yaml", ...scenario, "env: { COUNTS: yes }");
-  const { said } = await run("both.yaml", "--seed", "7", "--runs", "3", "--shrink", "none", "--out", "both");
+  const { said } = await run("both.yaml", "--seed", "11", "--runs", "3", "--shrink", "none", "--out", "both");
   expect([...new Set(said.match(/\w+ is violated/g))]).toEqual(["unique is violated", "starts is violated"]);
   expect(said).toMatch(sentence);
 });

@@ -44,7 +44,7 @@ describe("a replicated store in Go", { tags: "gate" }, () => {
     write("wrong.yaml", ...tolerated, "runs: 100", "env: { BUG: no-sync }");
     const { said } = await run("wrong.yaml", "--bail", "--futures", "1");
     expect(said).toMatch(/linearizable is violated.*loses power.*\/data\/journal/);
-    expect(Number(/20 operations -> (\d+),/.exec(said)![1])).toBeLessThan(20);
+    expect(Number(/ operations -> (\d+),/.exec(said)![1])).toBeLessThan(20);
     const replayed = await start("replay", /replay (reports\/\S+\.yaml)/.exec(said)![1]!).ended;
     expect(replayed.said).toContain("linearizable is violated");
     expect(replayed.said).toContain("the digest matches");

@@ -56,7 +56,7 @@ it.skipIf(!canRun("rustc", "addr2line"))("tolerated finds a race between two cri
   define({ executable: "./ids" }, "faults: [tolerated]");
   const { said } = await search(100);
   expect(said).toMatch(/has its thread ids#\d delayed for [\d.]+ ms at src\/main\.rs:[56], before /);
-  expect(read(counterexampleIn(said))).toMatch(/lines:[\s["-]*src\/main\.rs:[56]/);
+  expect(read(counterexampleIn(said))).toMatch(/lines: \[[^\]]*src\/main\.rs:[56]/);
   expect((await replay(counterexampleIn(said))).said).toContain("the digest matches");
   define({ executable: "./ids", args: ["fixed"] }, "faults: [tolerated]");
   expect((await search(40)).status).toBe(0);
