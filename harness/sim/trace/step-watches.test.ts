@@ -10,7 +10,8 @@ function play(seed: number, waiting: readonly Omit<StepPass, "by">[]) {
   const steps = new StepWatches(loop as EventLoop, { roots: roots(seed) });
   const begun = new Map<number, StepPass>();
   const begin = (pass: StepPass) => void begun.set(loop.events, pass);
-  for (const [i, one] of waiting.entries()) steps.add({ ...one, id: `f${i}`, untilUs: 500_000, kind: "crash", counts: () => true, begin });
+  for (const [i, one] of waiting.entries())
+    steps.add({ ...one, id: `f${i}`, untilUs: 500_000, kind: "crash", counts: () => true, begin });
   for (let ms = 0; ms < 500; ms++) {
     loop.nowUs = ms * 1_000;
     for (const name of ["append", "append", ...(ms % 100 === 50 ? ["rename"] : [])]) {

@@ -1,11 +1,11 @@
 /** The interface of a disk model: what a file system guarantees in a power cut. */
 
-import type { remainsOf } from "./power-cut.ts";
 import type { DiskCrash, MachineNode } from "../../../sim/contract/machine.ts";
 import type { Cover } from "../../../sim/contract/write-order.ts";
 import type { Change } from "./changes.ts";
 import type { Contents } from "./contents.ts";
 import type { Range } from "./extents.ts";
+import type { remainsOf } from "./power-cut.ts";
 
 /** Without these, a sync is an fsync. */
 export interface SyncOptions {

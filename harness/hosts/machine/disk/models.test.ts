@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../sim/cluster.ts";
+import { finish, mix } from "../../../sim/core/chance.ts";
 import { boot, cutPower, type ScriptOptions } from "../testing/scripted.ts";
 import type { Files } from "./files.ts";
 import { makeImage } from "./image.ts";
 import { remainsOf } from "./power-cut.ts";
-import { finish, mix } from "../../../sim/core/chance.ts";
 
 const page = 4_096;
 const image = makeImage(

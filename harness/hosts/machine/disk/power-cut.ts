@@ -52,14 +52,21 @@ function spansSectors(writes: readonly Write[]): boolean {
 }
 
 /** Everything reaches the disk but one write, its end, or one of its sectors. A commit record then points at data that is not whole. */
-function withOneGap(changes: readonly Change[], writes: readonly Write[], nextRandom: RandomByIndex, guarantees: Guarantees): Remains {
+function withOneGap(
+  changes: readonly Change[],
+  writes: readonly Write[],
+  nextRandom: RandomByIndex,
+  guarantees: Guarantees,
+): Remains {
   const victim = writes[nextRandom(1) % writes.length]!;
   const offset = victim.at + (nextRandom(2) % (endOf(victim) - victim.at));
   const gaps: Range[] = [rangeOf(victim), [offset, endOf(victim)], [offset, offset + 1]];
   const [from, to] = gaps[nextRandom(3) % gaps.length]!;
   const index = changes.indexOf(victim);
   if (guarantees.growsLast === true && isAppend(victim)) return inOrder(changes, index, nextRandom(2), guarantees);
-  return withSectors(changes, sectorBytes, guarantees, (start, bytes) => (start < to && start + bytes > from ? index : changes.length));
+  return withSectors(changes, sectorBytes, guarantees, (start, bytes) =>
+    start < to && start + bytes > from ? index : changes.length,
+  );
 }
 
 /** The first `whole` changes, and the beginning of the next. What it appends may end at any byte, what it overwrites only with a sector. */
@@ -102,7 +109,12 @@ function bySector(changes: readonly Change[], nextRandom: RandomByIndex, guarant
 }
 
 /** `choose` says how many of the changes a sector or a block has seen, where the guarantees leave that open. */
-function withSectors(changes: readonly Change[], unit: number, { growsLast, newBlocks }: Guarantees, choose: (start: number, bytes: number) => number): Remains {
+function withSectors(
+  changes: readonly Change[],
+  unit: number,
+  { growsLast, newBlocks }: Guarantees,
+  choose: (start: number, bytes: number) => number,
+): Remains {
   const firstAppend = changes.find(isAppend);
   /** How many of the changes the sector at this offset has seen. */
   const seenBy = (offset: number): number => {
