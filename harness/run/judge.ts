@@ -15,7 +15,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
-import { longestOutageOf } from "../worlds/outages.ts";
+import { firstEffects, longestOutageOf } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
@@ -58,7 +58,7 @@ export function judgeRun(
   for (const { lock } of migrationWaits ?? [])
     remarks.push({ kind: "warning", text: `requests waited for the migration's ${lock}` });
   const figures = {
-    ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs),
+    ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording.firstEffectsUs), endUs),
     ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
   };
   const operations = { asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length, ok: 0, fail: 0, info: 0 };
@@ -244,10 +244,4 @@ function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {
       plan.operations.some(({ client }) => scenario.extraClients?.includes(client)) ||
       plan.faults.some(({ fault, forUs = 0 }) => isExtra(fault) || forUs > longUs))
   );
-}
-
-/** When each fault first had an effect; faults that the ordinary network could have made do not count. */
-function firstEffects({ faults }: Prepared, plan: Plan, { firstEffectsUs = new Map() }: Recording): readonly number[] {
-  const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary).map(({ id }) => id));
-  return [...firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs);
 }

@@ -1,4 +1,4 @@
-/** The longest outage of a run. */
+/** When the faults of a run began to disturb it, and its longest outage. */
 
 import { isCrash } from "../faults/fault.ts";
 import type { Plan } from "./scenario.ts";
@@ -18,4 +18,14 @@ export function longestOutageOf(
     longestUs = Math.max(longestUs, Math.min(forUs, plan.healAtUs - fromUs));
   }
   return longestUs;
+}
+
+/** When each fault first had an effect, in µs. Faults that the ordinary network could have made do not count. */
+export function firstEffects(
+  { faults }: Pick<Setup, "faults">,
+  plan: Plan,
+  firstEffectsUs: ReadonlyMap<string, number> = new Map(),
+): readonly number[] {
+  const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary).map(({ id }) => id));
+  return [...firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs);
 }

@@ -13,8 +13,8 @@ const retryPauseUs = 50_000;
 /** A damaged server may never catch up, so with one a final read is given up after this many retries. */
 const maxRetriesWithDamage = 50;
 
-/** How long a single server may take to recover while others serve, unless `settle` is longer. */
-const slowRecoveryUs = 120_000_000;
+/** How long a server may take to recover, unless `settle` is longer. */
+export const slowRecoveryUs = 120_000_000;
 
 /** The pause between retries once the settle time is over. Each failed write makes the history harder to check. */
 const latePauseUs = 5_000_000;

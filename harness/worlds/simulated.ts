@@ -11,7 +11,7 @@ import { countRequests, soleServerOf } from "./each-server/requests.ts";
 import { startOf } from "./first-start.ts";
 import { membershipOf } from "./membership.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
-import { longestOutageOf } from "./outages.ts";
+import { firstEffects, longestOutageOf } from "./outages.ts";
 import { beginningOf, postponed } from "./postponed.ts";
 import type { Plan } from "./scenario.ts";
 import { scheduleFaults, withStartFaults } from "./schedule-faults.ts";
@@ -175,7 +175,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         cluster.shutDownRemoved(setup.scenario.settleUs);
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
         if (!isExcused) variation.awaitListeners?.();
-        const firstEffectUs = (): number => firstEffectOf(setup, plan, cluster);
+        const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
         settled = settle(variation.outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup, cluster, {
           isHosted: variation.finalReads === true,
           seed,
@@ -223,6 +223,7 @@ function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Return
   const maintenance = hasMaintenance(setup) ? cluster.operations.filter(({ op }) => isMaintenance(op)) : [];
   const operations = maintenance.length === 0 ? cluster.operations : cluster.operations.filter(({ op }) => !isMaintenance(op));
   const performed = maintenance.flatMap(({ op, outcome }) => (outcome === "ok" ? (op as Op).f : []));
+  const steps = cluster.steps.coverage;
   const serverRequests = countRequests(setup.scenario, cluster);
   const withServer = (operation: ClientOperation): RecordedOperation => ({
     ...recordedOperation(operation),
@@ -247,7 +248,7 @@ function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Return
     settled,
     stop: cluster.stop,
     exceeded: exceededTolerance(setup, plan, cluster),
-    ...(cluster.steps.coverage && { steps: cluster.steps.coverage }),
+    ...(steps && { steps }),
     ...(cluster.delayCoverage && { delayCoverage: cluster.delayCoverage }),
     ...(cluster.operator && { membership: cluster.operator.counts, unacceptedFaults: cluster.operator.unacceptedFaults }),
     destroyed: cluster.destroyed,
@@ -311,11 +312,6 @@ function firstFaultOf({ faults }: Setup, plan: Plan): number {
     (first, { fault, atUs, moment }) => (faults.get(fault)?.ordinary === true ? first : Math.min(first, moment?.fromUs ?? atUs)),
     Number.POSITIVE_INFINITY,
   );
-}
-
-function firstEffectOf({ faults }: Setup, plan: Plan, { firstEffectsUs }: Cluster): number {
-  const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary === true).map(({ id }) => id));
-  return Math.min(...[...firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs));
 }
 
 function createCluster(

@@ -30,7 +30,7 @@ import { Scheduler } from "./scheduler.ts";
 import { StubError } from "./stub/stub.ts";
 import { createStub, releaseProcessor } from "./stub/zygote.ts";
 import { execute } from "./tasks/exec.ts";
-import { signalOf } from "./tasks/exit.ts";
+import { exitCodeOf, signalOf } from "./tasks/exit.ts";
 import { sendSignal } from "./tasks/signals.ts";
 import { LinuxProcess, ProcessTable, supervisorPid, Thread } from "./tasks/tasks.ts";
 
@@ -176,7 +176,7 @@ export class ExecutableProcess implements Process {
 
   private onExit(process: LinuxProcess, status: number, thread: Thread): void {
     const signal = signalOf(status);
-    const code = signal === 0 ? status >> 8 : 128 + signal;
+    const code = exitCodeOf(status);
     const crashes = this.kernel.part(Crashes);
     const crash = crashes.crashOf(thread, status, process === this.first);
     const calls = crashes.callsBefore(crash) ?? this.kernel.part(FailedCalls).explain(thread, crash !== undefined);

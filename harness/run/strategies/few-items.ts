@@ -9,12 +9,12 @@ import { type Group, withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 import { crowds } from "./swarm.ts";
 
-export const itemsPerRun = { min: 2, max: 5 } as const;
+const itemsPerRun = { min: 2, max: 5 } as const;
 /** One seed in so many has only delays of goroutines. A race within a node needs requests that meet, which outages prevent. */
 const onlyDelaysEvery = 5;
 
 /** Removes the faults of the other groups. Faults that are in no group stay. */
-export function keepGroups(plan: Plan, groups: readonly Group[], kept: readonly Group[]): Plan {
+function keepGroups(plan: Plan, groups: readonly Group[], kept: readonly Group[]): Plan {
   const removed = new Set(groups.flatMap((group) => (kept.includes(group) ? [] : group.faults)));
   return withFaults(
     plan,

@@ -38,7 +38,7 @@ export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asGene
 }
 
 /** Repeats an item as often as its minimum gap allows. */
-export function repeatDensely(
+function repeatDensely(
   { source }: Site,
   { item, faults }: Group,
   untilUs: number,

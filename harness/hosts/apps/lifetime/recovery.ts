@@ -3,6 +3,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { formatUs } from "../../../text/units.ts";
+import { slowRecoveryUs } from "../../../worlds/probes.ts";
 import type { Setup, System } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
@@ -11,9 +12,6 @@ import type { Process } from "../../machine/process.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
 import { unrecovered } from "./rule.ts";
 import { type LifeContext, ServerLife } from "./server-life.ts";
-
-/** How long a server may take to recover, unless the scenario's `settle` is longer. */
-const maxRecoveryUs = 120_000_000;
 
 const watch = { maxUs: 30_000_000, minEvents: 300, shareOfEvents: 0.1 } as const;
 
@@ -101,7 +99,7 @@ export class Recovery implements LifeContext {
 
   private awaitAll(pending: () => readonly ServerLife[]): void {
     const { cluster } = this;
-    const limitUs = Math.max(maxRecoveryUs, this.setup.scenario.settleUs);
+    const limitUs = Math.max(slowRecoveryUs, this.setup.scenario.settleUs);
     // Servers that recycle their processes need not all be up at the same moment.
     let waiting = pending();
     cluster.runWhile(cluster.nowUs + limitUs, () => {

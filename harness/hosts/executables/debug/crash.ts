@@ -9,7 +9,7 @@ import { FailedCalls } from "../../linux/exits/failed-calls.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import type { Crash } from "../../machine/crash.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
-import { signalOf, statusOfExit } from "../tasks/exit.ts";
+import { exitCodeOf, signalOf, statusOfExit } from "../tasks/exit.ts";
 import type { LinuxProcess, Thread } from "../tasks/tasks.ts";
 import { uncaughtIn } from "./exceptions.ts";
 import { describeFrame, stackOf, Warnings } from "./stacks.ts";
@@ -94,7 +94,7 @@ export class Crashes {
     if (fatal !== undefined || this.kernel.host.life === undefined) return fatal;
     const { process } = thread;
     const signal = signalOf(status);
-    const code = signal === 0 ? status >> 8 : 128 + signal;
+    const code = exitCodeOf(status);
     const hasListened = this.kernel.listeners.has(process);
     let crash: Crash | undefined;
     if (signal === SIGPIPE) crash = { message: "SIGPIPE", sourceLine: stackOf(thread).find((one) => !one.isLibrary)?.line };

@@ -10,6 +10,8 @@ import type { LinuxProcess, Thread } from "./tasks.ts";
 /** The status of wait(2) for a process that has exited. That of one which a signal has ended is the number of the signal. */
 export const statusOfExit = (code: number): number => (code & 0xff) << 8;
 export const signalOf = (status: number): number => status & 0x7f;
+/** The exit code as a shell reports it: 128 plus the number for a signal. */
+export const exitCodeOf = (status: number): number => (signalOf(status) === 0 ? status >> 8 : 128 + signalOf(status));
 
 /** What SIGCHLD and waitid(2) say about a child that has ended. */
 export function infoOfExit(pid: number, status: number): SignalInfo {

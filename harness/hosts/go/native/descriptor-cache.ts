@@ -54,15 +54,15 @@ export class DescriptorCache implements DescriptorWatcher, FileWatcher {
         continue;
       }
       const count = this.numbers.get(file)!.size;
-      const mayAnswer = !isAwaited(fd);
-      const mayCache = mayAnswer && file.isNonBlocking && count === 1 && fd < readAhead.descriptors;
+      const mayRespond = !isAwaited(fd);
+      const mayCache = mayRespond && file.isNonBlocking && count === 1 && fd < readAhead.descriptors;
       const unread = mayCache ? file.peekAll(readAhead.bytes) : undefined;
       const isDrained = !file.isReadable || unread !== undefined;
       let flags: number = descriptorFlags.pollable;
-      if (mayAnswer && file.isNonBlocking && (file.flags & O_ACCMODE) !== O_WRONLY && isDrained) flags |= descriptorFlags.empty;
+      if (mayRespond && file.isNonBlocking && (file.flags & O_ACCMODE) !== O_WRONLY && isDrained) flags |= descriptorFlags.empty;
       if (isEvent && file.isReadable) flags |= descriptorFlags.readable;
       if (isEvent && file.isWritable) flags |= descriptorFlags.writable;
-      describe(fd, flags, mayAnswer ? Math.floor(file.writableBytes / count) : 0, unread);
+      describe(fd, flags, mayRespond ? Math.floor(file.writableBytes / count) : 0, unread);
     }
     this.outdated.clear();
     this.hasEvents = false;
