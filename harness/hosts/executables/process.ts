@@ -29,9 +29,10 @@ import { type CallObserver, Runner } from "./runner.ts";
 import { Scheduler } from "./scheduler.ts";
 import { StubError } from "./stub/stub.ts";
 import { createStub, releaseProcessor } from "./stub/zygote.ts";
-import { execute } from "./tasks/exec.ts";
-import { exitCodeOf, signalOf } from "./tasks/exit.ts";
+import { executeFromPath } from "./tasks/exec.ts";
+import { endProcess, exitCodeOf, signalOf, statusOfExit } from "./tasks/exit.ts";
 import { sendSignal } from "./tasks/signals.ts";
+import { Spawned, type SpawnOptions } from "./tasks/spawned.ts";
 import { LinuxProcess, ProcessTable, supervisorPid, Thread } from "./tasks/tasks.ts";
 
 export const stubFile = fileURLToPath(new URL("stub/native/stub", import.meta.url));
@@ -73,6 +74,7 @@ export class ExecutableProcess implements Process {
   private readonly streams: StandardStreams;
   /** The latest paths that it has looked for and not found. */
   private readonly absentPaths: string[] = [];
+  private readonly spawned = new WeakMap<LinuxProcess, Spawned>();
   private first: LinuxProcess | undefined;
 
   constructor(host: ProcessHost, options: ExecutableOptions) {
@@ -113,23 +115,37 @@ export class ExecutableProcess implements Process {
   }
 
   start(): void {
-    const { argv, env } = this.options;
     this.guarded(() => {
-      this.kernel.update();
-      this.first = new LinuxProcess(this.table, this.table.hooks.createSpace(), this.descriptors);
-      const thread = new Thread(this.first, this.first.pid, "");
-      const environment = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-      try {
-        execute(thread, argv[0]!, argv, environment);
-      } catch (error) {
-        const code = errorNameOf(error);
-        if (code === undefined) throw error;
-        const absent = code === "ENOENT" ? this.absentPaths.at(-1) : undefined;
-        const why = absent === undefined ? code : (this.options.explainAbsent?.(absent) ?? `there is no ${absent}`);
-        throw new CannotHostError(`${this.host.id} cannot execute ${argv[0]}: ${why}`);
-      }
-      thread.hasNewContext = false;
+      this.first = this.createProcess(this.descriptors);
+      const failure = this.load(this.first, this.options.argv);
+      if (failure !== undefined)
+        throw new CannotHostError(`${this.host.id} cannot execute ${this.options.argv[0]}: ${failure.why}`);
     });
+  }
+
+  /** Starts a further program with the environment and the directory of the first. Call it inside a handler of the machine. */
+  spawn(options: SpawnOptions): Pick<Spawned, "kill"> {
+    return this.guarded(() => {
+      const descriptors = new Descriptors();
+      const output = new WatchedOutput(this.table);
+      output.isQuiet = options.isQuiet === true;
+      new StandardStreams(descriptors, output, false);
+      const process = this.createProcess(descriptors);
+      const spawned = new Spawned(process, output, options);
+      this.spawned.set(process, spawned);
+      const failure = this.load(process, options.argv);
+      if (failure === undefined) return spawned;
+      spawned.startProblem = `cannot be executed: ${failure.why}`;
+      endProcess(process.mainThread, statusOfExit(failure.code === "ENOENT" ? 127 : 126));
+      return spawned;
+    });
+  }
+
+  /** Calls `run` inside a handler of the machine after `ms`, unless the first process has ended by then. Call it inside a handler. */
+  after(ms: number, run: () => void): void {
+    const { clock } = this.kernel;
+    clock.update();
+    clock.addTimer({ dueMs: clock.nowMs + ms, run });
   }
 
   deliver(work: () => void): void {
@@ -164,6 +180,27 @@ export class ExecutableProcess implements Process {
     this.streams.write(text);
   }
 
+  /** A process without a parent and without a program. */
+  private createProcess(descriptors: Descriptors): LinuxProcess {
+    this.kernel.clock.update();
+    return new LinuxProcess(this.table, this.table.hooks.createSpace(), descriptors);
+  }
+
+  /** Gives a new process its program. Returns the error if that fails. */
+  private load(process: LinuxProcess, argv: readonly string[]): { readonly code: string; readonly why: string } | undefined {
+    const thread = new Thread(process, process.pid, "");
+    try {
+      executeFromPath(thread, argv, this.env);
+    } catch (error) {
+      const code = errorNameOf(error);
+      if (code === undefined) throw error;
+      const absent = code === "ENOENT" ? this.absentPaths.at(-1) : undefined;
+      return { code, why: absent === undefined ? code : (this.options.explainAbsent?.(absent) ?? `there is no ${absent}`) };
+    }
+    thread.hasNewContext = false;
+    return undefined;
+  }
+
   /** After any exception the stubs may be in the middle of a message, so nothing can go on. */
   private guarded<T>(work: () => T): T {
     try {
@@ -178,8 +215,17 @@ export class ExecutableProcess implements Process {
     const signal = signalOf(status);
     const code = exitCodeOf(status);
     const crashes = this.kernel.part(Crashes);
-    const crash = crashes.crashOf(thread, status, process === this.first);
+    const spawned = this.spawned.get(process);
+    const crash = crashes.crashOf(thread, status, process === this.first || spawned !== undefined);
     const calls = crashes.callsBefore(crash) ?? this.kernel.part(FailedCalls).explain(thread, crash !== undefined);
+    if (spawned !== undefined) {
+      const { output, startProblem, options } = spawned;
+      output.flush();
+      const reason = startProblem ?? reasonAmong(output.lastLines);
+      const limit = code === 0 ? undefined : (startProblem ?? this.limitReached(output));
+      options.onExit({ code, crash, lastLine: reason && shortened(reason, 300), limit, ...calls });
+      return;
+    }
     if (process !== this.first) {
       if (crash === undefined) return;
       this.host.log(`its process ${thread.name} (${process.pid}) dies of ${crash.message}`);
@@ -204,8 +250,8 @@ export class ExecutableProcess implements Process {
   }
 
   /** What the simulation lacks that the program may have died of. */
-  private limitReached(): string | undefined {
-    const lastWords = this.output.lastLines.slice(-lastWordsCount);
+  private limitReached(output: Output = this.output): string | undefined {
+    const lastWords = output.lastLines.slice(-lastWordsCount);
     for (const path of this.absentPaths.toReversed()) {
       const name = path.slice(path.lastIndexOf("/") + 1);
       const remedy = lastWords.some((line) => line.includes(name)) ? this.options.explainAbsent?.(path) : undefined;

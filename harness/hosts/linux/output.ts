@@ -15,6 +15,8 @@ export class Output {
   readonly stderr: LineOutput;
   /** What the process has printed since it last waited, after a few earlier lines. */
   readonly lastLines: string[] = [];
+  /** Whether the lines are only kept, and not passed on. */
+  isQuiet = false;
   protected readonly host: ProcessHost;
   private bytes = 0;
   /** How many of `lastLines` were printed before the last wait. */
@@ -53,6 +55,6 @@ export class Output {
       this.lastLines.splice(0, maxKeptLines);
       this.earlierCount = 0;
     }
-    this.host.print(line.replaceAll("\t", "  "));
+    if (!this.isQuiet) this.host.print(line.replaceAll("\t", "  "));
   }
 }

@@ -21,7 +21,7 @@ import { integers, wordIn, words } from "./abi/structures.ts";
 import { fail } from "./failure.ts";
 import { maxDescriptors, maxDeviceBytes, memoryBytes, stackBytes, userId } from "./limits.ts";
 import { absent, type CallTable, each, Flags, full, partial } from "./support.ts";
-import { giveOptional, type Handler, type ProcessState, type Task } from "./task.ts";
+import { giveOptional, type Handler, type ProcessState, randomBytesOf, type Task } from "./task.ts";
 
 export const kernelRelease = "6.1.0";
 export const rusageBytes = 144;
@@ -160,7 +160,7 @@ export const processCalls: CallTable = {
     `The bytes follow the seed. One call returns at most ${maxDeviceBytes / 2 ** 20} MiB.`,
     (task, at, length, flags) => {
       randomFlags.check(task, flags);
-      return task.memory.write(at, task.kernel.randomBytes(Math.min(length, maxDeviceBytes)));
+      return task.memory.write(at, randomBytesOf(task, Math.min(length, maxDeviceBytes)));
     },
     randomFlags,
   ),

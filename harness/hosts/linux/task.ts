@@ -28,6 +28,8 @@ export interface ProcessState {
   /** The working directory, without symbolic links. */
   directory: string;
   umask: number;
+  /** Its source of random bytes, if that is not the kernel's. */
+  readonly randomBytes?: ((length: number) => Buffer) | undefined;
   /** The limits that it has set, by resource. */
   readonly limits: Map<number, readonly [soft: number, hard: number]>;
   /** The path that the program sees as its own. */
@@ -94,6 +96,10 @@ export type Result = number | Blocked | undefined;
 
 /** Gets the arguments of a call, as signed integers: see abi/arguments.ts. @throws Failure, FileError or DiskError */
 export type Handler<T extends Task = Task> = ((task: T, ...args: Arguments) => Result) | ((task: T, ...args: Arguments) => void);
+
+export function randomBytesOf({ process, kernel }: Task, length: number): Buffer {
+  return process.randomBytes?.(length) ?? kernel.randomBytes(length);
+}
 
 /** Writes a result to where the program has asked for it. The address 0 means that it has not. */
 export function giveOptional({ memory }: Task, address: number, bytes: Uint8Array): void {

@@ -4,8 +4,9 @@ import { basename } from "node:path/posix";
 import { AT_FDCWD, O_RDONLY, S_IFREG } from "../../linux/abi/files.ts";
 import { SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
 import { decodeText } from "../../linux/abi/text.ts";
-import { fail } from "../../linux/failure.ts";
+import { errorNameOf, fail } from "../../linux/failure.ts";
 import type { OpenFile } from "../../linux/open-file.ts";
+import { randomBytesOf } from "../../linux/task.ts";
 import { Tree } from "../../linux/tree/tree.ts";
 import { Elf, isElf } from "../elf/elf.ts";
 import { backingOfFile, contentsOfFile } from "../memory/backings.ts";
@@ -104,6 +105,25 @@ export function execute(thread: Thread, path: string, givenArgv: readonly string
   const program = loadableOf(thread, file);
   const interpreterPath = program.elf.interpreter;
   const interpreter = interpreterPath === undefined ? undefined : loadableOf(thread, openExecutable(thread, interpreterPath));
-  replaceProgram(thread, { program, interpreter, path, argv, environment, random: thread.kernel.randomBytes(16) });
+  replaceProgram(thread, { program, interpreter, path, argv, environment, random: randomBytesOf(thread, 16) });
   thread.process.executable = file.path ?? path;
+}
+
+/** Like `execute`, but looks for a name without a slash in the folders of PATH. See execvp(3). */
+export function executeFromPath(thread: Thread, argv: readonly string[], env: Readonly<Record<string, string>>): void {
+  const name = argv[0]!;
+  const candidates = name.includes("/") ? [] : (env["PATH"] ?? "").split(":").map((folder) => `${folder || "."}/${name}`);
+  const path = candidates.find((candidate) => isExecutable(thread, candidate)) ?? name;
+  const environment = Object.entries(env).map(([variable, value]) => `${variable}=${value}`);
+  execute(thread, path, argv, environment);
+}
+
+function isExecutable(thread: Thread, path: string): boolean {
+  try {
+    openExecutable(thread, path);
+    return true;
+  } catch (error) {
+    if (errorNameOf(error) === undefined) throw error;
+    return false;
+  }
 }

@@ -181,6 +181,7 @@ export class LinuxProcess implements ProcessState {
   sessionId: number;
   directory: string;
   umask = 0o022;
+  randomBytes: ProcessState["randomBytes"];
   limits: ProcessState["limits"] = new Map();
   executable = "";
   argv: readonly string[] = [];
@@ -218,6 +219,7 @@ export class LinuxProcess implements ProcessState {
     this.space = space;
     this.descriptors = descriptors;
     this.parent = parent;
+    this.randomBytes = parent?.randomBytes;
     this.groupId = parent?.groupId ?? supervisorPid;
     this.sessionId = parent?.sessionId ?? supervisorPid;
     this.directory = parent?.directory ?? table.kernel.host.files.home;

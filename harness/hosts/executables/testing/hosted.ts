@@ -37,6 +37,8 @@ export interface Options extends Pick<ExecutableOptions, "onCall" | "cpus"> {
   readonly env?: Readonly<Record<string, string>>;
   /** Real folders that the programs may read, besides those of the system. */
   readonly readable?: readonly string[];
+  /** Gets each process before it starts. */
+  readonly onProcess?: (process: ExecutableProcess) => void;
   /** Plans what happens to the machines. */
   readonly during?: (cluster: Cluster) => void;
 }
@@ -64,6 +66,7 @@ export function simulate(commands: Readonly<Record<NodeId, readonly string[]>>, 
           const onUnsupported = (what: string): void => void unsupported.push(what);
           const { onCall, cpus } = options;
           processes.push(new ExecutableProcess(host, { argv: commands[ctx.id]!, env, volumes, onUnsupported, onCall, cpus }));
+          options.onProcess?.(processes.at(-1)!);
           return processes.at(-1)!;
         },
         // A program runs once, unless a fault restarts it.

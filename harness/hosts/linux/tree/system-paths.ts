@@ -11,7 +11,7 @@ import { maxDescriptors, maxDeviceBytes, maxThreadNameBytes, memoryBytes, userId
 import { kernelRelease, limitOf } from "../process-calls.ts";
 import { nameServer } from "../sockets/dns.ts";
 import type { Support } from "../support.ts";
-import type { ProcessState, Task, ThreadState } from "../task.ts";
+import { type ProcessState, randomBytesOf, type Task, type ThreadState } from "../task.ts";
 import { tcpTable, udpTable, unixTable } from "./socket-tables.ts";
 
 /** `process`: the one that the path names, or else the caller's. `thread`: the one that it names, or else the main thread. */
@@ -37,13 +37,13 @@ const device = (options: DeviceOptions): SystemPath => ({ degree: "full", device
 const limitedRead = `One call reads at most ${maxDeviceBytes / 2 ** 20} MiB.`;
 
 function randomDevice(path: string, minor: number): SystemPath {
-  const options = ({ kernel }: Task): DeviceOptions => ({ path, minor, source: (length) => kernel.randomBytes(length) });
+  const options = (task: Task): DeviceOptions => ({ path, minor, source: (length) => randomBytesOf(task, length) });
   return { degree: "partial", note: `The bytes follow the seed. ${limitedRead}`, device: options };
 }
 
 /** Of version 4 and variant 1, as RFC 9562 defines them. */
-function randomUuid(kernel: Kernel): string {
-  const bytes = kernel.randomBytes(16);
+function randomUuid(task: Task): string {
+  const bytes = randomBytesOf(task, 16);
   bytes[6] = 0x40 | (bytes[6]! & 0x0f);
   bytes[8] = 0x80 | (bytes[8]! & 0x3f);
   return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
@@ -240,7 +240,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/sys/kernel/cap_last_cap": value(40),
   "/proc/sys/kernel/pid_max": value(2 ** 22),
   "/proc/sys/kernel/ngroups_max": value(65_536),
-  "/proc/sys/kernel/random/uuid": lines(({ kernel }) => [randomUuid(kernel)], "The bytes follow the seed."),
+  "/proc/sys/kernel/random/uuid": lines((task) => [randomUuid(task)], "The bytes follow the seed."),
   "/proc/sys/net/core/somaxconn": value(4_096),
   "/proc/sys/vm/max_map_count": value(262_144),
   "/proc/sys/vm/overcommit_memory": lines(() => ["1"], "As this setting says, no allocation is refused for its size."),

@@ -1,0 +1,54 @@
+/** A further program that is started from outside on a running machine, as `docker exec` starts one. */
+
+import { createHash } from "node:crypto";
+import { SI_USER, SIGKILL } from "../../linux/abi/signals.ts";
+import type { Output } from "../../linux/output.ts";
+import type { Exit } from "../../machine/process.ts";
+import { sendSignal } from "./signals.ts";
+import { type LinuxProcess, supervisorPid } from "./tasks.ts";
+
+export interface SpawnedExit extends Exit {
+  /** Set if it could not be executed, or may have failed for something that the simulation lacks. It continues the program's name. */
+  readonly limit?: string | undefined;
+}
+
+export interface SpawnOptions {
+  /** A path, or a name to look up in PATH, followed by the arguments. */
+  readonly argv: readonly string[];
+  /** Whether its output stays out of the run's log. */
+  readonly isQuiet?: boolean;
+  /** Decides its random bytes and those of its children, which then depend neither on the time nor on other processes. */
+  readonly randomKey?: string;
+  /** Not called if it ends together with the machine's first process. A program that cannot be executed exits with 126 or 127. */
+  onExit(exit: SpawnedExit): void;
+}
+
+export class Spawned {
+  readonly options: SpawnOptions;
+  readonly output: Output;
+  /** Why it could not be executed. */
+  startProblem: string | undefined;
+  private readonly process: LinuxProcess;
+
+  constructor(process: LinuxProcess, output: Output, options: SpawnOptions) {
+    this.process = process;
+    this.output = output;
+    this.options = options;
+    process.groupId = process.pid;
+    process.sessionId = process.pid;
+    if (options.randomKey !== undefined) process.randomBytes = randomSourceOf(options.randomKey);
+  }
+
+  /** Sends SIGKILL to every process of its session. */
+  kill(): void {
+    const { table, pid } = this.process;
+    if (table.hasEnded) return;
+    for (const one of table.processes.values())
+      if (one.sessionId === pid) sendSignal(one, { number: SIGKILL, code: SI_USER, pid: supervisorPid });
+  }
+}
+
+function randomSourceOf(key: string): (length: number) => Buffer {
+  let count = 0;
+  return (outputLength) => createHash("shake128", { outputLength }).update(`${key} ${count++}`).digest();
+}
