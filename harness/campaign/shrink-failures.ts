@@ -94,9 +94,9 @@ export function* shrinkFailures(
   for (const task of tasks) {
     const share = shrinkBudget(isExpected(scenario, task.run.violation!)) / shrinkBudget(false);
     const maxWorkUs = (serverShrinkUs * share) / Math.min(long.length, maxSharing);
-    const isCut = long.includes(task) && interrupted?.() !== true;
-    const last = isCut ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: usual, interrupted }) : task;
     const preview = previews.get(task);
+    const isCut = long.includes(task) && preview?.violation.check !== "determinism" && interrupted?.() !== true;
+    const last = isCut ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: usual, interrupted }) : task;
     // After an interrupt there may be no time to trace the unshrunk run again.
     pending.push(preview !== undefined && last.from === undefined ? () => preview : dispatch.failure(last));
   }

@@ -62,6 +62,8 @@ const lastFormatWith = {
 
   /** The final probes of an app do not ask each server. */
   undirectedProbes: 5,
+  /** A failed probe of complete servers is always retried at once. */
+  immediateRetries: 5,
 
   /** Only the first process of a Linux server is judged, by `appSupervisor`, and a server need not listen again after the heal. */
   unjudgedExits: 5,

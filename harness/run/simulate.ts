@@ -17,6 +17,8 @@ export { type RunWatcher, watchingRuns } from "./watchers.ts";
 export interface RunOptions extends WorldOptions {
   /** Instead of the seed's own. */
   readonly plan?: Plan;
+  /** For `runOnce`: gets the recording before it is judged. */
+  readonly onRecording?: (recording: Recording) => void;
   /** @deprecated Use `observer`. */
   readonly scout?: Observer;
 }
@@ -50,6 +52,7 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
   const plan = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan });
+  options.onRecording?.(recording);
   const reruns = rerunsOf(prepared, record, { ...options, seed, plan });
   return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording, reruns);
 }

@@ -6,7 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
 import { ProbeRound } from "./each-server/probe-round.ts";
-import type { Setup } from "./world.ts";
+import type { Setup, System } from "./world.ts";
 
 /** How long a client waits before it retries a final read that got a response. */
 const retryPauseUs = 50_000;
@@ -18,6 +18,11 @@ export const slowRecoveryUs = 120_000_000;
 
 /** The pause between retries once the settle time is over. Each failed write makes the history harder to check. */
 const latePauseUs = 5_000_000;
+
+/** A client may have to try each server, or each broken connection of a pool, so its first retries follow at once. */
+const immediateRetries = 20;
+/** Later ones are this share apart of the time since the first failure, or of the time that is left if that is less. */
+const backoffShare = 1 / 16;
 
 export interface ProbeOptions {
   /** Whether a server has been restarted that may listen before it has recovered. It then gets more than the settle time. */
@@ -43,6 +48,10 @@ interface Progress {
   ops: readonly Op[];
   /** Time that does not count against the time to settle. */
   creditUs: number;
+  /** When that time ends. */
+  readonly endUs: number;
+  /** The failures since its last success. */
+  failures?: { count: number; readonly sinceUs: number } | undefined;
   /** In an app that uses the server that it is given: the one for the next operation. */
   server?: NodeId;
 }
@@ -55,6 +64,7 @@ export class Probes {
   private readonly settings: unknown;
   private readonly readsFirst: boolean;
   private readonly run: RunSoFar;
+  private readonly finalReads = new Map<NodeId, readonly Op[] | undefined>();
   /** The lowest round that no client has used. Rounds make ids and written values unique. */
   private freshRound = 0;
   /** Whether the probes have outlasted the settle time. */
@@ -88,7 +98,7 @@ export class Probes {
     const waiting = new Map<NodeId, Progress>();
     for (const client of this.setup.scenario.clients) {
       const ops = this.operationsOf(client, round, only);
-      if (ops.length > 0) waiting.set(client, { client, round, at: 0, ops, creditUs: 0 });
+      if (ops.length > 0) waiting.set(client, { client, round, at: 0, ops, creditUs: 0, endUs });
     }
     let tookUs = 0;
     cluster.onReturn = (operation) => {
@@ -184,7 +194,9 @@ export class Probes {
 
   private finalReadsOf(client: NodeId): readonly Op[] | undefined {
     const { scenario, workload } = this.setup;
-    return this.readsFirst ? workload.finalReads?.(this.settings, scenario.clients.indexOf(client), this.run) : undefined;
+    if (this.readsFirst && !this.finalReads.has(client))
+      this.finalReads.set(client, workload.finalReads?.(this.settings, scenario.clients.indexOf(client), this.run));
+    return this.finalReads.get(client);
   }
 
   /** The reads before the probes. A write would hide what was lost, or at least lengthen its story. */
@@ -211,10 +223,11 @@ export class Probes {
   private advance(progress: Progress, operation: ClientOperation, only: SendOptions["only"]): void {
     // A damaged server may refuse, but what it does return is judged. So it is asked until the first failure.
     if (operation.outcome !== "ok") this.cluster.avoidDamagedServers();
+    else progress.failures = undefined;
     if (this.canAskEachServer) this.chooseServer(progress, operation);
     if (operation.outcome !== "ok") {
       progress.ops = this.operationsOf(progress.client, ++progress.round, only);
-      this.offer(progress, this.isLate ? latePauseUs : 0);
+      this.offer(progress, this.isLate ? latePauseUs : this.backOff(progress, operation));
     } else if (only !== "probes" && this.isRetriedRead(progress, operation)) {
       progress.round++;
       this.offer(progress, retryPauseUs);
@@ -222,6 +235,19 @@ export class Probes {
       if (this.isForStory(progress)) progress.creditUs += this.cluster.nowUs - operation.invokedAtUs;
       if (++progress.at < progress.ops.length) this.offer(progress);
     }
+  }
+
+  /**
+   * Counts a failure, and returns the pause before its retry in µs. Thousands of refused requests would be most of the cost of a run of complete
+   * servers. The pauses shrink again towards the deadline, so that a late recovery is still seen in time.
+   */
+  private backOff(progress: Progress, { invokedAtUs }: ClientOperation): number {
+    if ((this.setup.protocol as System).world?.hasCompleteServers !== true || this.legacy.immediateRetries) return 0;
+    const { nowUs } = this.cluster;
+    progress.failures ??= { count: 0, sinceUs: nowUs };
+    if (++progress.failures.count <= immediateRetries) return 0;
+    const intervalUs = Math.floor(backoffShare * Math.min(nowUs - progress.failures.sinceUs, progress.endUs - nowUs));
+    return Math.max(0, invokedAtUs + intervalUs - nowUs);
   }
 
   /** A client stays with a server that works, and otherwise tries the next. */

@@ -9,6 +9,7 @@ import { asExplicit } from "../scenario/explicit.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { writeExplicit } from "../scenario/text/write.ts";
 import { workloads } from "../workloads/index.ts";
+import { simulated } from "./simulated.ts";
 
 interface Cell {
   readonly atMs: number;
@@ -167,4 +168,22 @@ it("waits for a message that a slow lane delays beyond the settle time", () => {
   const lines = `workload: { set-full: { operations: 6, within: 100ms } }\ncheck: [converges]
 faults: [{ slow-lane: all, clients: keep, share: 100%, extra: 4s, at: 0s, for: 200ms }]`;
   expect(violated(lines)).toEqual([]);
+});
+
+describe("the failed probes of complete servers", () => {
+  function run(format: 5 | 6, writesFromMs: number) {
+    const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [invariants]\nsettle: 20s", {
+      writesFromMs,
+    });
+    const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true } };
+    return runTraced({ ...prepared, protocol, format, invariants: [] }, 1, { plan: { operations: [], faults: [], healAtUs: 0 } });
+  }
+
+  it("back off, except in earlier formats", () => {
+    expect(run(5, 10_000).history.length).toBeGreaterThan(5 * run(6, 10_000).history.length);
+  });
+
+  it("still see a recovery just before the deadline", () => {
+    expect([19_900, 20_100].map((ms) => run(6, ms).verdict)).toEqual(["valid", "invalid"]);
+  });
 });

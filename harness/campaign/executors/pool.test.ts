@@ -1,7 +1,7 @@
 /** Threads change nothing: the pool's results equal those of one process, whatever the number of workers. Runs on the built dist/. */
 
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -248,4 +248,34 @@ it("counts the time that a scenario waits for another one, and leaves it out of 
   expect(threads.waitedMs(first!)).toBe(0);
   expect(threads.waitedMs(second!)).toBeGreaterThan(0);
   expect(timing.wallMs + threads.waitedMs(second!)).toBeLessThanOrEqual(elapsedMs + 0.5);
+});
+
+it("gives up the current run of a dropped batch, and completes the next batch", async () => {
+  const gate = join(folder, "gate");
+  const file = join(folder, "gated.mjs");
+  writeFileSync(
+    file,
+    `import { existsSync, writeFileSync } from "node:fs";
+    import { protocols as all } from ${JSON.stringify(toys)};
+    function onStart() {
+      writeFileSync(${JSON.stringify(`${gate}.reached`)}, "");
+      while (!existsSync(${JSON.stringify(gate)}));
+    }
+    const create = (ctx) => ({ onStart, onMessage() {}, onRequest: (request) => ctx.reply(request, null) });
+    export const protocols = [{ ...all[0], name: "gated", create }];`,
+  );
+  const from = pathToFileURL(file).href;
+  const scenario = loadScenario(
+    "protocol: gated\nworkload: { register: { operations: 3, within: 1s } }\nstrategy: random",
+    "x.yaml",
+    await catalogueFrom(from),
+  );
+  const threads = poolOf(1, from);
+  const task = { kind: "batch", scenario, firstSeed: 1, count: 1 } as const;
+  const dropped = threads.submit(task);
+  await expect.poll(() => existsSync(`${gate}.reached`), { timeout: 60_000 }).toBe(true);
+  threads.dropBatches(scenario);
+  writeFileSync(gate, "");
+  expect(await dropped.catch(() => [])).toEqual([]);
+  expect(await threads.submit(task)).toHaveLength(1);
 });

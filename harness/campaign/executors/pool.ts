@@ -164,13 +164,14 @@ export class Pool implements Executor {
     });
   }
 
-  /** Drops the scenario's waiting batches, whose results are no longer needed; those that are running end after their current run, and are not waited for when they hang. */
+  /** Drops the scenario's waiting batches, whose results are no longer needed; those that are running give up their current run, and are not waited for when they hang. */
   dropBatches(scenario: Scenario): void {
     const isOne = ({ task }: Job): boolean => task.kind === "batch" && task.scenario === scenario;
     for (const slot of this.slots) {
       if (slot.job === undefined || !isOne(slot.job)) continue;
       slot.unneeded = true;
       Atomics.store(slot.beats, beatAt.hurry, 1);
+      Atomics.store(slot.beats, beatAt.abandon, 1);
     }
     for (const job of this.queue.filter(isOne)) {
       this.queue.splice(this.queue.indexOf(job), 1);
@@ -220,6 +221,7 @@ export class Pool implements Executor {
       slot.unneeded = false;
       slot.seen = -1;
       Atomics.store(slot.beats, beatAt.hurry, Number(this.hurried));
+      if (!this.hurried) Atomics.store(slot.beats, beatAt.abandon, 0);
       slot.worker.postMessage({ id: job.id, task: job.task } satisfies WorkerJob);
     }
     this.updateWaiting();

@@ -85,6 +85,8 @@ export interface WhyTask {
   readonly kind: "why";
   readonly scenario: Scenario;
   readonly futures?: number | undefined;
+  /** Its run, if that has been made. */
+  readonly run?: Run | undefined;
 }
 
 /** From this seed on, until a violation is found or so many have been run. */
@@ -269,13 +271,13 @@ export class TaskRunner {
     return failure(this.prepared(task.scenario), this.catalogue, task, withDeadline(task, outside));
   }
 
-  private why({ scenario, futures }: WhyTask, { nowMs }: TaskObserver): FailureAnalysis {
+  private why({ scenario, futures, run }: WhyTask, { nowMs }: TaskObserver): FailureAnalysis {
     const prepared = this.prepared(scenario);
     const { shrinkMs } = prepared.world;
     // Where time ends the shrinking, it also ends the analysis, unless the user has asked for a number of futures.
     const untilMs = shrinkMs === undefined || futures !== undefined ? undefined : nowMs && nowMs() + shrinkMs / 4;
     const isOverdue = untilMs === undefined ? undefined : (): boolean => nowMs!() >= untilMs;
-    return why(prepared, this.catalogue, runTraced(prepared, scenario.explicit!.seed), futures, isOverdue);
+    return why(prepared, this.catalogue, run ?? runTraced(prepared, scenario.explicit!.seed), futures, isOverdue);
   }
 
   private prepared(scenario: Scenario): Prepared {

@@ -3,7 +3,7 @@ import { faults } from "../../faults/index.ts";
 import type { Protocol } from "../../protocol.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
-import { runOnce } from "../../run/simulate.ts";
+import { runOnce, watchingRuns } from "../../run/simulate.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import { simulated } from "../../worlds/simulated.ts";
@@ -103,4 +103,11 @@ test("the unshrunk failure is announced before any cut, and an interrupt keeps t
 test("traces the failure of a server that was slow only because the machine was busy", () => {
   const runOf = (tookMs: number, workUs?: number) => ({ slow: { tookMs }, ...(workUs && { activity: { workUs } }) }) as Run;
   expect([runOf(60_000, 5e6), runOf(60_000, 50e6), runOf(60_000)].map(isTooLongToRepeat)).toEqual([false, true, true]);
+});
+
+test("runs the whole failing plan only for its story, and once more to begin shrinking", () => {
+  const plans: string[] = [];
+  const onUnshrunk = (): void => void plans.splice(0, plans.length - 1);
+  watchingRuns({ begins: (_prepared, _seed, plan) => void plans.push(JSON.stringify(plan)) }, () => shrunk(1, 1, { onUnshrunk }));
+  expect(plans.filter((plan) => plan === plans[0])).toHaveLength(2);
 });

@@ -44,6 +44,9 @@ const timerSlackMs = 0.05;
 /** How many calls in a row may be free. */
 const maxFreeCalls = 5_000;
 const measureEveryTicks = 25;
+/** After so many ticks without a system call, any thread is searched for a spin loop. */
+const maxUnsearchedTicks = 16;
+const shortLoopBytes = 256;
 const syscallBytes = 2;
 /** TRAP_TRACE: the si_code after a single step. */
 const stepCode = 2;
@@ -168,7 +171,11 @@ export class Runner {
     };
     // Looking takes time, so a thread that really computes is looked at less and less often.
     let looksAt = thread.wasSpinning ? 0 : 2;
+    let previous: Report | undefined;
+    let hasMoved = false;
     for (let busyTicks = 0; ; busyTicks++) {
+      // Most spin loops are short, so at first a thread is only looked at if it stays in one place.
+      if (busyTicks === looksAt && hasMoved && busyTicks < maxUnsearchedTicks) looksAt *= 2;
       if (busyTicks === looksAt) {
         thread.wasSpinning = stopAtSpinLoop({ stub: thread.memory.stub, fs: thread.fs, step });
         if (thread.wasSpinning || interruption !== undefined) return interruption;
@@ -176,6 +183,8 @@ export class Runner {
       }
       const report = this.resume(thread, false);
       if (report.signal !== pseudoSignals.busy) return report;
+      hasMoved = previous !== undefined && (previous.rsp !== report.rsp || Math.abs(previous.rip - report.rip) > shortLoopBytes);
+      previous = report;
       printing.onProgress();
       if (busyTicks * tickMs >= maxBusySeconds * 1_000) this.refuse(reasons.stuck(thread.memory.describe(report.rip)));
     }

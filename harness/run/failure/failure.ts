@@ -101,6 +101,11 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
+    // Few seeds of complete servers are repeated, so the run for the trace serves as that check.
+    if (prepared.world.hasCompleteServers === true && violation.check !== "determinism") {
+      const checked = checkRepetition(prepared, run, found);
+      if (checked !== run) return failure(prepared, catalogue, { ...task, run: checked }, watch);
+    }
     const traced = stoppable(watch.interrupted, () => withFirstStart(prepared, found)) ?? found;
     // What else a run has violated that does not repeat must not become its story.
     const { violation: _other, ...withoutViolation } = traced;
@@ -158,35 +163,35 @@ export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundF
 }
 
 /**
- * `traced` is the run of this prepared explicit scenario; without a violation, or if it does not repeat, there is nothing to say.
- * An analysis that is not complete when `isOverdue` becomes true is left out.
+ * `run` is the run of this prepared explicit scenario, and is repeated if its trace is needed and missing. Without a violation, or if it
+ * does not repeat, there is nothing to say. An analysis that is not complete when `isOverdue` becomes true is left out.
  */
 export function why(
   prepared: Prepared,
   catalogue: Catalogue,
-  traced: TracedRun,
+  run: Run,
   futures: number | undefined,
   isOverdue?: () => boolean,
 ): FailureAnalysis {
-  if (traced.violation === undefined || !prepared.world.repeats) return {};
+  if (run.violation === undefined || !prepared.world.repeats) return {};
   // An alert goes wrong over minutes of traffic: no single operation or moment decides it.
-  if (traced.violation.check === alertsCheck) return {};
-  const { operations, faults } = prepared.plan(traced.seed);
+  if (run.violation.check === alertsCheck) return {};
+  const { operations, faults } = prepared.plan(run.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
   const usual = prepared.world.runCost !== undefined ? futuresOfApps : fewFutures;
   // The analysis of complete servers ends after a fixed amount of work, unless the user has asked for a number of futures.
   const maxRuns =
-    traced.activity === undefined || futures !== undefined ? Number.POSITIVE_INFINITY : analysisUs / traced.activity.workUs;
+    run.activity === undefined || futures !== undefined ? Number.POSITIVE_INFINITY : analysisUs / run.activity.workUs;
   let runs = 0;
   const isOver = (): boolean => runs > maxRuns || isOverdue?.() === true;
   const limited = <T>(work: () => T): T | undefined => watchingRuns({ ends: () => void runs++ }, () => stoppable(isOver, work));
-  const needs = limited(() => necessity(prepared, catalogue, traced.violation!));
+  const needs = limited(() => necessity(prepared, catalogue, run.violation!));
   // Judging one future of a scripted run takes many runs, and servers have time for too few to tell. So those are played only on request.
   const lost =
-    isBare || ((prepared.workload.script !== undefined || traced.activity !== undefined) && futures === undefined)
+    isBare || ((prepared.workload.script !== undefined || run.activity !== undefined) && futures === undefined)
       ? undefined
-      : limited(() => noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures)));
+      : limited(() => noReturn(prepared, tracedOf(prepared, run), futures === undefined ? usual : futuresOf(futures)));
   return {
     ...(needs === undefined ? {} : { necessity: needs }),
     ...(lost === undefined ? {} : { noReturn: lost }),

@@ -2,7 +2,7 @@
 
 import type { Prepared } from "../prepared.ts";
 import type { NearestRun, TracedRun } from "../run.ts";
-import { runOnce, runTraced } from "../simulate.ts";
+import { runOnce, runTraced, tracedOf } from "../simulate.ts";
 import { type Candidate, preparedFor } from "./shrink/search.ts";
 
 /** Of each kind of change, so that a run that was not shrunk costs no more than a few others. */
@@ -33,10 +33,11 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
     ...(faults.length === 0 && scenario.clients.length > 1 ? [[{ kind: "apart" }, alone] as const] : []),
     ...Array.from({ length: maxTried }, (_, i) => [{ kind: "delays" }, { ...whole, networkSeed: seed + i + 1 }] as const),
   ];
-  for (const [change, candidate] of changes) {
+  for (const [i, [change, candidate]] of changes.entries()) {
     const other = preparedFor(prepared, candidate);
-    if (runOnce(other, candidate.networkSeed).verdict !== "valid") continue;
-    return { ...run, nearest: { change, run: runTraced(other, candidate.networkSeed) } };
+    // A shrunk plan nearly always passes after the first change, so that run is traced at once.
+    const tried = (i === 0 ? runTraced : runOnce)(other, candidate.networkSeed);
+    if (tried.verdict === "valid") return { ...run, nearest: { change, run: tracedOf(other, tried) } };
   }
   return run;
 }

@@ -42,7 +42,7 @@ export interface SitePass extends DelaySite {
   readonly thread?: string;
   readonly threadCount?: number;
   /** Tells apart the places in an executable that lead to one system call or lock function. */
-  readonly callSite?: number;
+  readonly callSite?: number | undefined;
   /** Reads the thread's stack. Only in a run that is traced for a report. */
   readonly stack?: (() => CallStack | undefined) | undefined;
 }

@@ -5,7 +5,8 @@ import { type CommandNode, defineApp } from "seedquake/app";
 
 const topic = "records";
 const jars = "target/dependency";
-const java = ["-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", `${jars}/*`];
+const compiler = ["-XX:TieredStopAtLevel=1", "-XX:-UseDynamicNumberOfCompilerThreads", "-XX:CICompilerCount=1"];
+const java = ["-Xmx256m", ...compiler, "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", `${jars}/*`];
 
 function config(node: CommandNode): Record<string, string> {
   const settings = {

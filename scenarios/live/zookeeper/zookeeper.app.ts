@@ -32,7 +32,15 @@ function config(node: CommandNode): Record<string, string> {
 function args(node: CommandNode): string[] {
   // The last two keep Java from writing to /tmp, and from asking a name server for the name of this machine.
   const java = ["-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djdk.net.hosts.file=/etc/hosts"];
-  return [...java, "-cp", jars.join(":"), "org.apache.zookeeper.server.quorum.QuorumPeerMain", `${node.folder}/zoo.cfg`];
+  const compiler = ["-XX:-UseDynamicNumberOfCompilerThreads", "-XX:CICompilerCount=1"];
+  return [
+    ...java,
+    ...compiler,
+    "-cp",
+    jars.join(":"),
+    "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+    `${node.folder}/zoo.cfg`,
+  ];
 }
 
 interface Link {

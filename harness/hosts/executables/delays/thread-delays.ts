@@ -182,7 +182,8 @@ export class ThreadDelays {
     siteCount: number,
     thread: string,
   ): number | undefined {
-    return this.faults.at({ ...site, passes, siteCount, thread, threadCount: this.labels.size });
+    const { line, operation, isOwn, callSite, stack } = site;
+    return this.faults.at({ line, operation, isOwn, callSite, stack, passes, siteCount, thread, threadCount: this.labels.size });
   }
 
   private identityOf(thread: Thread): Identity {

@@ -10,7 +10,7 @@ import type { PlannedOperation } from "../../../workloads/workload.ts";
 import type { Plan, Scenario } from "../../../worlds/scenario.ts";
 import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
 import type { Run, Violation } from "../../run.ts";
-import { type Heartbeat, record, runOnce, tracedOf } from "../../simulate.ts";
+import { type Heartbeat, type RunOptions, record, runOnce, tracedOf } from "../../simulate.ts";
 import { exitCause } from "../violation-shape.ts";
 
 /** The input of one run, which shrinking tries to reduce. */
@@ -40,6 +40,9 @@ const longer = { times: 1.25, events: 1_500 } as const;
 
 /** How often a candidate is run in a world whose runs do not repeat. */
 const tries = 3;
+
+/** The steps of shrinking need neither source lines nor states. */
+const bareTrace = { trace: true, sites: false, states: false } as const;
 
 /** Two violations of the same kind: the same family, check and cause of an exit. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
@@ -86,6 +89,8 @@ export class Search implements Best {
   private readonly tried = new Set<string>();
   /** Changes rejected since the last `forgetRejected`, keyed by the change and not by the resulting candidate. */
   private readonly rejected = new Set<string>();
+  /** The last trace of complete servers, whose runs are too slow to repeat for each step that reads it. */
+  private traced: { readonly candidate: Candidate; readonly trace: readonly TraceRecord[] } | undefined;
   private patient = false;
   private smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
   /** Whether a phase under `reserveBudget` ran out of budget. A larger budget may find a smaller result. */
@@ -205,7 +210,9 @@ export class Search implements Best {
   private attempt(candidate: Candidate, max: number): Run {
     const { repeats } = this.prepared.world;
     if (!repeats && this.found === undefined) return this.first;
-    const options = { plan: candidate.plan, budgets: this.budgets(max) };
+    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max) };
+    if (this.countsTime && this.found === undefined)
+      options = { ...options, ...bareTrace, onRecording: ({ trace }) => this.keepTrace(candidate, trace) };
     for (let left = repeats ? 1 : tries; ; ) {
       const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
       this.runs++;
@@ -307,11 +314,17 @@ export class Search implements Best {
   trace(): readonly TraceRecord[] {
     if (this.over) return [];
     if (!this.prepared.world.repeats) return tracedOf(this.prepared, this.run).trace;
+    if (this.traced?.candidate === this.best) return this.traced.trace;
     this.runs++;
     if (this.countsTime) this.work += this.run.activity?.workUs ?? 0;
     const { best } = this;
-    const options = { trace: true, plan: best.plan, sites: false, states: false };
-    return record(preparedFor(this.prepared, best), best.networkSeed, options).trace;
+    const { trace } = record(preparedFor(this.prepared, best), best.networkSeed, { ...bareTrace, plan: best.plan });
+    if (this.countsTime) this.keepTrace(best, trace);
+    return trace;
+  }
+
+  private keepTrace(candidate: Candidate, trace: readonly TraceRecord[]): void {
+    this.traced = { candidate, trace };
   }
 
   with(plan: Partial<Plan>, scenario: Partial<Scenario> = {}): Candidate {
