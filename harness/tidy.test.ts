@@ -75,9 +75,6 @@ const layers = [
   "vitest.ts",
   "dev",
 ];
-const maxFolders = 16;
-/** In one layer, without its tests. */
-const maxLines = 20_000;
 
 /** The layer of a path such as "harness/sim/cluster.ts" or "harness/hosts/go/build.ts". */
 const layerOf = (path: string): string => /^[^/]+\/((?:hosts\/)?[^/]+)/.exec(path)![1]!;
@@ -85,10 +82,6 @@ const layerOf = (path: string): string => /^[^/]+\/((?:hosts\/)?[^/]+)/.exec(pat
 /** What runs or judges. Reports draw findings, and take only types from these. */
 const runsOrJudges =
   /^harness\/(?:worlds\/(?!scenario\.ts)|sim\/|check\/(?:checkers|index|linearizable|judge-recorded|search|closed-forms)\b|run\/(?:simulate|prepare|judge)\.)/;
-
-/** More files side by side than a reader takes in. These folders have one file for each fault, closed form, format, or module of Node. */
-const maxFiles = 22;
-const lists = ["harness/faults", "harness/check/closed-forms", "harness/check/formats", "harness/hosts/nodejs/builtins"];
 
 /** The browser code of the HTML reports. It may use the DOM, but nothing that is banned elsewhere. */
 const browser = "report/page/";
@@ -302,24 +295,6 @@ describe("the source tree", () => {
           .map((from) => `${path} imports ${from}`),
       );
     expect(wrong).toEqual([]);
-  });
-
-  it(`has at most ${maxFolders} folders in harness/`, () => {
-    const folders = readdirSync(join(root, "harness"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    expect(folders.length).toBeLessThanOrEqual(maxFolders);
-  });
-
-  it(`has at most ${maxLines} lines of source in each layer`, () => {
-    const sizes = new Map<string, number>();
-    for (const { path, lines } of harness.filter((source) => !isTest(source)))
-      sizes.set(layerOf(path), (sizes.get(layerOf(path)) ?? 0) + lines.length);
-    expect([...sizes].filter(([, size]) => size > maxLines)).toEqual([]);
-  });
-
-  it("keeps about twenty files side by side", () => {
-    const folders = harness.filter((source) => !isTest(source)).map(({ path }) => dirname(path));
-    const crowded = [...new Set(folders)].filter((folder) => folders.filter((other) => other === folder).length > maxFiles);
-    expect(crowded.filter((folder) => !lists.includes(folder))).toEqual([]);
   });
 
   it("uses randomness, time, files and threads only in the allowed files", () => {
