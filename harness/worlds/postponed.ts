@@ -16,6 +16,11 @@ export function retimed(fault: PlannedFault, change: (us: number) => number): Pl
   return moment.fromUs === undefined ? fault : { ...fault, moment: { ...moment, fromUs: change(moment.fromUs) } };
 }
 
+/** The time at which a fault begins, or from which it waits for its moment, in µs. Undefined if it counts moments from the start of the run. */
+export function plannedUs({ atUs, moment }: PlannedFault): number | undefined {
+  return moment === undefined ? atUs : moment.fromUs;
+}
+
 export function postponed(plan: Plan, leadUs: number): Plan {
   if (leadUs === 0) return plan;
   return {

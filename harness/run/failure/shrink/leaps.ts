@@ -4,6 +4,7 @@
  * more attempts than a small one, and a shorter run makes all later attempts cheaper.
  */
 
+import { plannedUs, retimed } from "../../../worlds/postponed.ts";
 import type { PlannedFault } from "../../../faults/fault.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import { Chance } from "../../strategies/chance.ts";
@@ -43,7 +44,9 @@ function withoutStretch(search: Best, fromUs: number, toUs: number): Candidate {
   const moved = (us: number): number => (us >= toUs ? us - (toUs - fromUs) : Math.min(us, fromUs));
   const isOutside = ({ atUs }: { readonly atUs: number }): boolean => atUs < fromUs || atUs >= toUs;
   const movedFault = (fault: PlannedFault): PlannedFault[] => {
-    if (fault.moment !== undefined) return [fault];
+    const beginUs = plannedUs(fault);
+    if (beginUs === undefined) return [fault];
+    if (fault.moment !== undefined) return isOutside({ atUs: beginUs }) ? [retimed(fault, moved)] : [];
     const atUs = moved(fault.atUs);
     if (fault.forUs === undefined) return isOutside(fault) ? [{ ...fault, atUs }] : [];
     const forUs = moved(fault.atUs + fault.forUs) - atUs;
@@ -79,7 +82,7 @@ export const leaps: readonly Leap[] = [
   function calmBeginning(search, chance) {
     const untilUs = timeAt(search, chance.between(30, 95));
     return withPlan(search, {
-      faults: search.best.plan.faults.filter(({ atUs, forUs = 0, moment }) => moment !== undefined || atUs + forUs >= untilUs),
+      faults: search.best.plan.faults.filter((fault) => (plannedUs(fault) ?? untilUs) + (fault.forUs ?? 0) >= untilUs),
     });
   },
   function fewerKindsOfFaults(search, chance) {

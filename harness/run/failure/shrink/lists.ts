@@ -1,5 +1,6 @@
 /** Removes operations and faults: all at once, in ever smaller chunks, singly, and finally in pairs. */
 
+import { plannedUs } from "../../../worlds/postponed.ts";
 import type { PlannedFault } from "../../../faults/fault.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
 import type { Candidate, Search } from "./search.ts";
@@ -38,8 +39,11 @@ export function endEarlier(search: Search): void {
   let [passesUs, failsUs] = [Math.min(healAtUs, ...[...operations, ...faults].map(({ atUs }) => atUs)), healAtUs];
   for (let i = 0; i < bisections && !search.over; i++) {
     const endUs = Math.floor((passesUs + failsUs) / 2);
-    const isEarly = ({ atUs }: Part): boolean => atUs < endUs;
-    const early = { operations: operations.filter(isEarly), faults: faults.filter(isEarly), healAtUs: endUs };
+    const early = {
+      operations: operations.filter(({ atUs }) => atUs < endUs),
+      faults: faults.filter((fault) => (plannedUs(fault) ?? fault.atUs) < endUs),
+      healAtUs: endUs,
+    };
     if (search.accepts(search.with(early))) failsUs = endUs;
     else passesUs = endUs;
   }
