@@ -8,7 +8,8 @@ import type { Run } from "../run/run.ts";
 export const fruitlessRuns = 3;
 
 /** Whether no operation succeeded, neither under faults nor after them. */
-export function isFruitless({ operations, violation, unknownCode }: Run): boolean {
+export function isFruitless({ operations, violation, unknownCode, setUpEvidence }: Run): boolean {
+  if (setUpEvidence !== undefined) return true;
   return operations.asked > 0 && operations.ok === 0 && (violation?.check === "liveness" || unknownCode === "cannot-host");
 }
 

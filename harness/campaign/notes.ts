@@ -27,7 +27,7 @@ export function notesOf(
   results: Results,
   requests?: ServerRequests,
 ): Pick<Campaign, "notes"> {
-  const isPass = results.invalid === 0 && scenario.explicit === undefined;
+  const isPass = results.invalid === 0 && (results.valid > 0 || results.runs === 0) && scenario.explicit === undefined;
   const { notes: ofSystem = [], maintenance = [] } = protocol as System;
   const notes = [
     ...(scenario.notes ?? []),

@@ -33,6 +33,8 @@ export interface FailureGroup {
 }
 
 interface Unjudged {
+  /** See `Run`. */
+  readonly isDryRun?: true;
   readonly seed: number;
   readonly sentence: string;
   /** Absent in journals of the first release. */
@@ -152,7 +154,10 @@ export class CampaignTotals {
     this.distinct.add(run.digest);
     this.behaviours?.add(behaviourOf(run));
     this.addDigest(digestAt(run.seed, run.digest));
-    if (run.verdict === "unknown") this.noteUnjudged({ seed: run.seed, sentence: run.unknown!, code: run.unknownCode });
+    if (run.verdict === "unknown") {
+      const sentence = [run.unknown, ...(run.setUpEvidence ?? [])].join("\n");
+      this.noteUnjudged({ seed: run.seed, sentence, code: run.unknownCode, ...(run.isDryRun && { isDryRun: true }) });
+    }
     if (run.exceeded !== undefined) this.addExceeded({ runs: 1, seed: run.seed, sentence: run.exceeded });
     for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });
     for (const fact of run.facts ?? []) this.facts.add(fact);

@@ -75,6 +75,7 @@ export function judgeRun(
     verdict: finding.verdict,
     ...(finding.verdict === "invalid" && { violation: finding.violation }),
     ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
+    ...(finding.verdict !== "valid" && recording.brokenSetUp && { setUpEvidence: recording.brokenSetUp.slice(1) }),
     ...(exceeded === undefined ? {} : { exceeded }),
     ...(finding.verdict === "invalid" && recording.destroyed?.length ? { destroyed: recording.destroyed } : {}),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),

@@ -5,6 +5,8 @@ import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
+import type { Run } from "./run.ts";
+import { setUpFailure } from "./set-up.ts";
 import { record } from "./simulate.ts";
 import { Census, type Profile } from "./strategies/profile.ts";
 
@@ -35,6 +37,17 @@ export interface SingleDryRun {
   readonly profile: Profile;
   /** False if its executables each had only one thread. */
   readonly hasThreads: boolean;
+  /** The run itself, if it has shown that the set-up does not work. */
+  readonly failure?: Run | undefined;
+}
+
+/** Carries a failed dry run past the cache, since the next command must see whether it has been corrected. */
+class Unsaved {
+  readonly result: SingleDryRun;
+
+  constructor(result: SingleDryRun) {
+    this.result = result;
+  }
 }
 
 /** One run for both the start-up time and the profile, in a world that postpones a plan by itself until the system is ready. */
@@ -45,9 +58,17 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const plan = withStartFaults(planOfSeed(measuredSeed), false);
     const recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
-    return { startUp, profile: census.profile(), hasThreads: recording.activity?.hasThreads !== false };
+    const result = { startUp, profile: census.profile(), hasThreads: recording.activity?.hasThreads !== false };
+    const failure = setUpFailure(prepared, measuredSeed, plan, recording);
+    if (failure !== undefined) throw new Unsaved({ ...result, failure });
+    return result;
   };
-  return keptOnDisk(prepared, "dry run", measure, true);
+  try {
+    return keptOnDisk(prepared, "dry run", measure, true);
+  } catch (error) {
+    if (error instanceof Unsaved) return error.result;
+    throw error;
+  }
 }
 
 function startUpOf({ readyAtUs = 0, program }: Recording): StartUp {

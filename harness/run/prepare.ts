@@ -113,6 +113,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     linearizable: checkers.some(({ name }) => name === linearizability),
     plan: (seed) =>
       scenario.explicit?.plan ?? found(seed) ?? timed(maintained(aimed(prepared, plans.plan(seed), seed), seed), seed),
+    failedDryRun: () => [shared, ...(shared.bySize?.values() ?? [])].find(({ single }) => single?.failure)?.single?.failure,
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   if (scenario.fewest !== undefined)

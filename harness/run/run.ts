@@ -33,6 +33,10 @@ export interface Run {
   readonly unknown?: string;
   /** The same as a code of `seedquake explain`. */
   readonly unknownCode?: Code;
+  /** If the set-up did not work: what the clients have received and the servers have printed. */
+  readonly setUpEvidence?: readonly string[];
+  /** It is a failed dry run, which takes the place of the campaign's first seed. */
+  readonly isDryRun?: true;
   /** That more durable state was destroyed than the protocol bears, in a sentence without a stop. */
   readonly exceeded?: string;
   /** Only beside a violation: the servers whose durable state a fault has wiped, set back or damaged. */

@@ -6,6 +6,7 @@ import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { type Executor, type LongRun, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
+import type { FirstRunEvent } from "./first-run.ts";
 import { beatAt, positionOf } from "./heartbeat.ts";
 import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";
@@ -35,6 +36,8 @@ export interface PoolOptions {
   readonly reportsWarnings?: boolean | undefined;
   /** See `Reruns.showProgress`. */
   readonly onSearchProgress?: ((scenario: Scenario, text: string) => void) | undefined;
+  /** Called during the first run that each worker makes of complete servers. `job` tells those runs apart. */
+  readonly onFirstRun?: ((scenario: Scenario, event: FirstRunEvent, job: number) => void) | undefined;
 }
 
 interface Job {
@@ -260,9 +263,13 @@ export class Pool implements Executor {
       seen: -1,
       seenAt: readClocks(),
     };
-    worker.on("message", ({ id, result, error, thrown, found, suspicion, searchProgress }: WorkerMessage) => {
+    worker.on("message", ({ id, result, error, thrown, found, suspicion, searchProgress, firstRun }: WorkerMessage) => {
       const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
+      if (firstRun !== undefined) {
+        pool.options.onFirstRun?.(job.task.scenario, firstRun, id);
+        return;
+      }
       if (searchProgress !== undefined) {
         pool.options.onSearchProgress?.(job.task.scenario, searchProgress);
         return;

@@ -332,6 +332,11 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
   for (let i = 0; i < task.count; i++) {
     outside.begins?.(i);
     const plan = prepared.plan(task.firstSeed + i);
+    const failedDryRun = prepared.failedDryRun?.();
+    if (failedDryRun !== undefined) {
+      runs.push({ ...failedDryRun, seed: task.firstSeed + i });
+      return;
+    }
     const startMs = nowMs();
     const run = runOnce(prepared, task.firstSeed + i, { plan });
     const tookMs = nowMs() - startMs;

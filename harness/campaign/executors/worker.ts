@@ -11,6 +11,7 @@ import { maxRemarks } from "../../sim/model/remarks.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { writeStacks } from "../project/written-stacks.ts";
+import { FirstRun, type FirstRunEvent } from "./first-run.ts";
 import { beatAt, heartOf, keepLine, wideAt } from "./heartbeat.ts";
 import type { Suspicion, Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";
@@ -31,7 +32,7 @@ export interface WorkerJob {
   readonly task: Task;
 }
 
-/** What a worker says about a job. Only `found`, `suspicion` and `searchProgress` may come before its last word. */
+/** What a worker says about a job. Only `found`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
 export interface WorkerMessage {
   readonly id: number;
   readonly result?: unknown;
@@ -43,6 +44,7 @@ export interface WorkerMessage {
   readonly found?: Pick<Run, "seed" | "violation" | "coverage">;
   readonly suspicion?: Suspicion;
   readonly searchProgress?: string;
+  readonly firstRun?: FirstRunEvent;
 }
 
 /** The bundle's entry file uses this to keep the compiled code. */
@@ -54,7 +56,12 @@ writeStacks();
 /** Shared with the pool and its watchdog. */
 const heart = heartOf(workerData as SharedArrayBuffer);
 const { beats, wide } = heart;
-printing.onLine = (line) => keepLine(heart, line);
+const firstRun = new FirstRun((event) => say({ id: job, firstRun: event }));
+printing.onLine = (line, node = "") => {
+  keepLine(heart, line);
+  firstRun.onLine(line, node);
+};
+printing.onStage = (text) => firstRun.onStage(text);
 printing.onProgress = () => void beats[beatAt.pulse]!++;
 
 /** The warnings of this job that were not printed. */
@@ -105,7 +112,8 @@ function begins(index: number): void {
 const observer: TaskObserver = {
   watcher: {
     beat,
-    begins(_prepared, seed) {
+    begins(prepared, seed) {
+      firstRun.begin(prepared);
       beat(0, 0, 0);
       beats[beatAt.begun]!++;
       wide[wideAt.seed] = seed;

@@ -220,6 +220,8 @@ export interface Recording {
   readonly overloaded?: string | undefined;
   /** A limit of the simulation that a hosted program has reached. A violation may be due to it, and so is not reported as one. */
   readonly hostLimit?: string;
+  /** If complete servers never got ready or served nothing, although no fault had an effect: that sentence, and lines of evidence. */
+  readonly brokenSetUp?: readonly string[];
   /** Only for a workload that uses instruments, in a world that has them. */
   readonly observations?: Observations;
   /** Only with `old`: when nodes changed their version, and for a simulated app what waited for its migrations. */

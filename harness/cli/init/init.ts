@@ -47,7 +47,7 @@ export const add: Add = (cli, end) => {
     .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
     .option(
       "--app <entry>",
-      "add an app and a scenario to the current project, for the server with this entry file, Go package or executable",
+      "add an app and a scenario to the current project, for the server with this entry file, Go package, executable or jar",
     )
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")

@@ -51,6 +51,7 @@ import { announcer } from "./announce.ts";
 import { BaselineGate } from "./baseline.ts";
 import { ciPrefix, summarize } from "./ci.ts";
 import { destinations, reporterDoc } from "./destinations.ts";
+import { showFirstRuns } from "./first-run.ts";
 import { catchInterrupts } from "./interrupts.ts";
 import { lostFailures, openJournals } from "./journals.ts";
 import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
@@ -136,7 +137,10 @@ export const add: Add = (cli, end) => {
     .addOption(new Option("--retries [n]").hideHelp())
     .option("--watch", "watch the files and run the affected scenarios after every change")
     .addOption(logLevelOption("the lowest level that run.log contains"))
-    .option("--verbose", "also print faults, responses, goals and latencies, and how each expected failure was found")
+    .option(
+      "--verbose",
+      "also print the servers' output in the first run, faults, responses, goals, latencies, and how each expected failure was found",
+    )
     .addOption(futuresOption())
     .addOption(outOption())
     .addOption(shrinkOption().default("first"))
@@ -230,7 +234,16 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
   const expectedTasks = flags.time === undefined ? scenarios.reduce((sum, { runs }) => sum + (flags.runs ?? runs), 0) : undefined;
   const onSearchProgress = (scenario: Scenario, text: string): void => status.search(scenario, text);
-  const threads = { workers: flags.workers, expectedTasks, registry, own: catalogue.own, onSearchProgress, ...listeners };
+  const onFirstRun = terminal.live && showFirstRuns(status, say, flags.verbose === true);
+  const threads = {
+    workers: flags.workers,
+    expectedTasks,
+    registry,
+    own: catalogue.own,
+    onSearchProgress,
+    onFirstRun,
+    ...listeners,
+  };
   const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));
   const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
 

@@ -8,9 +8,12 @@ import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { complain } from "../terminal.ts";
 
 const logEveryMs = 30_000;
+/** A start that takes less time needs no line in a log. */
+const quietMs = 5_000;
 
 export class Status {
   private readonly bar: SingleBar | undefined;
+  private readonly startedMs = performance.now();
   private shown = false;
   private loggedMs = Number.NEGATIVE_INFINITY;
   private latest: string | undefined;
@@ -50,6 +53,13 @@ export class Status {
         Math.max(0, time.of - time.elapsed),
         () => `${runs} ${rate}`,
       );
+  }
+
+  /** Shows a stage of a long run: beside the bar, or as a line if there is no bar. */
+  stage(text: string): void {
+    const elapsedMs = performance.now() - this.startedMs;
+    if (this.bar !== undefined) this.show("", 0, 1, undefined, () => text);
+    else if (elapsedMs >= quietMs) complain(`after ${roughly(elapsedMs)}: ${text}`);
   }
 
   /** Records how far the search of a scenario has come, for `logWhileSilent`. */

@@ -36,12 +36,21 @@ describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files 
     ["c.crash", "contract", "SIGSEGV in next_id"],
     ["c.assertion", "contract", "!is_restart"],
     ["c.starts", "starts", "the counter file already exists"],
-    ["c.power-cut", "unique", "both got 1"],
     ["c.power-cut-at-write", "unique", "both got 1"],
-  ])("the counterexample %s still shows its bug", { tags: "gate" }, expectBug);
+  ])("the counterexample %s still shows its bug", expectBug);
+
+  it("the counterexample c.power-cut still shows its bug", { tags: "gate" }, () =>
+    expectBug("c.power-cut", "unique", "both got 1"),
+  );
 
   it.each(["crash", "assertion", "starts", "power-cut"])("the baseline still matches the failure %s", async (name) => {
     await expectCommand(`run c.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`, 0, "1 known");
+  });
+
+  it("a baseline still matches a hung recovery, which it knows as a violation of liveness", async () => {
+    const run = "run hangs.yaml --workers 1 --futures 1 --shrink none";
+    await expectCommand(run, 1, "starts is violated");
+    await expectCommand(`${run} --baseline hangs.json`, 0, "1 known");
   });
 
   it("the journals of two shards merge and resume", async () => {

@@ -15,6 +15,7 @@ import { requestDiagnostics } from "../nodejs/diagnostics/failed-requests.ts";
 import { notice } from "../nodejs/diagnostics/notices.ts";
 import { type NodeMachineOptions, type NodeProcess, withNode } from "../nodejs/node-process.ts";
 import { Contacts } from "./contacts.ts";
+import type { LastResponse } from "./startup/last-output.ts";
 import { getReady, type Readiness } from "./startup/readiness.ts";
 
 /** How long a client waits after an error before it goes on, in ms. */
@@ -30,6 +31,7 @@ export class ClientMachine extends Machine<NodeProcess> {
   private readonly forApi: ForApi | undefined;
   private readonly runInfo: RunInfo | undefined;
   private readonly contacts = new Contacts();
+  private readonly lastResponse: LastResponse | undefined;
   /** That of the current process. */
   private appClient: AppClient | undefined;
   /** How many calls of `ready` for restarted servers are in progress. */
@@ -48,11 +50,15 @@ export class ClientMachine extends Machine<NodeProcess> {
   ) {
     super(ctx as Context, {
       ...withNode(ctx.id, { ...options, isClient: true, onLoaded: () => this.loaded() }),
-      onTransmit: (to, segment) => this.contacts.onTransmit(to, segment, this.readyCalls > 0),
+      onTransmit: (to, segment) => {
+        this.contacts.onTransmit(to, segment, this.readyCalls > 0);
+        this.lastResponse?.onSent(segment);
+      },
     });
     this.client = ctx;
     this.policy = policy;
     this.readiness = readiness;
+    this.lastResponse = readiness?.diagnosis.responseOf(ctx.id);
     this.forApi = forApi;
     this.runInfo = runInfo;
   }
@@ -69,6 +75,11 @@ export class ClientMachine extends Machine<NodeProcess> {
     getReady(proc, (this.process?.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
       this.escaped(new CannotHostError(error.message)),
     );
+  }
+
+  override onMessage(from: string, message: unknown): void {
+    this.lastResponse?.onReceived(from, message as Segment);
+    super.onMessage(from, message);
   }
 
   override onTimer(name: string): void {

@@ -14,6 +14,7 @@ import { listGoroutines } from "../go/goroutines.ts";
 import { countActivity, withRemarks } from "../machine/activity.ts";
 import { recordStacks } from "../machine/call-stacks.ts";
 import { datagramType } from "../machine/network/segment.ts";
+import { printing } from "../machine/printing.ts";
 import { watchActs } from "../nodejs/acts.ts";
 import { recordCoverage } from "../nodejs/coverage/recorder.ts";
 import { withHostLimit } from "../nodejs/diagnostics/limits.ts";
@@ -187,8 +188,11 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       const recording = withInputs(hosting?.root, () => (setup.workload.usesInstruments === true ? run() : withHostLimit(run)));
       for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
       const program = checksEnd || setup.workload.runsToEnd ? app?.ends?.resultOf(plan, recording.firstEffectsUs) : undefined;
+      const diagnosis = hasServers && app?.waits === true && program === undefined ? app.readiness.diagnosis : undefined;
+      const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask);
       return {
         ...recording,
+        ...(brokenSetUp && { brokenSetUp }),
         ...(program && { program }),
         restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
         ...(readyAtUs !== undefined && { readyAtUs }),
@@ -228,10 +232,17 @@ export const hostedWorld: World = worldOfApp();
 /** Returns when that was, or undefined if never. Where the run waits, a client ends it if the app takes too long. */
 function runUntilReady(cluster: Cluster, { readiness, waits }: ReturnType<Hosting["begin"]>): number | undefined {
   const lastUs = (waits ? 4 : 1) * longestStartMs * 1_000;
+  let shownUp = -1;
   for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
+    const up = readiness.servers.size - readiness.deaf.length;
+    if (up > shownUp) printing.onStage(`${up} of ${readiness.servers.size} servers are up`);
+    shownUp = Math.max(shownUp, up);
     cluster.runUntil(atUs);
     if (cluster.stop !== undefined) break;
-    if (waits ? readiness.areClientsReady : readiness.deaf.length === 0) return atUs;
+    if (waits ? readiness.areClientsReady : readiness.deaf.length === 0) {
+      printing.onStage("the app is ready, and the clients have begun");
+      return atUs;
+    }
   }
   return undefined;
 }

@@ -147,6 +147,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   private readonly progress: Progress;
   /** When the timer of the kernel is due, which works while the process stands still. */
   private kernelArmedMs = Number.POSITIVE_INFINITY;
+  /** Gets each line that its processes print. */
+  onLine: ((line: string) => void) | undefined;
   /** How often the kernel has taken each segment that the process has not come to yet. */
   private readonly taken = new Map<Segment, number>();
   /** Where a process ended that had done its work for good. */
@@ -227,7 +229,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.ctx.log(message);
   }
   print(line: string): void {
-    printing.onLine(this.options.mask?.(line) ?? line);
+    printing.onLine(this.options.mask?.(line) ?? line, this.id);
+    this.onLine?.(line);
     this.ctx.log(line);
     activity?.onLine(line);
     this.options.onPrint?.(line);

@@ -2,7 +2,9 @@
 
 export const printing = {
   /** Called as soon as a line is printed, because a handler that never returns leaves no trace of its lines. */
-  onLine(_line: string): void {},
+  onLine(_line: string, _node = ""): void {},
+  /** Called when the start of an app has made progress, as in "2 of 3 servers are up". */
+  onStage(_text: string): void {},
   /** Tells the watchdog that the handler is not stuck. Only for a process whose work in one handler has limits of its own. */
   onProgress(): void {},
   /** If set, it gets the warnings of each run, which are then not printed. */

@@ -190,6 +190,7 @@ function reasonBeside({ scenario, verdict, code, reason, failures }: Campaign): 
   // The reason gives the share of schedules covered.
   if (scenario.strategy === "exhaustive") return [reason];
   if (verdict === "as expected" || (verdict === "interrupted" && failures[0]?.unconfirmed === true)) return [];
+  if (code === "not-judged") return reason.split("\n");
   // In the other cases the reason only repeats the first failure, as it was before shrinking.
   if (verdict !== "violation" || failures.length === 0 || code === "limit-exceeded") return [reason];
   return scenario.expect.kind === "valid" ? [] : [`expected a violation of ${scenario.expect.check}, but found another`];

@@ -58,6 +58,8 @@ export function planByProfiles(site: Site, only?: ProfileName): Transform {
     const { name, turn } = turnOf(rotationOf(new Map(names.map((one) => [one, weightOf(one, site)]))), seed);
     const draft = new Draft(site, app, plan, { chance, seed, turn });
     builders[name](draft);
-    return { ...shutDownRemoved(avoidIdleSpares(site, draft.finish(), chance), chance), profile: name };
+    const built = avoidIdleSpares(site, draft.finish(), chance);
+    // The strategy behind `listed` has already decided whether removed servers are shut down.
+    return { ...(name === "listed" ? built : shutDownRemoved(built, chance)), profile: name };
   };
 }

@@ -89,12 +89,20 @@ function mainClasses(base: Codebase): MainClass[] {
   });
 }
 
+/** Every run pays for the start of the JVM, which these options shorten. */
+export const jvmOptions: readonly string[] = [
+  "-Xmx256m",
+  "-XX:TieredStopAtLevel=1",
+  "-XX:+UseSerialGC",
+  "-XX:-UsePerfData",
+  "-XX:-UseDynamicNumberOfCompilerThreads",
+  "-XX:CICompilerCount=1",
+];
+
 /** `jars`: a folder of them. */
 function javaProgram({ name, fullName }: MainClass, classes: readonly string[], jars: readonly string[]): BuiltProgram {
   const classPath = [...classes, ...jars.map((folder) => `${folder}/*`)].join(":");
-  // Every run pays for the start of the JVM, which these options shorten.
-  const options = ["-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
-  return { name, executable: "java", args: [...options, "-cp", classPath, fullName], readable: [...classes, ...jars] };
+  return { name, executable: "java", args: [...jvmOptions, "-cp", classPath, fullName], readable: [...classes, ...jars] };
 }
 
 function mavenPrograms(base: Codebase): BuiltProgram[] {

@@ -111,3 +111,17 @@ it("takes an executable on the PATH, or by its path", async () => {
   expect(named.read("scenarios/start-it.app.ts")).toContain('executable: "../bin/start it.sh"');
   expect((await named.start("init", "--app", "no-such-server").ended).status).toBe(2);
 });
+
+const jar = foreignProject();
+
+it("runs a jar with java, and with the options that shorten its start", async () => {
+  expect(await jar.start("init", "--app", "store-1.2.jar").ended).toEqual({
+    status: 2,
+    said: expect.stringContaining("build it first"),
+  });
+  jar.write("StoreServer.java", javaServer.replace(/^package .*/, "").replace("7000", "8080"));
+  execSync("javac StoreServer.java && jar cfe store-1.2.jar StoreServer StoreServer.class", { cwd: jar.folder });
+  await jar.init("--app", "store-1.2.jar");
+  expect(jar.read("scenarios/store.app.ts")).toContain('"-XX:CICompilerCount=1", "-jar", "../store-1.2.jar"');
+  expect(await jar.runOnce("store")).toEqual({ status: 3, said: expect.stringContaining("now fill in operate") });
+});

@@ -9,7 +9,7 @@ import { type Started, usersText, writeAndDescribe } from "../generated.ts";
 import { registerScenarioText } from "../register-texts.ts";
 import { filesOf, folder as scenarios } from "../server.ts";
 import { isCode, readCodebase } from "../survey/codebase.ts";
-import { type BuiltProgram, findBuiltPrograms } from "./builds.ts";
+import { type BuiltProgram, findBuiltPrograms, jvmOptions } from "./builds.ts";
 import { appText } from "./texts.ts";
 
 /** Names and roles are host names. */
@@ -64,18 +64,38 @@ function isForNode(path: string): boolean {
   return isCode(path) || !(line.startsWith("\x7fELF") || line.startsWith("#!")) || /^#!.*\b(?:node|tsx|ts-node)\b/.test(line);
 }
 
+/** A path outside the project stays absolute. */
+function fromScenarios(project: string, path: string): string {
+  const near = relative(resolve(project, scenarios), path);
+  if (near.startsWith("../../")) return path;
+  return near.startsWith("../") ? near : `./${near}`;
+}
+
+function initJar(project: string, named: string): Started {
+  const path = resolve(project, named);
+  if (!existsSync(path)) throw new UsageError(`--app ${named}: expected a jar, found no such file; build it first`, "init");
+  const jar = fromScenarios(project, path);
+  const name = basename(named).replace(/(?:-\d.*)?\.jar$/i, "");
+  return writeFiles(project, { name, executable: "java", args: [...jvmOptions, "-jar", jar], readable: [jar] }, [
+    "note: if the jar needs other jars, add their folder to `readable`",
+  ]);
+}
+
 /**
- * `named`: the path of an executable, a program that the project builds, or one on the PATH. Undefined if it is another file or a folder.
+ * `named`: the path of an executable or a jar, a program that the project builds, or one on the PATH. Undefined if it is another file or a folder.
  * @throws UsageError
  */
 export function initNamedExecutable(project: string, named: string): Started | undefined {
   const path = resolve(project, named);
-  const plain = { name: basename(named).replace(/\.(?:py|rb|pl|sh)$/, ""), args: [], readable: [] };
+  const plain = {
+    name: basename(named).replace(/\.(?:py|rb|pl|sh)$/, ""),
+    args: basename(named) === "java" ? jvmOptions : [],
+    readable: [],
+  };
+  if (/\.jar$/i.test(named)) return initJar(project, named);
   if (findExecutable(path, project) !== undefined) {
     if (isForNode(path)) return undefined;
-    const near = relative(resolve(project, scenarios), path);
-    const executable = near.startsWith("../../") ? path : near.startsWith("../") ? near : `./${near}`;
-    return writeFiles(project, { ...plain, executable });
+    return writeFiles(project, { ...plain, executable: fromScenarios(project, path) });
   }
   if (named.includes("/") || isCode(named)) return undefined;
   const programs = findBuiltPrograms(project, readCodebase(project));

@@ -16,8 +16,10 @@ function runWith(mode: string, fault: string, role: object = { executable: "./mo
   return run("ids.yaml", "--runs", "1", "--workers", "1", "--shrink", "none", ...args);
 }
 
-describe("an executable", { tags: "gate" }, () => {
-  it.each([
+const tagsOf = (mode: string): string[] => (["locked", "hangs", "child", "slow", "fail-stop"].includes(mode) ? ["gate"] : []);
+
+describe("an executable", () => {
+  const failing = [
     ["locked", kill, /ids2 cannot be restarted: it exited \d+ times in a row, last with code 3: the folder is locked/],
     ["quits", kill, /ids2 cannot be restarted: .* code 0/],
     ["relapses", kill, /ids2 cannot be restarted: .* the index is stale/],
@@ -29,22 +31,26 @@ describe("an executable", { tags: "gate" }, () => {
     ["handles-fault", pause, /ids2 died of SIGSEGV in tick/],
     ["careless", failSync, /ids2 died of SIGSEGV/],
     ["aborts-later", killPeer, /ids2 died of SIGABRT/],
-  ])("fails: %s", async (mode, fault, expected) => {
-    const { said, status } = await runWith(mode, fault);
-    expect(said).toMatch(expected);
-    expect(status).toBe(1);
-  });
+  ] as const;
+  for (const [mode, fault, expected] of failing)
+    it(`fails: ${mode}`, { tags: tagsOf(mode) }, async () => {
+      const { said, status } = await runWith(mode, fault);
+      expect(said).toMatch(expected);
+      expect(status).toBe(1);
+    });
 
-  it.each([
+  const passing = [
     ["slow", kill, /1 as expected/],
     ["fail-stop", failSync, /ids died of SIGABRT in tick after fsync failed with EIO/],
     ["needs-peer", killPeer, /ids died of SIGABRT in tick after a connection to ids failed/],
     ["fences", pause, /ids exited with code 3 for no reason.*the lease has expired/],
-  ])("passes: %s", async (mode, fault, expected) => {
-    const { said, status } = await runWith(mode, fault);
-    expect(said).toMatch(expected);
-    expect(status).toBe(0);
-  });
+  ] as const;
+  for (const [mode, fault, expected] of passing)
+    it(`passes: ${mode}`, { tags: tagsOf(mode) }, async () => {
+      const { said, status } = await runWith(mode, fault);
+      expect(said).toMatch(expected);
+      expect(status).toBe(0);
+    });
 
   it("may abort only if its role expects that", async () => {
     expect((await runWith("aborts", pause, { executable: "./mortal", expectedExits: [3] })).status).toBe(1);

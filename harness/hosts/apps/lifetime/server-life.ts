@@ -76,7 +76,8 @@ export class ServerLife implements Life, ServerState {
   /** Servers that wait for each other must be up at the same time, so those are restarted without further delay. */
   get backoff(): number {
     const { failures } = this;
-    if (failures === undefined || this.machine.executable === undefined || this.run.isAppStarting()) return 1;
+    if (failures === undefined || this.machine.executable === undefined) return 1;
+    if (this.run.isAppStarting() && (this.hasContactedPeer || failures.last.hasListened)) return 1;
     if (this.hasStoppedAsExpected || failures.last.peerError !== undefined || failures.last.diskError !== undefined) return 1;
     return Math.min(maxBackoff, 2 ** Math.max(0, failures.count - 2));
   }
@@ -137,7 +138,8 @@ export class ServerLife implements Life, ServerState {
     }
 
     ctx.fact(describeExit(ended));
-    if (this.run.isAppStarting()) this.earlyExits++;
+    // A longer wait counts as several exits, so that a server has the same time to start however often it tries.
+    if (this.run.isAppStarting()) this.earlyExits += this.backoff;
     if (this.isTest) return this.endTest(ended, verdict);
     if (verdict?.kind === "violation") this.report(ended, node);
     else if (!isPlanned || ended.crash !== undefined) count(ctx.role, ended, verdict);

@@ -10,6 +10,7 @@ import { watchSql } from "../../databases/sql-activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { nothingSucceeded, recordLimit } from "../../nodejs/diagnostics/limits.ts";
+import { Diagnosis } from "./diagnosis.ts";
 import { Restarts } from "./restarts.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
@@ -28,6 +29,7 @@ export class Readiness {
   readonly sessions = new Map<NodeId, unknown>();
   readonly clients: readonly NodeId[];
   readonly restarts = new Restarts();
+  readonly diagnosis = new Diagnosis();
   /** Gets each machine that is watched. */
   onMachine: ((machine: Machine) => void) | undefined;
   private readonly machines = new Map<NodeId, Machine>();
@@ -46,6 +48,7 @@ export class Readiness {
     const { id } = machine;
     this.machines.set(id, machine);
     this.onMachine?.(machine);
+    this.diagnosis.watch(machine);
     this.ports.set(id, () => machine.port);
     // Nothing waits for a server that clients do not use themselves, nor for one without `ports` that has exited.
     recordLimit(`the port of ${id}`, {

@@ -4,12 +4,15 @@ import type { Search } from "./search.ts";
 
 type Part = { id: string; atUs: number };
 
-test("a plan is cut soon after the fault that did the damage, in a few runs", () => {
+test.each([
+  ["a time", (fault: Part) => fault],
+  ["a step on disk", ({ id, atUs }: Part) => ({ id, atUs: 0, moment: { fromUs: atUs } })],
+])("a plan is cut in a few runs, soon after the fault at %s that did the damage", (_, place) => {
   const parts = (prefix: string) => Array.from({ length: 64 }, (_, i) => ({ id: `${prefix}${i}`, atUs: i * 100_000 }));
   let runs = 0;
   const search = {
     over: false,
-    best: { plan: { operations: parts("o"), faults: parts("f"), healAtUs: 6_400_000 } },
+    best: { plan: { operations: parts("o"), faults: parts("f").map(place), healAtUs: 6_400_000 } },
     with: (plan: object) => ({ plan }),
     accepts(candidate: { plan: { operations: Part[]; faults: Part[]; healAtUs: number } }): boolean {
       runs++;

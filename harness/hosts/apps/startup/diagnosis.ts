@@ -1,0 +1,66 @@
+/** Explains a run of complete servers that never got ready, or in which no operation succeeded, although no fault had an effect. */
+
+import type { Recording } from "../../../check/checkers/recording.ts";
+import type { NodeId } from "../../../protocol.ts";
+import { shortened } from "../../../text/data.ts";
+import type { Machine } from "../../machine/machine.ts";
+import { LastLines, LastResponse, type Masker } from "./last-output.ts";
+
+const maxErrorLength = 400;
+
+export class Diagnosis {
+  /** By client. */
+  private readonly responses = new Map<NodeId, LastResponse>();
+  private readonly servers = new Map<NodeId, { readonly machine: Machine; readonly output: LastLines }>();
+
+  watch(machine: Machine): void {
+    const output = new LastLines();
+    machine.onLine = (line) => output.add(line);
+    this.servers.set(machine.id, { machine, output });
+  }
+
+  responseOf(client: NodeId): LastResponse {
+    const response = this.responses.get(client) ?? new LastResponse();
+    this.responses.set(client, response);
+    return response;
+  }
+
+  /** See `Recording.brokenSetUp`. `isReady`: whether the clients were able to begin. */
+  explain(recording: Recording, isReady: boolean, mask: Masker = (text) => text): string[] | undefined {
+    const problem = problemOf(recording, isReady);
+    if (problem === undefined) return undefined;
+    return [problem, ...this.clientLines(recording, mask), ...this.serverLines(mask)];
+  }
+
+  private clientLines({ history }: Recording, mask: Masker): string[] {
+    const lines: string[] = [];
+    const last = history.findLast(({ reason }) => reason !== undefined);
+    if (last !== undefined) lines.push(`the last error of ${last.client}: ${shortened(mask(last.reason!), maxErrorLength)}`);
+    const client = last?.client ?? [...this.responses.keys()][0] ?? "";
+    const response = this.responses.get(client)?.describe(mask);
+    if (response !== undefined) lines.push(`the last response that ${client} got, ${response}`);
+    return lines;
+  }
+
+  /** Servers with the same output share their lines. */
+  private serverLines(mask: Masker): string[] {
+    const byOutput = new Map<string, NodeId[]>();
+    for (const [id, { machine, output }] of this.servers) {
+      if (machine.ctx.spares.includes(id)) continue;
+      const key = output.select(mask).join("\n");
+      byOutput.set(key, [...(byOutput.get(key) ?? []), id]);
+    }
+    return [...byOutput].flatMap(([output, ids]) => {
+      if (output === "") return `${ids.join(", ")} printed nothing`;
+      return [`${ids.join(", ")} printed:`, ...output.split("\n").map((line) => `  ${line}`)];
+    });
+  }
+}
+
+function problemOf({ history, stop, hostLimit, firstEffectsUs, deadlock }: Recording, isReady: boolean): string | undefined {
+  if ((firstEffectsUs?.size ?? 0) > 0 || deadlock !== undefined || history.some(({ outcome }) => outcome === "ok"))
+    return undefined;
+  if (stop === undefined) return history.length === 0 ? undefined : (hostLimit ?? "no operation succeeded, even without faults");
+  if (stop.check === "cannot-host") return stop.sentence;
+  return isReady ? undefined : (hostLimit ?? `the app never got ready: ${stop.sentence}`);
+}
