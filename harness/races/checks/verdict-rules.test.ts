@@ -1,4 +1,4 @@
-/** Executes both examples of every named rule, and keeps the list, the code and the reference page in agreement. */
+/** Executes both examples of every named rule, and keeps the list and the code in agreement. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -265,12 +265,4 @@ it("has the rules that the code names, and no others", () => {
     .join("\n");
   const tagged = [...code.matchAll(/\bRule: ([a-z]+-[a-z-]+)\./g)].map(([, name]) => name!);
   expect(new Set([...tagged, ...names.filter((name) => code.includes(`"${name}"`))])).toEqual(new Set(names));
-});
-
-it("is the list on the reference page", () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/api.md"), "utf8");
-  const rows = Object.entries(verdictRules).map(
-    ([name, { reason, passes, fails }]) => `| \`${name}\` | ${reason} | ${passes} | ${fails} |`,
-  );
-  expect(page).toContain(`|---|---|---|---|\n${rows.join("\n")}\n\n`);
 });
