@@ -1,6 +1,6 @@
 /**
  * The named rules that decide verdicts, beyond "the outcome equals that of a serial ordering". The code that applies a rule carries its
- * name, and verdict-rules.test.ts executes both examples of each. docs/reference/api.md has the same list.
+ * name, and verdict-rules.test.ts executes both examples of each.
  */
 
 export interface VerdictRule {
