@@ -1,0 +1,7 @@
+/** The error for an image or a compose file that cannot be used. */
+
+/** The message names the file or the service, and says what to do. */
+export class ImageError extends Error {}
+
+/** A name from an archive, made safe to print. */
+export const quoted = (name: string): string => JSON.stringify(name.slice(0, 200));
