@@ -1,5 +1,7 @@
 /** Any Linux executable as the process of a simulated machine, together with its threads and the processes that it starts. */
 
+import { type Checkpoint, resume } from "./tasks/checkpoint.ts";
+import { Locks } from "../linux/files/locks.ts";
 import { basename } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../sim/contract/violation.ts";
@@ -57,6 +59,8 @@ export interface ExecutableOptions extends Omit<KernelOptions, "bootNs"> {
   /** Gets sentences for the user, such as that a thread has died. */
   readonly onWarning?: ((text: string) => void) | undefined;
   readonly onCall?: CallObserver | undefined;
+  /** The first process starts from here, instead of with `argv`. */
+  readonly checkpoint?: Checkpoint | undefined;
 }
 
 /** The machine's process is the first one. All others end with it, as in a container. */
@@ -96,7 +100,7 @@ export class ExecutableProcess implements Process {
     this.inspector = new Inspector(this.table);
     this.kernel.part(Warnings).onWarning = options.onWarning;
     this.output = new WatchedOutput(this.table, options.onLine);
-    this.streams = new StandardStreams(this.descriptors, this.output, options.onLine !== undefined);
+    this.streams = new StandardStreams(this.descriptors, this.output, options.onLine !== undefined || options.container?.hasInput === true);
     const tree = this.kernel.part(Tree);
     for (const volume of options.volumes) tree.mount(volume.at, volume);
     tree.onAbsent = (path) => {
@@ -109,6 +113,9 @@ export class ExecutableProcess implements Process {
   }
   get isDead(): boolean {
     return this.table.hasEnded;
+  }
+  get locks(): Locks {
+    return this.kernel.part(Locks);
   }
   get nextMs(): number | undefined {
     return this.scheduler.nextMs;
@@ -158,7 +165,7 @@ export class ExecutableProcess implements Process {
   }
 
   terminate(): boolean {
-    sendSignal(this.first!, { number: SIGTERM, code: SI_USER, pid: supervisorPid });
+    sendSignal(this.first!, { number: this.options.container?.stopSignal ?? SIGTERM, code: SI_USER, pid: supervisorPid });
     return this.first!.fatalSignal === undefined;
   }
 
@@ -190,7 +197,8 @@ export class ExecutableProcess implements Process {
   private load(process: LinuxProcess, argv: readonly string[]): { readonly code: string; readonly why: string } | undefined {
     const thread = new Thread(process, process.pid, "");
     try {
-      executeFromPath(thread, argv, this.env);
+      if (process === this.first && this.options.checkpoint !== undefined) resume(thread, this.options.checkpoint);
+      else executeFromPath(thread, argv, this.env);
     } catch (error) {
       const code = errorNameOf(error);
       if (code === undefined) throw error;

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { Decompress } from "fzstd";
-import { extract, type Headers } from "tar-stream";
+import { extract, type Header } from "tar-stream";
 import { ImageError } from "./error.ts";
 
 export type Chunks = AsyncIterable<Buffer>;
@@ -78,7 +78,7 @@ export interface TarOptions {
 export async function readTar(
   chunks: Chunks,
   { what, budget, digest }: TarOptions,
-  visit: (header: Headers, body: Chunks) => Promise<void>,
+  visit: (header: Header, body: Chunks) => Promise<void>,
 ): Promise<void> {
   const hash = createHash("sha256");
   async function* counted(): Chunks {
@@ -94,7 +94,7 @@ export async function readTar(
   try {
     for await (const entry of entries) {
       budget.spend(what, 0, 1);
-      await visit(entry.header, entry);
+      await visit(entry.header, entry as Chunks);
       entry.resume();
     }
   } catch (error) {

@@ -1,5 +1,6 @@
 /** What all processes of one start of a program share. The kernel ends with that program. */
 
+import type { Container } from "./container.ts";
 import { createHash } from "node:crypto";
 import type { Legacy } from "../../compat/formats.ts";
 import { defaultCpus, type ProcessHost } from "../machine/process.ts";
@@ -12,6 +13,7 @@ export interface KernelOptions extends MissingOptions {
   readonly cpus?: number | undefined;
   /** See `bootNs` of Clock. Default: 0. */
   readonly bootNs?: number;
+  readonly container?: Container | undefined;
 }
 
 /** Subclasses that a kernel creates in place of their base classes, by base class. See legacy/variants.ts. */
@@ -25,6 +27,7 @@ export class Kernel {
   readonly clock: Clock;
   readonly missing: MissingFeatures;
   readonly cpus: number;
+  readonly container: Container | undefined;
   /** A random number that differs between any two kernels. */
   readonly secret: number;
   /** Called before the programs run, for state that changes without a callback. */
@@ -38,11 +41,16 @@ export class Kernel {
   constructor(host: ProcessHost, options: KernelOptions, substitutes?: Substitutes) {
     this.substitutes = substitutes;
     this.host = host;
+    this.container = options.container;
     this.legacy = host.ctx.legacy;
     this.clock = new Clock(host, options.bootNs ?? 0);
     this.missing = new MissingFeatures(options);
     this.cpus = this.legacy.oneProcessor ? 1 : (options.cpus ?? defaultCpus);
     this.secret = host.draw() * 2 ** 20 + (host.draw() >>> 12);
+  }
+
+  get hostname(): string {
+    return this.container?.hostname ?? this.host.id;
   }
 
   /** The time since the machine started. */

@@ -11,6 +11,9 @@ export interface Status {
   /** Identifies the file system. */
   readonly device?: number;
   readonly inode?: number;
+  /** The owner. Default: the caller. */
+  readonly uid?: number;
+  readonly gid?: number;
   readonly links?: number;
   readonly size?: number;
   /** The space that it takes on the disk. Default: its size. */

@@ -1,5 +1,7 @@
 /** The system calls about a process itself and its machine: identity, limits, scheduling and randomness. */
 
+import { credentialsOf, isPrivileged } from "./container.ts";
+import { userCalls } from "./user-calls.ts";
 import { architecture } from "./abi/amd64.ts";
 import {
   GRND_INSECURE,
@@ -19,9 +21,9 @@ import {
 } from "./abi/process.ts";
 import { integers, wordIn, words } from "./abi/structures.ts";
 import { fail } from "./failure.ts";
-import { maxDescriptors, maxDeviceBytes, memoryBytes, stackBytes, userId } from "./limits.ts";
+import { maxDescriptors, maxDeviceBytes, memoryBytes, stackBytes } from "./limits.ts";
 import { absent, type CallTable, each, Flags, full, partial } from "./support.ts";
-import { giveOptional, type Handler, type ProcessState, randomBytesOf, type Task } from "./task.ts";
+import { giveOptional, type ProcessState, randomBytesOf, type Task } from "./task.ts";
 
 export const kernelRelease = "6.1.0";
 export const rusageBytes = 144;
@@ -55,13 +57,6 @@ function changeLimit(task: Task, pid: number, resource: number, newAt: number, o
   giveOptional(task, oldAt, words(...old));
 }
 
-/** An unprivileged process may only set the ids that it has. -1 leaves one as it is. */
-function setIds(count: number): Handler {
-  return (_task: Task, ...ids: number[]) => {
-    if (ids.slice(0, count).some((id) => id !== -1 && id !== userId)) fail("EPERM");
-  };
-}
-
 const isRealTime = (policy: number): boolean => policy === SCHED_FIFO || policy === SCHED_RR;
 
 /** The priority of a real-time policy. That of the others is 0. */
@@ -70,7 +65,6 @@ function priorityOf(policy: number, realTime: number): number {
   return isRealTime(policy) ? realTime : 0;
 }
 
-const oneUser = `Every process has the user and the group ${userId}, and no privileges.`;
 const onlyOpenFiles = "Only RLIMIT_NOFILE is enforced.";
 const seedDecides = "It has no effect, because the seed decides which thread runs.";
 const noCpuTime = "All figures are 0.";
@@ -79,25 +73,14 @@ export const processCalls: CallTable = {
   getpid: full(({ process }) => process.pid),
   gettid: full(({ tid }) => tid),
   getppid: full(({ process }) => process.parentPid),
-  ...each(
-    "getuid geteuid getgid getegid",
-    partial(oneUser, () => userId),
-  ),
-  ...each(
-    "getresuid getresgid",
-    partial(oneUser, ({ memory }, realAt, effectiveAt, savedAt) => {
-      for (const at of [realAt, effectiveAt, savedAt]) memory.write(at, integers(userId));
-    }),
-  ),
-  getgroups: partial(oneUser, () => 0),
-  ...each("setuid setgid", partial(oneUser, setIds(1))),
-  ...each("setreuid setregid", partial(oneUser, setIds(2))),
-  ...each("setresuid setresgid", partial(oneUser, setIds(3))),
-  ...each("setgroups chroot mount umount2 unshare setns sethostname capset ptrace", absent("It needs a privilege.", "EPERM")),
-  capget: partial(oneUser, (task, _headerAt, at) => giveOptional(task, at, Buffer.alloc(24))),
+  ...userCalls,
+  chroot: partial("Only root in a container may call it, and only for `/`.", ({ kernel, memory, process, tid }, at) => {
+    if (!isPrivileged(credentialsOf(process)) || memory.readText(at).toString() !== "/") kernel.absent(tid, "chroot", "EPERM");
+  }),
+  ...each("mount umount2 unshare setns sethostname ptrace", absent("It needs a privilege.", "EPERM")),
   uname: partial(`The kernel calls itself ${kernelRelease}.`, ({ kernel, memory }, at) => {
     const fieldBytes = 65;
-    const fields = ["Linux", kernel.host.id, kernelRelease, "#1", architecture.machine, "(none)"];
+    const fields = ["Linux", kernel.hostname, kernelRelease, "#1", architecture.machine, "(none)"];
     const bytes = Buffer.alloc(fields.length * fieldBytes);
     for (const [i, field] of fields.entries()) bytes.write(field, i * fieldBytes, fieldBytes - 1);
     memory.write(at, bytes);

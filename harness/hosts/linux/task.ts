@@ -1,5 +1,6 @@
 /** The thread that makes a system call, and the form of a handler: its arguments, its result, and how it waits. */
 
+import type { Credentials } from "./container.ts";
 import type { Descriptors } from "./descriptors.ts";
 import type { Kernel } from "./kernel.ts";
 import type { Memory } from "./memory.ts";
@@ -28,6 +29,8 @@ export interface ProcessState {
   /** The working directory, without symbolic links. */
   directory: string;
   umask: number;
+  /** Only in a container. */
+  credentials?: Credentials | undefined;
   /** Its source of random bytes, if that is not the kernel's. */
   readonly randomBytes?: ((length: number) => Buffer) | undefined;
   /** The limits that it has set, by resource. */

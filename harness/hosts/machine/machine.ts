@@ -48,8 +48,18 @@ const wakeTimer = "";
 /** How often a start that `startWhen` has put off is tried again. */
 const startPollMs = 10;
 
+/** What a compose file says about names and addresses. */
+export interface Addressing {
+  /** The nodes that do not have their usual address. */
+  readonly addresses: ReadonlyMap<NodeId, string>;
+  /** Further names of single nodes, in lower case. */
+  readonly aliases: ReadonlyMap<string, NodeId>;
+}
+
 /** A node's IPv4 address. */
-export function addressOf(ctx: MachineContext, id: NodeId): string {
+export function addressOf(ctx: MachineContext, id: NodeId, addressing?: Addressing): string {
+  const given = addressing?.addresses.get(id);
+  if (given !== undefined) return given;
   const at = ctx.servers.indexOf(id);
   return at >= 0 ? `10.0.0.${at + 1}` : `10.0.1.${Number(/\d+$/.exec(id)?.[0] ?? 0) % 256}`;
 }
@@ -85,7 +95,10 @@ export interface MachineOptions<P extends Process = Process> {
   readonly roles?: readonly string[];
   /** The further names of all roles. */
   readonly hosts?: readonly HostName[];
+  readonly addressing?: Addressing | undefined;
   readonly discovery?: ServiceDiscovery;
+  /** For a job that must run only once: whether it has done its work, perhaps before a power cut. */
+  readonly isDone?: () => boolean;
   /** How long TCP retransmits before a connection fails. */
   readonly timeoutMs?: number;
   /** For a machine without a network: the message of the CannotHostError that a packet causes. */
@@ -258,17 +271,19 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       return this.id;
     const all = this.ctx.servers;
     if (all.includes(host) || host === this.id) return host;
+    const aliased = this.options.addressing?.aliases.get(host.toLowerCase().replace(/\.$/, ""));
+    if (aliased !== undefined) return aliased;
     return all.find((id) => this.address(id) === host) ?? this.ctx.nodes(host)[0] ?? (role && this.ctx.nodes(role)[0]);
   }
 
   address(id: NodeId): string {
-    return addressOf(this.ctx, id);
+    return addressOf(this.ctx, id, this.options.addressing);
   }
 
   names(): string[] {
     const { ctx, options } = this;
     const further = (options.hosts ?? []).map(({ name }) => name).filter((name) => !name.startsWith("*") && !isLoopback(name));
-    return [...new Set([...ctx.servers, ...(options.roles ?? []), ...further])];
+    return [...new Set([...ctx.servers, ...(options.roles ?? []), ...further, ...(options.addressing?.aliases.keys() ?? [])])];
   }
 
   hasRealTls(id: NodeId, name?: string): boolean {
@@ -282,7 +297,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.options.onExit?.(exit, wasTerminating, this);
     this.stop();
     const uptimeMs = this.elapsed() - this.startedMs;
-    const ended = { ...exit, hasListened: process.hasListened, uptimeMs, wasTerminating };
+    const ended = { ...exit, hasListened: process.hasListened, uptimeMs, wasTerminating, isDone: this.isDone };
     const next = this.life?.onExit(ended) ?? this.supervisor(ended, this);
     if (next === "failed") return;
     if (wasTerminating) this.reportTerminated();
@@ -308,8 +323,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   }
 
   private bootLater(startWhen: (boot: () => void) => boolean): void {
+    // A fault that has killed a container starts it too.
+    if (this.executable !== undefined && (this.starts > 0 || this.isKilled)) return;
     // A failure may now be caused by another node, so it does not end the run.
-    this.isNew = false;
+    if (this.executable === undefined) this.isNew = false;
     if (!startWhen(() => this.boot())) this.kernel.after(startPollMs, () => this.bootLater(startWhen));
   }
 
@@ -383,6 +400,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   get isExternal(): boolean {
     return this.options.isExternal === true;
+  }
+
+  /** See MachineOptions. */
+  get isDone(): boolean {
+    return this.options.isDone?.() === true;
   }
 
   get isFinished(): boolean {
@@ -549,6 +571,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   protected boot(): void {
     const { launch, overlay, discovery, onBoot, onProcess } = this.options;
+    if (this.isDone) {
+      this.finished = this.progress.mark();
+      return;
+    }
     this.starts++;
     // An upgrade may change the language of a role.
     if (this.executable === undefined) discovery?.executables.delete(this.id);

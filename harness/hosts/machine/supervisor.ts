@@ -10,6 +10,8 @@ import { cannotStart, failedStart } from "./restart-invariant.ts";
 export interface EndedProcess extends Exit {
   readonly hasListened: boolean;
   readonly uptimeMs: number;
+  /** Whether it is known to be a job that has done its work, even if it has listened. */
+  readonly isDone?: boolean;
   /** Whether it had got SIGTERM. The fault that sent the signal starts the next process, so nothing else does. */
   readonly wasTerminating: boolean;
 }

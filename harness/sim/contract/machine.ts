@@ -83,6 +83,8 @@ export interface MachineNode extends Node {
 
 /** A disk as a file system uses it. Writes never fail for lack of space, as only some of them need any. */
 export interface Drive extends Disk {
+  /** The same disk for the handlers of any node, even while this one is down. No fault fails it, and its writes are durable at once. */
+  readonly direct?: Disk;
   /** Makes a write, which may have an ordering. `hashed` is plain data that stands for it in the digest. */
   put(write: DiskWrite, hashed: unknown): void;
   sync(name?: string, cover?: Cover): void;

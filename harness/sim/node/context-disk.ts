@@ -65,6 +65,8 @@ export class ContextDisk implements Disk {
 
 /** The disk of an app's machine. */
 export class MachineDrive extends ContextDisk implements Drive {
+  readonly direct: Disk = directDisk(this.node);
+
   override record(write: DiskWrite, hash: number): void {
     this.add(write, hash);
   }
@@ -97,6 +99,28 @@ export class MachineDrive extends ContextDisk implements Drive {
     if (by !== undefined) this.handler.effects.add(effectKind.failedSync, name, { by, isLost }, 0, hashText(name));
     return by !== undefined;
   }
+}
+
+function directDisk(node: SimNode): Disk {
+  function commit(write: DiskWrite): void {
+    node.disk.applyToView(write);
+    node.disk.addPending(write);
+    node.disk.sync(0, write.name);
+  }
+  return {
+    read: <T>(name: string) => node.disk.read(name) as T | undefined,
+    write: (name, value) => commit({ kind: "write", name, value }),
+    sync() {},
+    log: <Entry>(name: string): Log<Entry> => ({
+      get length() {
+        return node.disk.log(name).length;
+      },
+      get: (index) => node.disk.log(name)[index] as Entry,
+      entries: () => node.disk.log(name).slice() as Entry[],
+      append: (value) => commit({ kind: "append", name, index: node.disk.log(name).length, value }),
+      truncate: (length) => commit({ kind: "truncate", name, length }),
+    }),
+  };
 }
 
 class ContextLog implements Log {

@@ -140,6 +140,7 @@ export class Recovery implements LifeContext {
   private mustRecover(life: ServerLife): boolean {
     const { cluster } = this;
     const { id } = life;
+    if (life.machine.isDone) return false;
     const isMember = (cluster.operator?.standingOf(id) ?? "member") === "member";
     return isMember && !life.isTest && !cluster.isGone(id) && !cluster.damagedServers.has(id) && !this.abandoned.has(life);
   }

@@ -125,7 +125,8 @@ export class ServerLife implements Life, ServerState {
   onExit(ended: EndedProcess): AfterExit | undefined {
     const { ctx, executable } = this.machine;
     const isClean = ended.code === 0 && ended.crash === undefined;
-    const isPlanned = ended.wasTerminating || (isClean && !ended.hasListened && !this.hasServed);
+    if (ended.isDone === true) this.hasServed = false;
+    const isPlanned = ended.wasTerminating || ended.isDone === true || (isClean && !ended.hasListened && !this.hasServed);
     const node = this.circumstances(ended);
     const verdict = isClean ? undefined : judgeExit(ended, node);
     this.hasStoppedAsExpected = verdict?.kind === "legitimate" && verdict.isDeclared === true;

@@ -44,7 +44,7 @@ import { execute } from "../tasks/exec.ts";
 import { endProcess, infoOfExit, removeThread, statusOfExit } from "../tasks/exit.ts";
 import { encodeInfo, type SignalInfo } from "../tasks/signal-state.ts";
 import { continuedStatus } from "../tasks/signals.ts";
-import { isOutside, LinuxProcess, Thread } from "../tasks/tasks.ts";
+import { LinuxProcess, Thread } from "../tasks/tasks.ts";
 
 /** What the threads of a process share. A new process shares none of it, except that it may share the memory. */
 const sharedByThreads = CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD;
@@ -243,8 +243,8 @@ export const processCalls: CallTable<Thread> = {
   wait4: partial("The usage of resources is 0.", wait4, waitFlags),
   waitid: partial("The usage of resources is 0.", waitId, waitIdTypes, waitIdFlags),
   getpgrp: full(({ process }: Thread) => process.groupId),
-  getpgid: full((thread: Thread, pid) => (isOutside(pid) ? pid : processOf(thread, pid).groupId)),
-  getsid: full((thread: Thread, pid) => (isOutside(pid) ? pid : processOf(thread, pid).sessionId)),
+  getpgid: full((thread: Thread, pid) => (thread.process.table.isOutside(pid) ? pid : processOf(thread, pid).groupId)),
+  getsid: full((thread: Thread, pid) => (thread.process.table.isOutside(pid) ? pid : processOf(thread, pid).sessionId)),
   setpgid: partial("A group without a parent in its session can still be stopped by SIGTSTP, and gets no SIGHUP.", setGroup),
   setsid: full(({ process }: Thread) => {
     if ([...process.table.processes.values()].some(({ groupId }) => groupId === process.pid)) fail("EPERM");

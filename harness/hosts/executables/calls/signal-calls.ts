@@ -21,7 +21,7 @@ import { type Blocked, giveOptional, type Result } from "../../linux/task.ts";
 import { encodeAlternateStack, isOnAlternateStack, leaveHandler } from "../tasks/signal-frame.ts";
 import { bitOf, encodeInfo, encodeMask, readMask, type SignalInfo, siginfoBytes, unblockable } from "../tasks/signal-state.ts";
 import { discardSignals, effectOf, findSignal, sendSignal, takeSignal } from "../tasks/signals.ts";
-import { isOutside, type LinuxProcess, supervisorPid, type Thread } from "../tasks/tasks.ts";
+import { initPid, type LinuxProcess, supervisorPid, type Thread } from "../tasks/tasks.ts";
 
 const maskBytes = 8;
 const signalFileFlags = new Flags("signalfd", { SFD_CLOEXEC: O_CLOEXEC, SFD_NONBLOCK: O_NONBLOCK });
@@ -166,10 +166,16 @@ function sendTo(targets: readonly (LinuxProcess | Thread)[], signal: SignalInfo)
 function kill({ process }: Thread, pid: number, number: number): void {
   // Programs send the signal 0 to their parent, to find out whether it is alive.
   if (pid === supervisorPid && number === 0) return;
-  if (isOutside(pid)) fail("EPERM");
+  const { table } = process;
+  if (table.isOutside(pid) && table.kernel.container === undefined) fail("EPERM");
+  if (table.isOutside(pid)) {
+    // The init process of a container passes signals on to its child, which is the oldest process.
+    sendTo([...table.processes.values()].slice(0, 1), { number, code: SI_USER, pid: initPid });
+    return;
+  }
   const isTarget = (other: LinuxProcess): boolean => {
     if (pid > 0) return other.pid === pid || other.threadIds.includes(pid);
-    if (pid === -1) return other !== process;
+    if (pid === -1) return other !== process && other.pid !== initPid;
     return other.groupId === (pid === 0 ? process.groupId : -pid);
   };
   sendTo([...process.table.processes.values()].filter(isTarget), { number, code: SI_USER, pid: process.pid });

@@ -1,5 +1,6 @@
 /** The system calls with which threads wait for each other and set themselves up. See futex(2) and prctl(2). */
 
+import { type Credentials, capabilities, isPrivileged } from "../../linux/container.ts";
 import {
   ARCH_CET_STATUS,
   ARCH_GET_FS,
@@ -29,6 +30,10 @@ import {
   PR_GET_SECUREBITS,
   PR_GET_THP_DISABLE,
   PR_SET_DUMPABLE,
+  PR_CAPBSET_DROP,
+  PR_SET_SECUREBITS,
+  PR_SET_CHILD_SUBREAPER,
+  PR_GET_CHILD_SUBREAPER,
   PR_SET_KEEPCAPS,
   PR_SET_NAME,
   PR_SET_NO_NEW_PRIVS,
@@ -70,7 +75,7 @@ const withoutEffect = {
 };
 const processOptions = new Choices(
   "prctl",
-  { PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_GET_DUMPABLE, ...withoutEffect },
+  { PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_GET_DUMPABLE, PR_SET_CHILD_SUBREAPER, PR_GET_CHILD_SUBREAPER, ...withoutEffect },
   {
     notes: {
       ...Object.fromEntries(Object.keys(withoutEffect).map((name) => [name, "It has no effect."])),
@@ -146,9 +151,24 @@ function futex(
   return woken + moved.length;
 }
 
+const lastCapability = 40;
+const privilegeOptions = [PR_SET_KEEPCAPS, PR_CAPBSET_READ, PR_CAPBSET_DROP, PR_CAP_AMBIENT, PR_GET_SECUREBITS, PR_SET_SECUREBITS, PR_GET_NO_NEW_PRIVS];
+
+/** Tools that change the user of a container need these options. Dropping a capability has no effect. */
+function controlPrivileges({ process }: Thread, own: Credentials, option: number, argument: number): number {
+  if (option === PR_SET_KEEPCAPS && argument !== 0) process.credentials = { ...own, keepsPrivilege: isPrivileged(own) };
+  if (option !== PR_CAPBSET_READ && option !== PR_CAPBSET_DROP) return 0;
+  if (argument < 0 || argument > lastCapability) fail("EINVAL");
+  return option === PR_CAPBSET_READ && argument < 32 ? (capabilities >>> argument) & 1 : 0;
+}
+
 function controlProcess(thread: Thread, option: number, argument: number): number {
   const { memory, process } = thread;
+  if (process.credentials !== undefined && privilegeOptions.includes(option))
+    return controlPrivileges(thread, process.credentials, option, argument);
   processOptions.check(thread, option);
+  if (option === PR_SET_CHILD_SUBREAPER) process.isSubreaper = argument !== 0;
+  if (option === PR_GET_CHILD_SUBREAPER) memory.write(argument, integers(Number(process.isSubreaper)));
   if (option === PR_GET_DUMPABLE) return 1;
   if (option === PR_GET_NAME) memory.write(argument, Buffer.concat([encodeText(thread.name)], nameBytes));
   if (option === PR_SET_NAME) thread.name = decodeText(memory.readText(argument).subarray(0, nameBytes - 1));

@@ -14,6 +14,8 @@ import type { Backing } from "./regions.ts";
 export function contentsOfFile(file: OpenFile): Contents {
   if (file instanceof ReadOnlyFile && file.contents.realPath !== undefined) return file.contents;
   if (!(file instanceof DiskFile) || typeOf(file.status()) !== S_IFREG) return fail("ENODEV");
+  const stored = file.files.storedOf(file.entry);
+  if (stored !== undefined) return stored;
   return { size: file.handle.size, readAt: (offset, length) => file.files.readAt(file.entry, offset, length) };
 }
 
@@ -25,7 +27,7 @@ export function backingOfFile(
 ): { readonly backing: Backing; readonly realPath: string } {
   const contents = contentsOfFile(file);
   const name = file.path ?? "(deleted)";
-  if (!(file instanceof DiskFile)) return { backing: { name, contents }, realPath: contents.realPath! };
+  if (!(file instanceof DiskFile) || contents.realPath !== undefined) return { backing: { name, contents }, realPath: contents.realPath! };
   const backing = kernel.part(PageCache).open(file, name, stub);
   return { backing, realPath: backing.copy.realPath };
 }

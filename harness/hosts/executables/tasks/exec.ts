@@ -1,7 +1,8 @@
 /** Replaces the program of a process. See execve(2). */
 
+import { type Credentials, credentialsOf } from "../../linux/container.ts";
 import { basename } from "node:path/posix";
-import { AT_FDCWD, O_RDONLY, S_IFREG } from "../../linux/abi/files.ts";
+import { AT_FDCWD, O_RDONLY, S_IFREG, S_ISGID, S_ISUID } from "../../linux/abi/files.ts";
 import { SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
 import { decodeText } from "../../linux/abi/text.ts";
 import { errorNameOf, fail } from "../../linux/failure.ts";
@@ -98,6 +99,13 @@ function replaceProgram(thread: Thread, launch: Launch): void {
   thread.hasNewContext = true;
 }
 
+function credentialsAfter({ uid, gid, groups }: Credentials, program: OpenFile): Credentials {
+  const status = program.status();
+  const user = (status.mode & S_ISUID) === 0 ? uid[1] : (status.uid ?? 0);
+  const group = (status.mode & S_ISGID) === 0 ? gid[1] : (status.gid ?? 0);
+  return { uid: [uid[0], user, user], gid: [gid[0], group, group], groups };
+}
+
 /** `environment`: each as NAME=value. @throws Failure, and then the old program goes on */
 export function execute(thread: Thread, path: string, givenArgv: readonly string[], environment: readonly string[]): void {
   const { file, argv } = findProgram(thread, path, givenArgv.length === 0 ? [""] : givenArgv);
@@ -105,7 +113,9 @@ export function execute(thread: Thread, path: string, givenArgv: readonly string
   const program = loadableOf(thread, file);
   const interpreterPath = program.elf.interpreter;
   const interpreter = interpreterPath === undefined ? undefined : loadableOf(thread, openExecutable(thread, interpreterPath));
-  replaceProgram(thread, { program, interpreter, path, argv, environment, random: randomBytesOf(thread, 16) });
+  thread.process.credentials &&= credentialsAfter(thread.process.credentials, file);
+  const credentials = credentialsOf(thread.process);
+  replaceProgram(thread, { credentials, program, interpreter, path, argv, environment, random: randomBytesOf(thread, 16) });
   thread.process.executable = file.path ?? path;
 }
 

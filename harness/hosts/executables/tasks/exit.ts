@@ -5,7 +5,7 @@ import { PageCache } from "../memory/page-cache.ts";
 import { wakeAfterExit } from "./futex.ts";
 import type { SignalInfo } from "./signal-state.ts";
 import { sendSignal } from "./signals.ts";
-import type { LinuxProcess, Thread } from "./tasks.ts";
+import { initPid, type LinuxProcess, type Thread } from "./tasks.ts";
 
 /** The status of wait(2) for a process that has exited. That of one which a signal has ended is the number of the signal. */
 export const statusOfExit = (code: number): number => (code & 0xff) << 8;
@@ -32,10 +32,16 @@ export function removeThread(thread: Thread): void {
 }
 
 function abandonChildren(process: LinuxProcess): void {
+  let reaper = process.parent;
+  while (reaper !== undefined && !reaper.isSubreaper) reaper = reaper.parent;
+  reaper ??= process.table.processes.get(initPid);
   for (const child of process.children) {
-    child.parent = undefined;
+    child.parent = reaper;
+    child.exitSignal = SIGCHLD;
+    // A wait of the reaper must look at its children again.
+    if (reaper !== undefined) process.table.forkCount++;
     child.isOrphan = true;
-    if (child.exitStatus !== undefined) process.table.processes.delete(child.pid);
+    if (child.exitStatus !== undefined) reportToParent(child, child.exitStatus);
     else if (child.parentDeathSignal !== 0)
       sendSignal(child, { number: child.parentDeathSignal, code: SI_USER, pid: process.pid });
   }

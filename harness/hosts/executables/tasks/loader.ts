@@ -1,10 +1,11 @@
 /** What execve does to memory: maps an executable and its interpreter, and builds the first stack. See execve(2) and getauxval(3). */
 
+import type { Credentials } from "../../linux/container.ts";
 import { PAGE_SIZE } from "../../linux/abi/files.ts";
 import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
 import { words, writeWord } from "../../linux/abi/structures.ts";
 import { encodeText } from "../../linux/abi/text.ts";
-import { stackBytes, userId } from "../../linux/limits.ts";
+import { stackBytes } from "../../linux/limits.ts";
 import { type Elf, ET_DYN, PF_R, PF_W, PF_X, PT_GNU_STACK, PT_PHDR, type Segment, segmentHeaderBytes } from "../elf/elf.ts";
 import { makeVdso } from "../elf/vdso.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
@@ -22,6 +23,7 @@ export interface Loadable {
 }
 
 export interface Launch {
+  readonly credentials: Credentials;
   readonly program: Loadable;
   readonly interpreter: Loadable | undefined;
   /** As it was passed to execve. */
@@ -148,11 +150,12 @@ export function loadProgram(space: AddressSpace, launch: Launch): void {
   }
   mapVdso(space);
   const segmentTable = elf.segments.find(({ type }) => type === PT_PHDR)?.address ?? elf.addressOf(elf.segmentTableOffset) ?? 0;
+  const { uid, gid } = launch.credentials;
   const rsp = buildStack(space, launch, {
     ...{ AT_SYSINFO_EHDR: layout.vdso, AT_MINSIGSTKSZ: 2_048, AT_HWCAP: basicFeatures, AT_PAGESZ: PAGE_SIZE, AT_CLKTCK: 100 },
     ...{ AT_PHDR: bias + segmentTable, AT_PHENT: segmentHeaderBytes, AT_PHNUM: elf.segments.length },
     ...{ AT_BASE, AT_FLAGS: 0, AT_ENTRY: bias + elf.entry },
-    ...{ AT_UID: userId, AT_EUID: userId, AT_GID: userId, AT_EGID: userId, AT_SECURE: 0 },
+    ...{ AT_UID: uid[0], AT_EUID: uid[1], AT_GID: gid[0], AT_EGID: gid[1], AT_SECURE: 0 },
   });
   const general = Buffer.alloc(registerBytes);
   writeWord(general, 8 * registers.rsp, rsp);

@@ -17,7 +17,7 @@ import {
   SIGWINCH,
 } from "../../linux/abi/signals.ts";
 import { bitOf, type SignalInfo } from "./signal-state.ts";
-import { type LinuxProcess, Thread } from "./tasks.ts";
+import { initPid, type LinuxProcess, Thread } from "./tasks.ts";
 
 const ignoredByDefault = [SIGCHLD, SIGCONT, SIGURG, SIGWINCH];
 const stopSignals = [SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU];
@@ -69,6 +69,8 @@ export function sendSignal(target: LinuxProcess | Thread, signal: SignalInfo): v
   const isBlockedBy = (thread: Thread): boolean => (((thread.savedMask ?? 0n) | thread.mask) & bitOf(signal.number)) !== 0n;
   // The action may change before a blocked signal is delivered, and sigwait(3) may be waiting for it.
   if (effect === "ignore" && !threads.some(isBlockedBy)) return;
+  // Process 1 gets only the signals that it handles or waits for.
+  if (process.pid === initPid && target === process && effect !== "handle" && !threads.some(isBlockedBy)) return;
   // A signal for one thread waits for that thread, so that a crash is reported where `abort` was called.
   const endsAtOnce = effect === "terminate" && target === process && !process.isStopped && !threads.every(isBlockedBy);
   if (endsAtOnce || signal.number === SIGKILL) {

@@ -20,7 +20,8 @@ const maxPayloadBytes = 2 ** 28;
 export const initPid = 1;
 /** The parent of the first process, and the leader of its group and session. It is not init, as kill(2) takes -1 for all processes. */
 export const supervisorPid = 2;
-export const isOutside = (pid: number): boolean => pid === initPid || pid === supervisorPid;
+/** As under Docker, the ids in a container are low, and the same after each restart. */
+const firstIdInContainer = 7;
 
 /** A system call that a thread is making. */
 export interface Call {
@@ -181,6 +182,9 @@ export class LinuxProcess implements ProcessState {
   sessionId: number;
   directory: string;
   umask = 0o022;
+  credentials: ProcessState["credentials"];
+  /** Whether it adopts the orphans among its descendants. */
+  isSubreaper = false;
   randomBytes: ProcessState["randomBytes"];
   limits: ProcessState["limits"] = new Map();
   executable = "";
@@ -214,21 +218,27 @@ export class LinuxProcess implements ProcessState {
   constructor(table: ProcessTable, space: AddressSpace, descriptors: Descriptors, parent?: LinuxProcess) {
     this.kernel = table.kernel;
     this.table = table;
-    this.pid = table.takeId();
+    const { container } = table.kernel;
+    this.pid = container?.hasInit === false && table.forkCount === 0 ? initPid : table.takeId();
+    this.credentials = parent?.credentials ?? container?.credentials;
+    const leader = container === undefined ? supervisorPid : this.pid;
     this.startedNs = table.kernel.clock.monotonicNs;
     this.space = space;
     this.descriptors = descriptors;
     this.parent = parent;
     this.randomBytes = parent?.randomBytes;
-    this.groupId = parent?.groupId ?? supervisorPid;
-    this.sessionId = parent?.sessionId ?? supervisorPid;
+    this.groupId = parent?.groupId ?? leader;
+    this.sessionId = parent?.sessionId ?? leader;
     this.directory = parent?.directory ?? table.kernel.host.files.home;
     table.processes.set(this.pid, this);
     table.forkCount++;
   }
 
   get parentPid(): number {
-    return this.parent?.pid ?? (this.isOrphan ? initPid : supervisorPid);
+    if (this.parent !== undefined) return this.parent.pid;
+    const { container } = this.kernel;
+    if (this.isOrphan || container?.hasInit === true) return initPid;
+    return container === undefined ? supervisorPid : 0;
   }
   get threadIds(): number[] {
     return this.threads.map(({ tid }) => tid);
@@ -274,7 +284,13 @@ export class ProcessTable {
   constructor(kernel: Kernel, hooks: TableHooks) {
     this.kernel = kernel;
     this.hooks = hooks;
-    this.nextId = 100 + (kernel.host.draw() % 20_000);
+    this.nextId = kernel.container === undefined ? 100 + (kernel.host.draw() % 20_000) : firstIdInContainer;
+  }
+
+  /** Whether this is the id of a process that exists, but is not simulated. */
+  isOutside(pid: number): boolean {
+    const { container } = this.kernel;
+    return container === undefined ? pid === initPid || pid === supervisorPid : container.hasInit && pid === initPid;
   }
 
   takeId(): number {

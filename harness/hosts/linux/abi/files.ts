@@ -54,6 +54,8 @@ export const S_IFBLK = 0o60000;
 export const S_IFREG = 0o100000;
 export const S_IFLNK = 0o120000;
 export const S_IFSOCK = 0o140000;
+export const S_ISUID = 0o4000;
+export const S_ISGID = 0o2000;
 export const S_ISVTX = 0o1000;
 export const ACCESSPERMS = 0o777;
 export const ALLPERMS = 0o7777;
@@ -125,6 +127,7 @@ export const SYNC_FILE_RANGE_WAIT_AFTER = 4;
 // ioctl(2)
 export const TCGETS = 0x5401;
 export const TIOCGPGRP = 0x540f;
+export const TIOCSPGRP = 0x5410;
 export const TIOCGWINSZ = 0x5413;
 export const FIONREAD = 0x541b;
 export const FIONBIO = 0x5421;

@@ -37,6 +37,7 @@ import {
   TCGETS,
   TCGETS2,
   TIOCGPGRP,
+  TIOCSPGRP,
   TIOCGWINSZ,
 } from "../abi/files.ts";
 import { SIOCETHTOOL } from "../abi/sockets.ts";
@@ -69,7 +70,7 @@ const requests = new Choices(
   // Nothing is a terminal, and ext4 cannot clone files.
   {
     notes: { FIOASYNC: noSignals, ...socketRequestNotes },
-    absent: { TCGETS, TCGETS2, TIOCGWINSZ, TIOCGPGRP, SIOCETHTOOL, FICLONE },
+    absent: { TCGETS, TCGETS2, TIOCGWINSZ, TIOCGPGRP, TIOCSPGRP, SIOCETHTOOL, FICLONE },
     error: "ENOTTY",
   },
 );

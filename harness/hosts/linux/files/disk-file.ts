@@ -34,6 +34,8 @@ import { keptFlags } from "./open-flags.ts";
 export interface Disk {
   readonly fileSystem: FileSystem;
   readonly device: number;
+  /** The same for all machines that share it, and for no others. */
+  readonly name: string;
   readonly isVolatile: boolean;
   /** The modes that programs have set, by the id of the entry. A mode is kept with each name, and an open file outlives its names. */
   readonly changedModes: Map<string, number>;
@@ -70,9 +72,10 @@ export class DiskFile extends OpenFile implements Inode {
     });
     this.kernel = kernel;
     this.disk = disk;
-    this.key = `${disk.device} ${entry.kind} ${entry.id}`;
+    this.key = `${disk.name} ${entry.kind} ${entry.id}`;
     this.lastPath = path;
     this.openFlags = keptFlags(flags) & ~O_APPEND;
+    if (access !== O_RDONLY) this.files.copyUp(entry);
     if ((flags & O_TRUNC) !== 0) this.changeSize(() => this.files.truncate(entry, 0));
   }
 

@@ -32,12 +32,27 @@ type Mode = FileLock["mode"];
 const rangeModes: Readonly<Record<number, Mode>> = { [F_RDLCK]: "shared", [F_WRLCK]: "exclusive", [F_UNLCK]: "none" };
 const flockModes: Readonly<Record<number, Mode>> = { [LOCK_SH]: "shared", [LOCK_EX]: "exclusive", [LOCK_UN]: "none" };
 
-function take({ kernel }: Task, lock: FileLock, waits: boolean): Result {
-  const locks = kernel.part(Locks);
-  if (locks.conflictWith(lock) !== undefined)
-    return waits ? { isOver: () => locks.conflictWith(lock) === undefined } : fail("EAGAIN");
-  locks.set(lock);
-  return 0;
+/** No event tells a container that another has released a lock, so it looks this often, in ms. */
+const pollMs = 10;
+
+function conflictOf({ kernel }: Task, lock: FileLock): FileLock | undefined {
+  const all = [kernel.part(Locks), ...(kernel.container?.otherLocks?.() ?? [])];
+  return all.map((locks) => locks.conflictWith(lock)).find((other) => other !== undefined);
+}
+
+function take(task: Task, lock: FileLock, waits: boolean): Result {
+  const { kernel } = task;
+  const isOver = (): boolean => conflictOf(task, lock) === undefined;
+  if (isOver()) {
+    kernel.part(Locks).set(lock);
+    return 0;
+  }
+  if (!waits) fail("EAGAIN");
+  const poll = (): void => {
+    if (!isOver()) kernel.clock.addTimer({ dueMs: kernel.nowMs + pollMs, run: poll });
+  };
+  if (kernel.container?.otherLocks !== undefined) poll();
+  return { isOver };
 }
 
 /** A struct flock has the mode and the origin in 16 bits each, the start, the length, and a process id. */
@@ -70,7 +85,7 @@ export function lockRange(task: Task, file: OpenFile, command: number, at: numbe
   // Nothing can write to any other file, so its locks protect nothing.
   if (!(file instanceof DiskFile)) return isTest ? reportConflict(task, at, undefined) : 0;
   const lock: FileLock = { kind: "range", file: file.key, mode, ...owner, ...range };
-  if (isTest) return reportConflict(task, at, task.kernel.part(Locks).conflictWith(lock));
+  if (isTest) return reportConflict(task, at, conflictOf(task, lock));
   return take(task, lock, command === F_SETLKW || command === F_OFD_SETLKW);
 }
 

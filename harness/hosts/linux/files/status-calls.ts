@@ -27,7 +27,7 @@ import {
 } from "../abi/files.ts";
 import { msOfTimespec, msOfTimeval, timespec, wordIn, words, writeWord } from "../abi/structures.ts";
 import { errorNumber, fail } from "../failure.ts";
-import { userId } from "../limits.ts";
+import { credentialsOf, isPrivileged } from "../container.ts";
 import type { OpenFile, Status } from "../open-file.ts";
 import { absent, type CallTable, each, Flags, missing, partial, type SystemCall } from "../support.ts";
 import type { Task } from "../task.ts";
@@ -49,15 +49,16 @@ const changeFlags = new Flags("a change of metadata", { AT_SYMLINK_NOFOLLOW, AT_
 const blocksOf = ({ size = 0, allocatedBytes = size }: Status): number => Math.ceil(allocatedBytes / 512);
 
 /** struct stat. */
-function encodeStatus(status: Status): Buffer {
+function encodeStatus({ process }: Task, status: Status): Buffer {
+  const { uid, gid } = credentialsOf(process);
   const { mode, device = 0, inode = 0, links = 1, size = 0, changedMs = 0, specialDevice = 0 } = status;
   const bytes = Buffer.alloc(statLayout.bytes);
   writeWord(bytes, statLayout.device, device);
   writeWord(bytes, statLayout.inode, inode);
   writeWord(bytes, statLayout.links, links);
   bytes.writeUInt32LE(mode, statLayout.mode);
-  bytes.writeUInt32LE(userId, statLayout.uid);
-  bytes.writeUInt32LE(userId, statLayout.gid);
+  bytes.writeUInt32LE(status.uid ?? uid[1], statLayout.uid);
+  bytes.writeUInt32LE(status.gid ?? gid[1], statLayout.gid);
   writeWord(bytes, statLayout.specialDevice, specialDevice);
   writeWord(bytes, statLayout.size, size);
   writeWord(bytes, statLayout.blockSize, PAGE_SIZE);
@@ -68,15 +69,16 @@ function encodeStatus(status: Status): Buffer {
 }
 
 /** struct statx. */
-function encodeExtendedStatus(status: Status): Buffer {
+function encodeExtendedStatus({ process }: Task, status: Status): Buffer {
+  const { uid, gid } = credentialsOf(process);
   const { mode, device = 0, inode = 0, links = 1, size = 0, changedMs = 0, specialDevice = 0 } = status;
   const at = { mask: 0, blockSize: 4, links: 16, uid: 20, gid: 24, mode: 28, inode: 32, special: 128, deviceMinor: 140 };
   const bytes = Buffer.alloc(256);
   bytes.writeUInt32LE(STATX_BASIC_STATS, at.mask);
   bytes.writeUInt32LE(PAGE_SIZE, at.blockSize);
   bytes.writeUInt32LE(links, at.links);
-  bytes.writeUInt32LE(userId, at.uid);
-  bytes.writeUInt32LE(userId, at.gid);
+  bytes.writeUInt32LE(status.uid ?? uid[1], at.uid);
+  bytes.writeUInt32LE(status.gid ?? gid[1], at.gid);
   bytes.writeUInt16LE(mode, at.mode);
   bytes.set(words(inode, size, blocksOf(status)), at.inode);
   for (const timeAt of [64, 96, 112]) bytes.set(timespec(changedMs), timeAt);
@@ -109,13 +111,14 @@ function statusAt(task: Task, directory: number, at: number, flags: number): Sta
 }
 
 function statAt(task: Task, directory: number, at: number, resultAt: number, flags: number): void {
-  task.memory.write(resultAt, encodeStatus(statusAt(task, directory, at, flags)));
+  task.memory.write(resultAt, encodeStatus(task, statusAt(task, directory, at, flags)));
 }
 
 function accessAt(task: Task, directory: number, at: number, wanted: number, flags: number): void {
   if ((wanted & ~(R_OK | W_OK | X_OK)) !== 0) fail("EINVAL");
   accessFlags.check(task, flags);
-  const { node, volume } = findAt(task, directory, pathAt(task, at), flags);
+  const { node, volume, path } = findAt(task, directory, pathAt(task, at), flags);
+  if ((wanted & W_OK) !== 0 && task.kernel.container?.isReadOnly(path) === true) fail("EROFS");
   if ((wanted & W_OK) !== 0 && !(volume instanceof DiskVolume) && node.type !== S_IFCHR) fail("EROFS");
   if ((wanted & X_OK) !== 0 && node.type !== S_IFDIR && (node.status().mode & 0o111) === 0) fail("EACCES");
 }
@@ -145,8 +148,18 @@ function changeMode(task: Task, found: Existing | undefined, mode: number): void
   for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [found.path]) files.chmod(path, mode);
 }
 
-function changeOwner(_found: Existing | undefined, user: number, group: number): void {
-  if ([user, group].some((id) => id !== -1 && id !== userId)) fail("EPERM");
+/** -1 keeps the user or the group. Like the mode, they are kept with each name. */
+function changeOwner(task: Task, found: Existing | undefined, user: number, group: number): void {
+  const own = credentialsOf(task.process);
+  const { uid = own.uid[1], gid = own.gid[1] } = (task.kernel.container && found?.node.status()) ?? {};
+  const owner = { uid: (user | 0) === -1 ? uid : user >>> 0, gid: (group | 0) === -1 ? gid : group >>> 0 };
+  if (owner.uid === uid && owner.gid === gid) return;
+  const isToOwnGroup = owner.uid === uid && uid === own.uid[1] && [own.gid[1], ...own.groups].includes(owner.gid);
+  if (!isToOwnGroup && !isPrivileged(own)) fail("EPERM");
+  if (!(found?.volume instanceof DiskVolume)) return;
+  const { files } = task.kernel.part(Tree).writable(found).fileSystem;
+  const entry = files.must(found.path, false);
+  for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [found.path]) files.chmod(path, entry.mode, owner);
 }
 
 function setTime(task: Task, found: Existing | undefined, ms: number | undefined): void {
@@ -180,16 +193,16 @@ function attributeCalls(name: string, result: number): CallTable {
 
 const oneTime = "A file has one time for access, modification and change, precise to a microsecond. A directory has one link.";
 const onlyExecute = "Only the execute bits and read-only volumes count.";
-const oneOwner = "Every file belongs to the one user.";
+const oneOwner = "Files have owners only in a container, and these restrict no access.";
 const plentyOfRoom = "The disk has 1 TiB, all of it free, or none during `full-disk`.";
 
 export const statusCalls: CallTable = {
   newfstatat: partial(oneTime, statAt, statFlags),
   stat: partial(oneTime, (task, at, resultAt) => statAt(task, AT_FDCWD, at, resultAt, 0)),
   lstat: partial(oneTime, (task, at, resultAt) => statAt(task, AT_FDCWD, at, resultAt, AT_SYMLINK_NOFOLLOW)),
-  fstat: partial(oneTime, (task, fd, at) => void task.memory.write(at, encodeStatus(fileOrPath(task, fd).status()))),
+  fstat: partial(oneTime, (task, fd, at) => void task.memory.write(at, encodeStatus(task, fileOrPath(task, fd).status()))),
   statx: partial(oneTime, (task, directory, at, flags, _mask, resultAt) => {
-    task.memory.write(resultAt, encodeExtendedStatus(statusAt(task, directory, at, flags)));
+    task.memory.write(resultAt, encodeExtendedStatus(task, statusAt(task, directory, at, flags)));
   }),
   faccessat2: partial(onlyExecute, accessAt, accessFlags),
   faccessat: partial(onlyExecute, (task, directory, at, wanted) => accessAt(task, directory, at, wanted, 0)),
@@ -216,13 +229,13 @@ export const statusCalls: CallTable = {
     else changeMode(task, findOpen(task, file), mode);
   }),
   fchownat: partial(oneOwner, (task, directory, at, user, group, flags) => {
-    changeOwner(findToChange(task, directory, at, flags), user, group);
+    changeOwner(task, findToChange(task, directory, at, flags), user, group);
   }),
-  chown: partial(oneOwner, (task, at, user, group) => changeOwner(findToChange(task, AT_FDCWD, at, 0), user, group)),
+  chown: partial(oneOwner, (task, at, user, group) => changeOwner(task, findToChange(task, AT_FDCWD, at, 0), user, group)),
   lchown: partial(oneOwner, (task, at, user, group) => {
-    changeOwner(findToChange(task, AT_FDCWD, at, AT_SYMLINK_NOFOLLOW), user, group);
+    changeOwner(task, findToChange(task, AT_FDCWD, at, AT_SYMLINK_NOFOLLOW), user, group);
   }),
-  fchown: partial(oneOwner, (task, fd, user, group) => changeOwner(findOpen(task, task.descriptors.get(fd)), user, group)),
+  fchown: partial(oneOwner, (task, fd, user, group) => changeOwner(task, findOpen(task, task.descriptors.get(fd)), user, group)),
   utimensat: partial(oneTime, setTimesAt),
   utimes: partial(oneTime, (task, at, timesAt) => {
     const ms = timesAt === 0 ? task.kernel.clock.wallMs : msOfTimeval(task.memory.read(timesAt + 16, 16));

@@ -1,5 +1,6 @@
 /** The system calls that create and connect sockets. See socket(2). */
 
+import { identityOf } from "../container.ts";
 import { O_CLOEXEC, O_NONBLOCK } from "../abi/files.ts";
 import {
   AF_ALG,
@@ -113,7 +114,7 @@ function createPair(task: Task, family: number, type: number, protocol: number, 
   const first = createSocket(task, family, type, protocol);
   if (!(first instanceof UnixSocket)) fail("EOPNOTSUPP");
   descriptors.checkRoom(2);
-  const second = first.createPeer(process.pid);
+  const second = first.createPeer(identityOf(process));
   memory.write(at, integers(descriptors.add(first, type), descriptors.add(second, type)));
 }
 

@@ -3,7 +3,7 @@
 import * as abi from "../abi/sockets.ts";
 import { integers, msOfTimeval, timeval, wordIn } from "../abi/structures.ts";
 import { errorNumber, fail } from "../failure.ts";
-import { userId } from "../limits.ts";
+import { credentialsOf } from "../container.ts";
 import { type CallTable, Choices, full } from "../support.ts";
 import type { Task } from "../task.ts";
 import { socketOf } from "./arguments.ts";
@@ -133,7 +133,12 @@ const socketLevel = new Level("SOL_SOCKET", {
     SO_ERROR: readOnly(pendingError),
     SO_ACCEPTCONN: readOnly((socket) => Number(socket.isListening)),
     SO_SNDLOWAT: readOnly(() => 1),
-    SO_PEERCRED: { get: ({ peerPid }) => (peerPid === undefined ? integers(0, -1, -1) : integers(peerPid, userId, userId)) },
+    SO_PEERCRED: {
+      get({ peerIdentity }) {
+        const { uid, gid } = credentialsOf(peerIdentity);
+        return peerIdentity === undefined ? integers(0, -1, -1) : integers(peerIdentity.pid, uid[1] | 0, gid[1] | 0);
+      },
+    },
     SO_REUSEADDR: flag(),
     SO_REUSEPORT: flag(),
     SO_KEEPALIVE: flag(),

@@ -1,5 +1,6 @@
 /** What all kinds of socket can do. Addresses are passed and returned as the kernel encodes them (struct sockaddr). */
 
+import type { Identity } from "../container.ts";
 import { S_IFSOCK } from "../abi/files.ts";
 import { SIOCATMARK, SIOCOUTQ, SO_RCVTIMEO, SO_SNDTIMEO, SOCK_STREAM, SOL_SOCKET } from "../abi/sockets.ts";
 import { integers, msOfTimeval } from "../abi/structures.ts";
@@ -93,7 +94,7 @@ export abstract class Socket extends OpenFile {
     return false;
   }
   /** The process that has connected, listened or created the pair, for SO_PEERCRED. */
-  get peerPid(): number | undefined {
+  get peerIdentity(): Identity | undefined {
     return undefined;
   }
   /** What SIOCOUTQ reports. */

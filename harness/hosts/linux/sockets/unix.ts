@@ -1,5 +1,6 @@
 /** Unix sockets: stream, datagram and sequenced-packet. As in Linux, a sender puts its messages into the queue of the receiver. See unix(7). */
 
+import { type Identity, identityOf } from "../container.ts";
 import { PIPE_BUF, POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from "../abi/files.ts";
 import {
   AF_UNIX,
@@ -46,8 +47,8 @@ export class UnixSocket extends Socket {
   private unaccepted: UnixSocket[] | undefined;
   private backlog = 0;
   /** The process that its peers see. */
-  private pid: number | undefined;
-  private pidOfPeer: number | undefined;
+  private identity: Identity | undefined;
+  private identityOfPeer: Identity | undefined;
   /** The listener or receiver that had no room for its last call. */
   private awaited: UnixSocket | undefined;
   /** The sockets that wait for room in it. */
@@ -62,16 +63,16 @@ export class UnixSocket extends Socket {
   }
 
   /** Creates the other socket of a pair. */
-  createPeer(pid: number): UnixSocket {
+  createPeer(identity: Identity): UnixSocket {
     const other = this.kernel.create(UnixSocket, this.type);
-    this.join(other, pid);
-    other.join(this, pid);
+    this.join(other, identity);
+    other.join(this, identity);
     return other;
   }
 
-  private join(peer: UnixSocket, pid: number | undefined): void {
+  private join(peer: UnixSocket, identity: Identity | undefined): void {
     this.peer = peer;
-    this.pidOfPeer = pid;
+    this.identityOfPeer = identity;
   }
 
   // Its state
@@ -115,8 +116,8 @@ export class UnixSocket extends Socket {
   override get isListening(): boolean {
     return this.unaccepted !== undefined;
   }
-  override get peerPid(): number | undefined {
-    return this.pidOfPeer ?? this.pid;
+  override get peerIdentity(): Identity | undefined {
+    return this.identityOfPeer ?? this.identity;
   }
 
   private hasRoomIn(target: UnixSocket): boolean {
@@ -159,7 +160,7 @@ export class UnixSocket extends Socket {
     if (this.name === undefined || this.peer !== undefined) fail("EINVAL");
     this.unaccepted ??= [];
     this.backlog = backlog;
-    this.pid = task.process.pid;
+    this.identity = identityOf(task.process);
     this.wakeSenders();
   }
 
@@ -183,8 +184,8 @@ export class UnixSocket extends Socket {
     if (!this.isUnconnected) fail(this.isListening ? "EINVAL" : "EISCONN");
     const accepted = this.kernel.create(UnixSocket, this.type);
     accepted.name = listener.name;
-    accepted.join(this, task.process.pid);
-    this.join(accepted, listener.pid);
+    accepted.join(this, identityOf(task.process));
+    this.join(accepted, listener.identity);
     listener.unaccepted.push(accepted);
     listener.notify(POLLIN);
   }

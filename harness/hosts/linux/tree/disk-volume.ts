@@ -1,5 +1,6 @@
 /** The volumes that programs can change: the simulated disk, and /dev/shm. */
 
+import type { ContainerMount } from "../container.ts";
 import { FileSystem } from "../../machine/disk/file-system.ts";
 import { Files } from "../../machine/disk/files.ts";
 import { makeImage } from "../../machine/disk/image.ts";
@@ -19,29 +20,36 @@ export class DiskVolume implements Volume, Disk {
   readonly fileSystem: FileSystem;
   readonly isVolatile: boolean;
   readonly changedModes = new Map<string, number>();
+  readonly device: number;
+  readonly name: string;
   private readonly kernel: Kernel;
 
-  private constructor(kernel: Kernel, files: Files, isVolatile: boolean) {
+  /** One without a `name` is only in memory. */
+  private constructor(kernel: Kernel, files: Files, device: number, name?: string) {
     this.kernel = kernel;
     this.fileSystem = new FileSystem(files);
-    this.isVolatile = isVolatile;
+    this.isVolatile = name === undefined;
+    this.device = device;
+    this.name = name ?? `${kernel.host.id} ${device}`;
+  }
+
+  /** `index`: its place among the mounts of the container. */
+  static ofMount(kernel: Kernel, { files, diskName }: ContainerMount, index: number): DiskVolume {
+    return new DiskVolume(kernel, files, devices.firstMount + index, diskName);
   }
 
   static ofMachine(kernel: Kernel): DiskVolume {
-    return new DiskVolume(kernel, kernel.host.files, false);
+    return new DiskVolume(kernel, kernel.host.files, devices.disk, kernel.host.id);
   }
 
   /** An empty volume at `sharedMemoryFolder`, which ends with the kernel. */
   static inMemory(kernel: Kernel): DiskVolume {
     const files = new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]));
-    return new DiskVolume(kernel, files, true);
+    return new DiskVolume(kernel, files, devices.memory);
   }
 
   get magic(): number {
     return this.isVolatile ? TMPFS_MAGIC : EXT4_SUPER_MAGIC;
-  }
-  get device(): number {
-    return this.isVolatile ? devices.memory : devices.disk;
   }
 
   lookup(_task: Task, path: string): Node | undefined {
@@ -85,6 +93,6 @@ export class DiskVolume implements Volume, Disk {
   }
 
   onAbsent({ kernel }: Task, path: string): void {
-    if (path.startsWith("/etc/")) kernel.missing.recordAbsentPath(path);
+    if (kernel.container === undefined && path.startsWith("/etc/")) kernel.missing.recordAbsentPath(path);
   }
 }

@@ -32,7 +32,7 @@ function typeOfReal(stats: Pick<Stats, "isFile" | "isDirectory" | "isSymbolicLin
   return stats.isSymbolicLink() ? S_IFLNK : undefined;
 }
 
-function readRange(path: string, offset: number, length: number): Buffer {
+export function readRange(path: string, offset: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   const fd = openSync(path, "r");
   try {

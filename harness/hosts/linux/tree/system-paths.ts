@@ -1,5 +1,6 @@
 /** The table of paths under /dev, /etc, /proc and /sys, each with its degree of support: see ../support.ts. PID stands for a process. */
 
+import { credentialsOf } from "../container.ts";
 import { PAGE_SIZE } from "../abi/files.ts";
 import { RLIMIT_NOFILE, RLIMIT_STACK } from "../abi/process.ts";
 import { AF_INET, AF_INET6 } from "../abi/sockets.ts";
@@ -141,7 +142,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   }),
   "/etc/resolv.conf": value(`nameserver ${nameServer.address}`),
   "/etc/nsswitch.conf": value("hosts: files dns"),
-  "/etc/hostname": lines(({ kernel }) => [kernel.host.id]),
+  "/etc/hostname": lines(({ kernel }) => [kernel.hostname]),
   "/etc/passwd": accounts(
     "root:x:0:0:root:/root:/bin/sh",
     `app:x:${userId}:${userId}:app:/data:/bin/sh`,
@@ -173,11 +174,12 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/PID/maps": file((_task, process) => process.describeMappings(), "It is empty for a Go role."),
   "/proc/PID/stat": lines(
     (_task, process, thread) => [describeProcess(process, thread)],
-    `${noUsage} Process 1 and the parent of the first process are not in /proc.`,
+    `${noUsage} Outside a container, process 1 and the parent of the first process are not in /proc.`,
   ),
   "/proc/PID/statm": lines(() => [`${virtualPages} ${residentPages} 0 0 0 ${residentPages} 0`], noUsage),
   "/proc/PID/status": lines(({ kernel }, process, thread) => {
-    const ids = new Array(4).fill(userId).join("\t");
+    const { uid, gid } = credentialsOf(process);
+    const ids = { Uid: [...uid, uid[1]].join("\t"), Gid: [...gid, gid[1]].join("\t") };
     const identity = {
       Name: thread.name,
       State: `${thread.state} (${stateNames[thread.state]})`,
@@ -191,7 +193,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
       VmRSS: kB(residentPages * PAGE_SIZE),
     };
     const threads = { Threads: threadCountOf(process), Cpus_allowed_list: processorRange(kernel) };
-    return Object.entries({ ...identity, TracerPid: 0, Uid: ids, Gid: ids, ...memory, ...threads }).map(
+    return Object.entries({ ...identity, TracerPid: 0, ...ids, ...memory, ...threads }).map(
       ([name, text]) => `${name}:\t${text}`,
     );
   }, `${noUsage} It has no lines about signals or capabilities.`),
@@ -235,7 +237,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/version": value(`Linux version ${kernelRelease} #1`),
   "/proc/filesystems": lines(() => ["nodev\tproc", "nodev\tsysfs", "nodev\ttmpfs", "\text4"]),
   "/proc/sys/fs/file-max": value(maxDescriptors * 64),
-  "/proc/sys/kernel/hostname": lines(({ kernel }) => [kernel.host.id]),
+  "/proc/sys/kernel/hostname": lines(({ kernel }) => [kernel.hostname]),
   "/proc/sys/kernel/osrelease": value(kernelRelease),
   "/proc/sys/kernel/cap_last_cap": value(40),
   "/proc/sys/kernel/pid_max": value(2 ** 22),

@@ -1,5 +1,6 @@
 /** The directory tree of a machine: its disk, with other volumes mounted into it. It resolves paths as path_resolution(7) describes. */
 
+import type { Credentials } from "../container.ts";
 import { basename, dirname } from "node:path/posix";
 import { isNameTooLong } from "../../machine/disk/file-system.ts";
 import { AT_FDCWD, MAXSYMLINKS, S_IFDIR, S_IFLNK } from "../abi/files.ts";
@@ -33,6 +34,8 @@ export class Tree {
   /** Called with each path that a program has looked for and not found. */
   onAbsent: ((path: string) => void) | undefined;
   private readonly kernel: Kernel;
+  /** In a container: who has resolved the latest path, and so owns a file that is created there. */
+  private caller: Credentials | undefined;
   private readonly mounts = new Map<string, Volume>();
   /** The directories above mount points, with the names that lead to these. They exist even if the disk lacks them. */
   private readonly implied = new Map<string, Set<string>>();
@@ -41,7 +44,9 @@ export class Tree {
     this.kernel = kernel;
     this.disk = DiskVolume.ofMachine(kernel);
     this.sharedMemory = DiskVolume.inMemory(kernel);
-    for (const path of systemMountPoints) this.mount(path, systemVolume);
+    const { container } = kernel;
+    for (const path of systemMountPoints) if (container === undefined || !path.startsWith("/etc/")) this.mount(path, systemVolume);
+    for (const [i, mount] of container?.mounts.entries() ?? []) this.mount(mount.target, DiskVolume.ofMount(kernel, mount, i));
     this.mount(sharedMemoryFolder, this.sharedMemory);
   }
 
@@ -59,6 +64,7 @@ export class Tree {
    */
   resolve(task: Task, directory: number, name: string, follows: boolean, createsFile = false): Resolved {
     if (name === "") fail("ENOENT");
+    this.caller = task.process.credentials;
     const wanted = name.startsWith("/") ? name : `${this.startOf(task, directory)}/${name}`;
     let needsDirectory = name.endsWith("/");
     const left = wanted.split("/").reverse();
@@ -114,7 +120,8 @@ export class Tree {
 
   /** The volume on which a program may create, change or remove this path. @throws Failure EROFS */
   writable({ path, volume }: Resolved): DiskVolume {
-    if (!(volume instanceof DiskVolume)) return fail("EROFS");
+    if (!(volume instanceof DiskVolume) || this.kernel.container?.isReadOnly(path) === true) return fail("EROFS");
+    volume.fileSystem.files.creator = this.caller && { uid: this.caller.uid[1], gid: this.caller.gid[1] };
     if (volume === this.disk) this.materialize(dirname(path));
     return volume;
   }

@@ -42,7 +42,7 @@ export function damageFile(files: Files, { how, record = "" }: FileDamage, draw:
 function writtenFiles(files: Files, directory: Entry, prefix: string): Candidate[] {
   return Object.entries(files.names(directory)).flatMap(([name, entry]) => {
     const path = `${prefix}/${name}`;
-    if (entry.kind === "directory") return path === "/tmp" ? [] : writtenFiles(files, entry, path);
+    if (entry.kind === "directory") return path === "/tmp" || files.isUntouched(entry) ? [] : writtenFiles(files, entry, path);
     return entry.kind === "file" && entry.ms !== undefined && files.writtenSize(entry) > 0 ? [{ path, entry }] : [];
   });
 }

@@ -56,6 +56,7 @@ export class Directories {
   changed(directory: Entry, changes: NameChanges): DirectoryRecord {
     const { id } = directory;
     const name = recordOf(directory);
+    this.image.divergence?.addDirectory(id);
     const previous = this.stored(id);
     const own = this.resolve(id, previous);
     const deployed = this.overlay?.names.get(id);
@@ -66,7 +67,10 @@ export class Directories {
   }
 
   private stored(id: string): Names | Revision {
-    return this.disk.read<Names | Revision>(recordOf({ id })) ?? this.image.names.get(id) ?? {};
+    const original = this.image.stored?.names(id);
+    // As for an executable, a read error does not hide the directories with the program and its libraries.
+    const disk = original === undefined ? this.disk : (this.disk.direct ?? this.disk);
+    return disk.read<Names | Revision>(recordOf({ id })) ?? this.image.names.get(id) ?? original ?? {};
   }
 
   private resolve(id: string, record: Names | Revision): Names {

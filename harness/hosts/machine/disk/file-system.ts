@@ -16,7 +16,7 @@ export interface OpenOptions extends Access {
   readonly mode?: number;
 }
 
-export interface FileStatus {
+export interface FileStatus extends Pick<Entry, "uid" | "gid"> {
   readonly kind: Entry["kind"];
   readonly mode: number;
   readonly inode: number;
@@ -75,6 +75,7 @@ export class FileSystem {
     return {
       kind: entry.kind,
       mode: entry.mode,
+      ...(files.hasOwners && { uid: entry.uid ?? 0, gid: entry.gid ?? 0 }),
       inode: this.inodeOf(entry),
       links: files.linksOf(entry),
       size,

@@ -6,6 +6,8 @@
  * not synced (power-cut.ts).
  */
 
+import { dirname } from "node:path/posix";
+import type { StoredFile } from "./stored.ts";
 import { crc32 } from "node:zlib";
 import type { Disk } from "../../../protocol.ts";
 import type { Drive } from "../../../sim/contract/machine.ts";
@@ -63,6 +65,8 @@ export interface FilesOptions {
   readonly syncsMoves?: boolean;
   /** As up to format 4: a sync covers the whole file, holes need no space, `allocate` reserves none, and the digest has every byte. */
   readonly isCoarse?: boolean;
+  /** For a disk that others use too: a name that keeps the ids of new files apart from theirs. */
+  readonly guest?: string;
 }
 
 export class Files {
@@ -99,6 +103,11 @@ export class Files {
   readonly isCoarse: boolean;
   /** The working directory of the process. */
   home: string;
+  /** The owner of new files, in a container. */
+  creator: Pick<Entry, "uid" | "gid"> | undefined;
+  private readonly guest: string | undefined;
+  /** The version of each file in `contents`, if the image has `divergence`. */
+  private readonly versions = new Map<string, number>();
   /** Hears of each read and each change of a file. */
   onAccess: ((id: string, how: "reads" | "writes") => void) | undefined;
 
@@ -123,6 +132,33 @@ export class Files {
     this.image = image;
     this.home = home;
     this.now = now;
+    this.guest = options.guest;
+    if (this.guest === undefined) image.divergence?.onLoss();
+  }
+
+  get hasOwners(): boolean {
+    return this.image.stored !== undefined || this.creator !== undefined;
+  }
+
+  /** Whether it is a directory of a container image, below which no program has changed anything. */
+  isUntouched({ id, ms }: Entry): boolean {
+    return ms === undefined && this.image.divergence?.hasDirectory(id) === false;
+  }
+
+  /** The contents of a file of a container image, unless a program has opened it for writing. */
+  storedOf({ id, ms }: Entry): StoredFile | undefined {
+    const { stored, divergence, contents, sparse } = this.image;
+    if (stored === undefined || ms !== undefined) return undefined;
+    if (divergence?.copies.has(id) || contents.has(id) || sparse?.has(id)) return undefined;
+    return this.directories.overlay?.stored?.file(id) ?? stored.file(id);
+  }
+
+  /** Makes a file of a container image the disk's own, as an overlay file system does before a write. */
+  copyUp(file: Entry): void {
+    const stored = this.storedOf(file);
+    if (stored === undefined) return;
+    this.image.divergence?.copies.set(file.id, stored);
+    this.image.divergence?.addDirectory(dirname(file.id));
   }
 
   /** Splits a path into its components, starting at the root. */
@@ -237,6 +273,7 @@ export class Files {
   }
 
   private idsBelow(directory: Entry): string[] {
+    if (this.isUntouched(directory)) return [];
     return Object.values(this.names(directory)).flatMap((one) =>
       one.kind === "directory" ? [one.id, ...this.idsBelow(one)] : one.id,
     );
@@ -250,7 +287,7 @@ export class Files {
     this.steps?.onCall("create", name);
     if (kind === "directory") this.space.need(parent.id);
     const id = this.freeId(`/${names.join("/")}`, kind);
-    const entry: Entry = { id, kind, mode, ms: this.now(), ...(to === undefined ? {} : { to }) };
+    const entry: Entry = { id, kind, mode, ms: this.now(), ...this.creator, ...(to === undefined ? {} : { to }) };
     this.changeNames(parent, [[name, entry]]);
     if (kind === "file") this.model.onNameChange?.(id, this.sequence, true);
     return entry;
@@ -263,7 +300,7 @@ export class Files {
     const id = this.freeId(`/${names.join("/")}`, "file");
     this.linked.add(id);
     this.model.onNameChange?.(id, this.sequence, true);
-    return { id, kind: "file", mode, ms: this.now() };
+    return { id, kind: "file", mode, ms: this.now(), ...this.creator };
   }
 
   /**
@@ -273,7 +310,8 @@ export class Files {
   private freeId(path: string, kind: Entry["kind"]): string {
     const named = this.namedIds();
     for (let n = (this.generations.get(path) ?? 0) + 1; ; n++) {
-      const id = n === 1 ? path : `${path} (${n})`;
+      const own = this.guest === undefined ? path : `${path} (${this.guest})`;
+      const id = n === 1 ? own : `${own} (${n})`;
       if (named.has(id) || this.isUsed(id, kind)) continue;
       this.generations.set(path, n);
       named.add(id);
@@ -283,6 +321,7 @@ export class Files {
 
   /** Whether this id was used before, so that its data may still be on the disk. */
   private isUsed(id: string, kind: Entry["kind"]): boolean {
+    if (this.image.stored?.has(id) === true) return true;
     if (kind === "directory") return this.image.names.has(id) || this.disk.read(recordOf({ id })) !== undefined;
     return (
       this.contents.has(id) || this.image.contents.has(id) || this.image.sparse?.has(id) === true || this.disk.log(id).length > 0
@@ -327,13 +366,13 @@ export class Files {
     }
   }
 
-  /** Changes the mode of what a path leads to. */
-  chmod(path: string, mode: number): void {
+  /** Changes the mode of what a path leads to, and its owner if one is given. */
+  chmod(path: string, mode: number, owner?: Pick<Entry, "uid" | "gid">): void {
     const names = this.split(path);
     const name = names.at(-1);
     const entry = this.must(path, false);
     if (name === undefined) return;
-    this.changeNames(this.parent(names), [[name, { ...entry, mode: (entry.mode & ~0o7777) | (mode & 0o7777) }]]);
+    this.changeNames(this.parent(names), [[name, { ...entry, ...owner, mode: (entry.mode & ~0o7777) | (mode & 0o7777) }]]);
   }
 
   /** How many names a file has. Only files that had several or none are counted, as that takes a search. */
@@ -349,6 +388,7 @@ export class Files {
 
   /** All the paths of a file or a directory, without symbolic links. This searches the whole disk. */
   pathsOf(entry: Entry, directory = root, prefix = ""): string[] {
+    if (this.isUntouched(directory) && !entry.id.startsWith(directory.id)) return [];
     return Object.entries(this.names(directory)).flatMap(([name, one]) => {
       if (one.id === entry.id && one.kind === entry.kind) return `${prefix}/${name}`;
       return one.kind === "directory" ? this.pathsOf(entry, one, `${prefix}/${name}`) : [];
@@ -359,6 +399,7 @@ export class Files {
   link(from: string | Entry, to: string): void {
     const entry = typeof from === "string" ? this.must(from, false) : from;
     this.linked.add(entry.id);
+    this.copyUp(entry);
     const target = this.split(to);
     if (this.find(target, false) !== undefined) throw new FileError("EEXIST");
     this.steps?.onCall("link", to);
@@ -367,11 +408,14 @@ export class Files {
 
   private load(file: Entry): Contents {
     let contents = this.contents.get(file.id);
-    if (contents !== undefined) return contents;
+    const { divergence } = this.image;
+    if (contents !== undefined && this.versions.get(file.id) === divergence?.versionOf(file.id)) return contents;
+    if (divergence !== undefined) this.versions.set(file.id, divergence.versionOf(file.id));
+    const stored = divergence?.copies.get(file.id) ?? this.storedOf(file);
     const deployed = file.ms === undefined ? this.directories.overlay?.contents.get(file.id) : undefined;
     const original = this.image.contents.get(file.id) ?? this.image.sparse?.get(file.id);
     const first = deployed && this.disk.log(file.id).length === 0 ? deployed : (original ?? deployed);
-    contents = new Contents(first, file.ms ?? 0);
+    contents = new Contents(first ?? stored?.readAt(0, stored.size), file.ms ?? stored?.ms ?? 0);
     for (const change of this.disk.log<Change>(file.id).entries()) {
       // An entry that the simulator tore has lost its length too, so it is ignored.
       if (!("torn" in change)) contents.apply(change);
@@ -381,11 +425,11 @@ export class Files {
   }
 
   size(file: Entry): number {
-    return this.load(file).size;
+    return (this.storedOf(file) ?? this.load(file)).size;
   }
 
   changedMs(file: Entry): number {
-    return this.times.get(file.id) ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0));
+    return this.times.get(file.id) ?? this.storedOf(file)?.ms ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0));
   }
 
   setChangedMs(file: Entry, ms: number): void {
@@ -400,7 +444,7 @@ export class Files {
   /** Like `read`, for at most `length` bytes from `at` on. */
   readAt(file: Entry, at: number, length: number): Buffer {
     this.onAccess?.(file.id, "reads");
-    return this.load(file).read(at, length);
+    return this.storedOf(file)?.readAt(at, length) ?? this.load(file).read(at, length);
   }
 
   /** From here on the file has only zeroes. */
@@ -430,7 +474,8 @@ export class Files {
 
   /** The bytes of the blocks that a file occupies. */
   allocatedSize(file: Entry): number {
-    return this.load(file).allocatedBytes;
+    const stored = this.storedOf(file);
+    return stored === undefined ? this.load(file).allocatedBytes : blockEnd(stored.size);
   }
 
   /** Like `allocatedSize`, without the blocks that are only reserved. */
@@ -443,16 +488,17 @@ export class Files {
     return this.isCoarse || this.disk.lackOfSpace("/") === undefined ? diskBytes : 0;
   }
 
-  /** The present files, whether they were synced or not, as the image for another disk. */
+  /** The present files, whether they were synced or not, as the image for another disk. It lacks what is unchanged in `stored`. */
   snapshot(): Image {
     const names = new Map<string, Names>();
     const contents = new Map<string, Buffer>();
     const sparse = new Map<string, SparseFile>();
     const keep = (entry: Entry): void => {
       if (entry.kind === "directory") {
+        if (this.isUntouched(entry)) return;
         names.set(entry.id, { ...this.names(entry) });
         for (const inner of Object.values(this.names(entry))) keep(inner);
-      } else if (entry.kind === "file") {
+      } else if (entry.kind === "file" && this.storedOf(entry) === undefined) {
         const file = this.load(entry).snapshot();
         if ("pieces" in file) sparse.set(entry.id, file);
         else contents.set(entry.id, file);
@@ -554,6 +600,7 @@ export class Files {
       orderedWith = isWrite(change) ? undefined : this.model.metadataOrder,
     }: { hashed?: unknown; orderedWith?: readonly string[] | undefined } = {},
   ): void {
+    this.copyUp(file);
     const contents = this.load(file);
     this.onAccess?.(file.id, "writes");
     const sequence = ++this.sequence;
@@ -566,6 +613,10 @@ export class Files {
     this.changesOf(file.id).made++;
     this.times.delete(file.id);
     contents.apply(change);
+    const { divergence } = this.image;
+    if (divergence === undefined) return;
+    divergence.onWrite(file.id);
+    this.versions.set(file.id, divergence.versionOf(file.id));
   }
 
   private changesOf(name: string): { made: number; synced: number } {
@@ -649,6 +700,7 @@ export class Files {
   /** Clears the cache, so that contents are read from the disk again. */
   forget(): void {
     this.contents.clear();
+    this.image.divergence?.onLoss();
   }
 }
 

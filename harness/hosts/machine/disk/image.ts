@@ -1,5 +1,6 @@
 /** The initial disk contents of a role's machines: files of the project and its packages. An image is read-only. */
 
+import type { Divergence, StoredFile } from "./stored.ts";
 import type { Range } from "./extents.ts";
 
 /** A directory entry. */
@@ -12,6 +13,16 @@ export interface Entry {
   readonly ms?: number;
   /** The target of a symbolic link. */
   readonly to?: string;
+  /** The owner, in a container. */
+  readonly uid?: number;
+  readonly gid?: number;
+}
+
+/** The files of a container image. The id of each is its path. */
+export interface StoredFiles {
+  has(id: string): boolean;
+  names(id: string): Readonly<Record<string, Entry>> | undefined;
+  file(id: string): StoredFile | undefined;
 }
 
 /** A path that ends in a slash is a folder. */
@@ -50,6 +61,10 @@ export interface Image {
   readonly contents: ReadonlyMap<string, Buffer>;
   /** The files that are not in `contents`. Only a snapshot of `Files` has any. */
   readonly sparse?: ReadonlyMap<string, SparseFile>;
+  /** For a container: whatever the other fields lack. */
+  readonly stored?: StoredFiles;
+  /** Set together with `stored` in the image of one disk in one run. */
+  readonly divergence?: Divergence;
 }
 
 /** The first of the files that encode an image. The others are its `contents`, and then the pieces of its sparse files. */

@@ -18,7 +18,9 @@ interface Change {
 export function findLosses(before: DiskContents, after: DiskContents, image: Image): PathLoss[] {
   function lossesBelow(id: string, prefix: string): PathLoss[] {
     const record = id === "/" ? id : `${id}/`;
-    const [old, now] = [before, after].map((disk) => (disk.read(record) ?? image.names.get(id) ?? {}) as Names) as [Names, Names];
+    if (image.divergence?.hasDirectory(id) === false) return [];
+    const first = image.names.get(id) ?? image.stored?.names(id) ?? {};
+    const [old, now] = [before, after].map((disk) => (disk.read(record) ?? first) as Names) as [Names, Names];
     return [...new Set([...Object.keys(old), ...Object.keys(now)])].flatMap((name): PathLoss[] => {
       const [was, is] = [old, now].map((names) => (Object.hasOwn(names, name) ? names[name] : undefined));
       const path = `${prefix}${name}${(was ?? is)!.kind === "directory" ? "/" : ""}`;

@@ -1,12 +1,16 @@
 /** The files that a deployment replaces on a machine. What the program has written stays. */
 
-import type { Entry, Image } from "./image.ts";
+import type { Entry, Image, StoredFiles } from "./image.ts";
+
+type NameChanges = readonly (readonly [name: string, entry: Entry | undefined])[];
 
 export interface Overlay {
   /** By directory: the names that this version adds, and as undefined the files that only the other version has. */
-  readonly names: ReadonlyMap<string, readonly (readonly [name: string, entry: Entry | undefined])[]>;
+  readonly names: Pick<ReadonlyMap<string, NameChanges>, "get">;
   /** The contents of the files that differ. */
   readonly contents: ReadonlyMap<string, Buffer>;
+  /** The container image of this version. */
+  readonly stored?: StoredFiles;
 }
 
 const overlays = new WeakMap<Image, WeakMap<Image, Overlay>>();
@@ -18,7 +22,25 @@ export function overlayOf(own: Image, other: Image): Overlay {
   return known.get(other)!;
 }
 
+/** Compares a directory when it is first used. */
+function compareStored(own: StoredFiles, other: StoredFiles): Overlay {
+  const known = new Map<string, NameChanges | undefined>();
+  const isSame = (a: Entry, b: Entry | undefined): boolean =>
+    a.kind === b?.kind && a.to === b.to && (a.kind === "directory" || a.mode === b.mode);
+  function get(id: string): NameChanges | undefined {
+    if (known.has(id)) return known.get(id);
+    const mine = own.names(id) ?? {};
+    const theirs = other.names(id) ?? {};
+    const added = Object.entries(mine).filter(([name, entry]) => !isSame(entry, theirs[name]));
+    const removed = Object.keys(theirs).filter((name) => !Object.hasOwn(mine, name));
+    const changes = [...added, ...removed.map((name) => [name, undefined] as const)];
+    return known.set(id, changes.length > 0 ? changes : undefined).get(id);
+  }
+  return { names: { get }, contents: new Map(), stored: own };
+}
+
 function compare(own: Image, other: Image): Overlay {
+  if (own.stored !== undefined && other.stored !== undefined) return compareStored(own.stored, other.stored);
   const names = [...new Set([...own.names.keys(), ...other.names.keys()])].map((directory) => {
     const [mine, theirs] = [own.names.get(directory) ?? {}, other.names.get(directory) ?? {}];
     const added = Object.entries(mine).filter(([name]) => !Object.hasOwn(theirs, name));

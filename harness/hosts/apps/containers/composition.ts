@@ -1,0 +1,143 @@
+/** The containers of a compose file, with their files. Each thread builds this itself, because it holds secrets. */
+
+import { readFileSync, statSync } from "node:fs";
+import { dirname, posix, relative, resolve } from "node:path";
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import type { NodeId } from "../../../protocol.ts";
+import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import { warning } from "../../../text/notes.ts";
+import type { Variables } from "../../../text/secrets.ts";
+import type { ListedImage } from "../../images/archive.ts";
+import { BindMounts, type Owner } from "../../images/compose/bind-mounts.ts";
+import type { Service } from "../../images/compose/model.ts";
+import { type ComposeFile, readCompose } from "../../images/compose/read.ts";
+import { addressingOf, type Instance, instancesOf } from "../../images/compose/topology.ts";
+import { ImageError } from "../../images/error.ts";
+import { type FileTree, plainDirectory, textFile } from "../../images/file-tree.ts";
+import { treeOf } from "../../images/store.ts";
+import type { Addressing } from "../../machine/machine.ts";
+import { placeSharedVolumes } from "./shared-volumes.ts";
+import { type ContainerSpec, type Mount, startupOf } from "./spec.ts";
+
+const commandsFolder = "/opt/antithesis/test/v1";
+const unharmedLabel = "com.antithesis.exclude_from_faults";
+
+/** Threads that start later inherit the result in memory. `isFresh`: reads the files in any case. @throws ImageError */
+export function composeFileOf(settings: ComposeSettings, isFresh = false): ComposeFile {
+  const request = { ...settings, files: settings.file.map((file) => resolve(file)) };
+  const key = `seedquake compose ${JSON.stringify(request)}`;
+  if (isFresh || getEnvironmentData(key) === undefined) setEnvironmentData(key, readCompose(request));
+  return getEnvironmentData(key) as ComposeFile;
+}
+
+export class Composition {
+  readonly specs: ReadonlyMap<NodeId, ContainerSpec>;
+  readonly addressing: Addressing;
+  /** The nodes that only a fault with their name strikes. */
+  readonly unharmed: readonly NodeId[];
+  readonly secrets: Variables[];
+  readonly notes = new Set<string>();
+  private readonly file: ComposeFile;
+  private readonly instances: readonly Instance[];
+  private readonly binds: BindMounts;
+  private readonly ignored: readonly string[];
+
+  /** `images`: by service. @throws ImageError */
+  constructor(settings: ComposeSettings, images: Readonly<Record<string, ListedImage>>) {
+    const path = resolve(settings.file[0]!);
+    this.file = composeFileOf(settings);
+    this.secrets = [...this.file.secrets];
+    this.instances = instancesOf(this.file.project);
+    this.addressing = addressingOf(this.file.project);
+    const sources = (settings.ignore ?? []).filter((one) => /^[./]/.test(one));
+    this.ignored = sources.map((source) => resolve(dirname(path), source));
+    this.binds = new BindMounts(path, settings.readable ?? [], this.ignored);
+    const specs = this.instances.map((instance) => this.specOf(instance, images[instance.name]!));
+    this.specs = new Map(specs.map((spec) => [spec.node, spec]));
+    this.secrets.push(...this.binds.envFiles.values());
+    this.unharmed = unharmedAmong(specs, settings.unharmed);
+    placeSharedVolumes(specs, this.unharmed);
+  }
+
+  private specOf(instance: Instance, image: ListedImage): ContainerSpec {
+    const { name, service } = instance;
+    const tree = treeOf(image);
+    const startup = startupOf(instance, image, tree);
+    const owner = { uid: startup.credentials.uid[0], gid: startup.credentials.gid[0] };
+    const temporary = (service.tmpfs ?? []).map((one) => ({ type: "tmpfs" as const, target: one.split(":")[0]! }));
+    const listed = [...service.volumes, ...temporary];
+    const inherited = Object.keys(image.settings.Volumes ?? {})
+      .filter((target) => !listed.some((one) => tree.resolve(one.target) === tree.resolve(target)))
+      .map((target) => ({ type: "volume" as const, target }));
+    const volumes = [...inherited, ...listed].sort((a, b) => a.target.length - b.target.length);
+    const mounts = volumes.map((volume) => this.mount(name, volume, tree, owner));
+    const granted = [...this.grant(instance, "configs", tree, owner), ...this.grant(instance, "secrets", tree, owner)];
+    const dependsOn = this.instances.flatMap((other) => {
+      const condition = service.depends_on[other.name]?.condition;
+      return condition === undefined ? [] : [[other.node, condition] as const];
+    });
+    return {
+      ...instance,
+      image,
+      tree,
+      startup,
+      mounts: [...mounts, ...granted],
+      dependsOn,
+      awaitedAs: this.instances.flatMap((other) => other.service.depends_on[name]?.condition ?? []),
+      hasCommands: (tree.children(tree.resolve(commandsFolder))?.size ?? 0) > 0,
+      stamp: JSON.stringify([this.binds.stamps.splice(0), granted.map(({ target }) => tree.get(target))]),
+    };
+  }
+
+  private mount(name: string, volume: Service["volumes"][number], tree: FileTree, owner: Owner): Mount {
+    const { type, source } = volume;
+    const target = tree.resolve(volume.target);
+    const isReadOnly = volume.read_only === true;
+    if (type !== "bind") {
+      tree.ensureDirectory(target);
+      if (type === "tmpfs" || volume.volume?.nocopy === true) tree.empty(target);
+      return { target, isReadOnly, isTmpfs: type === "tmpfs", source: source && (this.file.project.volumes[source]?.name ?? source) };
+    }
+    const path = resolve(source!);
+    const real = this.binds.locate(`the service ${name} mounts`, path);
+    if (real !== undefined) this.binds.copy(real, tree, target, owner);
+    else if (tree.get(target)?.kind !== "file") {
+      tree.empty(target);
+      tree.put(target, { ...plainDirectory, ...owner });
+    }
+    if (real === undefined && !this.ignored.includes(path)) {
+      const note = `the bind mount ${relative(process.cwd(), path)} does not exist, so nothing is copied to ${target}`;
+      this.notes.add(isReadOnly || tree.get(target)?.kind === "file" ? warning(note) : note);
+    }
+    return { target, isReadOnly, source: tree.get(target)?.kind === "directory" ? path : undefined };
+  }
+
+  private grant({ name, service }: Instance, kind: "secrets" | "configs", tree: FileTree, owner: Owner): Mount[] {
+    return service[kind].map(({ source, target: written = source, uid = owner.uid, gid = owner.gid, mode }) => {
+      const { file, content, environment = "" } = this.file.project[kind][source] ?? {};
+      const target = tree.resolve(posix.resolve(kind === "secrets" ? "/run/secrets" : "/", written));
+      const real = file && this.binds.locate(`the service ${name} has among its ${kind}`, file);
+      const text = real && statSync(real).isFile() ? readFileSync(real, "utf8") : (content ?? this.file.variables[environment]);
+      if (text === undefined) throw new ImageError(`${source} among the ${kind} of the service ${name} has no file or value`);
+      if (kind === "secrets") this.secrets.push({ [`SECRET_${source}`]: text.trim() });
+      if (real) this.binds.copy(real, tree, target, owner);
+      const node = real ? tree.get(target)! : { ...textFile(text), mode: 0o444 };
+      tree.put(target, {
+        ...node,
+        uid: Number(uid) >>> 0,
+        gid: Number(gid) >>> 0,
+        mode: typeof mode === "string" ? Number.parseInt(mode, 8) : (mode ?? node.mode),
+        ...(node.source && kind === "secrets" && { source: { ...node.source, isSecret: true } }),
+      });
+      return { target, isReadOnly: true };
+    });
+  }
+}
+
+/** `listed`: the services that the user has chosen, which replace those with test commands. */
+function unharmedAmong(specs: readonly ContainerSpec[], listed: readonly string[] | undefined): NodeId[] {
+  const isExempt = ({ awaitedAs, service, name }: ContainerSpec): boolean =>
+    awaitedAs.includes("service_completed_successfully") || unharmedLabel in service.labels || listed?.includes(name) === true;
+  const sparesTesters = listed === undefined && specs.some((spec) => !isExempt(spec) && !spec.hasCommands);
+  return specs.filter((spec) => isExempt(spec) || (sparesTesters && spec.hasCommands)).map(({ node }) => node);
+}

@@ -1,0 +1,174 @@
+/** The containers of one run: the order of their starts, when they are ready, and the volumes that they share. */
+
+import type { Disk, NodeId } from "../../../protocol.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
+import type { ExecutableProcess } from "../../executables/process.ts";
+import type { Condition } from "../../images/compose/model.ts";
+import type { ContainerMount } from "../../linux/container.ts";
+import type { Locks } from "../../linux/files/locks.ts";
+import { remark } from "../../machine/activity.ts";
+import type { Image } from "../../machine/disk/image.ts";
+import { memoryDisk } from "../../machine/disk/memory-disk.ts";
+import { MountedFiles } from "../../machine/disk/mounted-files.ts";
+import { Divergence } from "../../machine/disk/stored.ts";
+import type { Exit, ProcessHost } from "../../machine/process.ts";
+import { type Health, watchHealth } from "./health.ts";
+import type { ContainerSpec, Mount } from "./spec.ts";
+
+/** A container that is busy without listening may be a job that forms the cluster. The start waits this long for it, in µs. */
+const graceUs = 60_000_000;
+/** A process that sleeps for longer only keeps its container alive. */
+const idleMs = 600_000;
+
+interface Store {
+  readonly disk: Disk;
+  readonly image: Image;
+}
+
+/** It outlives the node's power cuts. */
+interface NodeState extends Store {
+  readonly spec: ContainerSpec;
+  readonly health: Health;
+  /** Hears of each read of its files. */
+  readonly onRead: (id: string) => void;
+  /** When it could first start, and when it did. */
+  releasedUs?: number;
+  startedUs?: number;
+  latest?: { readonly process: ExecutableProcess; readonly host: ProcessHost };
+  hasListened?: boolean;
+  /** The versions of its job that have succeeded. */
+  readonly done: Set<string>;
+}
+
+export interface RunView {
+  nowUs(): number;
+  hasPower(node: NodeId): boolean;
+  /** Whether the app says by itself when it is ready, so that nothing has to be guessed. */
+  signalsReadiness(): boolean;
+}
+
+const versionOf = ({ image, startup }: ContainerSpec): string => JSON.stringify([image.digest, startup.argv]);
+const forOneDisk = (image: Image): Image => ({ ...image, divergence: new Divergence(image.names.keys()) });
+
+export class ContainerRun {
+  private readonly view: RunView;
+  private readonly nodes = new Map<NodeId, NodeState>();
+  private readonly ready = new Set<NodeId>();
+  /** The shared volumes that are on no node's disk. */
+  private readonly separate = new Map<string, Store>();
+
+  constructor(view: RunView) {
+    this.view = view;
+  }
+
+  /** Called before each machine of a node is created. Returns the image for its disk. */
+  add(spec: ContainerSpec, disk: Disk, image: Image, onRead: NodeState["onRead"]): Image {
+    if (!this.nodes.has(spec.node))
+      this.nodes.set(spec.node, { spec, disk, image: forOneDisk(image), onRead, health: { state: "starting" }, done: new Set() });
+    return this.nodes.get(spec.node)!.image;
+  }
+
+  hasStarted(node: NodeId): boolean {
+    return this.nodes.get(node)?.startedUs !== undefined;
+  }
+
+  /** `delayMs`: how long the part of its first start takes that is skipped. @throws CannotHostError if it can never start */
+  mayStart({ node, dependsOn, mounts }: ContainerSpec, delayMs: number): boolean {
+    const state = this.nodes.get(node)!;
+    if (state.startedUs !== undefined) return true;
+    for (const [other, condition] of dependsOn) {
+      const health = this.nodes.get(other)?.health;
+      if (condition === "service_healthy" && health?.state === "unhealthy")
+        throw new CannotHostError(`${node} cannot start, because ${other} is unhealthy: its health check ${health.problem}`);
+    }
+    if (!dependsOn.every(([other, condition]) => this.hasReached(other, condition))) return false;
+    if (mounts.some(({ home }) => home !== undefined && !this.nodes.has(home.node))) return false;
+    state.releasedUs ??= this.view.nowUs();
+    return this.view.nowUs() >= state.releasedUs + delayMs * 1_000;
+  }
+
+  onLaunch({ node, startup, awaitedAs }: ContainerSpec, process: ExecutableProcess, host: ProcessHost): void {
+    const state = this.nodes.get(node)!;
+    state.hasListened ||= state.latest?.process.hasListened === true;
+    state.latest = { process, host };
+    state.startedUs ??= this.view.nowUs();
+    state.releasedUs ??= state.startedUs;
+    if (startup.health !== undefined && state.health.state === "starting")
+      watchHealth(process, host, startup.health, awaitedAs.includes("service_healthy"), state.health);
+  }
+
+  onExit(spec: ContainerSpec, { code }: Exit, isTerminating: boolean): void {
+    const { hasListened, latest, done } = this.nodes.get(spec.node)!;
+    const isJob = spec.awaitedAs.includes("service_completed_successfully") || !(hasListened || latest?.process.hasListened);
+    if (code === 0 && !isTerminating && isJob) done.add(versionOf(spec));
+  }
+
+  /** A job may delete the data that it has prepared, so it runs again only with another image or command. */
+  isDone(spec: ContainerSpec): boolean {
+    return this.nodes.get(spec.node)!.done.has(versionOf(spec));
+  }
+
+  /** The nodes whose first start is not over, each with a sentence that says why. Those that wait for others come last. */
+  pending(): [NodeId, string][] {
+    const pending: [NodeId, string][] = [];
+    for (const [node, state] of this.nodes) {
+      const why = this.ready.has(node) ? undefined : this.whyPending(state);
+      if (why === undefined) this.ready.add(node);
+      else pending.push([node, `${node} ${why}`]);
+    }
+    return pending.sort(([a], [b]) => Number(this.hasStarted(b)) - Number(this.hasStarted(a)));
+  }
+
+  /** Undefined for a mount that is simply a folder of the node's own disk. */
+  sharedMountOf(host: ProcessHost, { target, home }: Mount, isHarmed: boolean): ContainerMount | undefined {
+    if (home === undefined || (home.isOnDisk && home.node === host.id && home.path === target)) return undefined;
+    const owner = this.nodes.get(home.node)!;
+    const diskName = home.isOnDisk ? home.node : `${home.node}:${home.path}`;
+    if (!home.isOnDisk && !this.separate.has(diskName))
+      this.separate.set(diskName, { disk: memoryDisk(), image: forOneDisk(owner.image) });
+    const { disk, image } = this.separate.get(diskName) ?? owner;
+    const files = new MountedFiles({ disk, image, source: home.path, target, guest: host.id }, () => host.now());
+    let mustWarn = isHarmed;
+    files.onAccess = (id, how) => {
+      if (how === "reads") owner.onRead(id);
+      if (how === "reads" || !mustWarn) return;
+      mustWarn = false;
+      remark("warning", `${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`);
+    };
+    return { target, files, diskName };
+  }
+
+  locksBeside(node: NodeId): Locks[] {
+    const others = [...this.nodes].filter(([other]) => other !== node && this.view.hasPower(other));
+    return others.flatMap(([, { latest }]) => (latest?.process.isDead === false ? latest.process.locks : []));
+  }
+
+  private hasReached(node: NodeId, condition: Condition): boolean {
+    const state = this.nodes.get(node);
+    if (state === undefined) return false;
+    if (condition === "service_started") return state.releasedUs !== undefined;
+    return condition === "service_healthy" ? state.health.state === "healthy" : state.done.size > 0;
+  }
+
+  private whyPending({ spec, latest, health, done, startedUs = 0 }: NodeState): string | undefined {
+    if (done.size > 0) return undefined;
+    if (latest === undefined) {
+      const unmet = spec.dependsOn.find(([other, condition]) => !this.hasReached(other, condition));
+      return unmet === undefined ? "has not started" : `waits for ${unmet[1]} of ${unmet[0]}`;
+    }
+    const { process, host } = latest;
+    if (process.isDead) return "keeps exiting";
+    if (spec.awaitedAs.includes("service_completed_successfully")) return "has not completed";
+    if (spec.startup.health !== undefined && health.state === "starting")
+      return `is not healthy: its health check ${health.problem ?? "has not ended"}`;
+    const isListening = host.tcp.ports.length > 0;
+    const nowMs = (this.view.nowUs() - startedUs) / 1_000;
+    const isIdle = host.tcp.open === 0 && (process.nextMs ?? Number.POSITIVE_INFINITY) > nowMs + idleMs;
+    const isSettled = isListening || isIdle || spec.hasCommands || this.view.signalsReadiness();
+    if (!isSettled && this.view.nowUs() < startedUs + graceUs) return "is neither listening nor finished";
+    if (health.state === "unhealthy") remark("warning", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
+    if (!isSettled)
+      remark("warning", `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, define \`ready\` in the app's file`);
+    return undefined;
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Saves the work that an entry script does before it executes the server, such as `initdb`. The script runs once, in a simulation of its own.
+ * If nothing outside its disk can have noticed that work, runs begin at the `exec`, with that disk.
+ */
+
+import type { NodeId } from "../../../protocol.ts";
+import { leaveHandler } from "../../../sim/contract/guards.ts";
+import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
+import { type Checkpoint, checkpointOf } from "../../executables/tasks/checkpoint.ts";
+import type { LinuxProcess, Thread } from "../../executables/tasks/tasks.ts";
+import type { OpenFile } from "../../linux/open-file.ts";
+import { sharedMemoryFolder } from "../../linux/tree/disk-volume.ts";
+import { Tree } from "../../linux/tree/tree.ts";
+import { hashOfName } from "../../linux/tree/volume.ts";
+import { withoutActivity } from "../../machine/activity.ts";
+import { type Image, makeImage } from "../../machine/disk/image.ts";
+import { Divergence } from "../../machine/disk/stored.ts";
+import { Machine, type MachineOptions } from "../../machine/machine.ts";
+import type { ProcessHost } from "../../machine/process.ts";
+import { clusterAround } from "../executables/setup.ts";
+
+/** A shorter start is repeated in each run, where its random choices follow the seed. */
+const minCalls = 5_000;
+const longestUs = 30_000_000;
+
+/** Plain data. */
+export interface SkippedStart {
+  readonly checkpoint: Checkpoint;
+  readonly elapsedMs: number;
+  readonly printed: readonly string[];
+  /** The ids of the files that it has read. */
+  readonly read: readonly string[];
+}
+
+/** The changes to the disk, and how to go on from them. */
+export type FirstStart = readonly [changes: Image, skipped: SkippedStart | null];
+
+export interface FirstStartOptions extends Pick<MachineOptions, "image" | "addressing" | "hosts"> {
+  readonly id: NodeId;
+  readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
+  readonly epochMs: number;
+  processOptions(host: ProcessHost): ExecutableOptions;
+}
+
+function hasFilesInMemory({ kernel }: Thread): boolean {
+  const sharedMemory = { target: sharedMemoryFolder, files: kernel.part(Tree).sharedMemory.fileSystem.files };
+  const temporary = kernel.container!.mounts.filter(({ diskName }) => diskName === undefined);
+  return [sharedMemory, ...temporary].some(({ files, target }) => Object.keys(files.names(files.must(target))).length > 0);
+}
+
+class Rehearsal {
+  result: FirstStart | undefined;
+  isOver = false;
+  readonly printed: string[] = [];
+  readonly read = new Set<string>();
+  private calls = 0;
+  private first: { readonly process: LinuxProcess; readonly streams: readonly (OpenFile | undefined)[] } | undefined;
+  private argv: readonly string[] | undefined;
+
+  onCall(thread: Thread): void {
+    const { process, kernel } = thread;
+    const { descriptors } = process;
+    this.calls++;
+    this.first ??= { process, streams: descriptors.numbers.map((fd) => descriptors.find(fd)) };
+    if (process !== this.first.process) return;
+    if (kernel.listeners.has(process)) this.isOver = true;
+    const hasExecuted = process.argv !== this.argv;
+    this.argv = process.argv;
+    if (this.isOver || !hasExecuted || this.calls < minCalls) return;
+    const { streams } = this.first;
+    const hasSameStreams = descriptors.numbers.length === streams.length && streams.every((one, fd) => descriptors.find(fd) === one);
+    const checkpoint = hasSameStreams && !hasFilesInMemory(thread) ? checkpointOf(thread) : undefined;
+    if (checkpoint === undefined) return;
+    const skipped = { checkpoint, elapsedMs: kernel.nowMs, printed: [...this.printed], read: [...this.read] };
+    this.result = [kernel.host.files.snapshot(), skipped];
+  }
+}
+
+/** A start that fails here has nothing to skip, and fails again in the run. */
+export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
+  const { id, image } = options;
+  const rehearsal = new Rehearsal();
+  let process: ExecutableProcess | undefined;
+  const machine: MachineOptions = {
+    ...options,
+    image: { ...image, divergence: new Divergence([]) },
+    diskModel: "ext4",
+    isExternal: true,
+    onPrint: (line) => void rehearsal.printed.push(line),
+    onFileAccess: (file) => void rehearsal.read.add(file),
+    onTransmit(to) {
+      if (to !== id) rehearsal.isOver = true;
+    },
+    launch(host) {
+      process = new ExecutableProcess(host, { ...options.processOptions(host), onCall: (thread) => rehearsal.onCall(thread) });
+      return process;
+    },
+    supervisor: () => "finished",
+  };
+  // The seed differs between nodes, as the ids that they generate must.
+  const cluster = clusterAround({ ...options, seed: hashOfName(id) }, (ctx) => new Machine(ctx, machine));
+  try {
+    withoutActivity(() => {
+      cluster.boot();
+      cluster.runWhile(longestUs, () => !rehearsal.isOver);
+    });
+  } finally {
+    process?.kill();
+    leaveHandler();
+  }
+  return rehearsal.result ?? [{ ...makeImage([]), names: new Map() }, null];
+}

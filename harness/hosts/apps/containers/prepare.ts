@@ -1,0 +1,132 @@
+/** Checks an app's compose file and its roles with `image`, unpacks their images, and describes their roles. */
+
+import { createHash } from "node:crypto";
+import { dirname, relative, resolve } from "node:path";
+import { z } from "zod";
+import { type ComposeSettings, composeSchema, imagesSchema, settingsOf, withPaths } from "../../../scenario/values/compose.ts";
+import { notTested, warning } from "../../../text/notes.ts";
+import { Secrets } from "../../../text/secrets.ts";
+import { didYouMean } from "../../../text/suggest.ts";
+import type { App } from "../../common/define.ts";
+import type { ListedImage } from "../../images/archive.ts";
+import { limitsOf, type Project } from "../../images/compose/model.ts";
+import type { ComposeFile } from "../../images/compose/read.ts";
+import { groupIntoRoles, imageNameOf, instancesOf } from "../../images/compose/topology.ts";
+import { ImageError } from "../../images/error.ts";
+import { findImages, type WantedImage } from "../../images/find.ts";
+import { BundleError } from "../../nodejs/modules/bundle.ts";
+import type { HostedApp, HostedNativeRole } from "../hosted-app.ts";
+import { Composition, composeFileOf } from "./composition.ts";
+
+export interface PreparedContainers {
+  readonly compose?: HostedApp["compose"];
+  readonly roles: readonly HostedNativeRole[];
+  readonly notes: readonly string[];
+}
+
+const appSchema = z.object({ compose: composeSchema.optional(), images: imagesSchema.optional() });
+const common = { isContainer: true, directory: "/", files: "", secretFiles: [] } as const;
+
+/** Without what depends on the archive that it came from. */
+function portable(image: ListedImage): ListedImage {
+  return { ...image, names: [], layers: image.layers.map(({ digest }) => ({ digest, member: "" })) };
+}
+
+function checkServices(where: string, names: readonly string[], { services }: Project): void {
+  const unknown = names.find((name) => !Object.hasOwn(services, name));
+  if (unknown !== undefined) throw new ImageError(`${where} has "${unknown}", which is no service; ${didYouMean(unknown, Object.keys(services))}`);
+}
+
+function wantedImagesOf(project: Project): WantedImage[] {
+  return Object.entries(project.services).map(([name, { platform = "linux/amd64", build }]) => {
+    if (!/^(?:linux|(?:linux\/)?(?:amd64|x86_64)(?:\/v[123])?)$/.test(platform))
+      throw new ImageError(`the service ${name} has the \`platform\` ${platform}, and only linux/amd64 is simulated`);
+    const remedy = `docker compose ${build === undefined ? "pull" : "build"} ${name}`;
+    return { name: imageNameOf(project, name), whose: `the service ${name}`, remedy };
+  });
+}
+
+function rolesOf(project: Project, declared: App["roles"], unharmed: readonly string[]): HostedNativeRole[] {
+  const instances = instancesOf(project);
+  const kinds = new Map(instances.map(({ node, service }) => [node, JSON.stringify([service.image, unharmed.includes(node)])]));
+  const groups: [string, string[]][] = [];
+  for (const [role, fields] of Object.entries(declared)) {
+    if (!("services" in fields)) continue;
+    checkServices(`\`services\` of the role ${role}`, fields.services, project);
+    const nodes = fields.services.flatMap((name) => instances.flatMap((one) => (one.name === name ? one.node : [])));
+    for (const node of nodes) if (!kinds.delete(node)) throw new ImageError(`the service ${node} is in \`roles\` twice; list it once`);
+    groups.push([role, nodes]);
+  }
+  const clash = Object.keys(declared).find((role) => kinds.has(role));
+  if (clash !== undefined) throw new ImageError(`${clash} is both a role and a service; rename the role, or give it services: ["${clash}"]`);
+  const rankOf = ([, nodes]: [string, string[]]): number => Number(unharmed.includes(nodes[0]!));
+  groups.push(...groupIntoRoles(kinds, Object.keys(declared)).sort((a, b) => rankOf(a) - rankOf(b)));
+  return groups.map(([name, names]) => ({ ...common, name, names, nodes: names.length }));
+}
+
+function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettings): string[] {
+  const services = Object.values(project.services);
+  const limits = [...new Set(services.flatMap(limitsOf))];
+  const networks = new Set(services.map((service) => Object.keys(service.networks).join()));
+  const notes: string[] = [];
+  if (unset.length > 0) notes.push(warning(`the compose file uses ${unset.join(", ")} without a value; set each under \`compose.variables\``));
+  if (limits.length > 0) notes.push(notTested(`limits of resources (${limits.join(", ")}), which are not simulated`));
+  if (ignore.length > 0) notes.push(notTested(`what \`compose.ignore\` lists: ${ignore.join(", ")}`));
+  if (networks.size > 1) notes.push(notTested("the separation of networks, as every service can reach every other"));
+  return notes;
+}
+
+function checkComposition({ specs, unharmed }: Composition, { roles }: App): void {
+  for (const { name, awaitedAs, startup } of specs.values())
+    if (awaitedAs.includes("service_healthy") && startup.health === undefined)
+      throw new ImageError(`another service waits for ${name} to be healthy, and neither it nor its image has a \`healthcheck\``);
+  if (unharmed.length === specs.size && Object.values(roles).every((role) => "services" in role))
+    throw new ImageError("every service is a job or is unharmed, so no fault would have a target");
+}
+
+/** `archives`: undefined if the app will not run. */
+async function prepareCompose(app: App, settings: ComposeSettings, archives: string[] | undefined): Promise<PreparedContainers> {
+  const file = composeFileOf(settings, true);
+  const { project } = file;
+  const { mask } = new Secrets(file.secrets);
+  try {
+    checkServices("`unharmed`", settings.unharmed ?? [], project);
+    if (archives === undefined) return { roles: rolesOf(project, app.roles, []), notes: [] };
+    const found = await findImages(wantedImagesOf(project), archives);
+    const images = Object.fromEntries(Object.keys(project.services).map((name, i) => [name, portable(found[i]!)]));
+    const composition = new Composition(settings, images);
+    checkComposition(composition, app);
+    const roles = rolesOf(project, app.roles, composition.unharmed);
+    const described = roles.map(({ name, names = [] }) => (names.join() === name ? name : `${name} (${names.join(", ")})`));
+    const spared = composition.unharmed.length === 0 ? "" : `; unharmed: ${composition.unharmed.join(", ")}`;
+    const notes = [`the roles of the compose file are ${described.join(", ")}${spared}`, ...composition.notes, ...notesOf(file, settings)];
+    const text = mask(JSON.stringify(project.services).replaceAll(dirname(resolve(settings.file[0]!)), ""));
+    const hash = createHash("sha256").update(text).digest("hex");
+    return { compose: { settings, images, hash }, roles, notes: notes.map(mask) };
+  } catch (error) {
+    throw error instanceof ImageError ? new ImageError(mask(error.message)) : error;
+  }
+}
+
+async function prepareImageRoles({ roles }: App, archives: string[] | undefined): Promise<HostedNativeRole[]> {
+  const own = Object.entries(roles).flatMap(([name, role]) => ("image" in role ? { ...role, name } : []));
+  const wanted = own.map(({ name, image }) => ({ name: image, whose: `the role ${name}`, remedy: `docker pull ${image}` }));
+  const images = archives === undefined || own.length === 0 ? [] : await findImages(wanted, archives);
+  return own.map(({ name, nodes = 1 }, i) => ({ ...common, name, nodes, ...(images[i] && { image: portable(images[i]) }) }));
+}
+
+/** `from`: the folder that its paths count from. Without `willRun`, no image is needed. @throws BundleError */
+export async function prepareContainers(name: string, app: App, from: string, willRun: boolean): Promise<PreparedContainers> {
+  const { data, error } = appSchema.safeParse(JSON.parse(JSON.stringify({ compose: app.compose, images: app.images })));
+  if (data === undefined) throw new BundleError(`${name}: \`${error.issues[0]!.path.join(".")}\`: ${error.issues[0]!.message}`);
+  const archives = willRun ? (data.images ?? []).map((path) => resolve(from, path)) : undefined;
+  try {
+    const roles = await prepareImageRoles(app, archives);
+    if (data.compose === undefined) return { roles, notes: [] };
+    const settings = withPaths(settingsOf(data.compose), (path) => relative(process.cwd(), resolve(from, path)) || ".");
+    const composed = await prepareCompose(app, settings, archives);
+    return { ...composed, roles: [...roles, ...composed.roles] };
+  } catch (thrown) {
+    throw thrown instanceof ImageError ? new BundleError(`${name}: ${thrown.message}`) : thrown;
+  }
+}

@@ -1,0 +1,95 @@
+/** A container's tree as the first state of a simulated disk. A file is read when a program first reads it. */
+
+import { readFileSync, statSync } from "node:fs";
+import { relative } from "node:path";
+import { join } from "node:path/posix";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
+import { isElf } from "../../executables/elf/elf.ts";
+import { hashOfContents } from "../../executables/files/hashes.ts";
+import type { ListedImage } from "../../images/archive.ts";
+import type { FileTree, TreeNode } from "../../images/file-tree.ts";
+import { realFileOf } from "../../images/store.ts";
+import { contentsOf } from "../../linux/files/read-only-file.ts";
+import { readRange } from "../../linux/tree/real-volume.ts";
+import type { Entry, StoredFiles } from "../../machine/disk/image.ts";
+import type { StoredFile } from "../../machine/disk/stored.ts";
+
+/** A larger file is read from the real disk each time. */
+const maxKeptBytes = 2 ** 20;
+
+/** What is known about an executable is kept with this object, so containers of one image share it. */
+const realFiles = new Map<string, StoredFile>();
+
+function checkUnchanged(path: string, { size, source }: TreeNode): void {
+  const status = statSync(path, { throwIfNoEntry: false });
+  if (status?.size === size && (source === undefined || source.mtimeMs === status?.mtimeMs)) return;
+  if (source === undefined) throw new CannotHostError(`an unpacked image is damaged; delete the folder ${join(path, "..")}`);
+  throw new CannotHostError(`the mounted file ${relative(process.cwd(), path)} has changed since the command began; run it again`);
+}
+
+function realFile(path: string, node: TreeNode): StoredFile {
+  const { size = 0, ms, source } = node;
+  let bytes: Buffer | undefined;
+  return {
+    size,
+    ms,
+    get realPath() {
+      // The user may edit a small file while a process has it mapped, so a copy is mapped.
+      return source === undefined || size > maxKeptBytes || isElf(this) ? path : undefined;
+    },
+    readAt(offset, length) {
+      if (bytes === undefined) checkUnchanged(path, node);
+      if (size > maxKeptBytes) return readRange(path, offset, Math.max(0, Math.min(length, size - offset)));
+      bytes ??= readFileSync(path);
+      return bytes.subarray(offset, offset + length);
+    },
+  };
+}
+
+export class StoredTree implements StoredFiles {
+  private readonly image: ListedImage;
+  private readonly tree: FileTree;
+  private readonly directories = new Map<string, Record<string, Entry>>();
+  private readonly files = new Map<string, StoredFile>();
+
+  constructor(image: ListedImage, tree: FileTree) {
+    this.image = image;
+    this.tree = tree;
+  }
+
+  has(id: string): boolean {
+    return this.tree.get(id) !== undefined;
+  }
+
+  names(id: string): Record<string, Entry> | undefined {
+    const known = this.directories.get(id);
+    if (known !== undefined) return known;
+    const children = this.tree.children(id);
+    if (children === undefined) return undefined;
+    const entries = [...children].map(([name, { kind, mode, uid, gid, to }]) => {
+      const entry: Entry = { id: join(id, name), kind, mode, uid, gid, ...(to !== undefined && { to }) };
+      return [name, entry] as const;
+    });
+    return this.directories.set(id, Object.fromEntries(entries)).get(id);
+  }
+
+  file(id: string): StoredFile | undefined {
+    const known = this.files.get(id);
+    if (known !== undefined) return known;
+    const node = this.tree.get(id);
+    return node?.kind === "file" ? this.files.set(id, this.open(node)).get(id) : undefined;
+  }
+
+  /** Undefined unless it is a file of the user's. The hash of a secret would let someone test guesses. */
+  hashOfMounted(id: string): string | undefined {
+    return this.tree.get(id)?.source?.isSecret === false ? hashOfContents(this.file(id)!) : undefined;
+  }
+
+  private open(node: TreeNode): StoredFile {
+    const path = realFileOf(this.image, node);
+    if (path === undefined) return { ...contentsOf(Buffer.from(node.text ?? "")), ms: node.ms };
+    const key = `${node.source?.mtimeMs} ${node.size} ${path}`;
+    if (!realFiles.has(key)) realFiles.set(key, realFile(path, node));
+    return realFiles.get(key)!;
+  }
+}

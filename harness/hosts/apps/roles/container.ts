@@ -1,0 +1,166 @@
+/** A role whose nodes are containers: services of a compose file, or a role with `image`. */
+
+import { createHash } from "node:crypto";
+import type { MachineContext } from "../../../sim/contract/machine.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
+import type { Version } from "../../../sim/model/rollout.ts";
+import type { ComposeRole, ImageRole } from "../../common/define.ts";
+import type { ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
+import type { ContainerMount } from "../../linux/container.ts";
+import type { Image } from "../../machine/disk/image.ts";
+import { addressOf, type MachineOptions } from "../../machine/machine.ts";
+import type { ProcessHost } from "../../machine/process.ts";
+import type { BundledApp, Environment } from "../bundled-app.ts";
+import type { ContainerRun } from "../containers/container-run.ts";
+import { type FirstStart, rehearseFirstStart } from "../containers/first-start.ts";
+import { imageNodeOf, specOfImageNode } from "../containers/image-role.ts";
+import { containerOf, withEngineFiles } from "../containers/launch.ts";
+import type { ContainerSpec } from "../containers/spec.ts";
+import { StoredTree } from "../containers/stored-tree.ts";
+import { hostOf } from "../executables/first-disk.ts";
+import { noteInput } from "../executables/inputs.ts";
+import { startExecutable } from "../executables/launch.ts";
+import { cachedSetup } from "../executables/setup-cache.ts";
+import type { HostedNativeRole } from "../hosted-app.ts";
+import { fromAppFile, nativeNodeOf } from "../native/node.ts";
+import { executableOptions } from "../startup/executables.ts";
+import type { RoleRelease, RunOptions } from "../upgrades/release.ts";
+import type { RoleHost } from "./role-host.ts";
+
+type Fields = Partial<ComposeRole>;
+
+/** One version of one node. It serves all runs in which the node has the same settings. */
+class ContainerNode {
+  private readonly app: BundledApp;
+  private readonly spec: ContainerSpec;
+  private readonly fields: Fields;
+  private readonly version: Version;
+  private readonly stored: StoredTree;
+  private readonly image: Image;
+  private readonly directory: string;
+  private firstStart: FirstStart | undefined;
+  /** The runs whose disk this version has prepared. */
+  private readonly runs = new WeakSet<ContainerRun>();
+
+  constructor(app: BundledApp, spec: ContainerSpec, fields: Fields, version: Version, address: string) {
+    const tree = withEngineFiles(spec, address);
+    this.app = app;
+    this.spec = spec;
+    this.fields = fields;
+    this.version = version;
+    this.directory = tree.resolve(spec.startup.directory);
+    this.stored = new StoredTree(spec.image, tree);
+    this.image = { names: new Map(), contents: new Map(), stored: this.stored };
+  }
+
+  releaseOn(ctx: MachineContext): RoleRelease {
+    return {
+      image: this.image,
+      setup: undefined,
+      machineOptions: (run) => this.machineOptions(ctx, run),
+      firstDisk: ({ containers }) => {
+        // What it writes to a shared volume, another container may be waiting for.
+        if (!this.sharesVolumes) this.firstStart ??= this.rehearse(ctx);
+        this.runs.add(containers);
+        return containers.add(this.spec, ctx.drive().direct!, { ...this.image, ...this.firstStart?.[0] }, this.noteRead);
+      },
+    };
+  }
+
+  private get sharesVolumes(): boolean {
+    return this.spec.mounts.some(({ home }) => home !== undefined);
+  }
+
+  private machineOptions(ctx: MachineContext, run: RunOptions): MachineOptions {
+    const { spec } = this;
+    const { containers } = run;
+    return {
+      ...this.app.machineOptions,
+      ...run,
+      ...executableOptions(ctx, this.fields, this.image),
+      diskModel: "ext4",
+      isExternal: true,
+      isAppStarting: run.awaitsClients,
+      onFileAccess: this.noteRead,
+      launch: (host) => this.launch(host, containers),
+      onExit: (exit, isTerminating) => containers.onExit(spec, exit, isTerminating),
+      isDone: () => containers.isDone(spec),
+      startWhen: (boot) => {
+        if (!containers.mayStart(spec, this.firstStart?.[1]?.elapsedMs ?? 0)) return false;
+        boot();
+        return true;
+      },
+    };
+  }
+
+  private launch(host: ProcessHost, containers: ContainerRun): ExecutableProcess {
+    const { spec } = this;
+    const skipped = this.runs.has(containers) && !containers.hasStarted(spec.node) ? this.firstStart?.[1] : undefined;
+    this.noteInput(`the image of ${spec.name}`, spec.image.digest);
+    for (const id of skipped?.read ?? []) this.noteRead(id);
+    for (const line of skipped?.printed ?? []) host.print(line);
+    const isHarmed = this.app.composition?.unharmed.includes(spec.node) !== true;
+    const shared = spec.mounts.flatMap((mount) => containers.sharedMountOf(host, mount, isHarmed) ?? []);
+    const options = this.processOptions(host, shared);
+    const otherLocks = this.sharesVolumes ? () => containers.locksBeside(spec.node) : undefined;
+    const container = { ...options.container!, otherLocks };
+    const process = startExecutable(host, { ...options, container, checkpoint: skipped?.checkpoint });
+    containers.onLaunch(spec, process, host);
+    return process;
+  }
+
+  private processOptions(host: ProcessHost, shared: readonly ContainerMount[]): ExecutableOptions {
+    const { argv, env } = this.spec.startup;
+    host.files.home = this.directory;
+    return { argv, env, volumes: [], cpus: this.fields.cpus, container: containerOf(this.spec, host, shared) };
+  }
+
+  private rehearse(ctx: MachineContext): FirstStart {
+    const { id, epochMs } = ctx;
+    const { addressing, hosts = [] } = this.app.machineOptions;
+    const servers = ctx.servers.map((server) => ({ id: server, role: ctx.roleOf(server) }));
+    const place = { id, servers, epochMs, hosts };
+    const run = (): FirstStart =>
+      rehearseFirstStart({ ...place, addressing, image: this.image, processOptions: (host) => this.processOptions(host, []) });
+    if (this.app.secrets.length > 0) return run();
+    const { tree: _tree, ...settings } = this.spec;
+    const names = addressing && [...addressing.addresses, ...addressing.aliases];
+    const key = JSON.stringify([place, names, settings, this.fields.cpus]);
+    return cachedSetup(createHash("sha256").update(key).digest("hex"), [], run);
+  }
+
+  private readonly noteRead = (id: string): void => {
+    const hash = this.stored.hashOfMounted(id);
+    if (hash !== undefined) this.noteInput(`${this.spec.name}:${id}`, hash);
+  };
+
+  private noteInput(name: string, hash: string): void {
+    noteInput(this.version === "old" ? `${name} (old)` : name, hash);
+  }
+}
+
+function withVariables(spec: ContainerSpec, added: Environment): ContainerSpec {
+  const variables = Object.entries({ ...spec.startup.env, ...added }).map(([name, value]) => [name, String(value)]);
+  return { ...spec, startup: { ...spec.startup, env: Object.fromEntries(variables) } };
+}
+
+export function loadContainerRole(app: BundledApp, role: HostedNativeRole): RoleHost {
+  const fromFile = app.variablesOf(role);
+  const nodes = new Map<string, ContainerNode>();
+  return {
+    releaseOn(ctx, fromScenario, version) {
+      const fields = (app.definition.roles[role.name] ?? {}) as ImageRole;
+      const host = hostOf(ctx, {});
+      const node = nativeNodeOf(host, { app: app.definition, version, fromScenario });
+      const own = role.image && fromAppFile(host, () => imageNodeOf(fields, node, fromFile));
+      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own]);
+      if (!nodes.has(key)) {
+        const spec = own ? fromAppFile(host, () => specOfImageNode(own, role.image!)) : app.composition!.specs.get(ctx.id);
+        if (spec === undefined) throw new CannotHostError(`${app.hosted.name} has no service for the node ${ctx.id}`);
+        const address = addressOf(ctx, ctx.id, app.machineOptions.addressing);
+        nodes.set(key, new ContainerNode(app, withVariables(spec, fromScenario), fields, version, address));
+      }
+      return nodes.get(key)!.releaseOn(ctx);
+    },
+  };
+}

@@ -1,0 +1,62 @@
+/** How the kernel of a container differs from that of a plain executable. */
+
+import type { Files } from "../machine/disk/files.ts";
+import type { Locks } from "./files/locks.ts";
+import { userId } from "./limits.ts";
+
+export type Ids = readonly [real: number, effective: number, saved: number];
+
+/** See credentials(7). */
+export interface Credentials {
+  readonly uid: Ids;
+  readonly gid: Ids;
+  readonly groups: readonly number[];
+  /** Set by PR_SET_KEEPCAPS: it stays privileged under another user, until it executes a program. */
+  readonly keepsPrivilege?: boolean;
+}
+
+export function credentialsFor(uid: number, gid: number, groups: readonly number[]): Credentials {
+  return { uid: [uid, uid, uid], gid: [gid, gid, gid], groups };
+}
+
+/** What a Unix socket knows of the process at its other end. */
+export interface Identity {
+  readonly pid: number;
+  readonly credentials?: Credentials | undefined;
+}
+
+export const identityOf = ({ pid, credentials }: Identity): Identity => ({ pid, credentials });
+
+const plainUser = credentialsFor(userId, userId, []);
+
+export function credentialsOf(process: { readonly credentials?: Credentials | undefined } | undefined): Credentials {
+  return process?.credentials ?? plainUser;
+}
+
+export const isPrivileged = ({ uid, keepsPrivilege }: Credentials): boolean => uid[1] === 0 || keepsPrivilege === true;
+
+/** Docker's default capabilities, as a mask. A privileged process has all of them, and any other none. */
+export const capabilities = 0xa80425fb;
+
+export interface ContainerMount {
+  readonly target: string;
+  readonly files: Files;
+  /** Names the disk of a shared volume, in all containers alike. A tmpfs has none. */
+  readonly diskName?: string;
+}
+
+export interface Container {
+  readonly hostname: string;
+  /** Those of the first process, and of processes that are started from outside. */
+  readonly credentials: Credentials;
+  /** Without an init process, the first process is process 1. */
+  readonly hasInit: boolean;
+  readonly stopSignal: number;
+  /** Whether the standard input stays open. */
+  readonly hasInput: boolean;
+  /** The folders that are not on the machine's disk. */
+  readonly mounts: readonly ContainerMount[];
+  /** The file locks of the other running containers. Undefined if it shares no volume. */
+  readonly otherLocks?: (() => readonly Locks[]) | undefined;
+  isReadOnly(path: string): boolean;
+}

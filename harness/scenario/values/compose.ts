@@ -1,0 +1,75 @@
+/** The keys `compose` and `images`, which scenarios and app files share. */
+
+import { z } from "zod";
+import { doc } from "../fields.ts";
+
+const path = z.string().min(1);
+const paths = z.union([path, z.array(path).min(1)], { error: "expected the path of a compose file, or a list of them" });
+const names = z.array(z.string().min(1));
+
+const settingsSchema = z.strictObject({
+  file: doc(paths, "The compose file, or several, of which a later one overrides an earlier one."),
+  variables: doc(
+    z.record(z.string().regex(/^\w+$/), z.union([z.string(), z.number(), z.boolean()])),
+    "Values for the variables in the file. They override the environment and .env, and reports show them.",
+  ).optional(),
+  profiles: doc(names, "The profiles to enable.").optional(),
+  services: doc(names, "Runs only these services, and those that they depend on.").optional(),
+  unharmed: doc(names, "Services that only a fault with their name strikes, besides jobs (default: those with test commands).").optional(),
+  readable: doc(names, "Files and folders outside the project that bind mounts may copy.").optional(),
+  ignore: doc(names, "Unsupported keys, and sources of bind mounts, that the test does without.").optional(),
+});
+
+export const composeSchema = doc(
+  z.union([...paths.options, settingsSchema], {
+    error: `expected the path of a compose file, a list of them, or a map with ${Object.keys(settingsSchema.shape).join(", ")}`,
+  }),
+  "The services under test, instead of an app: a compose file, relative to this file. See docs/guides/containers.md.",
+  "./compose.yaml",
+);
+
+export const imagesSchema = doc(
+  z.array(path, { error: "expected a list of paths, such as [./images.tar]" }),
+  "With compose: archives of `docker save` and OCI layouts that hold its images (default: the local Docker or Podman).",
+  ["./images.tar"],
+);
+
+export interface ComposeSettings extends Omit<z.infer<typeof settingsSchema>, "file" | "variables"> {
+  readonly file: readonly string[];
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
+/** The two keys of a scenario, which stand for an app without a file. */
+export interface ComposeKeys {
+  readonly compose: ComposeSettings;
+  readonly images: readonly string[];
+}
+
+export function settingsOf(written: z.infer<typeof composeSchema>): ComposeSettings {
+  if (typeof written === "string" || Array.isArray(written)) return { file: [written].flat() };
+  const { file, variables, ...rest } = written;
+  const texts = Object.entries(variables ?? {}).map(([name, value]) => [name, String(value)]);
+  return { file: [file].flat(), ...(variables && { variables: Object.fromEntries(texts) }), ...rest };
+}
+
+/** Translates the paths that count from the scenario or the app file. */
+export function withPaths(settings: ComposeSettings, move: (path: string) => string): ComposeSettings {
+  const { file, readable } = settings;
+  return { ...settings, file: file.map(move), ...(readable && { readable: readable.map(move) }) };
+}
+
+const keysSchema = z.object({ compose: composeSchema, images: imagesSchema.default([]) });
+
+/** The keys of one case, with those of `old` in their place if that is given. Undefined without `compose`, or if one is malformed. */
+export function composeKeysOf(keys: object, old?: unknown): ComposeKeys | undefined {
+  const { data } = keysSchema.safeParse({ ...keys, ...Object(old) });
+  return data && { compose: settingsOf(data.compose), images: data.images };
+}
+
+/** The keys as a counterexample writes them. `pathOf`: see `writeExplicit`. */
+export function explicitCompose({ compose, images }: ComposeKeys, pathOf: (path: string) => string): Record<string, unknown> {
+  const move = (one: string): string => (one.startsWith("/") ? one : pathOf(one));
+  const { file: files, ...rest } = withPaths(compose, move);
+  const file = files.length === 1 ? files[0] : files;
+  return { compose: Object.keys(rest).length === 0 ? file : { file, ...rest }, images: images.map(move) };
+}
