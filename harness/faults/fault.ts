@@ -11,6 +11,8 @@ import type { MomentWord } from "../sim/trace/moments.ts";
 export interface Cluster {
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly clients: readonly NodeId[];
+  /** Servers that targets such as "any" and "all" leave out, because they are jobs or part of the test. */
+  readonly unharmed?: readonly NodeId[] | undefined;
   /** The monitor of `observe`. It is neither server nor client, so only its name chooses it. */
   readonly monitor?: NodeId | undefined;
   /** The nodes of each zone. They share a location, and so may fail together. */

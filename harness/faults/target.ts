@@ -51,7 +51,7 @@ export const targetDoc =
 
 /** Resolves a target in this cluster, or returns an error message. `also`: other words that the fault accepts. */
 export function parseTarget(value: Target, cluster: Cluster, also: readonly string[] = []): Choice | string {
-  const servers = cluster.servers.map((server) => server.id);
+  const servers = cluster.servers.map((server) => server.id).filter((id) => !cluster.unharmed?.includes(id));
   if (typeof value === "number") return chooseCount(value, servers);
   if (typeof value !== "string") return chooseListed(value, cluster);
 

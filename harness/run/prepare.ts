@@ -137,6 +137,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     hasProcesses: world.nodeKind !== "handlers",
     hasCompleteServers: world.hasCompleteServers === true,
     needsOverlap: workload.needsOverlap === true,
+    unharmed: world.unharmed,
     hasThreads: () => (world.goRoles ?? []).length > 0 || singleDryRun().hasThreads,
     startUpUs: leadUs,
     allowsReordering: protocol.transport === "datagram",

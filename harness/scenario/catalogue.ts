@@ -58,6 +58,7 @@ export function clusterOf(
   return {
     servers: scenario.servers,
     clients: scenario.clients,
+    unharmed: worldOf(protocol).unharmed,
     ...(scenario.observe && { monitor: scenario.observe.node }),
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
     selectors: [

@@ -20,6 +20,14 @@ const manyClients = 12;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
 export function compileServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
+  const { nodeNames } = worldOf(protocol);
+  return numberedServers(file, protocol, report).map(({ id, role }, i, all) => {
+    const index = i - all.findIndex((other) => other.role === role);
+    return { id: nodeNames?.get(role)?.[index] ?? id, role };
+  });
+}
+
+function numberedServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
   const naming = { first: numberingOf(file, protocol).first, allowsList: worldOf(protocol).runs === "program" };
   const { name, roles } = protocol;
   const asked = file.nodes;

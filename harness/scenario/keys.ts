@@ -11,6 +11,8 @@ const keys = {
   claim: "file",
   protocol: "file",
   app: "case",
+  compose: "case",
+  images: "case",
   program: "case",
   "program-hash": "file",
   supports: "case",

@@ -42,6 +42,7 @@ import { type ScenarioFile, scenarioSchema } from "./schema.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
+import { withComposeApp } from "./values/compose-app.ts";
 import { compileDate } from "./values/date.ts";
 import { diskModel, firstStart } from "./values/disk.ts";
 import { compileEnvironment } from "./values/environment.ts";
@@ -114,7 +115,9 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   // A case looks for its faults without success when their key is misspelt.
   if (data !== undefined && problems.length > 0) reportMisspeltKeys(data, report);
   stop();
-  const forms = all.map((written) => {
+  const withApps = all.flatMap((written) => withComposeApp(written, names, report) ?? []);
+  stop();
+  const forms = withApps.map((written) => {
     const variant = withProtocol(written, report);
     const here: Report = (at, code, message, part) => report(variant.origin(at), code, message, part);
     return { variant, here, form: readForm(variant.data, catalogue, here) };

@@ -11,6 +11,7 @@ import { argumentList, check, clients, count, doc, expect, network, nodes, plann
 import { caseKeys, type Key } from "./keys.ts";
 import { profileNames } from "./plan/profiles.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
+import { composeSchema, imagesSchema } from "./values/compose.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
@@ -121,6 +122,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "The app under test, instead of a protocol: the path of the file that defines it, relative to this file.",
       "./counter.app.ts",
     ).optional(),
+    compose: composeSchema.optional(),
+    images: imagesSchema.optional(),
     program: doc(
       z.string(),
       "A node that speaks Maelstrom's protocol, instead of a protocol: the path of the program, relative to this file. A folder with a Go main package, a WASI module (.wasm) and JavaScript run in the simulation. Any other executable file runs as real processes.",

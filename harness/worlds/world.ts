@@ -33,6 +33,10 @@ export interface World {
   readonly goRoles?: readonly string[];
   /** The roles that are executables, whose threads can be delayed. */
   readonly executableRoles?: readonly string[];
+  /** By role: the names of its nodes, where a compose file fixes them. */
+  readonly nodeNames?: ReadonlyMap<string, readonly string[]>;
+  /** See `unharmed` of Cluster in faults/fault.ts. */
+  readonly unharmed?: readonly string[] | undefined;
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
   /**

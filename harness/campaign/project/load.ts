@@ -46,11 +46,13 @@ function readBeside(scenarioFile: string, written: string): { readonly name: str
   }
 }
 
-/** Rule files, the configuration of Alertmanager and OpenAPI documents lie beside the scenarios that name them. */
+/** Compose files, rule files, the configuration of Alertmanager and OpenAPI documents lie beside the scenarios that name them. */
 function isSupportingFile(file: string): boolean {
   try {
     const text = readText(file);
-    return /^"?(?:groups|route|openapi|swagger)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) && !/^workload:/m.test(text);
+    return (
+      /^"?(?:groups|services|route|openapi|swagger)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) && !/^workload:/m.test(text)
+    );
   } catch {
     return false;
   }

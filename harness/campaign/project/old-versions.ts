@@ -9,7 +9,7 @@ import { isUnchanged, link, linkPackages, prepareFolderOf, unlinkPackages, whyNo
 
 /** The key `old` of one case. Paths are as written. */
 export interface WrittenOld {
-  readonly kind: "protocol" | "app" | "program";
+  readonly kind: "protocol" | "app" | "program" | "compose";
   readonly current: string;
   readonly file: string;
   readonly git: string | undefined;
@@ -34,6 +34,8 @@ export const buildAdvice =
 export interface OldFile {
   /** In the exported copy. */
   readonly path: string;
+  /** The root of that copy. */
+  readonly folder: string;
   readonly commit: string;
   /** Whether the working tree has every file of the commit unchanged. */
   readonly isUnchanged: boolean;
@@ -70,10 +72,12 @@ export function exportOldFile(path: string, { kind, git, build }: WrittenOld): O
   }
   const file = nameIn(exported, join(from, relative(existing, path)));
   const borrowed = kind === "app" && !files.includes(file) ? borrow(exported, file) : [];
-  if (kind === "app") for (const place of new Set([repository, project, from])) linkEnvFiles(exported, place);
+  if (kind === "app" || kind === "compose")
+    for (const place of new Set([repository, project, from])) linkEnvFiles(exported, place);
   if (!existsSync(join(folder, file))) throw new ExportError(`${git} has no file ${file}; ${buildAdvice}`, "old-version");
   return {
     path: join(folder, file),
+    folder,
     commit,
     isUnchanged: files.every((one) => isUnchanged(exported, one)),
     isBorrowed: borrowed.length > 0,

@@ -1,7 +1,7 @@
 /** Checks that a path in a scenario file leads to an allowed location. */
 
 import { readdirSync, statSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, relative, resolve } from "node:path";
 
 /**
  * Absolute paths, in the order in which they are tried. A path is relative to the file. In a counterexample it is relative to the working
@@ -17,4 +17,10 @@ export function placesOf(scenarioFile: string, written: string): string[] {
 export function hasCode(place: string): boolean {
   const stats = statSync(place, { throwIfNoEntry: false });
   return stats !== undefined && (!stats.isDirectory() || readdirSync(place).some((name) => name.endsWith(".go")));
+}
+
+/** From the working directory, whatever the scenario's folder: the same file has one name. */
+export function canonical(path: string): string {
+  const near = relative(process.cwd(), path).replaceAll("\\", "/");
+  return near.startsWith("../") ? near : `./${near}`;
 }

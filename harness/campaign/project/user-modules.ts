@@ -16,16 +16,18 @@ import type { ProgramMode } from "../../hosts/maelstrom/prepare.ts";
 import type { Invariant, Selector } from "../../protocol.ts";
 import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../../scenario/index.ts";
 import { type ExportedModule, exportKey, programPaths, statedFormat } from "../../scenario/user-files.ts";
+import type { ComposeKeys } from "../../scenario/values/compose.ts";
 import { importing } from "../../sim/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { System } from "../../worlds/world.ts";
+import { ComposeApps } from "./compose-apps.ts";
 import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { finishedImport } from "./foreign-code.ts";
 import { ExportError } from "./git-export.ts";
 import { importModule } from "./import-module.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
-import { hasCode, placesOf } from "./places.ts";
+import { canonical, hasCode, placesOf } from "./places.ts";
 import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
 
@@ -54,6 +56,7 @@ export async function bundleUserModules(
   const documents = new Map<string, string>();
   const olds: OldModules = { exported: {}, byName: new Map() };
   const goBuilds = { covered: false, plain: false };
+  const composed = new ComposeApps();
   for (const file of files) {
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
@@ -100,11 +103,14 @@ export async function bundleUserModules(
       names[file] = { ...names[file], [written]: name };
     }
     addOldVersions(file, text, names[file] ?? {}, found, olds);
+    for (const [key, name] of Object.entries(composeAppsIn(file, text, composed))) names[file] = { ...names[file], [key]: name };
   }
+  for (const name of Object.keys(composed.apps)) found.set(name, `${asProgram}${resolve(name)}`);
+  Object.assign(olds.exported, composed.exported);
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
-    { isLive, compiles, goBuilds },
+    { isLive, compiles, goBuilds, composeApps: composed.apps },
     olds,
   );
   const bundled = await bundle(
@@ -120,8 +126,18 @@ export async function bundleUserModules(
     url: keep(bundled, apps),
     sha256: createHash("sha256").update(code).digest("hex"),
     names,
-    ...(olds.byName.size > 0 && { exported: olds.exported }),
+    exported: olds.exported,
+    composeApps: composed.apps,
   };
+}
+
+/** @throws UserModuleError */
+function composeAppsIn(file: string, text: string, composed: ComposeApps): Record<string, string> {
+  try {
+    return composed.addScenario(file, text);
+  } catch (error) {
+    throw error instanceof ExportError ? new UserModuleError(`${file}: old.git: ${error.message}`, error.code) : error;
+  }
 }
 
 interface OldModules {
@@ -148,7 +164,7 @@ function addOldVersions(
       continue;
     }
     try {
-      const { path, isBorrowed, ...rest } = exportOldFile(resolve(written), old);
+      const { path, isBorrowed, folder: _folder, ...rest } = exportOldFile(resolve(written), old);
       const name = canonical(path);
       found.set(name, old.kind === "program" ? `${asProgram}${path}` : path);
       olds.exported[exportKey(written, old.git, old.build)] = { name, ...rest };
@@ -177,7 +193,7 @@ function notByPath(file: string, texts: readonly string[]): void {
   throw new UserModuleError(`${file}: expected a path relative to this scenario, found ${found}; write ${path}`, "own-file");
 }
 
-/** Before the path of a program, which is no module itself. */
+/** Before the path of a program or a compose file, which is no module itself. */
 const asProgram = "seedquake:program ";
 
 const kept: string[] = [];
@@ -201,12 +217,6 @@ function keep({ code, map }: Bundle, apps: Apps = new Map()): string {
   return pathToFileURL(file).href;
 }
 
-/** From the working directory, whatever the scenario's folder: the same file has one name. */
-function canonical(path: string): string {
-  const near = relative(process.cwd(), path).replaceAll("\\", "/");
-  return near.startsWith("../") ? near : `./${near}`;
-}
-
 interface Bundle {
   readonly code: string;
   readonly map: { readonly sources: readonly string[]; readonly mappings: string };
@@ -217,11 +227,11 @@ type Apps = ReadonlyMap<string, PreparedApp>;
 /** The apps among these files, by their paths. */
 async function prepareApps(
   files: ReadonlyMap<string, string>,
-  mode: ProgramMode & { readonly goBuilds: GoBuilds },
+  mode: ProgramMode & { readonly goBuilds: GoBuilds; readonly composeApps: Readonly<Record<string, ComposeKeys>> },
   olds: OldModules,
 ): Promise<Apps> {
   // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
-  const { definesApp, prepareApp } = await import("../../hosts/apps/prepare.ts");
+  const { definesApp, prepareApp, prepareComposeApp } = await import("../../hosts/apps/prepare.ts");
   const { BundleError } = await import("../../hosts/nodejs/modules/bundle.ts");
   const { MigrationError } = await import("../../hosts/databases/postgres/sql-script.ts");
   const apps = new Map<string, PreparedApp>();
@@ -235,6 +245,11 @@ async function prepareApps(
     if (!isProgram && !definesApp(path)) continue;
     const live = async (app?: App) => (await import("../../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles);
     try {
+      const keys = mode.composeApps[name];
+      if (keys !== undefined) {
+        apps.set(path, await prepareComposeApp(keys, mode.isLive, mode.compiles));
+        continue;
+      }
       if (isProgram) {
         const { prepareProgram } = await import("../../hosts/maelstrom/prepare.ts");
         apps.set(path, await prepareProgram(name, path.slice(asProgram.length), mode));

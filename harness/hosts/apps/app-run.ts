@@ -15,6 +15,7 @@ import type { ProbeHooks } from "../nodejs/app-process.ts";
 import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import type { BundledApp, Environment } from "./bundled-app.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
+import { ContainerRun } from "./containers/container-run.ts";
 import { NativeClientMachine } from "./native/client.ts";
 import type { NativeLaunch } from "./native/node.ts";
 import { ProgramEnds } from "./program-ends.ts";
@@ -43,6 +44,7 @@ export class AppRun {
   private readonly roles: Roles;
   private readonly options: AppRunOptions;
   private readonly clients: Clients;
+  private readonly containers: ContainerRun;
   private readonly info: RunInfo;
 
   constructor(app: BundledApp, roles: Roles, options: AppRunOptions) {
@@ -53,7 +55,12 @@ export class AppRun {
     this.options = options;
     this.info = runInfoOf(setup, cluster);
     this.ends = new ProgramEnds(setup, cluster);
-    this.readiness = new Readiness(scenario.clients);
+    this.containers = new ContainerRun({
+      nowUs: () => cluster.nowUs,
+      hasPower: (node) => cluster.isUp(node),
+      signalsReadiness: () => app.definition.ready !== undefined,
+    });
+    this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
     this.waits = needsStart && (probe?.directedStarts.size ?? 0) === 0 && workload.runsToEnd !== true;
     this.clients = { workload: workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
@@ -71,7 +78,9 @@ export class AppRun {
     const isAsked = ctx.role === this.app.firstRole;
     readiness.restarts.servers.set(ctx.id, { isAsked, isFinished: () => machine.isFinished, isUp: () => machine.isUp });
     readiness.watch(machine);
-    if (isAsked && !ctx.spares.includes(ctx.id)) readiness.servers.set(ctx.id, () => machine.isUp);
+    // Without clients that send requests, no container has to listen.
+    const mustListen = isAsked && (this.app.hosted.operates || !this.app.hasContainers);
+    if (mustListen && !ctx.spares.includes(ctx.id)) readiness.servers.set(ctx.id, () => machine.isUp);
     return machine;
   }
 
@@ -111,6 +120,7 @@ export class AppRun {
       facts: this.app.definition.facts,
       discovery: this.app.discovery,
       onProcess: (node, process) => this.readiness.restarts.started(node, process),
+      containers: this.containers,
       awaitsClients: () => this.waits && !this.readiness.areClientsReady,
     };
     if (this.deployment !== undefined) return this.deployment.machineOf(ctx, ofRun);
@@ -122,7 +132,7 @@ export class AppRun {
         own.onExit?.(...exit);
         more.onExit?.(...exit);
       };
-      return new Kind(ctx, { ...own, image: role.firstDisk(), ...more, onExit });
+      return new Kind(ctx, { ...own, image: role.firstDisk(ofRun), ...more, onExit });
     };
     return this.ends.follow(ctx.id, create) ?? create();
   }

@@ -14,6 +14,7 @@ import { readDefinition } from "../nodejs/describe.ts";
 import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import { type BundledProgram, loadProgram } from "../nodejs/program.ts";
 import { Discovery } from "../nodejs/scraper/discovery.ts";
+import { Composition } from "./containers/composition.ts";
 import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
 import { cacheOfApp } from "./results/inputs.ts";
 
@@ -29,11 +30,13 @@ export class BundledApp {
   /** The roles and the client that are Go programs or executables. */
   readonly nativePrograms: readonly HostedNative[];
   readonly hasExecutables: boolean;
+  readonly hasContainers: boolean;
+  readonly composition: Composition | undefined;
   /** The variables of each .env file. */
   readonly secrets: readonly Variables[];
   readonly discovery = new Discovery();
   /** The options that all its machines have. */
-  readonly machineOptions: Pick<NodeMachineOptions, "discovery" | "hosts" | "roles" | "mask">;
+  readonly machineOptions: Pick<NodeMachineOptions, "discovery" | "hosts" | "roles" | "mask" | "addressing">;
   readonly emptyDisk: Image = makeImage(usualFolders);
   private readonly programs = new Map<string, BundledProgram>();
   private defined: App | undefined;
@@ -48,8 +51,16 @@ export class BundledApp {
     this.nativePrograms = [...roles.filter((role) => "directory" in role), ...(nativeClient ? [nativeClient] : [])];
     this.hasExecutables = this.nativePrograms.some(({ go }) => go === undefined);
     const secretFiles = roles.flatMap((role) => ("secretFiles" in role ? role.secretFiles : []));
-    this.secrets = secretFiles.map((file) => readEnvFile(resolve(this.root, file)));
-    this.machineOptions = { discovery: this.discovery, hosts, roles: roles.map(({ name }) => name), mask: maskOf(this.secrets) };
+    this.hasContainers = roles.some((role) => "isContainer" in role);
+    this.composition = hosted.compose && new Composition(hosted.compose.settings, hosted.compose.images);
+    this.secrets = [...secretFiles.map((file) => readEnvFile(resolve(this.root, file))), ...(this.composition?.secrets ?? [])];
+    this.machineOptions = {
+      discovery: this.discovery,
+      hosts,
+      roles: roles.map(({ name }) => name),
+      mask: maskOf(this.secrets),
+      addressing: this.composition?.addressing,
+    };
   }
 
   /** The role that clients use, unless the scenario names another. */
@@ -91,6 +102,8 @@ export class BundledApp {
   resultCache(): ResultCache | undefined {
     const { hosted, programs, programOf } = this;
     if (this.secrets.length > 0) return undefined;
+    // Bind mounts are not part of the description.
+    if (this.composition !== undefined) return undefined;
     // Executables and `readable` files are not part of the description, so two projects with the same one may differ.
     const description = JSON.stringify(this.nativePrograms.length > 0 ? [hosted, this.root] : hosted);
     this.results ??= { cache: cacheOfApp({ ownBundle: this.folder, description, programs, programOf }) };

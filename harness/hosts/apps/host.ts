@@ -86,6 +86,7 @@ function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<
       name: role.name,
       min: 1,
       ...("nodes" in role ? { default: role.nodes } : { default: 1, max: 1 }),
+      ...("names" in role && { min: role.nodes, max: role.nodes }),
     })),
     client: { target: hosted.nativeClient === undefined ? "any" : "sticky", tryMs: timeoutMs, timeoutMs, retry: false },
     workloads: hosted.operates ? [] : ["api", "exit-status"],

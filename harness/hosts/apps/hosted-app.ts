@@ -1,7 +1,9 @@
 /** The description of a bundled app, which `prepare.ts` writes and `host.ts` reads. */
 
+import type { ComposeSettings } from "../../scenario/values/compose.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { BuiltMigrations } from "../databases/service.ts";
+import type { ListedImage } from "../images/archive.ts";
 import type { HostedGoProgram } from "./go/prepare.ts";
 
 /** How long a client waits for a response, in ms, unless the app overrides it. */
@@ -17,6 +19,10 @@ export interface HostedApp {
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
   readonly nativeClient?: HostedNative;
+  /** Its paths count from the working directory. `images`: by service. `hash` makes the bundle change with the file. */
+  readonly compose?:
+    | { readonly settings: ComposeSettings; readonly images: Readonly<Record<string, ListedImage>>; readonly hash: string }
+    | undefined;
   readonly roles: readonly (HostedRole | HostedNativeRole | HostedService)[];
   /** The names of its facts. */
   readonly facts: readonly string[];
@@ -57,7 +63,12 @@ export interface HostedNative {
   readonly directory: string;
 }
 
-export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {}
+export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {
+  /** A role of containers has no `files`. It has `image`, or the `names` of the nodes of a compose file. */
+  readonly isContainer?: true;
+  readonly image?: ListedImage;
+  readonly names?: readonly string[];
+}
 
 export interface HostedService {
   readonly name: string;

@@ -4,16 +4,23 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix, relative, resolve } from "node:path";
+import type { ComposeKeys } from "../../scenario/values/compose.ts";
 import { warning } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
-import type { App, AppRole, ExecutableRole, GoRole, ServiceRole } from "../common/define.ts";
+import type { System } from "../../worlds/world.ts";
+import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, ServiceRole } from "../common/define.ts";
 import { type HostName, readHosts } from "../common/hosts.ts";
 import {
+  composeRoleFields,
+  containersAreNotLive,
   executableClientFields,
   executableRoleFields,
   findNativeProblem,
   goClientFields,
   goRoleFields,
+  hasContainers,
+  imageRoleFields,
+  isContainer,
   isNative,
 } from "../common/native-roles.ts";
 import { needsOf } from "../common/needs.ts";
@@ -36,6 +43,7 @@ import {
 } from "../nodejs/modules/bundle.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { loadProgram } from "../nodejs/program.ts";
+import type { PreparedContainers } from "./containers/prepare.ts";
 import { findMissing } from "./executables/availability.ts";
 import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
@@ -76,11 +84,18 @@ export async function prepareApp(
   if (live !== undefined && Object.values(definition.roles).some(hasCommand)) return live(definition);
   const needs = needsOf(definition);
   const missing = findMissing(name, needs, from);
-  const unsupported = needs.length === 0 ? undefined : unsupportedPlatform();
+  const unsupported = needs.length === 0 && !hasContainers(definition) ? undefined : unsupportedPlatform();
   const unavailable = unsupported === undefined ? missing : { reason: unsupported, isError: false };
   const programs = new Map<string, Bundle<string | Buffer>>([[client.name, client]]);
-  const roles: HostedApp["roles"][number][] = [];
-  const listed = Object.entries(definition.roles as Record<string, AppRole | GoRole | ExecutableRole | ServiceRole>);
+  const containers = await containersOf(name, definition, from, compiles && unsupported === undefined);
+  const roles: HostedApp["roles"][number][] = containers.roles.map((role) => ({
+    ...role,
+    ...envFilesOf(name, role.name, Object(definition.roles[role.name]), { root, from }),
+  }));
+  notes.push(...containers.notes);
+  const listed = Object.entries(
+    definition.roles as Record<string, AppRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole>,
+  );
   const prepareNative = async (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> => {
     const { files = [], empty = [] } = fields;
     const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from));
@@ -125,6 +140,10 @@ export async function prepareApp(
       roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
       continue;
     }
+    if (isContainer(fields)) {
+      notes.push(...warnOfOthers(name, `the role ${role}`, fields, "image" in fields ? imageRoleFields : composeRoleFields));
+      continue;
+    }
     if (isNative(fields)) {
       notes.push(...warnOfOthers(name, `the role ${role}`, fields, "go" in fields ? goRoleFields : executableRoleFields));
       const prepared = await prepareNative(`the role ${role}`, fields);
@@ -151,7 +170,8 @@ export async function prepareApp(
       }),
     });
   }
-  const placeOf = (role: { readonly name: string }): number => listed.findIndex(([one]) => one === role.name);
+  const order = [...listed.map(([role]) => role), ...containers.roles.map((role) => role.name)];
+  const placeOf = (role: { readonly name: string }): number => order.indexOf(role.name);
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
   if (definition.client !== undefined)
@@ -165,6 +185,7 @@ export async function prepareApp(
     operates: typeof definition.operate === "function" || definition.client !== undefined,
     ...(definition.client && { nativeClient: await prepareNative("the client", { ...definition.client, cover: false }) }),
     client: client.name,
+    compose: containers.compose,
     roles,
     facts: Object.keys(definition.facts ?? {}),
     maintenance: maintenanceOf(name, definition),
@@ -172,8 +193,41 @@ export async function prepareApp(
     hosts,
     root: relative(process.cwd(), root),
   };
-  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify({ notes, unavailable })});\n`;
-  return { module, programs: [...programs.values()] };
+  return { module: moduleOf(hosted, { notes, unavailable }), programs: [...programs.values()] };
+}
+
+function moduleOf(hosted: HostedApp, more: Pick<System, "notes" | "unavailable">): string {
+  return `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify(more)});\n`;
+}
+
+/** Only an app with containers loads the code that reads archives. @throws BundleError */
+async function containersOf(name: string, app: App, from: string, willRun: boolean): Promise<PreparedContainers> {
+  if (!hasContainers(app)) return { roles: [], notes: [] };
+  return (await import("./containers/prepare.ts")).prepareContainers(name, app, from, willRun);
+}
+
+/** The app that the keys `compose` and `images` of a scenario stand for. Its clients do nothing. @throws BundleError */
+export async function prepareComposeApp(keys: ComposeKeys, isLive: boolean, compiles: boolean): Promise<PreparedApp> {
+  const name = keys.compose.file[0]!;
+  if (isLive) throw new BundleError(`${name}: ${containersAreNotLive}`);
+  const reason = unsupportedPlatform();
+  const { compose, roles, notes } = await containersOf(
+    name,
+    { ...keys, roles: {} },
+    process.cwd(),
+    compiles && reason === undefined,
+  );
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-app-"));
+  try {
+    writeFileSync(join(folder, "app.mjs"), "export default { roles: {} };");
+    const client = await bundleProgram(join(folder, "app.mjs"), { root: folder, from: folder });
+    const empty = { description: "", operates: false, facts: [], maintenance: [], doesNotTolerate: [], hosts: [] };
+    const hosted = { ...empty, name, timeoutMs: defaultClientMs, client: client.name, compose, roles, root: dirname(name) };
+    const unavailable = reason === undefined ? undefined : { reason, isError: false };
+    return { module: moduleOf(hosted, { notes, unavailable }), programs: [client] };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 /** `path`: that of the app's file. @throws BundleError */
@@ -296,6 +350,8 @@ async function bundleSetup(whose: string, setup: unknown, options: BundleOptions
 const appFields = [
   "description",
   "roles",
+  "compose",
+  "images",
   "client",
   "ready",
   "setup",
@@ -364,7 +420,7 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, connect, l
     );
   }
   for (const [role, fields] of Object.entries(roles)) {
-    if ("service" in fields || "command" in fields || isNative(fields)) continue;
+    if ("service" in fields || "command" in fields || isNative(fields) || isContainer(fields)) continue;
     const { args, files, modules, empty } = fields;
     for (const [field, list = []] of Object.entries({ args, files, modules, empty })) {
       if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;

@@ -33,7 +33,7 @@ import { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import { withServerWords } from "./server-faults.ts";
 import { awaitLastStarts, type Boot } from "./startup/last-starts.ts";
-import { longestStartMs, type Readiness } from "./startup/readiness.ts";
+import type { Readiness } from "./startup/readiness.ts";
 import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
 import { releaseOf } from "./upgrades/release.ts";
 
@@ -231,11 +231,11 @@ export const hostedWorld: World = worldOfApp();
 
 /** Returns when that was, or undefined if never. Where the run waits, a client ends it if the app takes too long. */
 function runUntilReady(cluster: Cluster, { readiness, waits }: ReturnType<Hosting["begin"]>): number | undefined {
-  const lastUs = (waits ? 4 : 1) * longestStartMs * 1_000;
   let shownUp = -1;
+  const lastUs = (waits ? 4 : 1) * readiness.longestStartMs * 1_000;
   for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
-    const up = readiness.servers.size - readiness.deaf.length;
-    if (up > shownUp) printing.onStage(`${up} of ${readiness.servers.size} servers are up`);
+    const up = readiness.awaitedCount - readiness.deaf.length;
+    if (up > shownUp) printing.onStage(`${up} of ${readiness.awaitedCount} servers are up`);
     shownUp = Math.max(shownUp, up);
     cluster.runUntil(atUs);
     if (cluster.stop !== undefined) break;

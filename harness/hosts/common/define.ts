@@ -179,6 +179,39 @@ export interface ExecutableSetup extends Pick<NativeProgram, "args"> {
 /** An unchanged Linux server in any language. */
 export interface ExecutableRole extends ExecutableClient, NativeRole {}
 
+/** A server in a container image. It runs only in the simulation. `args` replaces the command of the image. */
+export interface ImageRole
+  extends Pick<NativeRole, "args" | "env" | "envFile" | "config" | "nodes" | "ports" | "hosts" | "cpus" | "expectedExits"> {
+  /** Its name in the app's `images`, or else in the local Docker or Podman: "redis:7". */
+  readonly image: string;
+  /** Replaces the entry point of the image, and discards its command. */
+  readonly entrypoint?: readonly string[];
+  /** "name", "uid" or "uid:gid". Default: the user of the image. */
+  readonly user?: string;
+}
+
+/** Services of the app's compose file that form one role. */
+export interface ComposeRole extends Pick<NativeRole, "ports" | "hosts" | "cpus" | "expectedExits"> {
+  readonly services: readonly string[];
+}
+
+/** A compose file with its settings. Paths count from the file that defines the app. */
+export interface ComposeOptions {
+  /** A later file overrides an earlier one. */
+  readonly file: string | readonly string[];
+  /** Values for the variables in the file. They override the environment and .env, and reports show them. */
+  readonly variables?: Readonly<Record<string, string | number | boolean>>;
+  readonly profiles?: readonly string[] | undefined;
+  /** Runs only these services, and those that they depend on. */
+  readonly services?: readonly string[] | undefined;
+  /** Services that only a fault with their name strikes, besides jobs. Default: those with test commands. */
+  readonly unharmed?: readonly string[] | undefined;
+  /** Files and folders outside the project that bind mounts may copy. */
+  readonly readable?: readonly string[] | undefined;
+  /** Unsupported keys that the test does without, and sources of bind mounts, which count from the compose file. */
+  readonly ignore?: readonly string[] | undefined;
+}
+
 /**
  * A program in any language that prepares a real database, such as `alembic upgrade head`. It gets the `cwd` and `env` of the first role with
  * `command`, and DATABASE_URL unless that role sets it. It runs once, and every run starts from a copy of the result.
@@ -253,11 +286,22 @@ type SignatureHeaders = Readonly<Record<string, string>> | undefined;
 /** Maps fact names to patterns. A matching line states that fact, with the named groups as its data. */
 export type Facts = Readonly<Record<string, RegExp>>;
 
-export interface App<Op = Operation, Session = unknown, Connection = unknown> {
+export interface App<Op = Operation, Session = unknown, Connection = unknown> extends AppOptions<Op, Session, Connection> {
+  readonly roles: NonNullable<AppOptions["roles"]>;
+}
+
+/** An app as its file writes it. It needs `roles`, `compose`, or both. */
+export interface AppOptions<Op = Operation, Session = unknown, Connection = unknown> {
   /** One sentence, for lists and reports. */
   readonly description?: string;
   /** The processes of the app. Clients send their requests to the servers of the first role. */
-  readonly roles: Readonly<Record<string, AppRole | GoRole | ExecutableRole | ServiceRole | CommandRole>>;
+  readonly roles?: Readonly<
+    Record<string, AppRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole | CommandRole>
+  >;
+  /** A compose file. Each service is a node, and those that `roles` does not list form further roles, the largest first. */
+  readonly compose?: ComposeOptions["file"] | ComposeOptions;
+  /** Archives of `docker save` and OCI layouts that hold its images. Default: the local Docker or Podman. */
+  readonly images?: readonly string[];
   /** A Go program or an executable that performs the operations, instead of `operate`, `ready` and `setup`. Each client is a process of it. */
   readonly client?: GoClient | ExecutableClient;
   /**
@@ -332,11 +376,11 @@ export class NotDone extends Error {
   override readonly name = "NotDone";
 }
 
-/** Returns its argument unchanged and unchecked. It only provides the types. */
+/** Provides the types, and checks nothing. It returns its argument, with empty `roles` if only `compose` is given. */
 export function defineApp<Op = Operation, Session = unknown, Connection = unknown>(
-  app: App<Op, Session, Connection>,
+  app: AppOptions<Op, Session, Connection>,
 ): App<Op, Session, Connection> {
-  return app;
+  return (app?.compose === undefined ? app : { roles: {}, ...app }) as App<Op, Session, Connection>;
 }
 
 /**

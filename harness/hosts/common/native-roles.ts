@@ -6,10 +6,12 @@ import type {
   App,
   CommandNode,
   CommandRole,
+  ComposeRole,
   ExecutableClient,
   ExecutableRole,
   GoClient,
   GoRole,
+  ImageRole,
   NativeProgram,
 } from "./define.ts";
 
@@ -20,6 +22,20 @@ export const goClientFields = ["go", ...programFields] as const satisfies (keyof
 export const goRoleFields = [...goClientFields, ...roleFields, "cover"] as const satisfies (keyof GoRole)[];
 export const executableClientFields = ["executable", ...programFields] as const satisfies (keyof ExecutableClient)[];
 export const executableRoleFields = [...executableClientFields, ...roleFields] as const satisfies (keyof ExecutableRole)[];
+
+const containerFields = ["ports", "hosts", "cpus", "expectedExits"] as const;
+export const composeRoleFields = ["services", ...containerFields] as const satisfies (keyof ComposeRole)[];
+export const imageRoleFields = [
+  "image",
+  "entrypoint",
+  "user",
+  "args",
+  "env",
+  "envFile",
+  "config",
+  "nodes",
+  ...containerFields,
+] as const satisfies (keyof ImageRole)[];
 
 /** The fields of any such role or client. A Go program has no `executable`. */
 export type NativeFields = Partial<ExecutableRole>;
@@ -35,6 +51,44 @@ export const isExecutable = (role: App["roles"][string]): role is CommandRole | 
   "command" in role || isNative(role);
 
 export const isNative = (role: App["roles"][string]): role is GoRole | ExecutableRole => "go" in role || "executable" in role;
+
+/** A role of another kind may keep data of its own under these names. */
+export const isContainer = (role: object): role is ImageRole | ComposeRole =>
+  ("image" in role || "services" in role) && !["entry", "go", "executable", "command"].some((field) => field in role);
+
+export const hasContainers = ({
+  compose,
+  roles = {},
+}: {
+  readonly compose?: unknown;
+  readonly roles?: object | undefined;
+}): boolean => compose !== undefined || Object.values(roles).some((role) => isContainer(Object(role)));
+
+export const containersAreNotLive =
+  "images and compose files run only in the simulation; remove --live, and any role with `command`";
+
+function findContainerProblem(whose: string, role: ImageRole | ComposeRole, { compose }: App): string | undefined {
+  const isList = (value: unknown): boolean => Array.isArray(value) && value.every((one) => typeof one === "string");
+  if ("services" in role) {
+    if (compose === undefined) return `${whose} has \`services\`, and the app has no \`compose\`; add compose: "./compose.yaml"`;
+    if ("image" in role) return `${whose} has \`services\` and also \`image\`; remove one of them`;
+    if (isList(role.services) && role.services.length > 0) return undefined;
+    return `expected a list of names as \`services\` of ${whose}, found ${JSON.stringify(role.services)}; write ["db1", "db2"]`;
+  }
+  const { image, user = "", entrypoint = [] } = role;
+  for (const [field, value] of Object.entries({ image, user }))
+    if (typeof value !== "string")
+      return `expected a string as \`${field}\` of ${whose}, found a value of the type ${typeof value}`;
+  if (isList(entrypoint)) return undefined;
+  return `expected a list of strings as \`entrypoint\` of ${whose}, found ${JSON.stringify(entrypoint)}; write ["/bin/sh", "-c"]`;
+}
+
+function findKindProblem(whose: string, program: object, app: App): string | undefined {
+  if (program !== app.client && isContainer(program)) return findContainerProblem(whose, program, app);
+  return "executable" in program
+    ? findExecutableProblem(whose, program as ExecutableRole)
+    : findGoProblem(whose, program as GoRole);
+}
 
 function findGoProblem(whose: string, program: GoRole): string | undefined {
   const { go } = Object(program) as GoRole;
@@ -76,14 +130,12 @@ function findDiskProblem(whose: string, { config, install = "", setup = [] }: Na
 /** What is wrong with the Go programs and executables of an app, as a sentence without its full stop; undefined if nothing is. */
 export function findNativeProblem(app: App): string | undefined {
   const { client, roles } = app;
-  const programs = Object.entries(roles).flatMap(([name, role]) => (isNative(role) ? [[`the role ${name}`, role] as const] : []));
+  const programs = Object.entries(roles).flatMap(([name, role]) =>
+    isNative(role) || isContainer(role) ? [[`the role ${name}`, role] as const] : [],
+  );
   for (const [whose, program] of client === undefined ? programs : [...programs, ["the client", client] as const]) {
     const { args, env, files, empty, readable, cpus, cover = false, ports = {} } = Object(program) as GoRole & ExecutableRole;
-    const ofKind =
-      "executable" in Object(program)
-        ? findExecutableProblem(whose, program as ExecutableRole)
-        : findGoProblem(whose, program as GoRole);
-    const problem = ofKind ?? findDiskProblem(whose, program);
+    const problem = findKindProblem(whose, Object(program), app) ?? findDiskProblem(whose, program);
     if (problem !== undefined) return problem;
     if (args !== undefined && typeof args !== "function" && !Array.isArray(args))
       return `expected a list or a function as \`args\` of ${whose}, found ${JSON.stringify(args)}; write ${JSON.stringify(String(args).split(" "))}`;

@@ -1,7 +1,5 @@
 /** Any Linux executable as the process of a simulated machine, together with its threads and the processes that it starts. */
 
-import { type Checkpoint, resume } from "./tasks/checkpoint.ts";
-import { Locks } from "../linux/files/locks.ts";
 import { basename } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../sim/contract/violation.ts";
@@ -12,6 +10,7 @@ import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
 import { Descriptors } from "../linux/descriptors.ts";
 import { FailedCalls } from "../linux/exits/failed-calls.ts";
 import { errorNameOf } from "../linux/failure.ts";
+import { Locks } from "../linux/files/locks.ts";
 import { Kernel, type KernelOptions } from "../linux/kernel.ts";
 import { variantOf } from "../linux/legacy/variants.ts";
 import type { Output } from "../linux/output.ts";
@@ -31,6 +30,7 @@ import { type CallObserver, Runner } from "./runner.ts";
 import { Scheduler } from "./scheduler.ts";
 import { StubError } from "./stub/stub.ts";
 import { createStub, releaseProcessor } from "./stub/zygote.ts";
+import { type Checkpoint, resume } from "./tasks/checkpoint.ts";
 import { executeFromPath } from "./tasks/exec.ts";
 import { endProcess, exitCodeOf, signalOf, statusOfExit } from "./tasks/exit.ts";
 import { sendSignal } from "./tasks/signals.ts";
@@ -100,7 +100,11 @@ export class ExecutableProcess implements Process {
     this.inspector = new Inspector(this.table);
     this.kernel.part(Warnings).onWarning = options.onWarning;
     this.output = new WatchedOutput(this.table, options.onLine);
-    this.streams = new StandardStreams(this.descriptors, this.output, options.onLine !== undefined || options.container?.hasInput === true);
+    this.streams = new StandardStreams(
+      this.descriptors,
+      this.output,
+      options.onLine !== undefined || options.container?.hasInput === true,
+    );
     const tree = this.kernel.part(Tree);
     for (const volume of options.volumes) tree.mount(volume.at, volume);
     tree.onAbsent = (path) => {

@@ -1,10 +1,10 @@
 /** What all processes of one start of a program share. The kernel ends with that program. */
 
-import type { Container } from "./container.ts";
 import { createHash } from "node:crypto";
 import type { Legacy } from "../../compat/formats.ts";
 import { defaultCpus, type ProcessHost } from "../machine/process.ts";
 import { Clock } from "./clock.ts";
+import type { Container } from "./container.ts";
 import { MissingFeatures, type MissingOptions } from "./exits/missing.ts";
 import { type ErrorName, fail } from "./failure.ts";
 

@@ -1,7 +1,5 @@
 /** The system calls about a process itself and its machine: identity, limits, scheduling and randomness. */
 
-import { credentialsOf, isPrivileged } from "./container.ts";
-import { userCalls } from "./user-calls.ts";
 import { architecture } from "./abi/amd64.ts";
 import {
   GRND_INSECURE,
@@ -20,10 +18,12 @@ import {
   SCHED_RR,
 } from "./abi/process.ts";
 import { integers, wordIn, words } from "./abi/structures.ts";
+import { credentialsOf, isPrivileged } from "./container.ts";
 import { fail } from "./failure.ts";
 import { maxDescriptors, maxDeviceBytes, memoryBytes, stackBytes } from "./limits.ts";
 import { absent, type CallTable, each, Flags, full, partial } from "./support.ts";
 import { giveOptional, type ProcessState, randomBytesOf, type Task } from "./task.ts";
+import { userCalls } from "./user-calls.ts";
 
 export const kernelRelease = "6.1.0";
 export const rusageBytes = 144;

@@ -55,7 +55,7 @@ export function outlineText(app: Partial<App> | undefined): string {
     maintenance,
     doesNotTolerate,
   };
-  return JSON.stringify({ ...fields, needs: needsOf(app ?? {}) }, (_key, value: unknown) => {
+  return JSON.stringify({ ...fields, needs: needsOf(app ?? {}), compose: app?.compose }, (_key, value: unknown) => {
     if (value instanceof RegExp) return { source: value.source, flags: value.flags };
     return typeof value === "function" ? true : value;
   });

@@ -12,6 +12,7 @@ import { defaultClientMs } from "../apps/hosted-app.ts";
 import { maintenanceOf, type PreparedApp, untoleratedOf } from "../apps/prepare.ts";
 import { checkResponses } from "../apps/stubs/http-stub.ts";
 import type { App } from "../common/define.ts";
+import { containersAreNotLive, hasContainers } from "../common/native-roles.ts";
 import { ancestorsOf, isTooWide, isWithin } from "../common/paths.ts";
 import { readMigrations } from "../databases/postgres/migrations.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
@@ -45,6 +46,7 @@ export async function prepareLive(name: string, path: string, definition?: App, 
   const define = Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
   const appBundle = named((await bundle(path, { format: "esm", define })).text);
   const app = JSON.parse(definition === undefined ? readOutline(name, appBundle) : outlineText(definition)) as Outline;
+  if (hasContainers(app)) throw new BundleError(`${name}: ${containersAreNotLive}`);
   const roles = Object.entries(app.roles ?? {});
   if (roles.length === 0)
     throw new BundleError(`${name}: expected \`export default defineApp({ roles })\` with at least one role`);

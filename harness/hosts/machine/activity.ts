@@ -82,6 +82,18 @@ export function remark(kind: RemarkKind, text: string, times = 1): void {
   if (counts.has(text) || counts.size < maxRemarks) counts.set(text, (counts.get(text) ?? 0) + times);
 }
 
+/** For a simulation inside a run, whose result may be cached: the run must not differ by whether it took place. */
+export function withoutActivity(work: () => void): void {
+  const outer = { activity, remarked };
+  activity = undefined;
+  remarked = undefined;
+  try {
+    work();
+  } finally {
+    ({ activity, remarked } = outer);
+  }
+}
+
 /** Performs a run, and adds its remarks to the recording. */
 export function withRemarks(run: () => Recording): Recording {
   const outer = remarked;

@@ -21,7 +21,7 @@ export interface AppFacts {
 
 export function factsOf(site: Site): AppFacts {
   const { scenario, traits } = site;
-  const members = scenario.servers.filter(({ spare }) => spare !== true);
+  const members = scenario.servers.filter(({ id, spare }) => spare !== true && !site.unharmed?.includes(id));
   const names = [...new Set(members.map(({ role }) => role))];
   const roles = names.map((name) => members.flatMap(({ id, role }) => (role === name ? id : [])));
   const { kinds } = site.profile();

@@ -18,6 +18,8 @@ import type { Profile } from "./profile.ts";
 export interface Site {
   readonly scenario: Scenario;
   readonly source: PlanSource;
+  /** The servers at which no fault is aimed. */
+  readonly unharmed?: readonly string[] | undefined;
   /** The traits of the fault with this word. Strategies classify the scenario's faults by traits instead of by name. */
   traits(fault: string): Traits;
   /** By role: how many servers may stay away for good. */

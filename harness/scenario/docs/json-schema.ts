@@ -39,7 +39,7 @@ export function jsonSchema(catalogue: Catalogue): Json {
     ...schema,
     title: "seedquake scenario",
     required: (schema["required"] as readonly string[]).filter((key) => key !== "protocol"),
-    anyOf: [{ required: ["protocol"] }, { required: ["app"] }, { required: ["program"] }],
+    anyOf: [{ required: ["protocol"] }, { required: ["app"] }, { required: ["compose"] }, { required: ["program"] }],
     properties: { ...properties, protocol, cases: { ...cases, additionalProperties: one } },
     allOf: catalogue.protocols.map((one) => protocolSchema(one, catalogue)),
   };

@@ -9,6 +9,7 @@ import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import { formatOf } from "../format.ts";
 import { replacePathsWithNames } from "../user-modules.ts";
+import { explicitCompose } from "../values/compose.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
@@ -44,7 +45,11 @@ export function writeExplicit(
   const { runs, programHash } = worldOf(protocol);
   add("format", formatOf(scenario, catalogue));
   add("description", scenario.description);
-  add(runs, scenario.protocol);
+  const composeOf = (app: string): object | undefined => {
+    const keys = catalogue.own?.composeApps?.[app];
+    return keys && explicitCompose(keys, pathOf);
+  };
+  for (const [key, value] of Object.entries(composeOf(scenario.protocol) ?? { [runs]: scenario.protocol })) add(key, value);
   add("program-hash", programHash);
   const supports = [scenario.membership && "membership", scenario.toleratesDamage && "damaged-files"].filter(Boolean);
   if (supports.length > 0) add("supports", supports);
@@ -54,7 +59,7 @@ export function writeExplicit(
   if (Object.keys(scenario.options).length > 0)
     add(runs === "protocol" ? "options" : "env", explicitOptions(scenario.options, protocol));
   const { old } = scenario;
-  add("old", old && explicitOld(old, protocol, explicitOptions(old.options, protocolOf(old, catalogue))));
+  add("old", old && explicitOld(old, protocol, explicitOptions(old.options, protocolOf(old, catalogue)), composeOf(old.file)));
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));

@@ -6,6 +6,7 @@ import type { OldVersion, Scenario } from "../../worlds/scenario.ts";
 import type { System } from "../../worlds/world.ts";
 import { type Catalogue, protocolOf, worldOf } from "../catalogue.ts";
 import { argumentList, doc } from "../fields.ts";
+import { composeSchema, imagesSchema } from "./compose.ts";
 
 const settings = z.record(z.string(), z.union([z.boolean(), z.number(), z.string()]));
 
@@ -23,6 +24,8 @@ export const old = doc(
     ).optional(),
     protocol: doc(z.string(), "Another protocol.", "./log-v1.ts").optional(),
     app: doc(z.string(), "Another app file.", "./shop-v1.app.ts").optional(),
+    compose: composeSchema.describe("Another compose file, or other settings.").optional(),
+    images: imagesSchema.describe("Other archives of images.").optional(),
     program: doc(z.string(), "Another program.", "./node-v1.mjs").optional(),
     options: doc(settings, "The options that differ.").optional(),
     args: doc(argumentList, "The arguments of a program, if they differ.").optional(),
@@ -53,11 +56,11 @@ export function oldSystemOf({ old }: Pick<Scenario, "old">, catalogue: Catalogue
 }
 
 /** The key as a counterexample writes it. `options`: the old version's, as a scenario writes them. */
-export function explicitOld({ file, git, args }: OldVersion, system: System, options: object): object {
+export function explicitOld({ file, git, args }: OldVersion, system: System, options: object, compose?: object): object {
   const { runs } = worldOf(system);
   return {
     ...(git && { git: git.commit, build: git.build }),
-    [runs]: file,
+    ...(compose ?? { [runs]: file }),
     args,
     ...(Object.keys(options).length > 0 && { [runs === "protocol" ? "options" : "env"]: options }),
   };

@@ -59,9 +59,10 @@ export function faultKinds(
   const ofProtocols = (...kinds: FaultKind[]): readonly FaultKind[] => (isProtocol ? kinds : []);
 
   // `supports` describes the user's code. A service may lose its data in a restart, as Redis does without an append-only file.
-  const own = cluster.servers.filter(({ role }) => !serviceRoles.includes(role));
+  const targets = cluster.servers.filter(({ id }) => !cluster.unharmed?.includes(id));
+  const own = targets.filter(({ role }) => !serviceRoles.includes(role));
   const ownRoles = [...new Set(own.map(({ role }) => role))];
-  const hasServices = own.length < cluster.servers.length;
+  const hasServices = own.length < targets.length;
   const allOwn = hasServices ? own.map(({ id }) => id) : "all";
   const onAnyOwn = (name: string, word: string, options: object): Item[] =>
     hasServices
@@ -70,10 +71,13 @@ export function faultKinds(
   const onRoles =
     (roles: readonly string[], word: string) =>
     (name: string, target: "any" | "all", options: object): Item[] => {
-      const nodes = cluster.servers.flatMap(({ id, role }) => (roles.includes(role) ? id : []));
-      if (nodes.length === cluster.servers.length) return [{ name, [word]: target, ...options }];
+      const nodes = targets.flatMap(({ id, role }) => (roles.includes(role) ? id : []));
+      if (nodes.length === targets.length) return [{ name, [word]: target, ...options }];
       if (target === "all") return [{ name, [word]: nodes, ...options }];
-      return roles.map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }));
+      const spared = cluster.servers.flatMap((server) => (targets.includes(server) ? [] : server.role));
+      return roles
+        .filter((role) => !spared.includes(role))
+        .map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }));
     };
   const onGo = onRoles(goRoles, "delay-goroutine");
   const onExecutables = onRoles(executableRoles, "delay-thread");

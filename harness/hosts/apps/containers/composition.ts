@@ -96,7 +96,12 @@ export class Composition {
     if (type !== "bind") {
       tree.ensureDirectory(target);
       if (type === "tmpfs" || volume.volume?.nocopy === true) tree.empty(target);
-      return { target, isReadOnly, isTmpfs: type === "tmpfs", source: source && (this.file.project.volumes[source]?.name ?? source) };
+      return {
+        target,
+        isReadOnly,
+        isTmpfs: type === "tmpfs",
+        source: source && (this.file.project.volumes[source]?.name ?? source),
+      };
     }
     const path = resolve(source!);
     const real = this.binds.locate(`the service ${name} mounts`, path);

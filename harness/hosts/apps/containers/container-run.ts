@@ -133,7 +133,10 @@ export class ContainerRun {
       if (how === "reads") owner.onRead(id);
       if (how === "reads" || !mustWarn) return;
       mustWarn = false;
-      remark("warning", `${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`);
+      remark(
+        "warning",
+        `${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`,
+      );
     };
     return { target, files, diskName };
   }
@@ -166,9 +169,13 @@ export class ContainerRun {
     const isIdle = host.tcp.open === 0 && (process.nextMs ?? Number.POSITIVE_INFINITY) > nowMs + idleMs;
     const isSettled = isListening || isIdle || spec.hasCommands || this.view.signalsReadiness();
     if (!isSettled && this.view.nowUs() < startedUs + graceUs) return "is neither listening nor finished";
-    if (health.state === "unhealthy") remark("warning", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
+    if (health.state === "unhealthy")
+      remark("warning", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
     if (!isSettled)
-      remark("warning", `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, define \`ready\` in the app's file`);
+      remark(
+        "warning",
+        `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, define \`ready\` in the app's file`,
+      );
     return undefined;
   }
 }

@@ -68,7 +68,8 @@ class Rehearsal {
     this.argv = process.argv;
     if (this.isOver || !hasExecuted || this.calls < minCalls) return;
     const { streams } = this.first;
-    const hasSameStreams = descriptors.numbers.length === streams.length && streams.every((one, fd) => descriptors.find(fd) === one);
+    const hasSameStreams =
+      descriptors.numbers.length === streams.length && streams.every((one, fd) => descriptors.find(fd) === one);
     const checkpoint = hasSameStreams && !hasFilesInMemory(thread) ? checkpointOf(thread) : undefined;
     if (checkpoint === undefined) return;
     const skipped = { checkpoint, elapsedMs: kernel.nowMs, printed: [...this.printed], read: [...this.read] };

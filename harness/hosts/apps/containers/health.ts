@@ -14,7 +14,13 @@ export interface Health {
 }
 
 /** Keeps `health` up to date. `isAwaited`: whether the start of another service depends on the time of the result. */
-export function watchHealth(process: ExecutableProcess, host: ProcessHost, check: HealthCheck, isAwaited: boolean, health: Health): void {
+export function watchHealth(
+  process: ExecutableProcess,
+  host: ProcessHost,
+  check: HealthCheck,
+  isAwaited: boolean,
+  health: Health,
+): void {
   const graceEndMs = host.elapsed() + check.startPeriodMs;
   let failures = 0;
   function schedule(): void {

@@ -45,5 +45,15 @@ export function specOfImageNode({ config, ...rest }: ImageNode, image: ListedIma
   const owner = { uid: startup.credentials.uid[0], gid: startup.credentials.gid[0] };
   tree.ensureDirectory(dataFolder, { ...plainDirectory, ...owner });
   for (const [path, text] of Object.entries(config)) tree.put(join(dataFolder, path), { ...textFile(text), ...owner });
-  return { ...instance, image, tree, startup, mounts: [], dependsOn: [], awaitedAs: [], hasCommands: false, stamp: JSON.stringify(config) };
+  return {
+    ...instance,
+    image,
+    tree,
+    startup,
+    mounts: [],
+    dependsOn: [],
+    awaitedAs: [],
+    hasCommands: false,
+    stamp: JSON.stringify(config),
+  };
 }

@@ -8,6 +8,7 @@ import { notTested, warning } from "../../../text/notes.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { App } from "../../common/define.ts";
+import { isContainer } from "../../common/native-roles.ts";
 import type { ListedImage } from "../../images/archive.ts";
 import { limitsOf, type Project } from "../../images/compose/model.ts";
 import type { ComposeFile } from "../../images/compose/read.ts";
@@ -34,7 +35,8 @@ function portable(image: ListedImage): ListedImage {
 
 function checkServices(where: string, names: readonly string[], { services }: Project): void {
   const unknown = names.find((name) => !Object.hasOwn(services, name));
-  if (unknown !== undefined) throw new ImageError(`${where} has "${unknown}", which is no service; ${didYouMean(unknown, Object.keys(services))}`);
+  if (unknown !== undefined)
+    throw new ImageError(`${where} has "${unknown}", which is no service; ${didYouMean(unknown, Object.keys(services))}`);
 }
 
 function wantedImagesOf(project: Project): WantedImage[] {
@@ -51,14 +53,16 @@ function rolesOf(project: Project, declared: App["roles"], unharmed: readonly st
   const kinds = new Map(instances.map(({ node, service }) => [node, JSON.stringify([service.image, unharmed.includes(node)])]));
   const groups: [string, string[]][] = [];
   for (const [role, fields] of Object.entries(declared)) {
-    if (!("services" in fields)) continue;
+    if (!isContainer(fields) || !("services" in fields)) continue;
     checkServices(`\`services\` of the role ${role}`, fields.services, project);
     const nodes = fields.services.flatMap((name) => instances.flatMap((one) => (one.name === name ? one.node : [])));
-    for (const node of nodes) if (!kinds.delete(node)) throw new ImageError(`the service ${node} is in \`roles\` twice; list it once`);
+    for (const node of nodes)
+      if (!kinds.delete(node)) throw new ImageError(`the service ${node} is in \`roles\` twice; list it once`);
     groups.push([role, nodes]);
   }
   const clash = Object.keys(declared).find((role) => kinds.has(role));
-  if (clash !== undefined) throw new ImageError(`${clash} is both a role and a service; rename the role, or give it services: ["${clash}"]`);
+  if (clash !== undefined)
+    throw new ImageError(`${clash} is both a role and a service; rename the role, or give it services: ["${clash}"]`);
   const rankOf = ([, nodes]: [string, string[]]): number => Number(unharmed.includes(nodes[0]!));
   groups.push(...groupIntoRoles(kinds, Object.keys(declared)).sort((a, b) => rankOf(a) - rankOf(b)));
   return groups.map(([name, names]) => ({ ...common, name, names, nodes: names.length }));
@@ -69,7 +73,8 @@ function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettin
   const limits = [...new Set(services.flatMap(limitsOf))];
   const networks = new Set(services.map((service) => Object.keys(service.networks).join()));
   const notes: string[] = [];
-  if (unset.length > 0) notes.push(warning(`the compose file uses ${unset.join(", ")} without a value; set each under \`compose.variables\``));
+  if (unset.length > 0)
+    notes.push(warning(`the compose file uses ${unset.join(", ")} without a value; set each under \`compose.variables\``));
   if (limits.length > 0) notes.push(notTested(`limits of resources (${limits.join(", ")}), which are not simulated`));
   if (ignore.length > 0) notes.push(notTested(`what \`compose.ignore\` lists: ${ignore.join(", ")}`));
   if (networks.size > 1) notes.push(notTested("the separation of networks, as every service can reach every other"));
@@ -99,7 +104,11 @@ async function prepareCompose(app: App, settings: ComposeSettings, archives: str
     const roles = rolesOf(project, app.roles, composition.unharmed);
     const described = roles.map(({ name, names = [] }) => (names.join() === name ? name : `${name} (${names.join(", ")})`));
     const spared = composition.unharmed.length === 0 ? "" : `; unharmed: ${composition.unharmed.join(", ")}`;
-    const notes = [`the roles of the compose file are ${described.join(", ")}${spared}`, ...composition.notes, ...notesOf(file, settings)];
+    const notes = [
+      `the roles of the compose file are ${described.join(", ")}${spared}`,
+      ...composition.notes,
+      ...notesOf(file, settings),
+    ];
     const text = mask(JSON.stringify(project.services).replaceAll(dirname(resolve(settings.file[0]!)), ""));
     const hash = createHash("sha256").update(text).digest("hex");
     return { compose: { settings, images, hash }, roles, notes: notes.map(mask) };
@@ -109,7 +118,7 @@ async function prepareCompose(app: App, settings: ComposeSettings, archives: str
 }
 
 async function prepareImageRoles({ roles }: App, archives: string[] | undefined): Promise<HostedNativeRole[]> {
-  const own = Object.entries(roles).flatMap(([name, role]) => ("image" in role ? { ...role, name } : []));
+  const own = Object.entries(roles).flatMap(([name, role]) => (isContainer(role) && "image" in role ? { ...role, name } : []));
   const wanted = own.map(({ name, image }) => ({ name: image, whose: `the role ${name}`, remedy: `docker pull ${image}` }));
   const images = archives === undefined || own.length === 0 ? [] : await findImages(wanted, archives);
   return own.map(({ name, nodes = 1 }, i) => ({ ...common, name, nodes, ...(images[i] && { image: portable(images[i]) }) }));

@@ -89,7 +89,9 @@ function accountOf({ name, service }: Instance, image: ListedImage, tree: FileTr
   function idOf(rows: readonly string[][], key: string): number {
     const id = /^\d+$/.test(key) ? key : rows.find((row) => row[0] === key)?.[2];
     if (id !== undefined || key === "root") return Number(id ?? 0) >>> 0;
-    throw new ImageError(`${name} is to run as ${quoted(key)}, which its image lacks in /etc/${rows === users ? "passwd" : "group"}`);
+    throw new ImageError(
+      `${name} is to run as ${quoted(key)}, which its image lacks in /etc/${rows === users ? "passwd" : "group"}`,
+    );
   }
   const uid = idOf(users, user || "0");
   const account = users.find((row) => Number(row[2]) === uid);

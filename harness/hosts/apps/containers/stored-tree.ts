@@ -24,7 +24,9 @@ function checkUnchanged(path: string, { size, source }: TreeNode): void {
   const status = statSync(path, { throwIfNoEntry: false });
   if (status?.size === size && (source === undefined || source.mtimeMs === status?.mtimeMs)) return;
   if (source === undefined) throw new CannotHostError(`an unpacked image is damaged; delete the folder ${join(path, "..")}`);
-  throw new CannotHostError(`the mounted file ${relative(process.cwd(), path)} has changed since the command began; run it again`);
+  throw new CannotHostError(
+    `the mounted file ${relative(process.cwd(), path)} has changed since the command began; run it again`,
+  );
 }
 
 function realFile(path: string, node: TreeNode): StoredFile {

@@ -94,7 +94,7 @@ export class FirstDisks {
 }
 
 /** Stands for a machine that needs its disk before it can be created. It sees the members with which the cluster starts. */
-function hostOf(ctx: MachineContext, { onLine }: ExecutableLaunch): NodeHost {
+export function hostOf(ctx: MachineContext, { onLine, addressing }: Pick<ExecutableLaunch, "onLine" | "addressing">): NodeHost {
   const { id, role, servers, spares } = ctx;
   const roleOf = (node: string): string => ctx.roleOf(node);
   const nodes = (wanted?: string): string[] =>
@@ -103,7 +103,7 @@ function hostOf(ctx: MachineContext, { onLine }: ExecutableLaunch): NodeHost {
     id,
     ctx: { id, role, spares, nodes, roleOf, roster: ctx.roster && { members: nodes(role) } },
     isClient: onLine !== undefined,
-    address: (node) => addressOf(ctx, node),
+    address: (node) => addressOf(ctx, node, addressing),
     resolve: (name) => (servers.includes(name) ? name : nodes(name)[0]),
   };
 }

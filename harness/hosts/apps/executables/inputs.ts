@@ -32,6 +32,11 @@ function noteFile(root: string, path: string, hash: string): void {
   current?.files.set(root !== current.root && isWithin(path, home) ? `old:${path}` : path, hash);
 }
 
+/** For an input that is no file of an executable, such as an image. */
+export function noteInput(name: string, hash: string): void {
+  current?.files.set(name, hash);
+}
+
 /** The open watcher for the volumes of a project. */
 export function openWatcherOf(root: string): (path: string, contents: Contents) => void {
   return (path, contents) => noteFile(root, path, hashOfContents(contents));

@@ -66,15 +66,19 @@ export function commandsOf(host: NodeHost, launch: ExecutableLaunch): Commands {
 export function launchExecutable(host: ProcessHost, launch: ExecutableLaunch): ExecutableProcess {
   const commands = commandsOf(host, launch);
   host.files.home = launch.directory;
+  return startExecutable(host, { ...commands, argv: commands.main, onLine: launch.onLine });
+}
+
+/** Creates the process of a node, which ends with the run. */
+export function startExecutable(host: ProcessHost, options: ExecutableOptions): ExecutableProcess {
+  const strace = straceObserver();
   const process = new ExecutableProcess(host, {
-    ...commands,
+    ...options,
     ...missingOptionsOf(host.id, `the role ${host.ctx.role}`),
-    argv: commands.main,
-    onLine: launch.onLine,
     onCall(thread, call, result) {
       activity?.addWork(workPerCallUs);
       if (activity !== undefined && thread.process.table.threads.length > 1) activity.hasThreads = true;
-      commands.onCall?.(thread, call, result);
+      strace?.(thread, call, result);
     },
     onWarning: (text) => notice(`in the role ${host.ctx.role}, ${text}`),
     onChildCrash: (path, { message }) =>

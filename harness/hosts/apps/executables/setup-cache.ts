@@ -14,14 +14,14 @@ import type { FileHashes } from "./inputs.ts";
 const maxBytes = 2 * 2 ** 30;
 const hashBytes = 32;
 
-/** The disk that a setup has left, and the real files that it has opened. */
-export type SetupResult = readonly [image: Image, inputs: FileHashes];
+/** The disk that a setup has left, and plain data about it: by default the real files that it has opened. */
+export type SetupResult<Details = FileHashes> = readonly [image: Image, details: Details];
 
 const hashOf = (bytes: Buffer | string): Buffer => createHash("sha256").update(bytes).digest();
 
 /** What is kept beside a disk. */
 interface Origin {
-  readonly inputs: FileHashes;
+  readonly details: unknown;
   /** For each volume. They include folders and missing files, since a setup that applies every file of a folder depends on a new one too. */
   readonly visits: readonly Visits[];
   /** Of what these have shown. */
@@ -33,14 +33,14 @@ function hashOfVisits(visits: readonly Visits[], volumes: readonly RealVolume[])
 }
 
 /** Undefined if there is no such file, or it is damaged or out of date. */
-function read(file: string, volumes: readonly RealVolume[]): SetupResult | undefined {
+function read(file: string, volumes: readonly RealVolume[]): SetupResult<unknown> | undefined {
   try {
     const bytes = readFileSync(file);
     const body = bytes.subarray(hashBytes);
     if (!hashOf(body).equals(bytes.subarray(0, hashBytes))) return undefined;
     const [origin, image] = decodeFiles(body).map(([, part]) => part);
-    const { inputs, visits, hash }: Origin = JSON.parse(origin!.toString());
-    return hashOfVisits(visits, volumes) === hash ? [decodeImage(image!), inputs] : undefined;
+    const { details, visits, hash }: Origin = JSON.parse(origin!.toString());
+    return hashOfVisits(visits, volumes) === hash ? [decodeImage(image!), details] : undefined;
   } catch {
     return undefined;
   }
@@ -74,18 +74,22 @@ function write(folder: string, file: string, origin: Origin, image: Buffer): voi
 }
 
 /** `key` must stand for everything that the result of `run` depends on, apart from the files in `volumes`. */
-export function cachedSetup(key: string, volumes: readonly RealVolume[], run: () => SetupResult): SetupResult {
+export function cachedSetup<Details>(
+  key: string,
+  volumes: readonly RealVolume[],
+  run: () => SetupResult<Details>,
+): SetupResult<Details> {
   const build = statSync(ourBuild, { throwIfNoEntry: false });
   if (build === undefined) return run();
   const folder = join(ourCacheFolder(), "setups");
   const mounts = volumes.map(({ at }) => at);
   const file = join(folder, hashOf(JSON.stringify([key, mounts, build.size, build.mtimeMs])).toString("hex"));
   const known = read(file, volumes);
-  if (known !== undefined) return known;
-  const [image, inputs] = run();
+  if (known !== undefined) return known as SetupResult<Details>;
+  const [image, details] = run();
   const encoded = encodeImage(image);
   const visits = volumes.map((volume) => volume.visits());
-  write(folder, file, { inputs, visits, hash: hashOfVisits(visits, volumes) }, encoded);
+  write(folder, file, { details, visits, hash: hashOfVisits(visits, volumes) }, encoded);
   // A run must not differ by whether the disk came from the cache.
-  return [decodeImage(encoded), inputs];
+  return [decodeImage(encoded), details];
 }

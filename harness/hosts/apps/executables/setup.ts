@@ -1,7 +1,7 @@
 /** Runs the `setup` of a Go role or an executable: on the node's disk, in a simulation of its own without faults and without other nodes. */
 
 import { basename } from "node:path/posix";
-import type { NodeId } from "../../../protocol.ts";
+import type { Context, NodeId } from "../../../protocol.ts";
 import { Cluster } from "../../../sim/cluster.ts";
 import { leaveHandler } from "../../../sim/contract/guards.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
@@ -34,6 +34,28 @@ export interface SetupOptions {
   readonly goProgram: GoProgram | undefined;
 }
 
+interface Surroundings extends Pick<SetupOptions, "id" | "epochMs"> {
+  readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
+  readonly seed: number;
+}
+
+/** A cluster without faults, in which only the node `id` has a machine. */
+export function clusterAround({ id, servers, epochMs, seed }: Surroundings, create: (ctx: Context) => Machine): Cluster {
+  return new Cluster({
+    roots: roots(seed),
+    servers,
+    clients: [],
+    conditions: { latency: { kind: "constant", us: 100 }, lossPpm: 0, duplicatePpm: 0 },
+    policy: { target: "any", tryMs: 1, timeoutMs: 1, retry: false },
+    invariants: [],
+    selectors: {},
+    goals: [],
+    epochMs,
+    budgets: { ...defaultBudgets, effects: Number.POSITIVE_INFINITY },
+    create: (ctx) => (ctx.id === id ? create(ctx) : { onMessage() {} }),
+  });
+}
+
 function runCommand(
   { id, role, nodes, epochMs, directory, image, commands, goProgram }: SetupOptions,
   argv: readonly string[],
@@ -43,39 +65,27 @@ function runCommand(
   const isGo = argv[0] === builtProgram;
   let process: Process | undefined;
   const printed: string[] = [];
-  const cluster: Cluster = new Cluster({
-    roots: roots(seed),
-    servers: nodes.map((node) => ({ id: node, role })),
-    clients: [],
-    conditions: { latency: { kind: "constant", us: 100 }, lossPpm: 0, duplicatePpm: 0 },
-    policy: { target: "any", tryMs: 1, timeoutMs: 1, retry: false },
-    invariants: [],
-    selectors: {},
-    goals: [],
-    epochMs,
-    budgets: { ...defaultBudgets, effects: Number.POSITIVE_INFINITY },
-    create(ctx) {
-      if (ctx.id !== id) return { onMessage() {} };
-      const machine: Machine = new Machine(ctx, {
-        image,
-        diskModel: "ext4",
-        isExternal: true,
-        onPrint: (line) => void printed.push(line),
-        launch(host) {
-          host.files.home = directory;
-          const options = { ...commands, ...missingOptionsOf(id, `the setup of the role ${role}`) };
-          process = isGo
-            ? new GoProcess(host, goProgram!, { ...options, args: argv.slice(1) })
-            : new ExecutableProcess(host, { ...options, argv });
-          return process;
-        },
-        supervisor(exit) {
-          ended = { exit, image: machine.files.snapshot() };
-          return "finished";
-        },
-      });
-      return machine;
-    },
+  const servers = nodes.map((node) => ({ id: node, role }));
+  const cluster = clusterAround({ id, servers, epochMs, seed }, (ctx) => {
+    const machine: Machine = new Machine(ctx, {
+      image,
+      diskModel: "ext4",
+      isExternal: true,
+      onPrint: (line) => void printed.push(line),
+      launch(host) {
+        host.files.home = directory;
+        const options = { ...commands, ...missingOptionsOf(id, `the setup of the role ${role}`) };
+        process = isGo
+          ? new GoProcess(host, goProgram!, { ...options, args: argv.slice(1) })
+          : new ExecutableProcess(host, { ...options, argv });
+        return process;
+      },
+      supervisor(exit) {
+        ended = { exit, image: machine.files.snapshot() };
+        return "finished";
+      },
+    });
+    return machine;
   });
   try {
     cluster.boot();

@@ -17,6 +17,8 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     ...(!hasNodeRoles && { diskModel: "ext4" }),
     executableRoles: roles.flatMap(({ go, name }) => (go ? [] : name)),
     ...(app.hasExecutables && { runCost: "highest" }),
+    nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
+    unharmed: app.composition?.unharmed,
     ...goCapabilities(app, roles),
   };
 }

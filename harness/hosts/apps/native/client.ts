@@ -7,7 +7,7 @@ import { LineClient } from "../../common/maelstrom/line-client.ts";
 import { Machine, type MachineOptions } from "../../machine/machine.ts";
 import type { Process, ProcessHost } from "../../machine/process.ts";
 import { Contacts } from "../contacts.ts";
-import { longestStartMs, type Readiness } from "../startup/readiness.ts";
+import type { Readiness } from "../startup/readiness.ts";
 import { type NativeLaunch, nativeNodeOf } from "./node.ts";
 
 /** How often a client looks whether its turn has come, in ms. */
@@ -68,7 +68,7 @@ export class NativeClientMachine extends Machine<LineProcess> {
     if (this.own.readiness.sessions.has(this.id)) this.init();
     else {
       this.awaitTurn();
-      this.kernel.after(longestStartMs, () => this.checkReady());
+      this.kernel.after(this.own.readiness.longestStartMs, () => this.checkReady());
     }
   }
 
@@ -88,9 +88,11 @@ export class NativeClientMachine extends Machine<LineProcess> {
   }
 
   private checkReady(): void {
-    const { sessions, deaf, portProblem } = this.own.readiness;
+    const { sessions, deaf, portProblem, containerProblem, longestStartMs } = this.own.readiness;
     if (sessions.has(this.id)) return;
     const why = deaf.length > 0 ? `${deaf[0]} is not listening on any port` : `the client ${this.id} has not responded to init`;
-    this.escaped(new CannotHostError(`the app was not ready after ${longestStartMs / 1_000} s: ${portProblem ?? why}`));
+    this.escaped(
+      new CannotHostError(`the app was not ready after ${longestStartMs / 1_000} s: ${containerProblem ?? portProblem ?? why}`),
+    );
   }
 }

@@ -5,6 +5,7 @@ import { didYouMean } from "../../../text/suggest.ts";
 import type { App, CommandNode, NativeProgram, NativeRole } from "../../common/define.ts";
 import { indexOfNode } from "../../common/hosts.ts";
 import { type ClusterView, peersOf } from "../../common/peers.ts";
+import type { Addressing } from "../../machine/machine.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 
 type Environment = CommandNode["env"];
@@ -14,6 +15,7 @@ export const systemPath = ["/usr/local/bin", "/usr/bin", "/bin"];
 
 export interface NativeLaunch {
   readonly app: App;
+  readonly addressing?: Addressing | undefined;
   /** The directory of the app's file on the simulated disk, in which the process starts. */
   readonly directory: string;
   readonly version: CommandNode["version"];

@@ -8,7 +8,7 @@ import type { ComposeRole, ImageRole } from "../../common/define.ts";
 import type { ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import type { ContainerMount } from "../../linux/container.ts";
 import type { Image } from "../../machine/disk/image.ts";
-import { addressOf, type MachineOptions } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/machine.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
 import type { ContainerRun } from "../containers/container-run.ts";
@@ -150,15 +150,14 @@ export function loadContainerRole(app: BundledApp, role: HostedNativeRole): Role
   return {
     releaseOn(ctx, fromScenario, version) {
       const fields = (app.definition.roles[role.name] ?? {}) as ImageRole;
-      const host = hostOf(ctx, {});
+      const host = hostOf(ctx, app.machineOptions);
       const node = nativeNodeOf(host, { app: app.definition, version, fromScenario });
       const own = role.image && fromAppFile(host, () => imageNodeOf(fields, node, fromFile));
       const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own]);
       if (!nodes.has(key)) {
         const spec = own ? fromAppFile(host, () => specOfImageNode(own, role.image!)) : app.composition!.specs.get(ctx.id);
         if (spec === undefined) throw new CannotHostError(`${app.hosted.name} has no service for the node ${ctx.id}`);
-        const address = addressOf(ctx, ctx.id, app.machineOptions.addressing);
-        nodes.set(key, new ContainerNode(app, withVariables(spec, fromScenario), fields, version, address));
+        nodes.set(key, new ContainerNode(app, withVariables(spec, fromScenario), fields, version, node.host));
       }
       return nodes.get(key)!.releaseOn(ctx);
     },

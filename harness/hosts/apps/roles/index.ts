@@ -8,6 +8,7 @@ import type { StartFiles } from "../../machine/disk/image.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
 import type { HostedApp, HostedNative } from "../hosted-app.ts";
 import type { DatabaseRelease, Release, RoleRelease } from "../upgrades/release.ts";
+import { loadContainerRole } from "./container.ts";
 import { loadDatabaseRole, migrationsOf } from "./database.ts";
 import { hostExecutable } from "./executable.ts";
 import { hostGoProgram } from "./go.ts";
@@ -22,6 +23,7 @@ function loadNativeProgram(app: BundledApp, program: HostedNative, secretFiles: 
 
 async function loadRole(app: BundledApp, role: HostedApp["roles"][number]): Promise<RoleHost> {
   if ("service" in role) return loadDatabaseRole(app, role);
+  if ("isContainer" in role) return loadContainerRole(app, role);
   if ("directory" in role) return loadNativeRole(app, role, loadNativeProgram(app, role, app.secretFilesOf(role)));
   return loadNodeRole(app, role);
 }

@@ -43,7 +43,15 @@ export function loadNativeRole(app: BundledApp, role: HostedNativeRole, program:
   return {
     releaseOn(ctx, fromScenario, version) {
       const fields = app.definition.roles[role.name] as NativeRole;
-      const launch: NativeLaunch = { app: app.definition, directory: role.directory, version, fromFile, fromScenario };
+      const { addressing } = app.machineOptions;
+      const launch: NativeLaunch = {
+        app: app.definition,
+        addressing,
+        directory: role.directory,
+        version,
+        fromFile,
+        fromScenario,
+      };
       const image = program.image(ctx, fields, launch);
       return {
         image,

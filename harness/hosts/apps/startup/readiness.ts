@@ -11,10 +11,13 @@ import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { nothingSucceeded, recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { Diagnosis } from "./diagnosis.ts";
+import type { ContainerRun } from "../containers/container-run.ts";
 import { Restarts } from "./restarts.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
 export const longestStartMs = 30_000;
+/** Health checks and entry scripts wait for tens of seconds, one service after the other. */
+const longestStartOfContainersMs = 300_000;
 /** How often `ready` is asked, and how often a client looks whether its turn has come, in ms. */
 const askEveryMs = 50;
 const lookEveryMs = 5;
@@ -33,14 +36,30 @@ export class Readiness {
   /** Gets each machine that is watched. */
   onMachine: ((machine: Machine) => void) | undefined;
   private readonly machines = new Map<NodeId, Machine>();
+  /** How long this app may take until all clients are ready, in virtual ms. */
+  readonly longestStartMs: number;
+  private readonly containers: ContainerRun | undefined;
 
-  constructor(clients: readonly NodeId[]) {
+  constructor(clients: readonly NodeId[], containers?: ContainerRun) {
+    this.containers = containers;
+    this.longestStartMs = containers === undefined ? longestStartMs : longestStartOfContainersMs;
     this.clients = clients;
   }
 
-  /** The servers that do not listen yet. */
+  /** The servers that do not listen yet, and the containers whose first start is not over. */
   get deaf(): NodeId[] {
-    return [...this.servers].filter(([, isUp]) => !isUp()).map(([id]) => id);
+    const silent = [...this.servers].filter(([, isUp]) => !isUp());
+    return [...new Set([...(this.containers?.pending() ?? []), ...silent].map(([id]) => id))];
+  }
+
+  /** How many servers the start waits for. */
+  get awaitedCount(): number {
+    return (this.containers === undefined ? this.servers : this.machines).size;
+  }
+
+  /** Why the first start of a container is not over. */
+  get containerProblem(): string | undefined {
+    return this.containers?.pending()[0]?.[1];
   }
 
   /** Called for the machine of each server, also after a power cut. */
@@ -110,6 +129,8 @@ export async function getReady(
   };
   let activeAtMs = proc.host.elapsed();
   const whyNot = async (): Promise<string | undefined> => {
+    const { containerProblem } = readiness;
+    if (containerProblem !== undefined) return containerProblem;
     if (app.ready === undefined) {
       const [deaf] = readiness.deaf;
       return (
@@ -133,9 +154,11 @@ export async function getReady(
       isActive = true;
     });
     for (let why = await whyNot(); why !== undefined; why = await whyNot()) {
-      if (proc.host.elapsed() >= longestStartMs) {
+      if (proc.host.elapsed() >= readiness.longestStartMs) {
         const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
-        throw new Error(`the app was not ready after ${longestStartMs / 1_000} s: ${reasons.filter(Boolean).join("; ")}`);
+        throw new Error(
+          `the app was not ready after ${readiness.longestStartMs / 1_000} s: ${reasons.filter(Boolean).join("; ")}`,
+        );
       }
       await sleep(app.ready === undefined ? lookEveryMs : askEveryMs);
       if (isActive) [activeAtMs, isActive] = [proc.host.elapsed(), false];

@@ -2,6 +2,7 @@
 
 import type { MigrationWait } from "../../../check/checkers/recording.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { migratorOf, type Version } from "../../../sim/model/rollout.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
@@ -81,6 +82,8 @@ export class AppDeployment implements Deployment {
         withNode(ctx.id, { ...current.machineOptions(run), ...run, env: () => ({}), program: { file: "", start() {} } }),
     };
     const roles = { new: current, old: releases.old.roleOf(ctx, scenario.old!.options, "old") ?? absent };
+    if ((roles.old.image.stored === undefined) !== (current.image.stored === undefined))
+      throw new CannotHostError(`the role ${ctx.role} is a container in only one of the two versions; give it an image in both`);
     const optionsOf = (version: Version): MachineOptions => {
       const overlay = overlayOf(roles[version].image, roles[version === "old" ? "new" : "old"].image);
       return { ...roles[version].machineOptions(shared), overlay: () => overlay };
@@ -88,7 +91,7 @@ export class AppDeployment implements Deployment {
     const hasNewSetup = first === "old" && roles.old.setup?.fingerprint !== current.setup?.fingerprint;
     return new VersionedMachine(
       ctx,
-      { ...optionsOf(first), image: roles[first].firstDisk() },
+      { ...optionsOf(first), image: roles[first].firstDisk(shared) },
       {
         current: () => this.cluster.versions!.of(ctx.id),
         optionsOf,

@@ -9,11 +9,13 @@ import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/machine.ts";
 import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
+import type { ContainerRun } from "../containers/container-run.ts";
 
 /** What a run adds to the machines of all roles. */
 export interface RunOptions extends Pick<NodeMachineOptions, "onBoot" | "onProcess" | "probe" | "facts" | "discovery"> {
   /** Whether the run is still waiting for its clients to be ready. */
   readonly awaitsClients: () => boolean;
+  readonly containers: ContainerRun;
 }
 
 /** How one version of a role runs on one node, whatever its language. */
@@ -25,7 +27,7 @@ export interface RoleRelease {
   /** The program that prepares the disk. An upgrade runs it on the node if its fingerprint has changed. */
   readonly setup: { readonly fingerprint: string; launcher(run: RunOptions): Launcher } | undefined;
   /** The disk after the setup. */
-  firstDisk(): Image;
+  firstDisk(run: RunOptions): Image;
 }
 
 export interface DatabaseRelease extends SchemaSource {

@@ -1,6 +1,5 @@
 /** The system calls with which threads wait for each other and set themselves up. See futex(2) and prctl(2). */
 
-import { type Credentials, capabilities, isPrivileged } from "../../linux/container.ts";
 import {
   ARCH_CET_STATUS,
   ARCH_GET_FS,
@@ -21,24 +20,24 @@ import {
   FUTEX_WAKE_BITSET,
   FUTEX_WAKE_OP,
   PR_CAP_AMBIENT,
+  PR_CAPBSET_DROP,
   PR_CAPBSET_READ,
   PR_GET_AUXV,
+  PR_GET_CHILD_SUBREAPER,
   PR_GET_DUMPABLE,
   PR_GET_NAME,
   PR_GET_NO_NEW_PRIVS,
   PR_GET_PDEATHSIG,
   PR_GET_SECUREBITS,
   PR_GET_THP_DISABLE,
-  PR_SET_DUMPABLE,
-  PR_CAPBSET_DROP,
-  PR_SET_SECUREBITS,
   PR_SET_CHILD_SUBREAPER,
-  PR_GET_CHILD_SUBREAPER,
+  PR_SET_DUMPABLE,
   PR_SET_KEEPCAPS,
   PR_SET_NAME,
   PR_SET_NO_NEW_PRIVS,
   PR_SET_PDEATHSIG,
   PR_SET_PTRACER,
+  PR_SET_SECUREBITS,
   PR_SET_THP_DISABLE,
   PR_SET_TIMERSLACK,
   PR_SET_VMA,
@@ -46,6 +45,7 @@ import {
 import { SIGRTMAX } from "../../linux/abi/signals.ts";
 import { integers, msOfTimespec, words } from "../../linux/abi/structures.ts";
 import { decodeText, encodeText } from "../../linux/abi/text.ts";
+import { type Credentials, capabilities, isPrivileged } from "../../linux/container.ts";
 import { errorNumber, fail } from "../../linux/failure.ts";
 import { absent, type CallTable, Choices, full, partial } from "../../linux/support.ts";
 import type { Result } from "../../linux/task.ts";
@@ -75,7 +75,16 @@ const withoutEffect = {
 };
 const processOptions = new Choices(
   "prctl",
-  { PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_GET_DUMPABLE, PR_SET_CHILD_SUBREAPER, PR_GET_CHILD_SUBREAPER, ...withoutEffect },
+  {
+    PR_SET_NAME,
+    PR_GET_NAME,
+    PR_SET_PDEATHSIG,
+    PR_GET_PDEATHSIG,
+    PR_GET_DUMPABLE,
+    PR_SET_CHILD_SUBREAPER,
+    PR_GET_CHILD_SUBREAPER,
+    ...withoutEffect,
+  },
   {
     notes: {
       ...Object.fromEntries(Object.keys(withoutEffect).map((name) => [name, "It has no effect."])),
@@ -152,7 +161,15 @@ function futex(
 }
 
 const lastCapability = 40;
-const privilegeOptions = [PR_SET_KEEPCAPS, PR_CAPBSET_READ, PR_CAPBSET_DROP, PR_CAP_AMBIENT, PR_GET_SECUREBITS, PR_SET_SECUREBITS, PR_GET_NO_NEW_PRIVS];
+const privilegeOptions = [
+  PR_SET_KEEPCAPS,
+  PR_CAPBSET_READ,
+  PR_CAPBSET_DROP,
+  PR_CAP_AMBIENT,
+  PR_GET_SECUREBITS,
+  PR_SET_SECUREBITS,
+  PR_GET_NO_NEW_PRIVS,
+];
 
 /** Tools that change the user of a container need these options. Dropping a capability has no effect. */
 function controlPrivileges({ process }: Thread, own: Credentials, option: number, argument: number): number {

@@ -27,7 +27,8 @@ export function backingOfFile(
 ): { readonly backing: Backing; readonly realPath: string } {
   const contents = contentsOfFile(file);
   const name = file.path ?? "(deleted)";
-  if (!(file instanceof DiskFile) || contents.realPath !== undefined) return { backing: { name, contents }, realPath: contents.realPath! };
+  if (!(file instanceof DiskFile) || contents.realPath !== undefined)
+    return { backing: { name, contents }, realPath: contents.realPath! };
   const backing = kernel.part(PageCache).open(file, name, stub);
   return { backing, realPath: backing.copy.realPath };
 }

@@ -1,10 +1,10 @@
 /** Replaces the program of a process. See execve(2). */
 
-import { type Credentials, credentialsOf } from "../../linux/container.ts";
 import { basename } from "node:path/posix";
 import { AT_FDCWD, O_RDONLY, S_IFREG, S_ISGID, S_ISUID } from "../../linux/abi/files.ts";
 import { SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
 import { decodeText } from "../../linux/abi/text.ts";
+import { type Credentials, credentialsOf } from "../../linux/container.ts";
 import { errorNameOf, fail } from "../../linux/failure.ts";
 import type { OpenFile } from "../../linux/open-file.ts";
 import { randomBytesOf } from "../../linux/task.ts";

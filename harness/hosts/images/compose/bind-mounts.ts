@@ -70,7 +70,9 @@ export class BindMounts {
       add(real, target);
     } catch (error) {
       if (!("syscall" in Object(error))) throw error;
-      throw new ImageError(`${what} cannot be read (${(error as Error).message}); to start it empty, list it under \`compose.ignore\``);
+      throw new ImageError(
+        `${what} cannot be read (${(error as Error).message}); to start it empty, list it under \`compose.ignore\``,
+      );
     }
   }
 

@@ -66,7 +66,10 @@ const service = keys(
     stdin_open: flag,
     tty: flag,
     scale: number,
-    deploy: keys({ replicas: number, resources: z.looseObject({}).optional() }, "mode placement labels restart_policy update_config rollback_config").optional(),
+    deploy: keys(
+      { replicas: number, resources: z.looseObject({}).optional() },
+      "mode placement labels restart_policy update_config rollback_config",
+    ).optional(),
   },
   `ports expose logging restart stop_grace_period profiles pull_policy env_file label_file annotations attach develop ${limits}`,
 );

@@ -41,7 +41,13 @@ function runConfig({ files, variables, profiles = [] }: ComposeRequest, options:
   for (const [program, ...first] of commands) {
     // Docker may lack the plug-in.
     if (first.length > 0 && spawnSync(program, [...first, "version"], { timeout: timeoutMs }).status !== 0) continue;
-    const result = spawnSync(program, [...first, ...args], { cwd, env, encoding: "utf8", timeout: timeoutMs, maxBuffer: 2 ** 26 });
+    const result = spawnSync(program, [...first, ...args], {
+      cwd,
+      env,
+      encoding: "utf8",
+      timeout: timeoutMs,
+      maxBuffer: 2 ** 26,
+    });
     if (Object(result.error).code !== "ENOENT") return result;
   }
   throw new ImageError(
@@ -113,8 +119,10 @@ export function readCompose(request: ComposeRequest): ComposeFile {
   if (missing !== undefined) throw new ImageError(`there is no compose file ${missing}; correct the path`);
   const text = request.files.map((file) => readFileSync(file, "utf8")).join("\n");
   const result = runConfig(request, ["--format=json", "--", ...(request.services ?? [])]);
-  if (result.status !== 0) throw new ImageError(`\`docker compose config\` rejects it: ${describeFailure(request, result, text)}`);
-  if (!result.stdout.startsWith("{")) throw new ImageError("`docker compose config` has printed no JSON; install a newer version");
+  if (result.status !== 0)
+    throw new ImageError(`\`docker compose config\` rejects it: ${describeFailure(request, result, text)}`);
+  if (!result.stdout.startsWith("{"))
+    throw new ImageError("`docker compose config` has printed no JSON; install a newer version");
   // The output is a compose file again, in which a dollar sign is doubled.
   const project = parseProject(JSON.parse(result.stdout.replaceAll("$$", "$")), request.ignore ?? []);
   const unset = [...result.stderr.matchAll(/(\w+)\\?" variable is not set/g)].map(([, name]) => name!);

@@ -26,7 +26,8 @@ function nodeNameOf(service: string): NodeId {
 export function instancesOf({ services }: Project): Instance[] {
   return Object.entries(services).flatMap(([name, service]) => {
     const length = service.scale ?? service.deploy?.replicas ?? 1;
-    if (length > maxReplicas) throw new ImageError(`expected at most ${maxReplicas} replicas of the service ${name}, found ${length}`);
+    if (length > maxReplicas)
+      throw new ImageError(`expected at most ${maxReplicas} replicas of the service ${name}, found ${length}`);
     const nodeOf = (number: number): NodeId => nodeNameOf(length === 1 ? name : `${name}-${number}`);
     return Array.from({ length }, (_, i) => ({ node: nodeOf(i + 1), name, service, number: i + 1 }));
   });
@@ -74,7 +75,9 @@ function addressesOf({ networks }: Project, instances: readonly Instance[]): Map
     const [address, second] = Object.values(service.networks).flatMap((network) => network?.ipv4_address ?? []);
     if (address === undefined) continue;
     if (second !== undefined || !isIPv4(address) || [...addresses.values()].includes(address))
-      throw new ImageError(`expected the service ${name} to have one valid \`ipv4_address\` that no other has; a node has one interface`);
+      throw new ImageError(
+        `expected the service ${name} to have one valid \`ipv4_address\` that no other has; a node has one interface`,
+      );
     addresses.set(node, address);
   }
   for (const { node, service } of instances.filter((one) => !addresses.has(one.node))) {

@@ -37,8 +37,8 @@ import {
   TCGETS,
   TCGETS2,
   TIOCGPGRP,
-  TIOCSPGRP,
   TIOCGWINSZ,
+  TIOCSPGRP,
 } from "../abi/files.ts";
 import { SIOCETHTOOL } from "../abi/sockets.ts";
 import { integers } from "../abi/structures.ts";

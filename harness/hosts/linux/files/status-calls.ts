@@ -26,8 +26,8 @@ import {
   X_OK,
 } from "../abi/files.ts";
 import { msOfTimespec, msOfTimeval, timespec, wordIn, words, writeWord } from "../abi/structures.ts";
-import { errorNumber, fail } from "../failure.ts";
 import { credentialsOf, isPrivileged } from "../container.ts";
+import { errorNumber, fail } from "../failure.ts";
 import type { OpenFile, Status } from "../open-file.ts";
 import { absent, type CallTable, each, Flags, missing, partial, type SystemCall } from "../support.ts";
 import type { Task } from "../task.ts";

@@ -1,6 +1,5 @@
 /** The system calls that create and connect sockets. See socket(2). */
 
-import { identityOf } from "../container.ts";
 import { O_CLOEXEC, O_NONBLOCK } from "../abi/files.ts";
 import {
   AF_ALG,
@@ -36,6 +35,7 @@ import {
 } from "../abi/sockets.ts";
 import { integers } from "../abi/structures.ts";
 import { attempt, waitFor } from "../blocking.ts";
+import { identityOf } from "../container.ts";
 import { errorNumber, Failure, fail } from "../failure.ts";
 import { type CallTable, Choices, Flags, full, partial } from "../support.ts";
 import type { Result, Task } from "../task.ts";

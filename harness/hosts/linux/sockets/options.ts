@@ -2,8 +2,8 @@
 
 import * as abi from "../abi/sockets.ts";
 import { integers, msOfTimeval, timeval, wordIn } from "../abi/structures.ts";
-import { errorNumber, fail } from "../failure.ts";
 import { credentialsOf } from "../container.ts";
+import { errorNumber, fail } from "../failure.ts";
 import { type CallTable, Choices, full } from "../support.ts";
 import type { Task } from "../task.ts";
 import { socketOf } from "./arguments.ts";

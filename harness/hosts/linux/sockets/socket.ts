@@ -1,9 +1,9 @@
 /** What all kinds of socket can do. Addresses are passed and returned as the kernel encodes them (struct sockaddr). */
 
-import type { Identity } from "../container.ts";
 import { S_IFSOCK } from "../abi/files.ts";
 import { SIOCATMARK, SIOCOUTQ, SO_RCVTIMEO, SO_SNDTIMEO, SOCK_STREAM, SOL_SOCKET } from "../abi/sockets.ts";
 import { integers, msOfTimeval } from "../abi/structures.ts";
+import type { Identity } from "../container.ts";
 import { type ErrorName, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import { OpenFile, type Status, UnnamedInodes } from "../open-file.ts";

@@ -1,6 +1,5 @@
 /** Unix sockets: stream, datagram and sequenced-packet. As in Linux, a sender puts its messages into the queue of the receiver. See unix(7). */
 
-import { type Identity, identityOf } from "../container.ts";
 import { PIPE_BUF, POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from "../abi/files.ts";
 import {
   AF_UNIX,
@@ -12,6 +11,7 @@ import {
   SOCK_SEQPACKET,
   SOCK_STREAM,
 } from "../abi/sockets.ts";
+import { type Identity, identityOf } from "../container.ts";
 import { fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import type { OpenFile } from "../open-file.ts";

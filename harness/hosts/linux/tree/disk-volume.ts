@@ -1,11 +1,11 @@
 /** The volumes that programs can change: the simulated disk, and /dev/shm. */
 
-import type { ContainerMount } from "../container.ts";
 import { FileSystem } from "../../machine/disk/file-system.ts";
 import { Files } from "../../machine/disk/files.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import { EXT4_SUPER_MAGIC, O_EXCL, O_PATH, S_IFIFO, S_IFSOCK, TMPFS_MAGIC } from "../abi/files.ts";
+import type { ContainerMount } from "../container.ts";
 import { fail } from "../failure.ts";
 import { type Disk, DiskFile, statusOnDisk, typeOfEntry } from "../files/disk-file.ts";
 import type { Kernel } from "../kernel.ts";

@@ -1,10 +1,10 @@
 /** The table of paths under /dev, /etc, /proc and /sys, each with its degree of support: see ../support.ts. PID stands for a process. */
 
-import { credentialsOf } from "../container.ts";
 import { PAGE_SIZE } from "../abi/files.ts";
 import { RLIMIT_NOFILE, RLIMIT_STACK } from "../abi/process.ts";
 import { AF_INET, AF_INET6 } from "../abi/sockets.ts";
 import { decodeText } from "../abi/text.ts";
+import { credentialsOf } from "../container.ts";
 import { fail } from "../failure.ts";
 import { type DeviceOptions, nullDevice, zeroDevice } from "../files/device.ts";
 import type { Kernel } from "../kernel.ts";

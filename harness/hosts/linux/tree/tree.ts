@@ -1,10 +1,10 @@
 /** The directory tree of a machine: its disk, with other volumes mounted into it. It resolves paths as path_resolution(7) describes. */
 
-import type { Credentials } from "../container.ts";
 import { basename, dirname } from "node:path/posix";
 import { isNameTooLong } from "../../machine/disk/file-system.ts";
 import { AT_FDCWD, MAXSYMLINKS, S_IFDIR, S_IFLNK } from "../abi/files.ts";
 import { decodeText } from "../abi/text.ts";
+import type { Credentials } from "../container.ts";
 import { errorNameOf, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import { type Listed, typeOf } from "../open-file.ts";
@@ -45,7 +45,8 @@ export class Tree {
     this.disk = DiskVolume.ofMachine(kernel);
     this.sharedMemory = DiskVolume.inMemory(kernel);
     const { container } = kernel;
-    for (const path of systemMountPoints) if (container === undefined || !path.startsWith("/etc/")) this.mount(path, systemVolume);
+    for (const path of systemMountPoints)
+      if (container === undefined || !path.startsWith("/etc/")) this.mount(path, systemVolume);
     for (const [i, mount] of container?.mounts.entries() ?? []) this.mount(mount.target, DiskVolume.ofMount(kernel, mount, i));
     this.mount(sharedMemoryFolder, this.sharedMemory);
   }

@@ -7,7 +7,6 @@
  */
 
 import { dirname } from "node:path/posix";
-import type { StoredFile } from "./stored.ts";
 import { crc32 } from "node:zlib";
 import type { Disk } from "../../../protocol.ts";
 import type { Drive } from "../../../sim/contract/machine.ts";
@@ -23,6 +22,7 @@ import { strict } from "./models.ts";
 import type { Overlay } from "./overlay.ts";
 import { Space } from "./space.ts";
 import type { StepNames } from "./steps.ts";
+import type { StoredFile } from "./stored.ts";
 
 /** A sync that takes time. It covers what was written before it began. */
 export interface SlowSync {
@@ -429,7 +429,9 @@ export class Files {
   }
 
   changedMs(file: Entry): number {
-    return this.times.get(file.id) ?? this.storedOf(file)?.ms ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0));
+    return (
+      this.times.get(file.id) ?? this.storedOf(file)?.ms ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0))
+    );
   }
 
   setChangedMs(file: Entry, ms: number): void {

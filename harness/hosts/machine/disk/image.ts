@@ -1,7 +1,7 @@
 /** The initial disk contents of a role's machines: files of the project and its packages. An image is read-only. */
 
-import type { Divergence, StoredFile } from "./stored.ts";
 import type { Range } from "./extents.ts";
+import type { Divergence, StoredFile } from "./stored.ts";
 
 /** A directory entry. */
 export interface Entry {
