@@ -59,6 +59,14 @@ describe("the profiles", () => {
     expect(wordsOf("nodes: 1")).not.toContain("hold");
   });
 
+  test("pause a server in the first ten runs, and regularly after that", () => {
+    const pauses = plans("complete", "tolerated", 200).map(({ faults }) =>
+      faults.some(({ fault }) => fault === "pause") ? "p" : "-",
+    );
+    expect(pauses.slice(0, 10)).toContain("p");
+    expect(pauses.join("")).not.toMatch(/-{14}/);
+  });
+
   test("keep a fault that the scenario lists, and give every fault its own id", () => {
     for (const plan of plans("complete", "tolerated, { name: mine, pause: any, at: 100ms, for: 10ms }", 50)) {
       expect(plan.faults.filter(({ id }) => id === "mine")).toMatchObject([{ atUs: 100_000, forUs: 10_000 }]);

@@ -32,3 +32,8 @@ it("requires a new member to listen if all members do", () => {
   const joined = { ...silent, hasServed: false };
   expect(unrecovered([serving, joined], 2)).toEqual([joined]);
 });
+
+it("does not excuse a segmentation fault by a disk error", () => {
+  const exit = { code: 139, crash: { message: "SIGSEGV", sourceLine: undefined, isAccidental: true }, diskError: "fsync failed" };
+  expect(judgeExit(exit, { expectedExits: [] } as unknown as Circumstances).kind).toBe("violation");
+});
