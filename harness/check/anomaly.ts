@@ -20,6 +20,8 @@ export interface Anomaly {
   readonly sentence: string;
   /** T1, T2 and so on, as indexes into the history. */
   readonly operations: readonly number[];
+  /** The values that it is about, such as the one that was lost. Absent if those are the whole results of its operations. */
+  readonly values?: readonly unknown[];
   /** How often it occurs. Cycles are not counted. */
   readonly count?: number;
   /** If it is a cycle: the arrow from each operation to the next, and from the last to the first. */
@@ -46,9 +48,10 @@ export class Anomalies {
   readonly #found = new Map<string, Anomaly & { count: number }>();
 
   /** `sentence` is called for the first example only. */
-  add(name: string, operations: readonly number[], sentence: () => string): void {
+  add(name: string, operations: readonly number[], sentence: () => string, values?: readonly unknown[]): void {
     const known = this.#found.get(name);
-    if (known === undefined) this.#found.set(name, { name, sentence: sentence(), operations, count: 1 });
+    if (known === undefined)
+      this.#found.set(name, { name, sentence: sentence(), operations, ...(values && { values }), count: 1 });
     else known.count++;
   }
 

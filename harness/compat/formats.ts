@@ -71,6 +71,9 @@ const lastFormatWith = {
   /** A thread is delayed only at the `earlierDelayedCalls`. */
   fewDelayedCalls: 5,
 
+  /** A delay point in a header may be named after the file that includes it, as addr2line has it. */
+  uncorrectedLines: 5,
+
   /** A disk has no steps, a program no moment before its sync, and a power cut does not prefer torn states. */
   unaimedDisk: 5,
   /** The remainders of a seed decide how a run of complete servers starts and ends, and a long outage does not extend `settle`. */

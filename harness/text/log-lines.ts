@@ -140,3 +140,6 @@ export function patternOf({ level, message }: LogLine): string {
     .replace(/#(?:\s+#)+/g, "#");
   return `${level ?? ""} ${constant.slice(0, maxPatternLength)}`;
 }
+
+/** Stands among the patterns of a run in which a server has restarted. No line has it. */
+export const restartPattern = "restart";

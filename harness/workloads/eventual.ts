@@ -19,9 +19,11 @@ export function judgedBy(
   checker: (describe: Describe) => Checker,
 ): Workload<Timed> {
   const workload = simpleWorkload({ name, doc, operations });
+  const describe: Describe = (op, result) => workload.describe(op, op.f === "dequeue" && result === null ? "nothing" : result);
   return {
     ...workload,
-    checkers: [checker(workload.describe)],
+    describe,
+    checkers: [checker(describe)],
     history: ({ replica: _replica, ...op }, result) => workload.history(op, result),
   };
 }

@@ -19,7 +19,9 @@ export function untestedNotes(
   const effective = faults.filter(({ id }) => (effects[id]?.effective ?? 0) > 0);
   // A delay may end with a kill or a power cut.
   const tested = new Set(effective.flatMap(({ fault, item }) => [fault, Object(item).inside]));
-  const listed = new Set(faults.map(({ fault }) => fault));
+  // `tolerated` duplicates datagrams in case there are any. TCP hides duplicates from a program.
+  const applicable = faults.filter(({ fault, isOptional }) => fault !== "duplicate" || isOptional !== true);
+  const listed = new Set(applicable.map(({ fault }) => fault));
   const ineffective = [...listed].filter((word) => !tested.has(word));
   // `tolerated` has a note of its own on the faults that it leaves out.
   const expected = faults.some(({ isOptional }) => isOptional === true) ? [] : basicFaults;

@@ -32,7 +32,7 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
           else if ("equal-at-end" in shape) {
             const { sentence, field } = describeDifference(shape["equal-at-end"], earlier, later);
             fail(sentence, code, { node: later.node, other: earlier.node, field });
-          } else fail(sentenceOf(shape, code, earlier, later), code, { node: later.node, other: earlier.node });
+          } else fail(sentenceOf(shape, code, earlier, later), code, dataOf(earlier, later));
         },
       }),
   };
@@ -40,6 +40,12 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
 
 /** The former name of {@link invariant}. */
 export const promise: typeof invariant = invariant;
+
+/** With these, a report finds both facts in the trace. */
+function dataOf(earlier: Sighting, later: Sighting): Record<string, string | number | undefined> {
+  const ofLater = { node: later.node, fact: later.fact, factAtMs: later.atMs };
+  return { ...ofLater, other: earlier.node, otherFact: earlier.fact, otherFactAtMs: earlier.atMs };
+}
 
 function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
   if ("one-at-a-time" in shape)

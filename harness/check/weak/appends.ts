@@ -25,14 +25,14 @@ function compare(
   for (const value of values) {
     const add = adds.get(value);
     if (add === undefined || add.invoked > read.returned)
-      found.add("unexpected", [read.place], () => `T1 read ${show(value)}, which nobody had added.`);
+      found.add("unexpected", [read.place], () => `T1 read ${show(value)}, which nobody had added.`, [value]);
     else if (seen.has(value))
-      found.add("duplicated", [add.place, read.place], () => `T1 added ${show(value)} once, but T2 has it twice.`);
+      found.add("duplicated", [add.place, read.place], () => `T1 added ${show(value)} once, but T2 has it twice.`, [value]);
     seen.add(value);
   }
   for (const [value, add] of adds)
     if (add.outcome === "ok" && due(add) && !seen.has(value))
-      found.add("lost", [add.place, read.place], () => `T1 added ${show(value)} and was acknowledged, but T2 lacks it.`);
+      found.add("lost", [add.place, read.place], () => `T1 added ${show(value)} and was acknowledged, but T2 lacks it.`, [value]);
 }
 
 /** Record append as in GFS. Unlike in a set, an append that was not acknowledged may be read and then be missing again. */
@@ -78,7 +78,9 @@ export function checkRunningSums(history: History): ConsistencyResult {
       const first = known.get(name) ?? { value, by: read };
       known.set(name, first);
       const report = (anomaly: string, others: readonly Placed[], sentence: string): void =>
-        void wrong.push(() => found.add(anomaly, [read.place, ...others.map(({ place }) => place)], () => sentence));
+        void wrong.push(() =>
+          found.add(anomaly, [read.place, ...others.map(({ place }) => place)], () => sentence, [key, value]),
+        );
       if (key !== emit.input.key) report("unexpected", [emit], `T1 has ${value} under ${show(key)}, where T2 did not emit it.`);
       else if (sum !== before.sum + value)
         report("wrong-sum", [], `T1 has the sum ${sum} for ${show(key)} at ${value}, but its rows give ${before.sum + value}.`);

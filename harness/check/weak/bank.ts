@@ -20,8 +20,9 @@ export function checkBankTotal(history: History, total?: number): ConsistencyRes
     const debt = balances.find((balance) => Number(balance) < 0);
     if (balances.some((balance) => typeof balance !== "number"))
       found.add("nil-balance", [place], () => "T1 found an account without a balance.");
-    else if (sum !== expected) found.add("wrong-total", [place], () => `T1 found ${sum} in total instead of ${expected}.`);
-    else if (debt !== undefined) found.add("negative-value", [place], () => `T1 found a balance of ${show(debt)}.`);
+    else if (sum !== expected)
+      found.add("wrong-total", [place], () => `T1 found ${sum} in total instead of ${expected}.`, [sum, expected]);
+    else if (debt !== undefined) found.add("negative-value", [place], () => `T1 found a balance of ${show(debt)}.`, [debt]);
   }
   if (expected === undefined || reads.length === 0)
     return resultOf("bank-total", found, "the history is inconclusive, because no read got a response.");

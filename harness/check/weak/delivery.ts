@@ -25,7 +25,8 @@ export function checkTotalQueue(history: History): ConsistencyResult {
         : refuse(one, "a drain to return a list", output)) {
       const name = fingerprint(value);
       taken.set(name, (taken.get(name) ?? 0) + 1);
-      if (!enqueues.has(name)) found.add("unexpected", [place], () => `T1 dequeued ${show(value)}, which nobody enqueued.`);
+      if (!enqueues.has(name))
+        found.add("unexpected", [place], () => `T1 dequeued ${show(value)}, which nobody enqueued.`, [value]);
     }
   }
   const lastDrain = operations.findLast(({ input }) => input.f === "drain");
@@ -33,6 +34,7 @@ export function checkTotalQueue(history: History): ConsistencyResult {
   // A drain without a known outcome may have taken any value, whatever a later one returns.
   const hasOpenDrain = operations.some(({ input, outcome }) => input.f === "drain" && outcome === "info");
   let doubt = isDrained ? undefined : "losses could not be judged, because the last drain did not succeed.";
+  const lastTake = lastDrain ?? operations.findLast(({ input, outcome }) => input.f === "dequeue" && outcome === "ok");
   let duplicated = 0;
   for (const [name, all] of enqueues) {
     const times = taken.get(name) ?? 0;
@@ -41,8 +43,11 @@ export function checkTotalQueue(history: History): ConsistencyResult {
     if (hasOpenDrain && missing.length > 0)
       doubt ??=
         "losses could not be judged, because a drain without a known outcome may have taken the missing values; if it timed out, give the clients a longer timeout.";
-    for (const { place, input } of doubt === undefined ? missing : [])
-      found.add("lost", [place], () => `T1 enqueued ${show(input.value)}, which was never dequeued.`);
+    for (const { place, input, returned } of doubt === undefined ? missing : []) {
+      // The loss shows only when the queue is read for the last time.
+      const places = lastTake !== undefined && lastTake.returned > returned ? [place, lastTake.place] : [place];
+      found.add("lost", places, () => `T1 enqueued ${show(input.value)}, which was never dequeued.`, [input.value]);
+    }
   }
   return resultOf("total-queue", found, doubt, { duplicated });
 }
@@ -98,7 +103,12 @@ export function checkKafka(history: History): ConsistencyResult {
     const did = ({ isPolled, value, offset }: Message): string =>
       `${isPolled ? "polled" : "sent"} ${show(value)} at offset ${offset}`;
     const places = [...new Set([a.by.place, b.by.place])];
-    found.add(name, places, () => `In ${showKey(a.key)}, T1 ${did(a)} and T${places.length} ${did(b)}: ${what}.`);
+    found.add(name, places, () => `In ${showKey(a.key)}, T1 ${did(a)} and T${places.length} ${did(b)}: ${what}.`, [
+      a.value,
+      a.offset,
+      b.value,
+      b.offset,
+    ]);
   };
   let unseen = 0;
   const all = operations.filter(isData).flatMap(messagesOf);
@@ -123,6 +133,7 @@ export function checkKafka(history: History): ConsistencyResult {
           sends.length === 0 ? "unexpected" : "G1a",
           [by.place],
           () => `T1 polled ${show(value)} from ${showKey(key)}, which was not sent.`,
+          [value],
         );
       if (!isPolled && !there.some((other) => other.isPolled)) {
         if (furthest !== undefined && furthest.offset > offset)

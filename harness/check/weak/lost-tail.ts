@@ -51,28 +51,29 @@ export function checkLostTail(history: History, restartsUs: readonly number[], s
 function checkLoss({ append, lastSeen, firstMissed: read }: Entry, log: Log, found: Anomalies): void {
   if (read === undefined) return;
   const places = [append.place, read.place];
+  const values = [append.input.value];
   const loss = `T1 added ${show(append.input.value)} and was acknowledged, but T2 lacks it`;
   const between = log.restartsUs.filter((us) => append.invokedAtUs! <= us && us <= read.returnedAtUs!);
   if (between.length === 0) {
-    found.add("lost", places, () => `${loss}, although no server restarted in between.`);
+    found.add("lost", places, () => `${loss}, although no server restarted in between.`, values);
     return;
   }
   const possible = between.filter((us) => lastSeen === undefined || lastSeen.invokedAtUs! <= us);
   if (possible.length === 0) {
-    found.add("lost", [...places, lastSeen!.place], () => `${loss}, although T3 shows that it survived the restart.`);
+    found.add("lost", [...places, lastSeen!.place], () => `${loss}, although T3 shows that it survived the restart.`, values);
     return;
   }
   const laterSyncs = log.syncs.filter(({ invoked }) => append.returned < invoked);
   const unsynced = possible.filter((us) => laterSyncs.every(({ returnedAtUs }) => us <= returnedAtUs!));
   if (unsynced.length === 0) {
-    found.add("lost-after-sync", places, () => `${loss}, although a sync succeeded between the append and the restart.`);
+    found.add("lost-after-sync", places, () => `${loss}, although a sync succeeded between the append and the restart.`, values);
     return;
   }
   const survivors = unsynced.map((us) => survivorOf(append, read, us, log));
   if (survivors.includes(undefined)) return;
   const later = survivors.at(-1)!.append;
   const survival = `${show(later.input.value)}, which T3 added later, survived the same restart`;
-  found.add("hole", [...places, later.place], () => `${loss}, whereas ${survival}.`);
+  found.add("hole", [...places, later.place], () => `${loss}, whereas ${survival}.`, [...values, later.input.value]);
 }
 
 /** A record that was appended between `lost` and a restart, and outlived that restart. `read` lacks `lost`, so it counts as after it. */

@@ -22,8 +22,9 @@ function knownElements(operations: readonly Placed[], found: Anomalies): Readonl
       const name = fingerprint(value);
       const added = adds.get(name);
       if (added === undefined || added[0]!.invoked > by.returned)
-        found.add("unexpected", [by.place], () => `T1 read ${show(value)}, which nobody had added.`);
-      else if (seen.has(name) && added.length === 1) found.add("duplicated", [by.place], () => `T1 read ${show(value)} twice.`);
+        found.add("unexpected", [by.place], () => `T1 read ${show(value)}, which nobody had added.`, [value]);
+      else if (seen.has(name) && added.length === 1)
+        found.add("duplicated", [by.place], () => `T1 read ${show(value)} twice.`, [value]);
       else if (by.returned < (known.get(name)?.by.returned ?? Infinity)) known.set(name, { by, value });
       seen.add(name);
     }
@@ -40,6 +41,7 @@ function findLost(read: Placed, known: ReturnType<typeof knownElements>, found: 
         "lost",
         [by.place, read.place],
         () => `T1 ${isAdd(by) ? "added" : "read"} ${show(value)}, but the last read, T2, lacks it.`,
+        [value],
       );
 }
 
@@ -90,6 +92,7 @@ function findOutOfBounds(operations: readonly Placed[], fresh: ReadonlySet<Place
         Number(output) < min ? "too-low" : "too-high",
         [one.place],
         () => `T1 read ${show(output)}, but the additions give ${allowed}.`,
+        [output, min, max],
       );
     }
   }
@@ -162,9 +165,12 @@ function addRemoveSetConverges(operations: readonly Placed[], last: readonly Pla
           "lost",
           [kept.place, read.place],
           () => `T1 added ${value} after its last removal, but the last read, T2, lacks it.`,
+          [kept.input.value],
         );
       else if (kept === undefined && removal !== undefined && has.has(name))
-        found.add("resurrected", [removal.place, read.place], () => `T1 removed ${value}, but the last read, T2, has it.`);
+        found.add("resurrected", [removal.place, read.place], () => `T1 removed ${value}, but the last read, T2, has it.`, [
+          removal.input.value,
+        ]);
     }
   }
 }
@@ -182,6 +188,7 @@ function registerConverges(operations: readonly Placed[], last: readonly Placed[
         "lost",
         [acknowledged.place, place],
         () => "T1 was acknowledged, but the last read, T2, found the initial value.",
+        [acknowledged.input.value, output],
       );
   }
 }

@@ -73,6 +73,7 @@ export function checkWatches(history: History, isTimeUp = false): ConsistencyRes
       flaw.name,
       named.map(({ place }) => place),
       () => flaw.sentence,
+      flaw.revisions,
     );
   }
   return resultOf("watches", found);
@@ -94,7 +95,10 @@ function checkOrigins(delivered: readonly Change[], writes: readonly Placed[], f
   for (const event of delivered) {
     const [first] = possible.get(JSON.stringify([event.key, event.value])) ?? [];
     if (first === undefined || first.invoked > event.by.returned)
-      found.add("unexpected", [event.by.place], () => `T1 got ${describe(event)}, which nobody had written.`);
+      found.add("unexpected", [event.by.place], () => `T1 got ${describe(event)}, which nobody had written.`, [
+        event.revision,
+        event.value,
+      ]);
   }
 }
 
@@ -107,14 +111,14 @@ function mergeChanges(sightings: readonly Change[], found: Anomalies): readonly 
     byRevision.set(change.revision, first);
     if (first.key !== change.key || first.value !== change.value) {
       const sentence = `Revision ${first.revision} is ${describe(first)} for T1, but ${describe(change)} for T2.`;
-      found.add("diverged", [first.by.place, change.by.place], () => sentence);
+      found.add("diverged", [first.by.place, change.by.place], () => sentence, [first.revision]);
     }
     if (change.value === null) continue;
     const same = byValue.get(change.value) ?? change;
     byValue.set(change.value, same);
     if (same.revision !== change.revision) {
       const sentence = `${describe(same)} was written once, but has revision ${same.revision} for T1 and ${change.revision} for T2.`;
-      found.add("applied-twice", [same.by.place, change.by.place], () => sentence);
+      found.add("applied-twice", [same.by.place, change.by.place], () => sentence, [same.revision, change.revision]);
     }
   }
   return [...byRevision.values()].sort((a, b) => a.revision - b.revision);
@@ -127,7 +131,7 @@ function checkRealTime(acknowledged: readonly Change[], found: Anomalies): void 
     const earlier = firstToEnd;
     if (earlier !== undefined && earlier.by.returned < change.by.invoked) {
       const sentence = `T2 began when T1 had ended, but got revision ${change.revision} after ${earlier.revision}.`;
-      found.add("revision-decreased", [earlier.by.place, change.by.place], () => sentence);
+      found.add("revision-decreased", [earlier.by.place, change.by.place], () => sentence, [earlier.revision, change.revision]);
     }
     if (earlier === undefined || change.by.returned < earlier.by.returned) firstToEnd = change;
   }
@@ -156,6 +160,7 @@ function streamOf(polls: readonly Placed[]): Stream {
 interface Flaw {
   readonly name: string;
   readonly sentence: string;
+  readonly revisions: readonly number[];
   readonly poll: Placed;
   readonly witness?: Placed;
 }
@@ -167,8 +172,9 @@ function firstFlaw(watch: Placed, stream: Stream, changes: readonly Change[]): F
   let due = startOf(watch, changes);
   let [last, progress] = [-1, -1];
   for (const [i, { item, poll }] of stream.entries()) {
-    const flaw = (name: string, what: string, witness?: Placed): Flaw => ({
+    const flaw = (name: string, what: string, about: number[], witness?: Placed): Flaw => ({
       name,
+      revisions: about,
       sentence: `The watch T1 ${what}${witness === undefined || witness === poll ? "" : ", which T3 shows"}.`,
       poll,
       ...(witness && witness !== poll && { witness }),
@@ -176,7 +182,11 @@ function firstFlaw(watch: Placed, stream: Stream, changes: readonly Change[]): F
     if ("compacted" in item) {
       const next = Math.max(isRevision(from) ? from : 0, last + 1);
       if (item.compacted === true || item.compacted > next) return undefined;
-      return flaw("needlessly-ended", `was ended in T2 for a compaction at ${item.compacted}, but needed nothing before ${next}`);
+      return flaw(
+        "needlessly-ended",
+        `was ended in T2 for a compaction at ${item.compacted}, but needed nothing before ${next}`,
+        [item.compacted, next],
+      );
     }
     const missed = changes.find(({ revision }) => revision >= due);
     const what = missed && `revision ${missed.revision}, ${describe(missed)}`;
@@ -185,6 +195,7 @@ function firstFlaw(watch: Placed, stream: Stream, changes: readonly Change[]): F
         return flaw(
           "early-progress",
           `was told in T2 that it had all up to revision ${item.progress}, but lacked ${what}`,
+          [item.progress, missed.revision],
           missed.by,
         );
       progress = Math.max(progress, item.progress);
@@ -193,13 +204,16 @@ function firstFlaw(watch: Placed, stream: Stream, changes: readonly Change[]): F
     const { revision } = item;
     const got = `got revision ${revision} in T2`;
     if (missed !== undefined && missed.revision < revision) {
-      if (revisions.includes(missed.revision, i)) return flaw("reordered", `${got}, before revision ${missed.revision}`);
-      return flaw("gap", `${got}, but never ${what}`, missed.by);
+      if (revisions.includes(missed.revision, i))
+        return flaw("reordered", `${got}, before revision ${missed.revision}`, [revision, missed.revision]);
+      return flaw("gap", `${got}, but never ${what}`, [revision, missed.revision], missed.by);
     }
-    if (revisions.indexOf(revision) < i) return flaw("duplicated", `${got} for the second time, after ${last}`);
-    if (revision < last) return flaw("reordered", `${got}, after ${last}`);
-    if (isRevision(from) && revision < from) return flaw("before-start", `${got}, although it started at ${from}`);
-    if (revision <= progress) return flaw("early-progress", `${got}, after it was told that it had all up to ${progress}`);
+    if (revisions.indexOf(revision) < i) return flaw("duplicated", `${got} for the second time, after ${last}`, [revision, last]);
+    if (revision < last) return flaw("reordered", `${got}, after ${last}`, [revision, last]);
+    if (isRevision(from) && revision < from)
+      return flaw("before-start", `${got}, although it started at ${from}`, [revision, from]);
+    if (revision <= progress)
+      return flaw("early-progress", `${got}, after it was told that it had all up to ${progress}`, [revision, progress]);
     last = revision;
     due = revision + 1;
   }
@@ -218,7 +232,7 @@ function stallOf(watch: Placed, polls: readonly Placed[]): Flaw | undefined {
   if (ended.some(({ outcome }) => outcome !== "ok")) return undefined;
   if (polls.some(({ outcome, output }) => outcome === "ok" && reaches(readNotifications(output)!, until))) return undefined;
   const sentence = `The watch T1 did not reach the acknowledged revision ${until} in ${ended.length} polls after the faults, up to T2.`;
-  return { name: "stalled", sentence, poll: ended.at(-1)! };
+  return { name: "stalled", sentence, revisions: [until], poll: ended.at(-1)! };
 }
 
 /** The highest revision up to which these notifications are complete, or -1. */

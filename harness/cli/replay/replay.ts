@@ -232,7 +232,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const earlier = flags.mutation === undefined && repeats ? readRecorded(file, scenario, seed, flags.out) : undefined;
   const makeRun = (executor: Executor): Promise<NearReplay> =>
     runAgainOrNearby(executor, scenario, seed, catalogue, { explains, recorded: earlier });
-  return withExecutor(workers, async (executor) => {
+  return withExecutor({ ...workers, reportsWarnings: true }, async (executor) => {
     const { bare, traced, halted, scenario, seed, changed, isUnsearched } = await makeRun(executor);
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };

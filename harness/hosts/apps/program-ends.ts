@@ -8,6 +8,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
+import { silentExit } from "../machine/crash.ts";
 import type { Machine, MachineOptions } from "../machine/machine.ts";
 import { describeExit } from "../machine/process.ts";
 import { reportCrash, type Supervisor } from "../machine/supervisor.ts";
@@ -49,7 +50,8 @@ export class ProgramEnds {
     const onExit: MachineOptions["onExit"] = (exit, isTerminating) => {
       this.lastExitsUs.set(node, this.cluster.nowUs);
       if (exit.code === 0 || isTerminating || exit.followsDiskError === true) return;
-      const what = exit.crash === undefined && exit.lastLine ? `${describeExit(exit)}: ${exit.lastLine}` : describeExit(exit);
+      const hasLine = exit.crash === undefined && exit.lastLine && exit.lastLine !== silentExit(exit.code);
+      const what = hasLine ? `${describeExit(exit)}: ${exit.lastLine}` : describeExit(exit);
       this.failure ??= { node, what, atUs: this.cluster.nowUs };
     };
     const machine = create({ onExit, ...(this.isDeclared && { supervisor: runOnce }) });

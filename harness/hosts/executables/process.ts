@@ -18,6 +18,7 @@ import { StandardStreams } from "../linux/standard-streams.ts";
 import type { RealVolume } from "../linux/tree/real-volume.ts";
 import { Tree } from "../linux/tree/tree.ts";
 import type { Crash } from "../machine/crash.ts";
+import { silentExit } from "../machine/crash.ts";
 import type { Process, ProcessHost } from "../machine/process.ts";
 import { Segments } from "./calls/shared-memory-calls.ts";
 import { Crashes, nameOfSignal } from "./debug/crash.ts";
@@ -250,7 +251,7 @@ export class ExecutableProcess implements Process {
     this.output.flush();
     const limit = code === 0 ? this.leftDaemon() : this.limitReached();
     if (limit !== undefined) throw new CannotHostError(`${this.host.id} ${limit}`);
-    const ending = signal === 0 ? `the exit code ${code}` : nameOfSignal(signal);
+    const ending = signal === 0 ? silentExit(code) : nameOfSignal(signal);
     const lastLine = code === 0 ? undefined : shortened(reasonAmong(this.output.lastLines) ?? ending, 300);
     this.kill();
     this.host.exited(this, { code, crash, lastLine, ...calls });

@@ -4,7 +4,7 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { maxRemarks, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
-import { parseLogLine, patternOf } from "../../text/log-lines.ts";
+import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 
 /** The usual CPU time of each, in µs. The first is that of a NATS cluster. */
 const costUs = { event: 120, start: 20_000 } as const;
@@ -15,6 +15,7 @@ class ActivityCounter {
   private readonly failedMaintenance = new Map<string, number>();
   private readonly patterns = new Set<string>();
   private readonly blocks = new Map<string, Buffer>();
+  private readonly started = new Set<string>();
   private workUs = 0;
 
   onLine(line: string): void {
@@ -35,7 +36,10 @@ class ActivityCounter {
     else this.failedMaintenance.set(name, (this.failedMaintenance.get(name) ?? 0) + 1);
   }
 
-  onStart(): void {
+  /** `server`: undefined for a client. */
+  onStart(server?: string): void {
+    if (server !== undefined && this.started.has(server)) this.patterns.add(restartPattern);
+    if (server !== undefined) this.started.add(server);
     this.workUs += costUs.start;
   }
 

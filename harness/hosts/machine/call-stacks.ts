@@ -27,7 +27,7 @@ class StackRecorder {
       const { site: marked, ...bare } = record;
       const stack = this.stacks[Number(marked.slice(mark.length))]!;
       const site = stack.find(({ isLibrary }) => isLibrary !== true)?.line;
-      const keepsStack = ["crash", "write", "append", "truncate"].includes(record.kind);
+      const keepsStack = ["crash", "write", "append", "truncate", "disk"].includes(record.kind);
       return { ...bare, ...(site !== undefined && { site }), ...(keepsStack && { stack }) };
     });
   }

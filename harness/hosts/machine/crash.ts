@@ -41,3 +41,6 @@ export function causeOf({
   // The condition of an assertion is in quotes, which a pattern leaves out.
   return `${what}: ${isAssertion === true ? withoutValues(printed).replace(/\S*\//g, "") : patternIn(printed)}`;
 }
+
+/** Stands for the last line of a process that has printed none. It is a part of signatures. */
+export const silentExit = (code: number): string => `the exit code ${code}`;

@@ -390,7 +390,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (!this.recordsStacks) return undefined;
     return {
       waitingSite: () => stackRecorder!.siteOf(this.current?.callStack?.("waiting")),
-      lossesOf: (before, after) => findLosses(before, after, this.options.image),
+      lossesOf: (before, after, unsynced) => findLosses(before, after, this.options.image, unsynced),
     };
   }
 
@@ -579,7 +579,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     // An upgrade may change the language of a role.
     if (this.executable === undefined) discovery?.executables.delete(this.id);
     else discovery?.executables.add(this.id);
-    activity?.onStart();
+    activity?.onStart(this.isClient ? undefined : this.id);
     this.life?.onStart();
     onBoot?.(this.id);
     this.finished = undefined;

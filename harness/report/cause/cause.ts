@@ -32,8 +32,7 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, 
   const stall = stallOf(run, operations);
   const hasServers = run.activity !== undefined;
   const goroutines = goroutineStory(run, stall?.suspect);
-  // A server shows no state, and its segments say nothing to a reader.
-  const sections = [...goroutines.sections, ...(hasServers ? [] : (stall?.sections ?? []))];
+  const sections = [...goroutines.sections, ...(stall?.sections ?? [])];
   const words = operationWords(run, wording);
   const app = run.world === "app" ? appStory(run, wording, { named: operations, culprit, isMinimal }) : undefined;
   const chosen = app?.steps ?? sliceSteps(run, words, { operations, stall, isMinimal, correct: correctRun });

@@ -46,13 +46,13 @@ describe("a client that is never answered", () => {
   it("counts as waiting since the heal despite retries, and its last error is reported", () => {
     const refused = "fetch failed: connect ECONNREFUSED 10.0.0.1:8080";
     expect(headlineAfter(refused, "fail")).toBe(
-      `c1 got no successful response for 3 s, although all faults had ended; the last request was "read x"; the request before it failed with: ${refused}.`,
+      `c1 got no successful response for 3 s, although all faults had ended; the last request was "read x"; the last error was: ${refused}.`,
     );
-    expect(headlineAfter('"NaN" is not valid JSON', "info")).toContain('failed with: "NaN" is not valid JSON.');
+    expect(headlineAfter('"NaN" is not valid JSON', "info")).toContain('error was: "NaN" is not valid JSON.');
   });
 
   it("gets no error detail for a request that timed out", () => {
-    expect(headlineAfter("no answer from the database", "info")).toContain("failed with: no answer from the database");
+    expect(headlineAfter("no answer from the database", "info")).toContain("error was: no answer from the database");
     expect(headlineAfter("too slow", "info", { timedOut: true })).toBe(
       'c1 got no response for 3 s, although all faults had ended; the last request was "read x".',
     );

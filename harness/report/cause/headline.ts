@@ -1,5 +1,6 @@
 /** What went wrong, in one sentence about the clients and nodes of this run. */
 
+import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
@@ -22,9 +23,12 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   const { violation } = run;
   if (violation === undefined) return undefined;
   const own = { sentence: visible(violation.sentence), operations: [] };
-  if (violation.check === "liveness") return noResponseHeadline(run, words) ?? own;
-  if (violation.check === "responses")
-    return { ...own, operations: run.history.filter(({ id }) => id === violation.data?.["operation"]) };
+  if (violation.check === "liveness")
+    return (
+      noResponseHeadline(run, words) ??
+      (run.activity === undefined ? own : { ...own, operations: evidenceOf(violation, run).operations })
+    );
+  if (violation.check === "responses") return { ...own, operations: evidenceOf(violation, run).operations };
   const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
   if (evidence === undefined) return own;
   const core = evidence.core.map((place) => run.history[place]!);
@@ -191,7 +195,7 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
   const asked =
     others.length === 0 ? `the last request was ${last}` : `${open.length} operations were open, the first being ${last}`;
   const tried = lastError(run, clients, sinceUs);
-  const before = tried === undefined ? "" : `; the request before it failed with: ${tried}`;
+  const before = tried === undefined ? "" : `; the last error was: ${tried}`;
   const waited = formatRoughDuration(run.violation!.atUs - sinceUs);
   const missing = tried === undefined ? "no response" : "no successful response";
   const advice = run.violation!.data?.["advice"];

@@ -12,7 +12,9 @@ const maxKeyFacts = 3;
 /** The names and values in a violation's data. A user's invariant may give no data; then its own message is the only source. */
 export function mentionedValues(violation: Violation | undefined): ReadonlySet<string> {
   if (violation?.family === "invariant" && violation.data === undefined) return wordsOf(violation.sentence);
-  return valuesOf(Object.values(violation?.data ?? {}));
+  const data = violation?.data ?? {};
+  // The rest of a declared invariant's data only locates its facts.
+  return valuesOf(data["factAtMs"] === undefined ? Object.values(data) : [data["node"], data["other"]]);
 }
 
 const nodeOf = (fact: Fact): string => (fact.kind === "fact" ? fact.node : fact.from);

@@ -3,6 +3,7 @@
 import { faults } from "../../faults/index.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { endOfStop } from "../cause/faults/crash.ts";
 import { isHiddenId, withRoundedShares } from "../cause/unnamed.ts";
 import { visible } from "../words/text.ts";
 import type { FaultBand } from "./model.ts";
@@ -15,12 +16,16 @@ type FaultRecord = Extract<TraceRecord, { kind: "fault" }>;
 export function faultBands(run: TracedRun): FaultBand[] {
   const { trace, plan, effects, virtualUs } = run;
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs ?? virtualUs;
+  const recordsByFault = new Map<string, TraceRecord[]>(plan.faults.map(({ id }) => [id, []]));
+  for (const record of trace) if ("by" in record) for (const id of [record.by ?? []].flat()) recordsByFault.get(id)?.push(record);
   const begun = new Map<string, FaultRecord>();
   const bands: FaultBand[] = [];
   const band = ({ id, atUs, what }: FaultRecord, toUs: number): void => {
     const count = effects[id];
     const planned = plan.faults.find((fault) => fault.id === id)?.fault;
-    const where = whereOf(trace, id);
+    const own = recordsByFault.get(id) ?? [];
+    const where = whereOf(own);
+    const span = spanOf(run, own) ?? { fromUs: atUs, toUs };
     const doc = faults.find(({ word }) => word === planned)?.doc;
     bands.push({
       id,
@@ -28,8 +33,7 @@ export function faultBands(run: TracedRun): FaultBand[] {
       what: visible(withRoundedShares(what)),
       ...(doc === undefined ? {} : { means: doc }),
       ...(where === undefined ? {} : { where }),
-      fromUs: atUs,
-      toUs,
+      ...span,
       ...(count === undefined ? {} : { effects: count }),
       ...(planned === "bias" && { isBias: true }),
     });
@@ -39,8 +43,7 @@ export function faultBands(run: TracedRun): FaultBand[] {
     const begin = begun.get(record.id);
     if (record.phase === "begin") begun.set(record.id, record);
     else if (begin !== undefined) {
-      // One that was over before the heal may have its end recorded only there.
-      band(begin, Math.min(record.atUs, backAt(begin, run) ?? record.atUs));
+      band(begin, record.atUs);
       begun.delete(record.id);
     }
   }
@@ -50,32 +53,30 @@ export function faultBands(run: TracedRun): FaultBand[] {
 
 /** A lasting fault ends with the heal; a momentary fault has only a start. */
 function endOf(begin: FaultRecord, run: TracedRun, healUs: number): number {
-  const back = backAt(begin, run);
-  if (back !== undefined) return back;
   const lasts = run.plan.faults.find((fault) => fault.id === begin.id)?.forUs !== undefined;
   return lasts ? Math.max(begin.atUs, healUs) : begin.atUs;
 }
 
-/** A crash is over when its node is back. */
-function backAt({ id }: FaultRecord, { trace }: TracedRun): number | undefined {
-  const crash = trace.findIndex((record) => record.kind === "crash" && record.by === id);
-  if (crash < 0) return undefined;
-  const { node } = trace[crash]!;
-  return trace.slice(crash).find((record) => record.kind === "restart" && record.node === node)?.atUs;
+/** A crash or a delay may wait long for its trigger. It lasts from its first effect until its nodes or threads go on. */
+function spanOf(
+  { trace, virtualUs }: TracedRun,
+  effects: readonly TraceRecord[],
+): Pick<FaultBand, "fromUs" | "toUs"> | undefined {
+  let toUs = -1;
+  for (const record of effects) {
+    if (record.kind === "delay") toUs = Math.max(toUs, record.atUs + record.forUs);
+    // A node that dies of a disk error does not end the fault behind that.
+    if (record.kind === "crash" && record.why === undefined) toUs = Math.max(toUs, endOfStop(trace, record)?.atUs ?? virtualUs);
+  }
+  return toUs < 0 ? undefined : { fromUs: effects[0]!.atUs, toUs };
 }
 
-/** The affected node or links. A fault that targets a leader does not itself name the node. */
-function whereOf(trace: readonly TraceRecord[], id: string): string | undefined {
+/** The affected nodes or links. A fault that targets a leader does not itself name the node. */
+function whereOf(effects: readonly TraceRecord[]): string | undefined {
+  const nodes = effects.filter(({ kind }) => kind !== "send" && kind !== "disconnect").map(({ node }) => node);
+  if (nodes.length > 0) return [...new Set(nodes)].sort().join(", ");
   const links = new Map<string, readonly [string, string]>();
-  for (const record of trace) {
-    if (
-      (record.kind === "crash" || record.kind === "order" || record.kind === "clock" || record.kind === "disk") &&
-      record.by === id
-    )
-      return record.node;
-    if (record.kind !== "send" || record.by?.includes(id) !== true) continue;
-    links.set(`${record.node} -> ${record.to}`, [record.node, record.to]);
-  }
+  for (const record of effects) if (record.kind === "send") links.set(`${record.node} -> ${record.to}`, [record.node, record.to]);
   const [first, ...rest] = links.values();
   if (first === undefined) return undefined;
   const common = first.filter((node) => rest.every((link) => link.includes(node)));

@@ -11,12 +11,12 @@ const noOperations = { asked: (op: string) => op, outcome: () => "" };
 const faultKinds: ReadonlySet<string> = new Set(["crash", "restart", "pause", "resume", "wipe", "disk"]);
 
 export function logsPart({ trace }: TracedRun): PageLogs {
-  const all = trace.flatMap((record): PageLogs["lines"] => {
+  const records = trace.filter(({ kind }) => kind === "log" || faultKinds.has(kind));
+  const lines = records.slice(-max.lines).map((record): PageLogs["lines"][number] => {
     const { n, atUs, node } = record;
-    if (faultKinds.has(record.kind)) return [[n, atUs, node, "fault", eventWords(record, noOperations).text]];
-    if (record.kind !== "log") return [];
+    if (record.kind !== "log") return [n, atUs, node, "fault", eventWords(record, noOperations).text];
     const { level = "", text } = parseLogLine(record.message);
-    return [[n, atUs, node, level, cut(visible(text), max.length)]];
+    return [n, atUs, node, level, cut(visible(text), max.length)];
   });
-  return { lines: all.slice(-max.lines), left: Math.max(0, all.length - max.lines) };
+  return { lines, left: records.length - lines.length };
 }

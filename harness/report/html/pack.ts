@@ -38,7 +38,7 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
   return: ["op", "#process", "outcome", "output"],
   violation: ["check", "sentence"],
   disk: ["says", "by"],
-  delay: ["line", "operation", "#forUs", "by"],
+  delay: ["line", "operation", "#forUs", "by", "thread", "call"],
 };
 const kinds = Object.keys(shapes) as readonly Kind[];
 

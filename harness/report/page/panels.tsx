@@ -103,6 +103,14 @@ export function StatesPanel({
             </tr>
           </thead>
           <tbody>
+            {names.length === 0 && (
+              <tr>
+                <th scope="row">status</th>
+                {nodes.map(({ node, life }) => (
+                  <td key={node}>{life}</td>
+                ))}
+              </tr>
+            )}
             {names.map((name) => (
               <tr key={name}>
                 <th scope="row">{name}</th>

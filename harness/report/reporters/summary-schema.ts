@@ -58,6 +58,12 @@ const failure = z.looseObject({
       .describe("What went wrong within the check, however the sentence is worded; absent: the check gives none"),
     data: record(z.unknown()).optional().describe("The values that the sentence names"),
     site: z.string().optional().describe("For an error in a handler: its file and line"),
+    evidence: z
+      .looseObject({ operations: z.array(z.string()), values: z.array(z.unknown()), fromUs: us, toUs: us })
+      .optional()
+      .describe(
+        "The ids of the operations that show it, the values in question, and the span from the acknowledgement to the violation",
+      ),
     atUs: us,
   }),
   headline: z

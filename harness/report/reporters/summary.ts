@@ -1,6 +1,7 @@
 /** Machine-readable results: summary.json for an invocation, and failure.json for one failure. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { evidenceOf } from "../../run/evidence.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import { strategyOf } from "../../run/seeds.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -62,13 +63,20 @@ function scenarioFields(scenario: Scenario): object {
   };
 }
 
+/** Undefined if there are neither operations nor values, as for a crash. */
+function evidenceFields({ violation, run }: Failure): object | undefined {
+  const { operations, values, fromUs, toUs } = evidenceOf(violation, run);
+  if (operations.length + values.length === 0) return undefined;
+  return { operations: operations.map(({ id }) => id), values, fromUs, toUs };
+}
+
 function failureFields(failure: Failure, reported: ReportedRun, setting: Setting): object {
   const { out } = setting;
   const { seed, foundDigest, violation, run, before, after, shrinkRuns, minimal, otherSeeds, moreSeeds } = failure;
   const { signature, necessity, noReturn } = failure;
   return {
     seed,
-    violation,
+    violation: { ...violation, evidence: evidenceFields(failure) },
     headline: headlineFor(reported, setting),
     digest: run.digest,
     foundDigest,

@@ -36,7 +36,10 @@ function causesOf(trace: readonly TraceRecord[], { atUs }: Violation): TraceReco
   const from = violation ?? trace.findLast((record) => record.kind === "return" && record.atUs === atUs);
   const found: TraceRecord[] = violation === undefined && from !== undefined ? [from] : [];
   const max = maxCauses + found.length;
-  for (let n = from?.cause ?? 0; n > 0 && found.length < max; n = trace[n - 1]!.cause) {
+  let last = from?.cause ?? 0;
+  // Baselines were made from traces without these records.
+  while (last > 0 && "isRefusal" in trace[last - 1]!) last--;
+  for (let n = last; n > 0 && found.length < max; n = trace[n - 1]!.cause) {
     const record = trace[n - 1]!;
     // The delivery already stands for its sending.
     if (record.kind !== "send") found.push(record);

@@ -36,6 +36,15 @@ export interface SkippedEffect {
   readonly matters: boolean | undefined;
 }
 
+/** A call that a fault has refused. It is no effect, because crashes are placed by counting those. */
+export interface Refusal {
+  /** How many effects precede it. */
+  readonly after: number;
+  readonly by: string;
+  readonly says: string;
+  readonly site: string | undefined;
+}
+
 /**
  * A list of effects as parallel arrays, which are used again for each handler. What the columns hold, by kind:
  *
@@ -69,6 +78,8 @@ export class Effects {
   readonly hashes: number[] = [];
   /** The line of source behind each effect; undefined without a trace. */
   sites: (string | undefined)[] | undefined = undefined;
+  /** Those that the trace still lacks, in order. */
+  refusals: Refusal[] | undefined = undefined;
   count = 0;
   /** How many effects of the same handler came before the first of these. */
   base = 0;
@@ -85,6 +96,11 @@ export class Effects {
     return true;
   }
 
+  addRefusal(by: string, says: string): void {
+    this.refusals ??= [];
+    this.refusals.push({ after: this.count, by, says, site: this.sites && callSite() });
+  }
+
   /** Keeps any fault from falling between a write to the disk and the effect before it. */
   joinToPrevious(at: number): void {
     if (this.kinds[at] === effectKind.disk) this.numbers[at] = 1;
@@ -96,6 +112,7 @@ export class Effects {
 
   clear(): void {
     this.count = 0;
+    this.refusals = undefined;
   }
 
   /** Moves the effects at these places behind the one at `last`, which is none of them. They keep their order. */
@@ -118,6 +135,7 @@ export class Effects {
       copy.add(this.kinds[i]!, this.subjects[i], this.details[i], this.numbers[i]!, this.hashes[i]!);
     }
     copy.sites = this.sites?.slice(start, this.count);
+    copy.refusals = this.refusals?.map((refusal) => ({ ...refusal, after: refusal.after - start }));
     copy.base = this.base + start;
     return copy;
   }

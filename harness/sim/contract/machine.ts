@@ -53,7 +53,7 @@ export interface DiskContents {
 export interface CrashWitness {
   /** The site of the file call in which the process waits, if it does. */
   waitingSite(): string | undefined;
-  lossesOf(before: DiskContents, after: DiskContents): readonly PathLoss[];
+  lossesOf(before: DiskContents, after: DiskContents, unsynced: readonly DiskWrite[]): readonly PathLoss[];
 }
 
 export interface MachineNode extends Node {
@@ -90,12 +90,15 @@ export interface Drive extends Disk {
   sync(name?: string, cover?: Cover): void;
   /** The error for a write that needs space; undefined unless the disk is full. */
   lackOfSpace(name: string): Error | undefined;
+  readonly isTraced: boolean;
+  /** Adds to the trace what an error of `lackOfSpace` did to a call. It changes nothing in the run. */
+  traceRefusal(error: Error, says: string): void;
   /** How long a sync takes now, in ms. */
   syncMs(): number;
   /** Ends a sync that the caller has waited for. Without `cover`, it covers all but the `later` writes that were made meanwhile. */
   finishSync(name: string, later: number, cover?: Cover): void;
-  /** True if a fault fails the sync of this unsynced data. The entries for which `isLost` holds then never become durable. */
-  failsSync(name: string, isLost: (entry: unknown) => boolean): boolean;
+  /** True if a fault fails the sync of this unsynced data. The entries for which `isLost` holds then never become durable. `path` is for the trace. */
+  failsSync(name: string, isLost: (entry: unknown) => boolean, path?: string): boolean;
 }
 
 /** The server that a client's operation is meant for. */

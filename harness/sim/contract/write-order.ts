@@ -1,5 +1,7 @@
 /** Writes to a disk, and the ordering that a file system imposes on them before they are synced. */
 
+import type { NameChange } from "../model/servers.ts";
+
 /** Which guarantees a machine's file system gives in a power cut: see hosts/machine/disk/models.ts. */
 export type DiskModelName = "strict" | "ext4";
 
@@ -17,6 +19,10 @@ export interface Stamp {
   readonly sequence: number;
   /** When the write took effect, in µs. A pause may come between that and the call. */
   appliedUs: number;
+  /** The rest is only for a trace: the number of the write's record, and the fields of the same names in that. */
+  record?: number;
+  readonly path?: string | undefined;
+  readonly change?: NameChange;
 }
 
 /**

@@ -13,6 +13,14 @@ export interface StackFrame {
 /** Where a program made a system call, from the innermost function outwards. */
 export type CallStack = readonly StackFrame[];
 
+/** A call that changed the names in a directory. */
+export interface NameChange {
+  readonly call: "create" | "link" | "rename" | "remove" | "chmod";
+  readonly path: string;
+  /** For a rename: the earlier path. */
+  readonly from?: string;
+}
+
 /** What a power cut did to one path. */
 export interface PathLoss {
   /** A directory's ends with a slash. */
@@ -27,6 +35,10 @@ export interface PathLoss {
   /** For a file: the indexes of the writes that were lost or torn, and how many bytes they had. */
   readonly writes?: readonly number[];
   readonly bytes?: number;
+  /** How many of those bytes have survived. If a torn write has none, the file has kept only its new size. */
+  readonly keptBytes?: number;
+  /** The numbers of the trace records that were lost: those writes, or the last change of the name. */
+  readonly records?: readonly number[];
 }
 
 export interface ServerActivity {

@@ -3,7 +3,7 @@
 import type { Labels, NodeId } from "../../protocol.ts";
 import type { Delay } from "./delays.ts";
 import type { StepPass } from "./disk-steps.ts";
-import type { CallStack, PathLoss } from "./servers.ts";
+import type { CallStack, NameChange, PathLoss } from "./servers.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
 export interface RecordBase {
@@ -132,11 +132,16 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "order"; readonly order: string; readonly by: string; readonly breaks?: ConnectionBreak }
     /** `scheduledBy`: for an app, the record of the handler that scheduled the task which now runs. */
     | { readonly kind: "timer"; readonly name: string; readonly data?: unknown; readonly scheduledBy?: number }
-    | { readonly kind: "write"; readonly record: string; readonly value: unknown }
-    | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown }
+    /** `change`: for a directory of a machine, what the program did. */
+    | { readonly kind: "write"; readonly record: string; readonly value: unknown; readonly change?: NameChange }
+    /** `path`: for a file of a machine, its present path, if that differs from `log`. */
+    | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown; readonly path?: string }
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
-    /** `of`: the record or log, if it covered only that. */
-    | { readonly kind: "sync"; readonly of?: string }
+    /**
+     * `of`: the record or log, if it covered only that. For complete servers, `covers` has the numbers of the records that it made durable,
+     * and `isPretended` says that a fault made it lie.
+     */
+    | { readonly kind: "sync"; readonly of?: string; readonly covers?: readonly number[]; readonly isPretended?: true }
     /** `request`: for an app's HTTP response, the method and path with which `name` begins. */
     | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
     | ({ readonly kind: "statement" } & Statement)
@@ -162,8 +167,8 @@ export type TraceRecord = RecordBase &
       }
     | { readonly kind: "restart"; readonly version?: "old" | "new" }
     | { readonly kind: "wipe" }
-    /** What else a fault did to the disk, or what it was not allowed to do: "has the record "ballot" damaged". */
-    | { readonly kind: "disk"; readonly says: string; readonly by: string }
+    /** What else a fault did to the disk, or what it was not allowed to do: "has the record "ballot" damaged". `isRefusal`: a call has failed, and nothing is damaged. */
+    | { readonly kind: "disk"; readonly says: string; readonly by: string; readonly isRefusal?: true }
     /** A fault delays one goroutine of the node. */
     | ({ readonly kind: "delay" } & Delay)
     | { readonly kind: "pause" }

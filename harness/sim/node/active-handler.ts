@@ -60,7 +60,7 @@ export class ActiveHandler {
     if (beat !== undefined) beat(events, node.index, loop.nowUs);
     this.kind = kind;
     this.subject = subject;
-    this.effects.count = 0;
+    this.effects.clear();
     if (mutation !== undefined) mutation.handlerBegins(node);
     if (survey !== undefined) survey.enter(kind, subject);
     this.context = node.context;

@@ -1,6 +1,6 @@
 /** ctx.disk: reads are immediate, writes are effects. */
 
-import type { Disk, Log, Torn } from "../../protocol.ts";
+import type { Disk, DiskError, Log, Torn } from "../../protocol.ts";
 import { effectKind } from "../contract/effects.ts";
 import type { Drive } from "../contract/machine.ts";
 import type { Cover } from "../contract/write-order.ts";
@@ -8,7 +8,7 @@ import { hashText } from "../core/chance.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ContextChecks } from "./context-checks.ts";
 import type { DiskWrite } from "./disk.ts";
-import type { DiskFaults } from "./disk-faults.ts";
+import { type DiskFaults, faultOf } from "./disk-faults.ts";
 import type { SimNode } from "./node.ts";
 
 export class ContextDisk implements Disk {
@@ -85,6 +85,14 @@ export class MachineDrive extends ContextDisk implements Drive {
     return this.node.disk.sound ? undefined : this.faults.errorFor(this.node, "full", name);
   }
 
+  get isTraced(): boolean {
+    return this.faults.isTraced;
+  }
+
+  traceRefusal(error: Error, says: string): void {
+    if (this.isTraced) this.handler.effects.addRefusal(faultOf(error as DiskError), says);
+  }
+
   syncMs(): number {
     return this.node.disk.sound ? 0 : this.faults.slownessUs(this.node) / 1000;
   }
@@ -94,9 +102,9 @@ export class MachineDrive extends ContextDisk implements Drive {
     this.handler.effects.add(effectKind.synced, name, cover, later, hashText(name));
   }
 
-  failsSync(name: string, isLost: (entry: unknown) => boolean): boolean {
+  failsSync(name: string, isLost: (entry: unknown) => boolean, path = name): boolean {
     const by = this.node.disk.sound ? undefined : this.faults.strike(this.node, "unsyncable");
-    if (by !== undefined) this.handler.effects.add(effectKind.failedSync, name, { by, isLost }, 0, hashText(name));
+    if (by !== undefined) this.handler.effects.add(effectKind.failedSync, name, { by, isLost, path }, 0, hashText(name));
     return by !== undefined;
   }
 }

@@ -63,10 +63,14 @@ export class Crashes {
     mutation?.beforeCrash(node);
     const witness = node.code?.witness;
     const before = witness && node.disk.snapshot();
+    const unsynced = witness === undefined ? [] : [...node.disk.pending];
     if (place === undefined) site ??= witness?.waitingSite();
     // A crash at a step tears the same writes when shrinking moves that step to another time.
     const occasion = this.deps.steps.fired.has(by) ? hashText(by) : undefined;
-    const loss = { ...diskFaults.crash(node, occasion), ...(before && { losses: witness!.lossesOf(before, node.disk) }) };
+    const loss = {
+      ...diskFaults.crash(node, occasion),
+      ...(before && { losses: witness!.lossesOf(before, node.disk, unsynced) }),
+    };
     mutation?.afterCrash(node);
     node.crashes++;
     node.killed = false;

@@ -34,6 +34,7 @@ export function faultOf(error: DiskError): FaultId {
 /** Which fault fails a sync, and which entries that loses. */
 export interface FailedSync {
   readonly by: FaultId;
+  readonly path: string;
   isLost(entry: unknown): boolean;
 }
 
@@ -56,6 +57,10 @@ export class DiskFaults {
 
   constructor(deps: Dependencies) {
     this.deps = deps;
+  }
+
+  get isTraced(): boolean {
+    return this.deps.recorder.tracing;
   }
 
   addDiskFault(id: FaultId, { disk }: SimNode, defect: DiskFault): void {
@@ -137,13 +142,13 @@ export class DiskFaults {
   }
 
   /** A sync has failed. As on Linux, what it could not write is not tried again. */
-  failSync(node: SimNode, name: string, { by, isLost }: FailedSync): void {
+  failSync(node: SimNode, name: string, { by, isLost, path }: FailedSync, site?: string): void {
     const { recorder } = this.deps;
     node.disk.writeBack(node.code, this.deps.loop.nowUs);
     const count = node.disk.discard(name, isLost);
     recorder.addToDigest(digestKind.destroyed, node.key, count);
-    const says = `fails to sync ${name}${count === 0 ? "" : `, and loses ${formatWrites(count)}`}`;
-    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by });
+    const says = `fails to sync ${path}${count === 0 ? "" : `, and loses ${formatWrites(count)}`}`;
+    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by }, site);
   }
 
   // Loss of durable state

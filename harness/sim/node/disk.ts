@@ -106,8 +106,11 @@ export class SimDisk {
   /** An earlier durable state, and every write that became durable since. Kept only if a fault may set the disk back. */
   private past: { readonly start: Contents; readonly since: { readonly atUs: number; readonly write: DiskWrite }[] } | undefined;
 
+  /** While it is set, it collects the trace records of the writes that become durable. */
+  committedRecords: number[] | undefined;
+
   /** All unsynced writes, in order. */
-  private get pending(): DiskWrite[] {
+  get pending(): DiskWrite[] {
     if (this.sorted.size === 0) return this.recent;
     const older = [...this.sorted.values()].flat().sort((a, b) => a.order - b.order);
     this.recent = [...older.map(({ write }) => write), ...this.recent];
@@ -237,6 +240,7 @@ export class SimDisk {
 
   private commit(write: DiskWrite, nowUs: number): void {
     apply(this.durable, write);
+    if (write.stamp?.record !== undefined) this.committedRecords?.push(write.stamp.record);
     if (this.ordered.size > 0) this.ordered.delete(write);
     this.past?.since.push({ atUs: nowUs, write });
   }

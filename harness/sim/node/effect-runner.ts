@@ -2,7 +2,7 @@
 
 import type { DiskError, MembershipChange } from "../../protocol.ts";
 import type { NodeResponse } from "../contract/client-context.ts";
-import { type Effects, effectKind, type SkippedEffect } from "../contract/effects.ts";
+import { type Effects, effectKind, type Refusal, type SkippedEffect } from "../contract/effects.ts";
 import type { ContractViolation } from "../contract/violation.ts";
 import type { Cover } from "../contract/write-order.ts";
 import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance.ts";
@@ -73,7 +73,7 @@ export class EffectRunner {
   /** `cause`: the trace record of the handler call. `isKernel`: the effects are a kernel's, and no fault waits for them. */
   apply(node: SimNode, effects: Effects, cause: number, isKernel = false): void {
     const count = effects.count;
-    if (count === 0) return;
+    if (count === 0 && effects.refusals === undefined) return;
     const { deps } = this;
     const armed = node.armed.length === 0 || isKernel ? undefined : this.findArmedCrash(node, effects);
     let crashAt = armed === undefined ? -1 : armed.after;
@@ -82,6 +82,7 @@ export class EffectRunner {
     const isWatched = !deps.watches.none && !isKernel;
     for (let i = 0; i < count; i++) {
       const site = sites === undefined ? undefined : sites[i];
+      if (effects.refusals !== undefined) this.traceRefusals(node, effects.refusals, i, cause);
       if (i === crashAt) {
         this.crashBetween(node, armed!.crash, { after: base + i, of: base + count, cause, site });
         return;
@@ -131,7 +132,7 @@ export class EffectRunner {
           if (isWatched && !this.interrupt(node, effects, i + 1, cause, this.dueAt(node, "before", "sync", ""))) return;
           break;
         case effectKind.failedSync:
-          deps.diskFaults.failSync(node, subjects[i] as string, details[i] as FailedSync);
+          deps.diskFaults.failSync(node, subjects[i] as string, details[i] as FailedSync, site);
           break;
         case effectKind.breach:
           deps.handler.reportViolation(subjects[i] as ContractViolation);
@@ -180,6 +181,14 @@ export class EffectRunner {
           return;
       }
       if (isWatched && !this.passMoment(node, effects, i, "after", cause)) return;
+    }
+    if (effects.refusals !== undefined) this.traceRefusals(node, effects.refusals, count, cause);
+  }
+
+  private traceRefusals(node: SimNode, refusals: Refusal[], applied: number, cause: number): void {
+    while (refusals.length > 0 && refusals[0]!.after <= applied) {
+      const { by, says, site } = refusals.shift()!;
+      this.deps.recorder.record(node.id, cause, { kind: "disk", says, by, isRefusal: true }, site);
     }
   }
 
@@ -297,11 +306,16 @@ export class EffectRunner {
     cover: Cover | undefined,
   ): void {
     const { recorder, loop, diskFaults } = this.deps;
+    const covers = recorder.tracing && node.code?.witness !== undefined ? [] : undefined;
+    node.disk.committedRecords = covers;
     if (node.disk.sound) node.disk.sync(loop.nowUs, name, later, cover);
     else diskFaults.sync(node, name, later, cover);
     recorder.addToDigest(digestKind.sync, node.key, name === undefined ? 0 : hashText(name));
-    if (recorder.tracing)
-      recorder.record(node.id, cause, name === undefined ? { kind: "sync" } : { kind: "sync", of: name }, site);
+    node.disk.committedRecords = undefined;
+    if (!recorder.tracing) return;
+    const isPretended = [...node.disk.defects.values()].some(({ kind }) => kind === "lies");
+    const result = covers && { covers, ...(isPretended && { isPretended }) };
+    recorder.record(node.id, cause, { kind: "sync", ...(name !== undefined && { of: name }), ...result }, site);
   }
 
   /** A skipped write or sync counts in the digest like a real one, so a digest differs only by what follows from the mutation. */
@@ -320,11 +334,19 @@ export class EffectRunner {
     node.disk.addPending(write);
     recorder.addToDigest(digestKind.disk, node.key, hashOfWrite(write, hash));
     if (!recorder.tracing) return;
+    if (write.stamp !== undefined) write.stamp.record = recorder.trace.length + 1;
+    const { change, path = write.name } = write.stamp ?? {};
     if (write.kind === "write") {
       for (const { name, value, summary } of write.also === undefined ? [write] : [write, write.also])
-        recorder.record(node.id, cause, { kind: "write", record: name, value: summary ?? value }, site);
+        recorder.record(
+          node.id,
+          cause,
+          { kind: "write", record: name, value: summary ?? value, ...(change && { change }) },
+          site,
+        );
     } else if (write.kind === "append") {
-      recorder.record(node.id, cause, { kind: "append", log: write.name, index: write.index, value: write.value }, site);
+      const { name: log, index, value } = write;
+      recorder.record(node.id, cause, { kind: "append", log, index, value, ...(path !== log && { path }) }, site);
     } else recorder.record(node.id, cause, { kind: "truncate", log: write.name, length: write.length }, site);
   }
 

@@ -28,7 +28,7 @@ function checkDoneOnce({ history }: Recording): ConsistencyResult {
     for (const [job, count] of times) {
       const submit = submits.get(job);
       if (submit === undefined)
-        found.add("unexpected", [place], () => `Job ${show(job)} was done, but was refused or never submitted.`);
+        found.add("unexpected", [place], () => `Job ${show(job)} was done, but was refused or never submitted.`, [job]);
       else if (count > 1)
         found.add(
           "repeated",
@@ -41,7 +41,7 @@ function checkDoneOnce({ history }: Recording): ConsistencyResult {
     isSettled = true;
     for (const [job, submit] of submits)
       if (history[submit]!.outcome === "ok" && !times.has(job))
-        found.add("lost", [submit, place], () => `Job ${show(job)} was accepted, but never done.`);
+        found.add("lost", [submit, place], () => `Job ${show(job)} was accepted, but never done.`, [job]);
   }
   const anomalies = found.list();
   if (anomalies.length > 0) return { consistency, verdict: "invalid", reason: anomalies[0]!.sentence, anomalies };

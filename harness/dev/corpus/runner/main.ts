@@ -8,8 +8,9 @@ import { type Build, openBuild } from "./command.ts";
 import { type Flags, parseCommandLine, searchOptions, usage } from "./options.ts";
 import { checkout, corpusFolder } from "./paths.ts";
 import { prepareProject } from "./project.ts";
-import { reproduce } from "./reproduce.ts";
+import { checkStory, reproduce } from "./reproduce.ts";
 import { type Result, readResults } from "./results.ts";
+import { hasCounterexample, saveCounterexample } from "./saved.ts";
 import { search } from "./search.ts";
 import { replays, runForStory } from "./stories.ts";
 import { bugTable, comparisonTable, describeCounts, searchTable, withTables } from "./tables.ts";
@@ -76,12 +77,13 @@ async function compareCommand(bugs: readonly Bug[], flags: Flags): Promise<void>
   console.log(`\n${comparisonTable(bugs, await searchAll([before, after], bugs, flags), [before.label, after.label])}`);
 }
 
-function reproduceCommand(bugs: readonly Bug[], flags: Flags): Promise<void> {
+function reproduceCommand(bugs: readonly Bug[], flags: Flags, attempt = reproduce): Promise<void> {
   const build = ownBuild(flags);
   return forEachBug(bugs, async (bug) => {
     console.log(`${bug.name}: ${bug.title}`);
     const options = { ...searchOptions({ ...bug, tier: "full" }, flags), results: undefined };
-    const { output, problem } = await reproduce(build, bug, options, shrinkSecondsOf(flags));
+    const { output, problem, report } = await attempt(build, bug, options, shrinkSecondsOf(flags));
+    if (flags.save && attempt === reproduce && report !== undefined) saveCounterexample(bug, report);
     console.log(`${output}\n${problem === undefined ? "reproduced" : `not reproduced: ${problem}`}`);
     if (problem !== undefined) process.exitCode ??= 1;
   });
@@ -126,9 +128,11 @@ async function main(): Promise<void> {
   const command = words.shift() ?? "";
   const select = (defaults: string[], setAside = "exclude"): Bug[] =>
     selectBugs(readBugs(), words.length > 0 ? words : defaults, flags["set-aside"] ?? setAside);
+  const saved = readBugs().flatMap((bug) => (hasCounterexample(bug) ? bug.name : []));
   if (flags.help) console.log(usage);
   else if (command === "list") console.log(bugTable(select(["quick", "full"], "include")));
   else if (command === "reproduce") await reproduceCommand(select([]), flags);
+  else if (command === "stories") await reproduceCommand(select(saved), flags, checkStory);
   else if (command === "search") await searchCommand(select(["quick"]), flags);
   else if (command === "compare") await compareCommand(select(["quick"]), flags);
   else if (command === "tables") tablesCommand(flags);

@@ -10,6 +10,7 @@ export const usage = `npm run corpus -- COMMAND [BUG...] [OPTION...]
 
   list        print the bugs
   reproduce   show a bug and check its story; exits with 1 if that fails
+  stories     the same by replaying its saved counterexample (default: all that have one)
   search      count the failing runs of the general scenarios
   compare     do that with two builds, one bug after the other
   tables      write results.jsonl into docs/internals/corpus.md
@@ -24,6 +25,7 @@ BUG is a name, a tier (quick, full), a system, a release or the number of a repo
   --corrected                search the corrected releases instead; exits with 1 at any violation
   --results FILE             the file to append to and resume from (default: reports/corpus.jsonl)
   --shrink-minutes N         shrink a reproduction for this long
+  --save                     with reproduce: keep the counterexample in the bug's folder
   --build FOLDER             the build of seedquake (default: this checkout)
   --label TEXT               its name in the results (default: its version, hash and arguments)
   --strategy NAME            passed to its \`seedquake run\`
@@ -40,6 +42,7 @@ const options = {
   minutes: text,
   runs: text,
   bail: flag,
+  save: flag,
   seed: text,
   corrected: flag,
   results: text,

@@ -3,7 +3,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import { parseLogLine } from "../../../text/log-lines.ts";
 import { remark } from "../../machine/activity.ts";
-import { causeOf, withoutValues } from "../../machine/crash.ts";
+import { causeOf, silentExit, withoutValues } from "../../machine/crash.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { describeExit, type Exit, type Process } from "../../machine/process.ts";
 import { cannotRecover, failedRecovery } from "../../machine/restart-invariant.ts";
@@ -190,7 +190,7 @@ export class ServerLife implements Life, ServerState {
 function count(who: string, { code, crash, lastLine }: Exit, verdict: ExitVerdict | undefined): void {
   const how = crash === undefined ? `exited with code ${code}` : `died of ${withoutValues(crash.message)}`;
   const printed = crash === undefined ? lastLine : crash.printed;
-  const quote = printed === undefined ? "" : ` (${withoutValues(parseLogLine(printed).text)})`;
+  const quote = printed === undefined || printed === silentExit(code) ? "" : ` (${withoutValues(parseLogLine(printed).text)})`;
   if (verdict === undefined) remark("exit", `${who} ${how}${quote}`);
   else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
   else {

@@ -18,7 +18,8 @@ export interface FrameRules {
   readonly isSignal: boolean;
 }
 
-class Cursor {
+/** Reads the numbers of DWARF. */
+export class Cursor {
   readonly bytes: Buffer;
   at: number;
 

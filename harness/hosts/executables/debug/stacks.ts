@@ -7,6 +7,7 @@ import { hashOfContents } from "../files/hashes.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import { BinutilsError, demangle, type SourceFrame, sourceFramesAt } from "./binutils.ts";
 import { type CodeFile, codeIn, type MappedCode } from "./code-files.ts";
+import { withTrueFile } from "./first-files.ts";
 import { isOwnFrame, lineOf, plainName } from "./names.ts";
 import { unwind } from "./unwind.ts";
 
@@ -43,7 +44,7 @@ function lookUp({ file, isProgram }: MappedCode, addresses: readonly number[]): 
     isProgram && file.hasDebugInfo
       ? cachedFor(file, ["frames", wanted], () => sourceFramesAt(file.elf.contents, wanted))
       : demangle(wanted.map((address) => file.functionAt(address)!.name)).map((name) => [{ name, file: "", line: 0 }]);
-  for (const [i, address] of wanted.entries()) frames.set(address, found[i]!);
+  for (const [i, address] of wanted.entries()) frames.set(address, withTrueFile(file.elf, address, found[i]!));
 }
 
 function framesAt({ file, path, isProgram }: MappedCode, address: number): StackFrame[] {

@@ -4,6 +4,7 @@ import type { Instruction } from "iced-x86";
 import { printing } from "../../machine/printing.ts";
 import { demangle, type SourceFrame, sourceFramesAt } from "../debug/binutils.ts";
 import type { CodeFile } from "../debug/code-files.ts";
+import { withTrueFile } from "../debug/first-files.ts";
 import { isOwnFrame, lineOf, plainName } from "../debug/names.ts";
 import { cachedFor } from "../debug/stacks.ts";
 import { decode, iced } from "../processor/decoder.ts";
@@ -114,7 +115,7 @@ function pointOf({ address, next, callee }: Candidate, frames: readonly SourceFr
   return { address, line, operation };
 }
 
-function analyse(file: CodeFile): SourcePoint[] {
+function analyse(file: CodeFile, isUncorrected: boolean): SourcePoint[] {
   const { elf } = file;
   const callees = findCallees(file);
   const sizes = new Map(file.functions.map(({ address, size }) => [address, size]));
@@ -128,7 +129,7 @@ function analyse(file: CodeFile): SourcePoint[] {
   const replaced = new Set(patchesOf(elf.contents).instructions);
   const points = new Map<number, SourcePoint>();
   for (const [i, candidate] of candidates.entries()) {
-    const point = pointOf(candidate, frames[i]!);
+    const point = pointOf(candidate, isUncorrected ? frames[i]! : withTrueFile(elf, candidate.address, frames[i]!));
     const offset = point && elf.offsetOf(point.address);
     if (point === undefined || offset === undefined || replaced.has(offset)) continue;
     points.set(point.address, { ...point, opcode: elf.contents.readAt(offset, 1)[0]! });
@@ -136,14 +137,13 @@ function analyse(file: CodeFile): SourcePoint[] {
   return [...points.values()].sort((a, b) => a.address - b.address);
 }
 
-const known = new WeakMap<CodeFile, readonly SourcePoint[]>();
+const known = new WeakMap<CodeFile, Map<boolean, readonly SourcePoint[]>>();
 
-/** By address. The file must have debug information. @throws BinutilsError */
-export function sourcePointsOf(file: CodeFile): readonly SourcePoint[] {
-  if (!known.has(file))
-    known.set(
-      file,
-      cachedFor(file, ["points", version], () => analyse(file)),
-    );
-  return known.get(file)!;
+/** By address. The file must have debug information. `isUncorrected`: see `uncorrectedLines` of Legacy. @throws BinutilsError */
+export function sourcePointsOf(file: CodeFile, isUncorrected: boolean): readonly SourcePoint[] {
+  const own = known.get(file) ?? new Map<boolean, readonly SourcePoint[]>();
+  const points =
+    own.get(isUncorrected) ?? cachedFor(file, ["points", version, isUncorrected], () => analyse(file, isUncorrected));
+  known.set(file, own.set(isUncorrected, points));
+  return points;
 }

@@ -127,7 +127,8 @@ export class ThreadDelays {
     const own = this.epochsOfLines.get(site.line) ?? new Set();
     this.epochsOfLines.set(site.line, own.add(this.epoch));
     this.epochs.add(this.epoch);
-    return this.ask(site, (assumedPasses * own.size) / this.epochs.size, this.siteCount, this.labelOf(thread));
+    const stack = stackRecorder && (() => this.stackAt(thread, site.line));
+    return this.ask({ ...site, stack }, (assumedPasses * own.size) / this.epochs.size, this.siteCount, this.labelOf(thread));
   }
 
   /** The same before a lock function of the C library. */
@@ -166,10 +167,10 @@ export class ThreadDelays {
     return this.ask(site, point.passes, Math.max(minCallPoints, this.siteCount), label);
   }
 
-  private stackAt(thread: Thread, site: string, address: number): CallStack | undefined {
+  private stackAt(thread: Thread, site: string, address?: number): CallStack | undefined {
     if (this.lines.size === 0 || this.sitesWithStacks.size < maxSlowStacks) this.sitesWithStacks.add(site);
     // The frame of a lock's caller has the address before the one that the call returns to.
-    return this.sitesWithStacks.has(site) ? stackOf(thread, address - 1) : undefined;
+    return this.sitesWithStacks.has(site) ? stackOf(thread, address && address - 1) : undefined;
   }
 
   private get siteCount(): number {

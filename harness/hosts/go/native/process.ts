@@ -21,6 +21,7 @@ import type { Blocked, Handler } from "../../linux/task.ts";
 import { RealVolume } from "../../linux/tree/real-volume.ts";
 import { Tree } from "../../linux/tree/tree.ts";
 import type { Crash } from "../../machine/crash.ts";
+import { silentExit } from "../../machine/crash.ts";
 import { panicIn, recoveredPanicIn } from "../../machine/go-panic.ts";
 import { maxSleepMs, type Process, type ProcessHost } from "../../machine/process.ts";
 import { DelaySites, type GoSources } from "../delays/sites.ts";
@@ -299,7 +300,7 @@ export class GoProcess implements Process {
     const lastWords = crash === undefined ? lastLines : this.output.newLines;
     const limit = code === 0 ? undefined : (limitOf(lastWords) ?? this.kernel.missing.explainDeath(this.nowMs, lastWords));
     if (limit !== undefined) this.refuse(limit);
-    const lastLine = code === 0 ? undefined : shortened(lastLines.at(-1) ?? `the exit code ${code}`, 300);
+    const lastLine = code === 0 ? undefined : shortened(lastLines.at(-1) ?? silentExit(code), 300);
     this.host.exited(this, { code, crash, lastLine, ...this.failedCalls.explain(this.task, crash !== undefined) });
   }
 

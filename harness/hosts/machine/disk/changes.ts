@@ -34,10 +34,17 @@ export const isWrite = (change: Change): change is Write => "bytes" in change;
 export const endOf = ({ at, bytes, zeroes }: Write): number => at + (zeroes ?? bytes.length);
 export const isAppend = (change: Change): change is Write => isWrite(change) && endOf(change) > change.oldSize;
 
+const origins = new WeakMap<Change, Change>();
+
+/** The write of which this is a part, or else the change itself. */
+export const originOf = (change: Change): Change => origins.get(change) ?? change;
+
 /** The part of a write between two offsets of the file. */
 export function partOf(write: Write, from: number, to: number): Write {
-  if (write.zeroes !== undefined) return { ...write, at: from, zeroes: to - from };
-  return { ...write, at: from, bytes: write.bytes.slice(from - write.at, to - write.at) };
+  const data = write.zeroes === undefined ? { bytes: write.bytes.slice(from - write.at, to - write.at) } : { zeroes: to - from };
+  const part = { ...write, at: from, ...data };
+  origins.set(part, write);
+  return part;
 }
 
 /** The bytes that a change replaces. Two changes whose ranges do not overlap can be applied in either order. */

@@ -87,6 +87,17 @@ export class Directories {
   }
 }
 
+/** The names in the value of a directory's record. */
+export function namesIn(value: unknown): Names {
+  const revisions: Revision[] = [];
+  let base = value as Names | Revision;
+  for (; base instanceof Revision; base = base.previous) revisions.push(base);
+  if (revisions.length === 0) return base;
+  const names = { ...base };
+  for (const { changes } of revisions.reverse()) applied(names, changes);
+  return names;
+}
+
 function applied(names: Record<string, Entry>, changes: NameChanges): Names {
   for (const [name, entry] of changes) {
     if (entry === undefined) delete names[name];

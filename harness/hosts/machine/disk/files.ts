@@ -11,6 +11,7 @@ import { crc32 } from "node:zlib";
 import type { Disk } from "../../../protocol.ts";
 import type { Drive } from "../../../sim/contract/machine.ts";
 import type { Cover } from "../../../sim/contract/write-order.ts";
+import type { NameChange } from "../../../sim/model/servers.ts";
 import { type Allocation, type Change, isWrite } from "./changes.ts";
 import { Contents, isZero } from "./contents.ts";
 import { writesTo } from "./dependencies.ts";
@@ -20,6 +21,7 @@ import { blockEnd, type Range } from "./extents.ts";
 import type { Entry, Image, SparseFile } from "./image.ts";
 import { strict } from "./models.ts";
 import type { Overlay } from "./overlay.ts";
+import { Paths } from "./paths.ts";
 import { Space } from "./space.ts";
 import type { StepNames } from "./steps.ts";
 import type { StoredFile } from "./stored.ts";
@@ -44,6 +46,8 @@ const maxCopiedNames = 32;
 export const diskBytes = 2 ** 40;
 
 const root: Entry = { id: "/", kind: "directory", mode: 0o755 };
+
+const joined = (names: readonly string[]): string => `/${names.join("/")}`;
 
 /** An error with the code of a system call; builtins/fs-values.ts adds the sentence that Node has for it. */
 export class FileError extends Error {
@@ -75,6 +79,8 @@ export class Files {
   private readonly image: Image;
   private readonly directories: Directories;
   private readonly space: Space;
+  /** Undefined unless the run is traced. */
+  private readonly paths: Paths | undefined;
   private readonly contents = new Map<string, Contents>();
   /**
    * Modification times by id: those of directories, and those that programs set. They are never synced, so a power cut
@@ -128,7 +134,8 @@ export class Files {
     this.syncsMoves = options.syncsMoves === true;
     this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
     this.directories = new Directories(this.disk, image, this.isCoarse ? Number.POSITIVE_INFINITY : maxCopiedNames);
-    this.space = new Space(this.disk, options.nextRandom, !this.isCoarse);
+    this.paths = this.disk.isTraced ? new Paths(root, image, (directory) => this.names(directory)) : undefined;
+    this.space = new Space(this.disk, options.nextRandom, !this.isCoarse, this.paths);
     this.image = image;
     this.home = home;
     this.now = now;
@@ -232,6 +239,7 @@ export class Files {
 
   /** Adds, replaces or, with undefined, removes names of a directory. `other` does so atomically in a second one. */
   private changeNames(
+    change: NameChange,
     directory: Entry,
     changes: NameChanges,
     {
@@ -248,13 +256,18 @@ export class Files {
     for (const [name, entry] of changes)
       for (const one of [entry, Object.hasOwn(before, name) ? before[name] : undefined])
         if (one?.kind === "file") this.model.onNameChange?.(one.id, sequence, false);
+    const [lastName, named] = changes.at(-1)!;
+    this.paths?.onChange(change, Object.hasOwn(before, lastName) ? before[lastName] : undefined, named);
     const value = record.summary ?? record.value;
     const order = {
       ...(also && { also: { name: also.name, value: also.summary ?? also.value } }),
       ...(orderedWith && { orderedWith }),
     };
     const hashed = also === undefined && orderedWith === undefined ? value : [value, order];
-    this.disk.put({ kind: "write", ...record, ...order, ...(also && { also }), stamp: { sequence, appliedUs: 0 } }, hashed);
+    this.disk.put(
+      { kind: "write", ...record, ...order, ...(also && { also }), stamp: { sequence, appliedUs: 0, change } },
+      hashed,
+    );
     for (const one of other === undefined ? [directory] : [directory, other[0]]) {
       this.changesOf(recordOf(one)).made++;
       this.times.set(one.id, this.now());
@@ -288,7 +301,7 @@ export class Files {
     if (kind === "directory") this.space.need(parent.id);
     const id = this.freeId(`/${names.join("/")}`, kind);
     const entry: Entry = { id, kind, mode, ms: this.now(), ...this.creator, ...(to === undefined ? {} : { to }) };
-    this.changeNames(parent, [[name, entry]]);
+    this.changeNames({ call: "create", path: joined(names) }, parent, [[name, entry]]);
     if (kind === "file") this.model.onNameChange?.(id, this.sequence, true);
     return entry;
   }
@@ -333,7 +346,7 @@ export class Files {
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EBUSY");
     this.steps?.onCall("unlink", name);
-    this.changeNames(this.parent(names), [[name, undefined]]);
+    this.changeNames({ call: "remove", path: joined(names) }, this.parent(names), [[name, undefined]]);
   }
 
   move(from: string, to: string): void {
@@ -357,12 +370,13 @@ export class Files {
     const [removal, addition] = [[names.at(-1)!, undefined] as const, [target.at(-1)!, entry] as const];
     const { metadataOrder, flushesReplacements } = this.model;
     const orderedWith = flushesReplacements && there?.kind === "file" ? [...(metadataOrder ?? []), entry.id] : metadataOrder;
-    if (source.id === destination.id) this.changeNames(source, [removal, addition], { orderedWith });
-    else if (!this.syncsMoves) this.changeNames(destination, [addition], { other: [source, [removal]], orderedWith });
+    const rename: NameChange = { call: "rename", path: joined(target), from: joined(names) };
+    if (source.id === destination.id) this.changeNames(rename, source, [removal, addition], { orderedWith });
+    else if (!this.syncsMoves) this.changeNames(rename, destination, [addition], { other: [source, [removal]], orderedWith });
     else {
-      this.changeNames(destination, [addition], { orderedWith });
+      this.changeNames(rename, destination, [addition], { orderedWith });
       this.disk.sync(recordOf(destination));
-      this.changeNames(source, [removal]);
+      this.changeNames({ call: "remove", path: joined(names) }, source, [removal]);
     }
   }
 
@@ -372,7 +386,9 @@ export class Files {
     const name = names.at(-1);
     const entry = this.must(path, false);
     if (name === undefined) return;
-    this.changeNames(this.parent(names), [[name, { ...entry, ...owner, mode: (entry.mode & ~0o7777) | (mode & 0o7777) }]]);
+    this.changeNames({ call: "chmod", path: joined(names) }, this.parent(names), [
+      [name, { ...entry, ...owner, mode: (entry.mode & ~0o7777) | (mode & 0o7777) }],
+    ]);
   }
 
   /** How many names a file has. Only files that had several or none are counted, as that takes a search. */
@@ -403,7 +419,7 @@ export class Files {
     const target = this.split(to);
     if (this.find(target, false) !== undefined) throw new FileError("EEXIST");
     this.steps?.onCall("link", to);
-    this.changeNames(this.parent(target), [[target.at(-1)!, entry]]);
+    this.changeNames({ call: "link", path: joined(target) }, this.parent(target), [[target.at(-1)!, entry]]);
   }
 
   private load(file: Entry): Contents {
@@ -607,11 +623,9 @@ export class Files {
     this.onAccess?.(file.id, "writes");
     const sequence = ++this.sequence;
     const index = this.disk.log(file.id).length;
+    const stamp = { sequence, appliedUs: 0, path: this.paths?.pathOf(file.id) };
     this.model.onChange?.(file.id, sequence, change, contents);
-    this.disk.put(
-      { kind: "append", name: file.id, index, value: change, orderedWith, stamp: { sequence, appliedUs: 0 } },
-      hashed,
-    );
+    this.disk.put({ kind: "append", name: file.id, index, value: change, orderedWith, stamp }, hashed);
     this.changesOf(file.id).made++;
     this.times.delete(file.id);
     contents.apply(change);
@@ -670,7 +684,7 @@ export class Files {
     if (range === undefined) changes.synced = made;
     const isLost = (change: unknown): boolean =>
       range === undefined ? isWrite(change as Change) : writesTo(change as Change, range);
-    if (made > synced && this.disk.failsSync(name, isLost)) {
+    if (made > synced && this.disk.failsSync(name, isLost, this.paths?.pathOf(name))) {
       this.unwritten.add(name);
       return undefined;
     }
@@ -715,6 +729,8 @@ function withoutFaults(disk: Disk): Drive {
       if (write.also !== undefined) disk.write(write.also.name, write.also.value);
     },
     lackOfSpace: () => undefined,
+    isTraced: false,
+    traceRefusal() {},
     syncMs: () => 0,
     finishSync() {},
     failsSync: () => false,

@@ -1,17 +1,21 @@
 /** How much of a write fits on a disk that a fault has filled. */
 
 import type { Drive } from "../../../sim/contract/machine.ts";
+import { countOf } from "../../../text/count.ts";
 import type { Contents } from "./contents.ts";
 import { blockBytes } from "./extents.ts";
+import type { Paths } from "./paths.ts";
 
 export class Space {
   private readonly disk: Drive;
   private readonly nextRandom: (() => number) | undefined;
   private readonly holesNeedSpace: boolean;
+  private readonly paths: Paths | undefined;
   /** Files that have used the rest of their last block on a full disk. */
   private readonly exhausted = new Set<string>();
 
-  constructor(disk: Drive, nextRandom: (() => number) | undefined, holesNeedSpace: boolean) {
+  constructor(disk: Drive, nextRandom: (() => number) | undefined, holesNeedSpace: boolean, paths?: Paths) {
+    this.paths = paths;
     this.disk = disk;
     this.nextRandom = nextRandom;
     this.holesNeedSpace = holesNeedSpace;
@@ -20,7 +24,13 @@ export class Space {
   /** @throws DiskError on a full disk */
   need(name: string): void {
     const error = this.disk.lackOfSpace(name);
-    if (error !== undefined) throw error;
+    if (error === undefined) return;
+    this.trace(error, "gets no space for", name);
+    throw error;
+  }
+
+  private trace(error: Error, what: string, id: string): void {
+    if (this.paths !== undefined) this.disk.traceRefusal(error, `${what} ${this.paths.pathOf(id)}, because the disk is full`);
   }
 
   /** How many of `length` bytes can be written. Blocks that were written or reserved need no space. @throws DiskError if none */
@@ -39,6 +49,8 @@ export class Space {
     }
     let limit = meetsHole ? hole : reservedEnd;
     if (!meetsHole && reservedEnd === tail) limit = size + this.lastGrowth(id, size, end - size);
+    const verb = limit <= at ? "fails to write" : `writes only ${limit - at} of`;
+    if (limit < end) this.trace(error, `${verb} ${countOf(length, "byte")} at offset ${at} of`, id);
     if (limit <= at) throw error;
     return limit - at;
   }

@@ -3,10 +3,9 @@
  * backwards, so the selection rests on the finding, on a race, and on what differs from the nearest run that passes.
  */
 
-import { describeSighting } from "../../../check/invariants/sightings.ts";
+import { evidenceOf, violatingFacts } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import type { RecordOf } from "../../words/events.ts";
 import { findKeyFacts, findLastFacts, mentionedValues, seriesOf } from "../relevance.ts";
 import { handlerOf } from "../slice/events.ts";
 import { type Act, isUnplanned } from "./acts.ts";
@@ -52,7 +51,8 @@ export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues)
   const needed = idsOf(plan.operations.length <= fewOperations ? plan.operations : []);
   const owners = new Set([ownersOf(trace).get(handler?.n ?? 0), ...mentioned.map(({ owner }) => owner)]);
   const candidates = new Set([...(race ?? []), ...clues.named, ...history.filter(({ id }) => owners.has(id) || needed.has(id))]);
-  const operations = [...candidates].filter(({ invokedAtUs }) => invokedAtUs <= run.violation!.atUs).slice(0, max.operations);
+  const maxOperations = max.operations + (evidenceOf(run.violation!, run).isCycle ? clues.named.length : 0);
+  const operations = [...candidates].filter(({ invokedAtUs }) => invokedAtUs <= run.violation!.atUs).slice(0, maxOperations);
   const isDisturbed = ({ outcome, invokedAtUs, returnedAtUs }: RecordedOperation): boolean =>
     outcome === "info" || clues.faultsUs.some((atUs) => invokedAtUs <= atUs && atUs <= returnedAtUs);
   // A job that races with nothing is in the plan because a fault interrupts it.
@@ -111,15 +111,12 @@ function chooseRacingActs(acts: readonly Act[], id: string): Act[] {
   return (withoutFiles.length > 0 ? withoutFiles : own).toSorted((a, b) => rankOf(b) - rankOf(a)).slice(0, max.actsPerSide);
 }
 
-const quoteOf = ({ node, name, data, atUs }: RecordOf<"fact">): string =>
-  describeSighting({ node, fact: name, data: Object(data), atMs: atUs / 1_000 });
-
 /** For an invariant: its key facts, and the last fact of each other name at the nodes that it mentions. */
 function findMentionedActs({ violation }: TracedRun, acts: readonly Act[]): Act[] {
   if (violation?.family !== "invariant") return [];
   const values = mentionedValues(violation);
   const facts = acts.filter(({ kind }) => kind === "stated").map(({ record }) => record);
-  const quoted = facts.filter((fact) => fact.kind === "fact" && violation.sentence.includes(quoteOf(fact)));
+  const quoted = violatingFacts(violation, facts);
   const key = [...quoted, ...findKeyFacts(facts, values)];
   const last = findLastFacts(facts, [...values]).filter((fact) => !key.some((other) => seriesOf(other) === seriesOf(fact)));
   return acts.filter(({ record }) => key.includes(record) || last.includes(record));

@@ -62,7 +62,8 @@ export function faultSteps(
     const candidates = fault.atNodes.filter((record) => isMinimal || record.kind !== "delay" || record === lastDelay);
     const atNodes = selectRelevant(candidates, (record) => [record], max.effectsAtNodes);
     // The beginning of a crash says nothing that the crash itself does not.
-    const isToldByEffects = atNodes.length > 0 && atNodes.length === fault.atNodes.length && fault.messages.length === 0;
+    const hasOwnSteps = atNodes.some((record) => !("isRefusal" in record));
+    const isToldByEffects = hasOwnSteps && atNodes.length === fault.atNodes.length && fault.messages.length === 0;
     return [
       ...(fault.begin === undefined || isToldByEffects ? [] : [beginStep(run, fault, fault.begin, atNodes.length, operations)]),
       ...atNodes.map((record) => effectStep(run, record, operations)),
@@ -143,7 +144,7 @@ function beginStep(
 
 const verbs = { lost: "drops", cut: "cuts off", held: "holds back", doubled: "duplicates", sent: "delays" } as const;
 
-function verbOf({ fate, meant, again }: RecordOf<"send">): string {
+export function verbOf({ fate, meant, again }: RecordOf<"send">): string {
   return again === true ? "replays" : meant === undefined ? verbs[fate] : "corrupts";
 }
 
@@ -156,7 +157,7 @@ function describeSends(sends: readonly RecordOf<"send">[]): string {
   return `${count(sends.length, first.tcp === undefined ? "message" : "segment")} (${listed.join(", ")})`;
 }
 
-function describeInputs({ inputs }: FaultEffects): string[] {
+export function describeInputs({ inputs }: FaultEffects): string[] {
   const nodesWith = (is: (input: TraceRecord) => boolean): string =>
     [...new Set(inputs.filter(is).map(({ node }) => node))].join(", ");
   const ordered = nodesWith((input) => input.kind === "order" && input.breaks === undefined);
@@ -167,14 +168,13 @@ function describeInputs({ inputs }: FaultEffects): string[] {
   ];
 }
 
-/** "api and db": the pairs of machines whose connections a fault has broken. Its order also goes to pairs that have never talked. */
-function brokenPairs(trace: readonly TraceRecord[], { inputs }: FaultEffects): string[] {
+/** "api and db": the pairs of machines whose connections a fault has broken. Its order also goes to pairs that have none. */
+export function brokenPairs(trace: readonly TraceRecord[], { inputs }: FaultEffects): string[] {
   const pairOf = (...nodes: string[]): string => nodes.sort().join(" and ");
+  // A machine logs the connections that it has broken.
+  const withEffect = new Set(inputs.length === 0 ? [] : trace.filter(({ kind }) => kind === "log").map(({ cause }) => cause));
   const ordered = inputs.flatMap((input) =>
-    input.kind === "order" && input.breaks ? [pairOf(input.node, input.breaks.peer)] : [],
+    input.kind === "order" && input.breaks && withEffect.has(input.n) ? [pairOf(input.node, input.breaks.peer)] : [],
   );
-  if (ordered.length === 0) return [];
-  const before = trace.slice(0, inputs.at(-1)!.n);
-  const connected = new Set(before.flatMap((record) => (record.kind === "send" ? [pairOf(record.node, record.to)] : [])));
-  return [...new Set(ordered)].filter((pair) => connected.has(pair)).slice(0, max.pairs);
+  return [...new Set(ordered)].slice(0, max.pairs);
 }

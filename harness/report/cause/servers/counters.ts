@@ -7,8 +7,6 @@ import { numbersIn } from "./focus.ts";
 interface PrintedLine {
   readonly record: TraceRecord;
   readonly text: string;
-  /** Equal for the lines of one statement of the program. */
-  readonly pattern: string;
 }
 
 /** These get new numbers after every restart. */
@@ -27,11 +25,13 @@ function onlyGrows(values: readonly number[]): boolean {
 /** By the first line with the lower number: the last number before the crash. */
 export function decreasedCounters<Line extends PrintedLine>(
   trace: readonly TraceRecord[],
-  lines: readonly Line[],
+  byPattern: Iterable<readonly Line[]>,
 ): Map<Line, number> {
   const crashes = trace.filter(({ kind }) => kind === "crash");
   const decreased = new Map<Line, number>();
-  for (const same of groupBy(lines, ({ record, pattern }) => `${record.node} ${pattern}`).values()) {
+  if (crashes.length === 0) return decreased;
+  const counted = [...byPattern].filter(([first]) => numberOf(first!) !== undefined);
+  for (const same of counted.flatMap((lines) => [...groupBy(lines, ({ record }) => record.node).values()])) {
     const ownCrashes = crashes.filter(({ node }) => node === same[0]!.record.node);
     const numbered = same.filter((line) => numberOf(line) !== undefined);
     const byProcess = groupBy(numbered, ({ record }) => String(ownCrashes.filter(({ n }) => n < record.n).length));

@@ -5,8 +5,8 @@ import { eventWords, type OperationWords, type RecordOf, withoutImportPath } fro
 import { meanwhileText } from "../delays.ts";
 import { groupBy } from "../group-by.ts";
 import { type Clue, doublings, stepAt } from "./clue.ts";
-import { frameText } from "./crash.ts";
 import { distanceUs, type Focus } from "./focus.ts";
+import { frameText } from "./stacks.ts";
 
 type Delay = RecordOf<"delay">;
 

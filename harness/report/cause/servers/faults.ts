@@ -3,14 +3,18 @@
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
-import { formatRoughDuration, visible } from "../../words/text.ts";
+import { count, formatRoughDuration, ms, visible } from "../../words/text.ts";
 import { durationText, endOfStop } from "../faults/crash.ts";
 import { effectsOfFaults, type FaultEffects } from "../faults/effects.ts";
+import { brokenPairs, describeInputs, verbOf } from "../faults/steps.ts";
+import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
 import { type Clue, stepAt } from "./clue.ts";
-import { describeServerCrash, hasGraveLoss } from "./crash.ts";
+import { describeServerCrash } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
+import { hasGraveLoss } from "./losses.ts";
+import { stackText } from "./stacks.ts";
 
 export interface FaultClue extends Clue {
   /** "damage" changes a disk. "outage" cuts off or stops a node for a while. "latency" only makes messages late. */
@@ -28,12 +32,14 @@ interface Candidate extends Omit<FaultClue, "isRelevant"> {
 
 function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: TraceRecord, words: OperationWords): Candidate {
   const endUs = endOfStop(run.trace, record)?.atUs ?? record.atUs;
-  const common = { word: begin?.fault ?? record.kind, source: `${id} ${record.n}`, nodes: [record.node], endUs };
+  const common = { word: begin?.fault ?? record.kind, source: id, nodes: [record.node], endUs };
   if (record.kind === "crash") {
     const stepOf = (isFull: boolean): CauseStep => ({ ...stepAt(record, ""), ...describeServerCrash(run.trace, record, isFull) });
     return { ...common, kind: "crash", step: stepOf(false), full: stepOf(true) };
   }
-  const step = stepAt(record, `${eventWords(withoutFaultIds(run, record), words).text}${durationText(run.trace, record)}`);
+  const { text } = eventWords(withoutFaultIds(run, record), words);
+  const callers = stackText(record.stack);
+  const step = stepAt(record, `${text}${durationText(run.trace, record)}${callers === "" ? "" : `, in ${callers}`}`);
   if (record.kind === "disk" || record.kind === "wipe") return { ...common, kind: "damage", step };
   // A clock stays wrong until its fault ends.
   return { ...common, kind: "outage", step, endUs: record.kind === "clock" ? run.violation!.atUs : endUs };
@@ -47,8 +53,33 @@ function periodText(what: string): string {
   );
 }
 
+const maxLinks = 4;
+
+/** "cuts off 12 packets (n1 <-> n2, n3 -> n2)". The fate of a packet that several faults have met may be the work of another. */
+function packetsText(sends: readonly RecordOf<"send">[]): string {
+  const verbs = new Set(sends.filter(({ by }) => by!.length === 1).map(verbOf));
+  const [verb = "affects"] = verbs.size === 1 ? verbs : [];
+  const links = [...groupBy(sends, ({ node, to }) => String([node, to].sort())).values()].map((own) => {
+    const { node, to } = own[0]!;
+    return own.some((other) => other.node === to) ? [node, to].sort().join(" <-> ") : `${node} -> ${to}`;
+  });
+  return `${verb} ${count(sends.length, "packet")} (${links.length > maxLinks ? `on ${links.length} links` : links.sort().join(", ")})`;
+}
+
+/** What a fault without records on nodes did in the whole run. */
+function effectTexts(run: TracedRun, fault: FaultEffects): string[] {
+  const sends = run.trace.filter((record) => record.kind === "send").filter(({ by }) => by?.includes(fault.id));
+  const pairs = brokenPairs(run.trace, fault);
+  const texts = describeInputs(fault);
+  if (sends.length > 0) texts.push(packetsText(sends));
+  if (pairs.length > 0) texts.push(`breaks the connections between ${pairs.join(", and between ")}`);
+  const times = run.effects[fault.id] ?? 0;
+  return texts.length > 0 || times === 0 ? texts : [`takes effect ${times === 1 ? "once" : `${times} times`}`];
+}
+
 /** A fault of the network, or another one that leaves no record on a node. */
-function periodCandidate(run: TracedRun, { id, end, messages, inputs }: FaultEffects, begin: RecordOf<"fault">): Candidate {
+function periodCandidate(run: TracedRun, fault: FaultEffects, begin: RecordOf<"fault">): Candidate {
+  const { id, end, messages, inputs } = fault;
   const endUs = end?.atUs ?? run.violation!.atUs;
   const lasted = end !== undefined && endUs - begin.atUs > 1_000 ? `, for ${formatRoughDuration(endUs - begin.atUs)}` : "";
   // Another fault may lose a message that this one has slowed.
@@ -57,7 +88,7 @@ function periodCandidate(run: TracedRun, { id, end, messages, inputs }: FaultEff
     kind: isLatency ? "latency" : "outage",
     word: begin.fault ?? "fault",
     source: id,
-    step: stepAt(begin, `${periodText(withoutFaultIds(run, begin).what)}${lasted}`),
+    step: stepAt(begin, [`${periodText(withoutFaultIds(run, begin).what)}${lasted}`, ...effectTexts(run, fault)].join("; ")),
     nodes: [...messages.flatMap(({ node, to }) => [node, to]), ...inputs.map(({ node }) => node)],
     // An order, such as SIGTERM, is over when it has been given.
     endUs: messages.length === 0 && inputs.length > 0 ? inputs.at(-1)!.atUs : endUs,
@@ -71,7 +102,16 @@ function candidatesOf(run: TracedRun, fault: FaultEffects, words: OperationWords
   if (atNodes.length === 0) return begin === undefined || run.effects[id] === 0 ? [] : [periodCandidate(run, fault, begin)];
   const isEffect = (record: TraceRecord): boolean =>
     record.kind !== "delay" && !(record.kind === "disk" && record.says.startsWith("is spared"));
-  return atNodes.filter((record) => isInTime(record) && isEffect(record)).map((one) => effectCandidate(run, fault, one, words));
+  const effects = atNodes.filter((record) => isInTime(record) && isEffect(record));
+  // A full disk refuses one call after another. The first one at each place in the program stands for the rest.
+  const groups = groupBy(effects, (record) => ("isRefusal" in record ? `${record.node} ${stackText(record.stack)}` : record.n));
+  return [...groups.values()].map(([first, ...later]) => {
+    const candidate = effectCandidate(run, fault, first!, words);
+    if (later.length === 0) return candidate;
+    const endUs = later.at(-1)!.atUs;
+    const text = `${candidate.step.text}; it lacks space for ${count(later.length, "more call")} until ${ms(endUs)} ms`;
+    return { ...candidate, endUs, step: { ...candidate.step, text } };
+  });
 }
 
 /** The most telling first. `complaintAfter`: from 0 to 1, how unusual the log lines of a node are when it has come back from this crash. */

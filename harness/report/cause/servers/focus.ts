@@ -1,7 +1,8 @@
 /** Where to look for the cause of a server's failure: between which times, around which operations, and on which nodes. */
 
+import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import { responseTo, writersDuring } from "./responses.ts";
+import { fileWritesIn, recordsUntilResponse, responseTo } from "./responses.ts";
 
 /** A time in which something went wrong. */
 export interface Moment {
@@ -37,12 +38,16 @@ const lastShare = 0.3;
 /** A longer list of numbers would match by chance. */
 const maxNumbers = 4;
 
+/** The whole numbers in what a server has printed or returned. */
 export const numbersIn = (text: string): string[] => text.match(/(?<![\w.:#])\d+(?![\w:]|\.\d| m?s\b)/g) ?? [];
 
-/** A checker quotes whole operations, and repeats outside the quotes what matters of them. */
-function numbersOf(sentence: string): ReadonlySet<string> {
-  const candidates = [sentence, sentence.replace(/"[^"]*"/g, "")].map((text) => new Set(numbersIn(text)));
-  return candidates.find(({ size }) => size <= maxNumbers) ?? new Set();
+function numbersAmong(values: readonly unknown[]): ReadonlySet<string> {
+  const numbers = values
+    .flat()
+    .filter((value) => typeof value !== "object")
+    .map(String)
+    .filter((text) => /^\d+$/.test(text));
+  return new Set(numbers.length <= maxNumbers ? numbers : []);
 }
 
 export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
@@ -59,7 +64,8 @@ export function onsetOfStall({ history }: TracedRun, open: readonly RecordedOper
 }
 
 export function focusOf(run: TracedRun, { named, wrong, silent }: Finding): Focus {
-  const { atUs: toUs, data, check, sentence } = run.violation!;
+  const { atUs: toUs, data, check } = run.violation!;
+  const evidence = evidenceOf(run.violation!, run);
   const isStall = check === "liveness" && named.length > 0;
   const operations = isStall ? onsetOfStall(run, named) : named;
   const moments = operations.map((operation): Moment => {
@@ -69,14 +75,14 @@ export function focusOf(run: TracedRun, { named, wrong, silent }: Finding): Focu
   const firstUs = Math.min(toUs, ...moments.map(({ fromUs }) => fromUs));
   const earlier = isStall ? [] : named.filter((one) => one !== wrong);
   const suspect = typeof data?.["node"] === "string" ? data["node"] : (silent ?? (wrong && responseTo(run, wrong)?.node));
-  const holders = earlier.flatMap((one) => [responseTo(run, one)?.node ?? [], writersDuring(run, one).wrote].flat());
+  const holders = earlier.flatMap((one) => [responseTo(run, one) ?? [], fileWritesIn(recordsUntilResponse(run, one))].flat());
   return {
-    fromUs: earlier.length === 0 ? firstUs * (1 - lastShare) : firstUs,
+    fromUs: earlier.length === 0 ? Math.min(firstUs * (1 - lastShare), evidence.fromUs) : firstUs,
     toUs,
     moments: moments.length === 0 ? [{ fromUs: toUs, toUs }] : moments,
     suspect,
-    nodes: new Set([...(suspect === undefined ? [] : [suspect]), ...holders]),
-    numbers: isStall ? new Set() : numbersOf(sentence),
+    nodes: new Set([...(suspect === undefined ? [] : [suspect]), ...holders.map(({ node }) => node)]),
+    numbers: numbersAmong(evidence.values),
   };
 }
 

@@ -1,89 +1,84 @@
 /**
- * Ranks the log lines of a server's failure by their evidence: their level, a number of the violation, a counter that a crash has set back,
- * or a pattern that passing runs seldom printed. Those close to the failure or to a restart come first. The lines of declared facts are ranked by themselves.
+ * Ranks the log lines of a server's failure by their evidence: their level, a value of the violation, a counter that a crash has set back,
+ * or a pattern that passing runs seldom printed. What every healthy start or restart prints is none. Facts are ranked by themselves.
  */
 
 import { shareOfRuns } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { type LogLine, parseLogLine, patternOf } from "../../../text/log-lines.ts";
-import type { RecordOf } from "../../words/events.ts";
+import { restartPattern } from "../../../text/log-lines.ts";
 import { cut, visible } from "../../words/text.ts";
-import { endOfStop } from "../faults/crash.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
-import { doublings, stepAt } from "./clue.ts";
+import { stepAt } from "./clue.ts";
 import { decreasedCounters } from "./counters.ts";
 import { distanceUs, type Focus, nearness, numbersIn } from "./focus.ts";
+import { type Line, serverLines } from "./log-lines.ts";
 
-interface Line extends LogLine {
-  readonly record: RecordOf<"log">;
-  readonly pattern: string;
-  /** The declared fact that it is. */
-  readonly fact: string | undefined;
-}
-
-/** An evidence of 1 is weak, and counts only close to the failure. A warning that every run prints has that, as has any line if no passing runs are known. */
-const weights = { error: 3, warning: 2, unseen: 2.5, number: 1.5, decrease: 2 } as const;
-/** How long around an operation, and after a restart, a line is still about it. */
-const nearUs = 300_000;
+const weights = { error: 3, rare: 2.5, warning: 2, decrease: 2, value: 1.5, unknown: 1 } as const;
 /** With fewer passing runs, it means little that they lack a line. */
 const minRuns = 3;
-const max = { length: 165, weakLines: 3, firstLines: 40 } as const;
+/** The shares of passing runs up to which a line is rare, and from which it is routine. A run may end before its restart is complete. */
+const shares = { rare: 0.1, routine: 0.9 } as const;
+const max = { length: 165, lines: 20, unknownLines: 3 } as const;
 
-/** The lines that programs printed, without stack traces and without what the machine logs for a fault. */
-function linesOf({ trace, goals }: TracedRun, untilUs = Number.POSITIVE_INFINITY): Line[] {
-  return trace.flatMap((record): Line[] => {
-    if (record.kind !== "log" || record.atUs > untilUs || Object(trace[record.cause - 1]).breaks !== undefined) return [];
-    const next = trace[record.n];
-    const fact = next?.kind === "fact" && next.cause === record.cause && goals.includes(next.name) ? next.name : undefined;
-    if (fact === undefined && /^\s|^\S*$|^\S+\(.*\)$|^goroutine \d|^created by /.test(record.message)) return [];
-    const line = parseLogLine(record.message);
-    return [{ ...line, record, pattern: patternOf(line), fact }];
-  });
-}
-
-/** How much a line says by itself. */
-function evidenceIn(run: TracedRun, focus: Focus, lines: readonly Line[]): (line: Line) => number {
-  const { usualLogs, nearest, trace } = run;
-  const shareOf = usualLogs === undefined || usualLogs.runs < minRuns ? () => undefined : shareOfRuns(usualLogs);
-  const beginsAt = trace.find(({ kind }) => kind === "fault" || kind === "invoke")?.n ?? 0;
-  const ofStart = new Set(lines.filter(({ record }) => record.n < beginsAt).map(({ pattern }) => pattern));
-  const ofNearest = nearest && new Set(linesOf(nearest.run).map(({ pattern }) => pattern));
-  return ({ level, pattern, text, record }) => {
-    // A single digit, or a line from before, would match by chance.
-    const hasNumber = numbersIn(text).some((number) => number.length > 1 && focus.numbers.has(number));
-    const ofNumbers = hasNumber && record.atUs >= focus.fromUs ? weights.number : 0;
-    // Servers complain while they look for each other.
-    if (ofStart.has(pattern)) return ofNumbers;
+/** In how many passing runs a pattern was printed, the nearest one included. Undefined if that is not known. */
+function passingRunsWith({ usualLogs = { runs: 0, counts: [] }, nearest }: TracedRun): (pattern: string) => number | undefined {
+  const shareOf = usualLogs.runs === 0 ? () => 0 : shareOfRuns(usualLogs);
+  const ofNearest = new Set(nearest && serverLines(nearest.run).map(({ pattern }) => pattern));
+  if (nearest?.run.trace.some(({ kind }) => kind === "restart")) ofNearest.add(restartPattern);
+  return (pattern) => {
     const share = shareOf(pattern);
-    const rarity = 1 - (share ?? 0);
-    const ofLevel = level === "error" || level === "warning" ? weights[level] * (0.5 + 0.5 * rarity) : 0;
-    const differs = ofNearest?.has(pattern) === false && rarity > 0 ? 1 : 0;
-    // A line that a tenth of the passing runs print still sets this one apart.
-    const ofRarity = share === 0 ? weights.unseen : Math.min(1, rarity / 0.9) ** 2;
-    return (ofLevel + ofRarity + differs + ofNumbers) * (level === "debug" ? 0.5 : 1);
+    return share === undefined ? undefined : Math.round(share * usualLogs.runs) + Number(ofNearest.has(pattern));
   };
 }
 
-/** By line: the crash from which its node has just come back. A server may take seconds to start, so its first lines count too. */
-function recoveriesIn({ trace }: TracedRun, lines: readonly Line[]): ReadonlyMap<Line, TraceRecord> {
-  const recoveries = new Map<Line, TraceRecord>();
-  for (const crash of trace.filter(({ kind }) => kind === "crash")) {
-    const untilUs = (endOfStop(trace, crash) ?? crash).atUs + nearUs;
-    const later = lines.filter(({ record }) => record.node === crash.node && record.n > crash.n);
-    for (const [i, line] of later.entries()) {
-      if (i >= max.firstLines && line.record.atUs > untilUs) break;
-      recoveries.set(line, crash);
-    }
-  }
-  return recoveries;
+/** How much a line says by its pattern alone. Undefined for one that every healthy start or restart prints. */
+function patternWeights(run: TracedRun, lines: readonly Line[]): (line: Line) => number | undefined {
+  const runsWith = passingRunsWith(run);
+  const allRuns = (run.usualLogs?.runs ?? 0) + Number(run.nearest !== undefined);
+  const restartRuns = runsWith(restartPattern) ?? 0;
+  const ofStart = new Set(lines.filter(({ isOfFirstStart }) => isOfFirstStart).map(({ pattern }) => pattern));
+  return ({ level, pattern, crash }) => {
+    const count = runsWith(pattern);
+    const isOfRestart = crash !== undefined;
+    if (ofStart.has(pattern) || (isOfRestart && restartRuns > 0 && (count ?? 0) >= shares.routine * restartRuns))
+      return undefined;
+    const ofLevel = level === "error" || level === "warning" ? weights[level] : 0;
+    // A run without a restart lacks all the lines of one.
+    const runs = isOfRestart && ofLevel === 0 ? restartRuns : allRuns;
+    if (level === "debug" || (count ?? 0) > shares.rare * runs) return ofLevel;
+    if (count !== undefined && runs >= minRuns) return ofLevel + weights.rare;
+    // Nothing shows whether it is usual. What a restart reports as information mostly is.
+    return ofLevel > 0 || (level === "info" && isOfRestart) ? ofLevel : weights.unknown;
+  };
+}
+
+/** A single digit, or a line from before, would match by chance. */
+function hasValue({ text, record }: Line, { numbers, fromUs }: Focus): boolean {
+  if (record.atUs < fromUs) return false;
+  for (const number of numbers) if (number.length > 1 && text.includes(number) && numbersIn(text).includes(number)) return true;
+  return false;
+}
+
+/**
+ * Stands in for a declared fact such as `leader`: the rarest pattern that only one server printed at the first start, and that another
+ * one printed later.
+ */
+function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonly Line[] {
+  const candidates = [...byPattern.values()].filter((same) => {
+    const [first] = same;
+    if (!first!.isOfFirstStart || first!.level === "error" || first!.level === "warning") return false;
+    return same.find(({ record }) => record.node !== first!.record.node)?.isOfFirstStart === false;
+  });
+  return candidates.sort((a, b) => a.length - b.length)[0] ?? [];
 }
 
 /** `same`: all lines of its pattern. */
-function repeatsOf({ record }: Line, same: readonly Line[]): string {
+function repeatsOf({ record, text }: Line, same: readonly Line[]): string {
   const others = [...new Set(same.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
-  return same.length < 2 ? "" : ` (${same.length} times${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
+  const times = same.every((line) => line.text === text) ? `${same.length} times` : `one of ${same.length} such lines`;
+  return same.length < 2 ? "" : ` (${times}${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
 }
 
 function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {
@@ -94,13 +89,14 @@ function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {
 
 /** Of each declared fact, those in the time in question and the last one before it, such as the election of the leader of that time. */
 function rankFacts(lines: readonly Line[], focus: Focus): Line[] {
-  const scored = [...groupBy(lines, ({ fact }) => fact!).values()].flatMap((same) => {
+  const scored = [...groupBy(lines, ({ fact }) => fact).values()].flatMap((same) => {
     const before = same.findLast(({ record }) => record.atUs < focus.fromUs);
     const scoreOf = (line: Line): number =>
       nearness(focus, line.record.atUs) + Number(line.record.node === focus.suspect) + Number(line !== before);
     return same
       .filter((line) => line === before || line.record.atUs >= focus.fromUs)
       .sort((a, b) => scoreOf(b) - scoreOf(a))
+      .slice(0, max.lines)
       .map((line, i) => ({ line, score: scoreOf(line) - i }));
   });
   return scored.sort((a, b) => b.score - a.score).map(({ line }) => line);
@@ -116,52 +112,60 @@ export interface RankedLogs {
 
 /** `output`: lines that the story has anyway. */
 export function rankLogLines(run: TracedRun, focus: Focus, output: readonly string[]): RankedLogs {
-  const clients = new Set(run.history.map(({ client }) => client));
-  // A client's lines repeat its operations.
-  const all = linesOf(run, focus.toUs).filter(({ record }) => !clients.has(record.node));
-  const [evidenceOf, recoveries] = [evidenceIn(run, focus, all), recoveriesIn(run, all)];
-  const plain = all.filter(({ fact }) => fact === undefined);
-  const byPattern = groupBy(plain, ({ pattern }) => pattern);
-  const decreased = decreasedCounters(run.trace, plain);
+  const all = serverLines(run);
+  const weightOf = patternWeights(run, all);
+  const facts = all.filter(({ fact }) => fact !== undefined);
+  const byPattern = groupBy(
+    all.filter(({ fact }) => fact === undefined),
+    ({ pattern }) => pattern,
+  );
+  const decreased = decreasedCounters(run.trace, byPattern.values());
+  const printed = output.join("\n");
+  const ranked = [...byPattern.values()]
+    .flatMap((same) => bestOf(same, focus, weightOf, decreased) ?? [])
+    .sort(byEvidence)
+    .filter(({ line }) => !printed.includes(visible(line.record.message)));
+  const unknown = ranked.filter(({ weight, line }) => weight === weights.unknown && line.record.atUs >= focus.fromUs);
+  const shown = [...ranked.filter(({ weight }) => weight > weights.unknown), ...unknown.slice(0, max.unknownLines)];
   const remarkOn = (line: Line): string =>
     decreased.has(line)
       ? ` (it logged ${decreased.get(line)} before its restart)`
       : repeatsOf(line, byPattern.get(line.pattern)!);
-  const scored = plain.flatMap((line) => {
-    const { node, atUs } = line.record;
-    const evidence = evidenceOf(line) + (decreased.has(line) ? weights.decrease : 0);
-    const crash = recoveries.get(line);
-    const isNear = crash !== undefined || distanceUs(focus, atUs) <= nearUs;
-    const isInFocus = atUs >= focus.fromUs && (focus.suspect === undefined || focus.nodes.has(node));
-    if (evidence < 1 || (evidence === 1 && !(isNear && isInFocus))) return [];
-    // A line that is repeated many times is the noise of a lasting condition.
-    const repetition = 1 + doublings(byPattern.get(line.pattern)!.length) / 3;
-    // One with the address of a connection usually only echoes a fault.
-    const weight = evidence / repetition / (/\b\d+(?:\.\d+){3}:\d/.test(line.text) ? 2 : 1);
-    const factors = [
-      atUs >= focus.fromUs ? 1 : 0.6,
-      focus.nodes.has(node) ? 1.5 : 1,
-      node === focus.suspect ? 1.3 : 1,
-      crash === undefined ? 1 : 1.5,
-      1 + nearness(focus, atUs) / 2,
-    ];
-    return [
-      { line, crash, weight, isWeak: evidence === 1, score: factors.reduce((product, factor) => product * factor, weight) },
-    ];
-  });
-  scored.sort((a, b) => b.score - a.score);
-  const printed = output.join("\n");
-  const best = [...groupBy(scored, ({ line }) => line.pattern).values()]
-    .map(([first]) => first!)
-    .filter(({ line }) => !printed.includes(visible(line.record.message)));
-  const surplus = new Set(best.filter(({ isWeak }) => isWeak).slice(max.weakLines));
   return {
-    logs: best.filter((one) => !surplus.has(one)).map(({ line }) => stepOf(line, remarkOn(line))),
-    facts: rankFacts(
-      all.filter(({ fact }) => fact !== undefined),
-      focus,
-    ).map((line) => stepOf(line)),
-    complaintAfter: (crash) =>
-      Math.min(1, Math.max(0, ...best.filter((one) => one.crash === crash).map(({ weight }) => weight / weights.error))),
+    logs: shown.slice(0, max.lines).map(({ line }) => stepOf(line, remarkOn(line))),
+    facts: rankFacts(facts.length > 0 ? facts : takeoverLines(byPattern), focus).map((line) => stepOf(line)),
+    complaintAfter: (crash) => Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
   };
+}
+
+interface WeighedLine {
+  readonly line: Line;
+  readonly weight: number;
+  /** From the nearest moment of the failure. */
+  readonly distanceUs: number;
+}
+
+const byEvidence = (a: WeighedLine, b: WeighedLine): number => b.weight - a.weight || a.distanceUs - b.distanceUs;
+
+/** The line that stands for all of one pattern. Undefined if none is evidence. */
+function bestOf(
+  same: readonly Line[],
+  focus: Focus,
+  weightOf: (line: Line) => number | undefined,
+  decreased: ReadonlyMap<Line, number>,
+): WeighedLine | undefined {
+  let best: WeighedLine | undefined;
+  for (const lines of groupBy(same, ({ crash }) => crash === undefined).values()) {
+    const ofPattern = weightOf(lines[0]!);
+    for (const line of lines) {
+      const isRoutine = ofPattern === undefined && (line.crash !== undefined || line.isOfFirstStart);
+      let weight = ofPattern ?? 0;
+      if (decreased.has(line)) weight += weights.decrease;
+      if (!isRoutine && hasValue(line, focus)) weight += weights.value;
+      if (weight === 0) continue;
+      const weighed = { line, weight, distanceUs: distanceUs(focus, line.record.atUs) };
+      if (best === undefined || byEvidence(weighed, best) < 0) best = weighed;
+    }
+  }
+  return best;
 }

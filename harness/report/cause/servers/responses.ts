@@ -2,7 +2,9 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { ms } from "../../words/text.ts";
+import type { RecordOf } from "../../words/events.ts";
+import { ms, visible } from "../../words/text.ts";
+import { groupBy } from "../group-by.ts";
 
 function recordsDuring({ trace }: TracedRun, { id }: RecordedOperation): readonly TraceRecord[] {
   const isOwn = (record: TraceRecord, kind: string): boolean => record.kind === kind && "op" in record && record.op === id;
@@ -13,36 +15,59 @@ function recordsDuring({ trace }: TracedRun, { id }: RecordedOperation): readonl
 /** The record in which a server sent the last data that the client received before the operation ended. */
 export function responseTo(run: TracedRun, operation: RecordedOperation): TraceRecord | undefined {
   if (operation.outcome === "info") return undefined;
-  const last = recordsDuring(run, operation).findLast(
-    (record) => record.kind === "deliver" && record.node === operation.client && (record.tcp ?? "data") === "data",
-  );
-  return last && run.trace[last.cause - 1];
+  const received = recordsDuring(run, operation)
+    .filter((record) => record.kind === "deliver")
+    .filter(({ node, tcp = "data" }) => node === operation.client && tcp === "data");
+  const last = received.at(-1);
+  if (last === undefined) return undefined;
+  // Another server may have sent something else, such as a heartbeat, before the client went on.
+  const isCertain = last.atUs === operation.returnedAtUs || received.every(({ from }) => from === last.from);
+  return isCertain ? run.trace[last.cause - 1] : undefined;
 }
 
-/** The servers that wrote to a file between the request and the response, and those of them that also synced such a file in that time. */
-export function writersDuring(run: TracedRun, operation: RecordedOperation): { wrote: string[]; synced: string[] } {
+/** The records between the request and the moment at which the response was sent. */
+export function recordsUntilResponse(run: TracedRun, operation: RecordedOperation): TraceRecord[] {
   const sentN = responseTo(run, operation)?.n ?? Number.POSITIVE_INFINITY;
-  const files = new Map<string, Set<string>>();
-  const synced = new Set<string>();
-  for (const record of recordsDuring(run, operation)) {
-    const { node, n } = record;
-    if (n > sentN) break;
-    if (record.kind === "append" && record.log.startsWith("/")) files.set(node, (files.get(node) ?? new Set()).add(record.log));
-    else if (record.kind === "sync" && files.has(node) && (record.of === undefined || files.get(node)!.has(record.of)))
-      synced.add(node);
-  }
-  return { wrote: [...files.keys()].sort(), synced: [...synced].sort() };
+  return recordsDuring(run, operation).filter(({ n }) => n < sentN);
 }
 
-function storedText(run: TracedRun, operation: RecordedOperation): string {
-  const { wrote, synced } = writersDuring(run, operation);
-  if (wrote.length === 0) return "";
-  const text = `; before that response, ${wrote.join(", ")} wrote to disk`;
-  if (synced.length === 0) return `${text} without a sync`;
-  return synced.length === wrote.length ? `${text} and synced` : `${text}, and ${synced.join(", ")} synced`;
+export function fileWritesIn(records: readonly TraceRecord[]): RecordOf<"append">[] {
+  return records.filter((record) => record.kind === "append").filter(({ value }) => "bytes" in Object(value));
 }
 
-/** ", from n2; before that response, n1, n2 wrote to disk, and n2 synced": what follows the result of an operation. */
+const maxFiles = 2;
+
+/** "to wal and synced that, and to LOG without a sync", for the records of one node. Empty if it wrote nothing. */
+function writtenText(records: readonly TraceRecord[]): string {
+  const syncs = records.filter((record) => record.kind === "sync");
+  const durable = new Set(syncs.flatMap(({ covers = [] }) => covers));
+  const stateOf = (writes: readonly RecordOf<"append">[]): string => {
+    const unsynced = writes.filter(({ n }) => !durable.has(n));
+    if (unsynced.length === 0) return "and synced that";
+    if (unsynced.length < writes.length) return "and synced a part of that";
+    const sync = syncs.findLast(({ of, n }) => of === writes[0]!.log && n > writes[0]!.n);
+    return sync === undefined ? "without a sync" : "with a sync that did not store it";
+  };
+  const byPath = groupBy(fileWritesIn(records), ({ log, path = log }) => path);
+  const nameOf = (path: string): string => {
+    const name = path.slice(path.lastIndexOf("/"));
+    return visible([...byPath.keys()].some((other) => other !== path && other.endsWith(name)) ? path : name.slice(1));
+  };
+  const parts = [...groupBy([...byPath.keys()], (path) => stateOf(byPath.get(path)!))].map(
+    ([state, paths]) => `to ${paths.length > maxFiles ? `${paths.length} files` : paths.map(nameOf).join(" and ")} ${state}`,
+  );
+  return parts.join(", and ");
+}
+
+/** "n1, n2 wrote to wal and synced that; n3 wrote to wal without a sync". Empty if these records have no write. */
+export function storedText(records: readonly TraceRecord[]): string {
+  const byNode = groupBy(records, ({ node }) => node);
+  const byText = groupBy([...byNode.keys()].sort(), (node) => writtenText(byNode.get(node)!));
+  byText.delete("");
+  return [...byText].map(([text, nodes]) => `${nodes.join(", ")} wrote ${text}`).join("; ");
+}
+
+/** ", from n2; before that response, n2 wrote to wal without a sync": what follows the result of an operation. */
 export function servedText(run: TracedRun, operation: RecordedOperation, isEarlierWrite: boolean): string {
   const response = responseTo(run, operation);
   if (response === undefined) return "";
@@ -51,5 +76,6 @@ export function servedText(run: TracedRun, operation: RecordedOperation, isEarli
   const from = `, from ${response.node}${outlives ? `, which sent it at ${ms(response.atUs)} ms, before it went down` : ""}`;
   // What was on the disk matters only if a crash has lost something.
   const hasLoss = crashes.some((crash) => crash.kind === "crash" && (crash.losses ?? []).length > 0);
-  return isEarlierWrite && hasLoss ? `${from}${storedText(run, operation)}` : from;
+  const stored = isEarlierWrite && hasLoss ? storedText(recordsUntilResponse(run, operation)) : "";
+  return stored === "" ? from : `${from}; before that response, ${stored}`;
 }

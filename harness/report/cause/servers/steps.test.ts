@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ServerTotals } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import { hashText } from "../../../sim/core/chance.ts";
-import { parseLogLine, patternOf } from "../../../text/log-lines.ts";
+import { parseLogLine, patternOf, restartPattern } from "../../../text/log-lines.ts";
 import type { Op } from "../../../workloads/workload.ts";
 import { storyFile } from "../../failure/story.ts";
 import { reportedRun } from "../../reported-run.ts";
@@ -38,26 +38,26 @@ const many = (count: number, make: (i: number) => readonly Fields[]): Fields[] =
 /** The story.txt of a run with these records, one every 10 ms. The finding names every operation but maintenance. Each passing run has printed `usual`. */
 function storyText(records: readonly Fields[], usual: readonly string[] = [], fields: Fields = {}): string {
   const trace = records.map((record, i): Fields & { atUs: number } => {
-    const cause = record["kind"] === "deliver" ? records.lastIndexOf(respond, i) + 1 : 0;
+    const cause = record["kind"] === "deliver" ? records.slice(0, i).findLastIndex(({ kind }) => kind === "send") + 1 : 0;
     return { n: i + 1, atUs: 10_000 * i, cause, ...record };
   });
   const operations = trace
     .filter(({ kind }) => kind === "invoke")
-    .map(({ op, input, atUs }) => {
+    .map(({ op, input, atUs, node }) => {
       const end = trace.find((one) => one["kind"] === "return" && one["op"] === op);
-      const { outcome = "info", output, atUs: returnedAtUs = Number.POSITIVE_INFINITY }: Fields = end ?? {};
-      return { id: op, client: "c1", input: input as Op, outcome, output, invokedAtUs: atUs, returnedAtUs };
+      const { outcome = "info", output, reason, atUs: returnedAtUs = Number.POSITIVE_INFINITY }: Fields = end ?? {};
+      return { id: op, client: node, reason, input: input as Op, outcome, output, invokedAtUs: atUs, returnedAtUs };
     });
   const history = operations.filter(({ input }) => input["maintenance"] !== true);
   const totals = new ServerTotals();
-  const logPatterns = usual.map((line) => hashText(patternOf(parseLogLine(line))));
+  const logPatterns = usual.map((line) => hashText(line === restartPattern ? line : patternOf(parseLogLine(line))));
   for (let i = 0; i < 5; i++) totals.add({ facts: {}, logPatterns, workUs: 0 }, true);
   const faults = trace.filter(({ kind }) => kind === "fault");
   const run = {
     ...{ world: "app", seed: 1, digest: "0", activity: {}, states: [], goals: ["leader"], effects: {}, trace, history },
     maintenance: operations.filter((one) => !history.includes(one)),
-    violation: { check: "watches", atUs: trace.at(-1)!.atUs, sentence: "c1 missed revision 57 at 80 ms" },
-    judgements: [{ check: "watches", evidence: { core: history.map((_, i) => i) } }],
+    violation: { check: "watches", atUs: trace.at(-1)!.atUs, sentence: "c1 missed a revision after 80 keys" },
+    judgements: [{ check: "watches", evidence: { core: history.map((_, i) => i), anomalies: [{ values: [57] }] } }],
     plan: { operations: operations.map(({ id, input }) => ({ id, op: input })), faults },
     usualLogs: totals.usualLogs(),
     ...fields,
@@ -78,7 +78,7 @@ function story(records: readonly Fields[], usual: readonly string[] = []): strin
 }
 
 it("shows a counter that a crash has set back, and no other number", () => {
-  const usual = ["in term 1", "at index 1", "uses slot 1", "forks pid 1", "has 1 of 2 keys"];
+  const usual = [restartPattern, "in term 1", "at index 1", "uses slot 1", "forks pid 1", "has 1 of 2 keys"];
   const printed = (term: number, index: number, slot: number) =>
     [`in term ${term}`, `at index ${index}`, `uses slot ${slot}`, `forks pid ${term}`, `has ${term} of 9 keys`].map((line) =>
       log(line),
@@ -132,7 +132,7 @@ it("tells an early power cut that lost data in full, however many delays follow"
         { name: "os.Rename", isLibrary: true },
         { name: "pebble.Open", line: "pebble/open.go:88" },
       ],
-      losses: [{ path: "/data/wal/7.log", what: "lost", record: "/data/tmp", writes: [3], bytes: 41 }],
+      losses: [{ path: "/data/wal/7.log", what: "lost", record: "/data/tmp", records: [1], bytes: 41 }],
     }),
     ...many(40, (i) => delay(`delay-${i}`, "kv.go:7")),
   ]);
@@ -159,37 +159,27 @@ it("tells the crashes of a server that has failed in full, before those of other
   expect(text).toContain("during db.Replay");
 });
 
-const names = (value: Fields) => ({ kind: "write", node: "kv1", record: "/data/", value, site: "db.go:9" });
+const names = (change: Fields) => ({ kind: "write", node: "kv1", record: "/data/", change, site: "db.go:9" });
 
 it("names a renamed file by its present path, and leaves out a stack without frames", () => {
   const lines = story([
-    names({ wal: { id: "/data/wal.tmp" } }),
-    { kind: "append", node: "kv1", log: "/data/wal.tmp", index: 0, value: { bytes: "a" }, stack: [{ name: "put" }] },
+    {
+      kind: "append",
+      node: "kv1",
+      log: "/data/wal.tmp",
+      path: "/data/wal",
+      index: 0,
+      value: { bytes: "a" },
+      stack: [{ name: "put" }],
+    },
     ...crash("kill-1", { how: "kill", stack: [] }),
   ]);
-  expect(lines.slice(1, -1)).toEqual(["after writing to /data/wal in put"]);
-});
-
-it("says that a rename is undone, but does not take a link or a new file for one", () => {
-  const [db, temporary] = [{ id: "/data/db" }, { id: "/data/db.tmp" }];
-  const lossesAfter = (value: Fields, ...losses: readonly (readonly [string, string])[]): string[] =>
-    story([
-      names({ db, "db.tmp": temporary }),
-      names(value),
-      ...crash("cut", { losses: losses.map(([path, what]) => ({ path, what, record: "/data/" })) }),
-    ]).slice(1, -1);
-  expect(lossesAfter({ db: temporary }, ["/data/db.tmp", "back"], ["/data/db", "replaced"])).toEqual([
-    "db.go:9 renamed /data/db.tmp to db at 10.000 ms, its directory never synced; the rename is undone",
-  ]);
-  for (const id of ["/data/db", "/data/new (2)"])
-    expect(lossesAfter({ db, "db.tmp": temporary, new: { id } }, ["/data/new", "missing"])).toEqual([
-      "db.go:9 created /data/new at 10.000 ms, its directory never synced; it is gone",
-    ]);
+  expect(lines.slice(1, -1)).toEqual(["after writing to /data/wal in put, at 0.000 ms"]);
 });
 
 it("says that a response had left before the crash, and counts no sync that came after it", () => {
-  const append = { kind: "append", node: "kv1", log: "/data/wal", index: 0, value: {} };
-  const sync = { kind: "sync", node: "kv1", of: "/data/wal" };
+  const append = { kind: "append", node: "kv1", log: "/data/wal", index: 0, value: { bytes: "a" } };
+  const sync = { kind: "sync", node: "kv1", of: "/data/wal", covers: [2] };
   const lines = story([
     invoke("o1", "put"),
     append,
@@ -200,7 +190,7 @@ it("says that a response had left before the crash, and counts no sync that came
     ...operation("o2", "get"),
   ]);
   expect(lines).toContain(
-    "put -> ok, from kv1, which sent it at 20.000 ms, before it went down; before that response, kv1 wrote to disk without a sync",
+    "put -> ok, from kv1, which sent it at 20.000 ms, before it went down; before that response, kv1 wrote to wal without a sync",
   );
 });
 
@@ -266,13 +256,12 @@ it("counts no bias as a fault, and says how many operations came before the viol
 it("tells a torn write before removed files that are back, and the last change where the crash has no stack", () => {
   const removed = ["a", "b", "c"].map((name) => ({ path: `/data/${name}`, what: "back", record: "/data/" }));
   const lines = story([
-    names({ a: { id: "/data/a" } }),
-    { ...names({ a: { id: "/data/a" }, wal: { id: "/data/wal" } }), stack: [{ name: "db.Open", line: "open.go:8" }] },
-    ...crash("cut", { losses: [...removed, { path: "/data/log", what: "torn", record: "/data/log", bytes: 9 }] }),
+    { ...names({ call: "create", path: "/data/wal" }), stack: [{ name: "db.Open", line: "open.go:8" }] },
+    ...crash("cut", { losses: [...removed, { path: "/data/log", what: "torn", record: "/data/log", bytes: 9, keptBytes: 4 }] }),
   ]);
   expect(lines.slice(1, 3)).toEqual([
-    "after putting /data/wal in place in db.Open (open.go:8)",
-    "it wrote 9 bytes to /data/log, never synced; torn",
+    "after creating /data/wal in db.Open (open.go:8), at 0.000 ms",
+    "it wrote 9 bytes to /data/log, never synced; torn: 5 of them are lost",
   ]);
 });
 
@@ -284,4 +273,66 @@ it("blames a stall on the server that the waiting client asks, and shows its las
   }).replace(/\s+/g, " ");
   expect(text).toContain("kv1 is the server that c1 asked last, and last sent data to it at 10.000 ms.");
   expect(text).toContain("put -> ok, from kv1; the clients that wait have no later success");
+});
+
+const logsIn = (lines: readonly string[]): string[] => lines.filter((line) => /^(?:logs|warns)/.test(line));
+
+it("leaves out what healthy restarts print, and takes runs without a restart for no comparison", () => {
+  const routine = ["[INF] loaded 57 keys", "[WRN] not shut down properly"];
+  const records = [...operation("o1", "put"), ...crash("cut"), ...[...routine, "[INF] skips a record"].map((line) => log(line))];
+  expect(logsIn(story(records, [restartPattern, ...routine]))).toEqual(["logs: skips a record"]);
+  expect(logsIn(story(records))).toEqual(["logs: loaded 57 keys", "warns: not shut down properly"]);
+});
+
+it("shows the line of a pattern that is nearest to the failure, and does not call the others equal", () => {
+  const slow = (i: number) => [log(`[WRN] slow disk ${i}`)];
+  const lines = story([begin("f", "pause"), ...many(3, slow), ...operation("o1", "put"), log("up"), ...slow(3)]);
+  expect(logsIn(lines)).toEqual(["warns: slow disk 2 (one of 4 such lines)"]);
+});
+
+it("shows a line with which one server takes the place of another, but none that all print at their start", () => {
+  const start = [log("is up"), log("is up", "kv2"), log("leads term 1")];
+  const text = storyText([...start, ...operation("o1", "put"), log("is up", "kv2"), log("leads term 2", "kv2")]);
+  expect(text).toMatch(/kv1 +logs: leads term 1.*kv2 +logs: leads term 2/s);
+  expect(text).not.toContain("is up");
+});
+
+it("shows every transaction of a long cycle, and each fault with what it did", () => {
+  const core = Array.from({ length: 40 }, (_, i) => i);
+  const refusal = { kind: "disk", node: "kv1", by: "full", says: "fails to write", isRefusal: true, stack: [{ name: "save" }] };
+  const cutOff = { ...respond, to: "kv2", fate: "cut", by: ["split"] };
+  const faults = [begin("full", "full-disk"), refusal, refusal, begin("split", "partition"), cutOff, cutOff];
+  const judgements = [{ check: "watches", evidence: { core, anomalies: [{ cycle: [] }] } }];
+  const text = storyText([...faults, ...many(40, (i) => operation(`o${i}`, "txn"))], [], { judgements });
+  expect(text.match(/txn -> ok/g)).toHaveLength(40);
+  expect(text).toContain("fails to write (full), in save; it lacks space for 1 more call until 20.000 ms");
+  expect(text).toContain("partition; cuts off 2 packets (kv1 -> kv2)");
+});
+
+it("says who has worked since the heal, with each distinct error of that time", () => {
+  const failure = (op: string, reason: string) => [
+    { ...invoke(op, "get"), node: "c2" },
+    { ...respond, node: "c2", to: "kv1" },
+    { kind: "return", node: "c2", op, outcome: "fail", reason },
+  ];
+  const records = [
+    ...["kv1", "kv2"].map((node) => ({ kind: "start", node })),
+    ...failure("o1", "refused"),
+    { kind: "heal", node: "" },
+    ...operation("o2", "put"),
+    ...["no leader", "busy", "no leader"].flatMap((reason, i) => failure(`p${i}`, reason)),
+    log("[ERR] no quorum", "kv2"),
+  ];
+  const text = storyText(records, [], { violation: { check: "liveness", atUs: 900_000, sentence: "" } });
+  expect(text.replace(/\s+/g, " ")).toContain("has served other clients since the heal (c1)");
+  expect(/Since the heal.*?\n\n/s.exec(text)![0].trim().split("\n  ")).toEqual([
+    "Since the heal at 50.000 ms:",
+    "c1: 1 of 1 operation succeeded, the last at 90.000 ms",
+    "c2: 0 of 3 operations succeeded",
+    "kv1: responded to successful operations of c1",
+    "kv2: sent no data",
+    "c2 got 2 times: no leader",
+    "c2 got once: busy",
+    "kv2 logged once: no quorum",
+  ]);
 });

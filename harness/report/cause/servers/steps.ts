@@ -3,6 +3,7 @@
  * their maintenance and their logs. Each kind is ranked by itself, and the kinds take turns until the story is full.
  */
 
+import { evidenceOf } from "../../../run/evidence.ts";
 import { faultCount } from "../../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { OperationWords } from "../../words/events.ts";
@@ -26,12 +27,13 @@ export interface ServerOptions extends Finding {
 }
 
 /** With no more faults than this, each is shown, whatever it did. */
-const fewFaults = 3;
+const fewFaults = 5;
 /** A plan with no more operations than this has been shrunk, so most of them are needed. */
 const fewOperations = 15;
+const requiredOperations = 3;
 const all = Number.POSITIVE_INFINITY;
 
-/** Each turn tries the best steps of one kind, up to this many. `needed` has one step for each fault of a small plan. */
+/** Each turn tries the best steps of one kind, up to this many. `needed` has the further effects of the faults of a small plan. */
 const turns = [
   ["operations", 8],
   ["acts", 4],
@@ -67,6 +69,7 @@ const turns = [
   ["outages", 4],
   ["delays", 8],
   ["others", all],
+  ["fullCrashes", 5],
 ] as const;
 
 type Kind = (typeof turns)[number][0];
@@ -82,10 +85,14 @@ function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], sho
       .filter((own) => !own.some(({ step }) => shown.has(step.n)))
       .map((own) => own.reduce((first, one) => (one.step.n < first.step.n ? one : first))),
   ) as [Clue[], Clue[]];
-  const omitted = [...lostFaults, ...lostOperations];
+  // One fault may stop several nodes.
+  const lostSources = new Set(lostFaults.map(({ source }) => source));
+  const lostCrashes = faults.filter((clue) => "full" in clue && !shown.has(clue.step.n) && !lostSources.has(clue.source));
+  const omitted = [...lostFaults, ...lostCrashes, ...lostOperations];
   if (omitted.length === 0) return [];
   const totals = [
     ...(lostFaults.length === 0 ? [] : [count(lostFaults.length, "more fault")]),
+    ...(lostCrashes.length === 0 ? [] : [`${count(lostCrashes.length, "more stop")} by the faults shown`]),
     ...(lostOperations.length === 0 ? [] : [count(lostOperations.length, "more operation")]),
   ];
   const kinds = [...groupBy(omitted, ({ word }) => word)].map(([word, { length }]) => `${length} ${word}`);
@@ -128,7 +135,7 @@ export function serverSteps(
     stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
     requests: requestSteps(run, words, focus, stepsOf([...ofKind("crash"), ...relevantDelays.slice(0, 1)])),
     others: run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
-    needed: isSmall ? stepsOf(firstOfEach([...faults, ...delays], ({ source }) => source)) : [],
+    needed: isSmall ? stepsOf(faults) : [],
     damage: stepsOf(ofKind("damage")),
     crashes: stepsOf(ofKind("crash")),
     fullCrashes: faults.flatMap(({ full }) => full ?? []),
@@ -146,7 +153,12 @@ export function serverSteps(
     ...omittedSteps([...faults, ...delays], maintenanceInFocus, steps),
     ...steps.values(),
   ];
-  let shown = new Map<number, CauseStep>();
+  // These are shown even if the story then is too long.
+  const required = [
+    ...ranked.operations.slice(0, evidenceOf(run.violation!, run).isCycle ? all : requiredOperations),
+    ...(isSmall ? stepsOf(firstOfEach([...faults, ...delays], ({ source }) => source)) : []),
+  ];
+  let shown = new Map(required.map((step) => [step.n, step]));
   for (const [kind, max] of turns)
     for (const step of ranked[kind].slice(0, max)) {
       if (shown.has(step.n) && kind !== "fullCrashes") continue;

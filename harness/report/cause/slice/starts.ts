@@ -1,5 +1,6 @@
 /** Where the slice of a run begins: at what the violation names, and at what the faults did. */
 
+import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { messageName } from "../../words/messages.ts";
@@ -87,10 +88,12 @@ function lastChangeOf({ all }: Events, node: string, path: unknown): Event | und
 }
 
 /** The results of the operations, their data, and the state of the nodes that responded. If the violation names none, the last ones are used. */
-function startsOfOperations({ violation }: TracedRun, events: Events, operations: readonly RecordedOperation[]): Link[] {
+function startsOfOperations(run: TracedRun, events: Events, operations: readonly RecordedOperation[]): Link[] {
+  const { violation } = run;
+  const later = evidenceOf(violation!, run).isCycle ? operations : operations.slice(1 - maxOperations);
   const resultIn = ({ effects }: Event) => effects.find((effect) => effect.kind === "return");
   const responses = events.all.filter(resultIn);
-  const named = [...new Set([...operations.slice(0, 1), ...operations.slice(1 - maxOperations)])].map(({ id, output }) => {
+  const named = [...new Set([...operations.slice(0, 1), ...later])].map(({ id, output }) => {
     const invocation = events.all.find(({ record }) => record.kind === "invoke" && record.op === id);
     const end = responses.find((event) => resultIn(event)!.op === id) ?? invocation;
     return { end, data: addValues(new Set(invocation?.values), output) };

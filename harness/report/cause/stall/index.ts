@@ -7,6 +7,7 @@ import { type Activity, activityOf } from "./activity.ts";
 import { describeMessages } from "./messages.ts";
 import { findMissingResponses } from "./missing-responses.ts";
 import { describeRepeat, findRepeats, type Repeat } from "./repeats.ts";
+import { sinceHeal } from "./since-heal.ts";
 import { describeNode } from "./standstill.ts";
 import { findSuspect } from "./suspect.ts";
 
@@ -33,6 +34,8 @@ export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]
   const activity = activityOf(run, (run.world ?? "protocol") === "protocol");
   const withoutResponse = findMissingResponses(activity);
   const suspect = findSuspect(activity, withoutResponse, operations);
+  const isApp = run.world === "app" && run.violation?.check === "liveness";
+  const progress = isApp ? sinceHeal(activity, suspect?.node) : undefined;
   // The requests of clients matter only if they are refused again and again. In a run that diverged, they are only the final reads.
   const repeats = findRepeats(activity, suspect?.node).filter(({ sends: [first], responses }) =>
     activity.clients.has(first!.node)
@@ -52,16 +55,20 @@ export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]
   const loop = repeats.find(({ isLoop }) => isLoop);
   const sentences = [
     ...(suspect === undefined ? [] : [`${suspect.node} ${suspect.finding}.`]),
+    ...(progress?.sentence === undefined ? [] : [progress.sentence]),
     ...(loop === undefined ? [] : [`After the faults had ended, ${describeRepeat(loop)}.`]),
   ];
   const exchanges = {
     title: `Repeated from ${ms(activity.calmUs)} ms, when no fault was left, to the end`,
     lines: repeatLines(repeats),
   };
+  // A complete server shows no state, and its segments say nothing to a reader.
+  const details = run.activity === undefined ? [...sections, exchanges] : [];
+  if (progress !== undefined) details.unshift({ title: progress.title, lines: progress.lines });
   return {
     sentence: sentences.length === 0 ? undefined : sentences.join(" "),
     suspect: suspect?.node,
-    sections: [...sections, exchanges].filter(({ lines }) => lines.length > 0),
+    sections: details.filter(({ lines }) => lines.length > 0),
   };
 }
 

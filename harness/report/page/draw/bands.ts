@@ -25,29 +25,36 @@ export function drawBands(
   strips: readonly (readonly FaultBand[])[],
   x: (us: number) => number,
 ): void {
+  // One path is filled once, so overlapping faults are no darker than a single one.
+  const top = ticksHeight + strips.length * stripHeight - 3;
+  pen.beginPath();
+  for (const { fromUs, toUs, effects } of strips.flat())
+    if (effects !== 0) pen.rect(x(fromUs), top, Math.max(2, x(toUs) - x(fromUs)), height - top);
+  pen.fillStyle = colours.band;
+  pen.globalAlpha = 0.16;
+  pen.fill();
+  pen.globalAlpha = 1;
   for (const [row, strip] of strips.entries()) {
-    for (const [i, { id, isUnnamed, what, where, fromUs, toUs }] of strip.entries()) {
+    for (const [i, { id, isUnnamed, what, where, fromUs, toUs, effects }] of strip.entries()) {
       const [from, to] = [x(fromUs), Math.max(x(fromUs) + 2, x(toUs))];
       if (to < gutter || from > width) continue;
       const y = ticksHeight + row * stripHeight;
       pen.fillStyle = colours.band;
-      pen.globalAlpha = 0.16;
-      pen.fillRect(from, y, to - from, height - y);
-      pen.globalAlpha = 0.55;
+      pen.globalAlpha = effects === 0 ? 0.12 : 0.55;
       pen.fillRect(from, y, to - from, stripHeight - 3);
       pen.globalAlpha = 1;
       pen.strokeStyle = colours.band;
       pen.lineWidth = 1;
       pen.setLineDash([3, 3]);
-      line(pen, from, y, from, height);
-      if (toUs > fromUs) line(pen, to, y, to, height);
+      if (effects !== 0) for (const edge of toUs > fromUs ? [from, to] : [from]) line(pen, edge, top, edge, height);
       pen.setLineDash([]);
       // The label may extend to the next fault.
       const start = Math.max(from, gutter);
       const next = strip[i + 1];
       const end = next === undefined ? width : Math.min(width, Math.max(gutter, x(next.fromUs)));
-      const whole = `${isUnnamed ? "" : `${id}: `}${what}${where === undefined ? "" : ` (${where})`}`;
-      const name = fitLabel(pen, whole, isUnnamed ? what.split(/[: ]/)[0]! : id, end - start - 12);
+      const prefix = effects === 0 ? "no effect: " : "";
+      const whole = `${prefix}${isUnnamed ? "" : `${id}: `}${what}${where === undefined ? "" : ` (${where})`}`;
+      const name = fitLabel(pen, whole, prefix + (isUnnamed ? what.split(/[: ]/)[0]! : id), end - start - 12);
       pen.fillStyle = colours.ink;
       if (name !== "") pen.fillText(name, start + 4, y + (stripHeight - 3) / 2);
     }
