@@ -2,7 +2,7 @@
  * Forecasts whether more seeds are worth their time: if a bug has stayed hidden so far, how likely the next 10,000 are to find it.
  *
  * While most runs still behave in a new way, a hidden bug is usually just rare. Once runs only repeat each other, it is usually out of the
- * scenario's reach, and no number of seeds helps. `npm run bench:forecast` fits the model on half of all mutants and tests it on the others.
+ * scenario's reach, and no number of seeds helps. `npm run bench -- forecast` fits the model on half of all mutants and tests it on the others.
  */
 
 import type { Run } from "../run/run.ts";
@@ -52,7 +52,7 @@ export interface Coefficients {
   readonly novelty: number;
 }
 
-/** As `npm run bench:forecast` prints them. */
+/** As `npm run bench -- forecast` prints them. */
 export const fitted: Coefficients = { intercept: -19.07, novelty: 18.66 };
 
 /** The probability, from 0 to 1, that the next seeds find a bug which this campaign has missed. */

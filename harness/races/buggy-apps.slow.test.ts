@@ -1,4 +1,4 @@
-/** A slice of `npm run bench:api`: with only what `init` writes, a project's bug is found, and its corrected twin holds. */
+/** A slice of `npm run bench -- api`: with only what `init` writes, a project's bug is found, and its corrected twin holds. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

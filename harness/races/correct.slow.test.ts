@@ -1,4 +1,4 @@
-/** Correct apps whose responses depend on time, chance and faults: as-if-serial must explain every run. `npm run bench:api` takes more seeds. */
+/** Correct apps whose responses depend on time, chance and faults: as-if-serial must explain every run. `npm run bench -- api` takes more seeds. */
 
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** bench:check, part command: `seedquake check` as users run it, from the start of its process to the last line of the explanation. */
+/** The benchmark `check`, part command: `seedquake check` as users run it, from the start of its process to the last line of the explanation. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** bench:check, part explain: a verdict with its explanation against the bare verdict. */
+/** The benchmark `check`, part explain: a verdict with its explanation against the bare verdict. */
 
 import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../../../check/index.ts";
 import { models } from "../../../check/models/registry.ts";

@@ -1,4 +1,4 @@
-/** bench:check, part porcupine: the same files, in the same run, by Porcupine (see porcupine/main.go) and by us. */
+/** The benchmark `check`, part porcupine: the same files, in the same run, by Porcupine (see porcupine/main.go) and by us. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** What the parts of bench:check share: timing, tables, reading. */
+/** What the parts of the benchmark `check` share: timing, tables, reading. */
 
 import { readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";

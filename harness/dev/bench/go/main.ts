@@ -1,14 +1,14 @@
 /**
- * npm run bench:go: what a run of Go code costs in the simulation and with --live. `-- server` measures etcd itself, on one core, and
- * `-- library` etcd's raft as a Maelstrom program. All figures are of whole commands with one worker and a warm build cache.
+ * npm run bench -- go: what a run of Go code costs in the simulation and with --live. `server` measures etcd itself, on one core, and
+ * `library` etcd's raft as a Maelstrom program. All figures are of whole commands with one worker and a warm build cache.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { row } from "../common.ts";
-import { timePassingRun, timeRun } from "../servers/timed-command.ts";
-import { compareWithLive } from "../servers/warm-runs.ts";
+import { timePassingRun, timeRun } from "../timed-command.ts";
+import { compareWithLive } from "../warm-runs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));

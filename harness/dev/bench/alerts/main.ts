@@ -1,12 +1,12 @@
-/** npm run bench:alerts: the CPU time of 30 virtual minutes of a tiny app, scraped every 15 s, with and without a request a second. */
+/** npm run bench -- alerts: the CPU time of 30 virtual minutes of a tiny app, scraped every 15 s, with and without a request a second. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
-import { prepareFile, writeFiles } from "../../hosts/nodejs/testing/project.ts";
-import { median } from "../../report/studies/mutants.ts";
-import { runOnce } from "../../run/simulate.ts";
+import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
+import { median } from "../../../report/studies/mutants.ts";
+import { runOnce } from "../../../run/simulate.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
 process.on("exit", () => rmSync(project, { recursive: true, force: true }));

@@ -1,13 +1,13 @@
-/** Benchmarks the speed-up from a second worker, compared with that from a second process. Started as a program, it measures one campaign. */
+/** Benchmarks the speed-up from a second worker, compared with that from a second process. Given a number of workers, it measures one campaign. */
 
 import { execFile, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { openExecutor } from "../../campaign/executors/open.ts";
-import { catalogueFrom } from "../../campaign/project/load.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
-import { loadScenario } from "../../scenario/index.ts";
-import { judged, registry, row } from "./common.ts";
+import { openExecutor } from "../../../campaign/executors/open.ts";
+import { catalogueFrom } from "../../../campaign/project/load.ts";
+import { runCampaign } from "../../../campaign/run-campaign.ts";
+import { loadScenario } from "../../../scenario/index.ts";
+import { judged, registry, row } from "../common.ts";
 
 const self = fileURLToPath(import.meta.url);
 const runs = 3_000;
@@ -46,7 +46,7 @@ async function twoProcesses(): Promise<Judged> {
   return { perMinute: one.perMinute + other.perMinute, digest: one.digest };
 }
 
-export async function workers(): Promise<void> {
+async function workers(): Promise<void> {
   console.log(`\nworkers: campaigns of ${runs.toLocaleString("en-US")} judged runs, each in a process of its own`);
   const canHold = spawnSync(toOneCore[0], [...toOneCore.slice(1), "true"]).status === 0;
   const setUps: Record<string, () => Promise<Judged>> = {
@@ -71,4 +71,5 @@ export async function workers(): Promise<void> {
   }
 }
 
-if (process.argv[1] === self) console.log(JSON.stringify(await campaign(Number(process.argv[2]))));
+if (process.argv[2] === undefined) await workers();
+else console.log(JSON.stringify(await campaign(Number(process.argv[2]))));

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { judged, row } from "./common.ts";
+import { judged, row } from "../common.ts";
 
 /** Its run costs next to nothing, so the command shows what comes before the first run, and the reports after it. */
 const shortest = "protocol: raft\nstrategy: random\nclients: 1\nworkload: { key-value: { operations: 1, within: 100ms } }\n";
@@ -16,9 +16,9 @@ const reportCpu = `if (require("node:worker_threads").isMainThread)
 
 const tries = 7;
 
-export function startUp(): void {
+function startUp(): void {
   console.log("\nstart-up: a whole process, by the clock");
-  const cli = fileURLToPath(new URL("../../cli.js", import.meta.url));
+  const cli = fileURLToPath(new URL("../../../cli.js", import.meta.url));
   const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
   const files = {
     "right.yaml": judged,
@@ -59,3 +59,5 @@ export function startUp(): void {
     );
   rmSync(folder, { recursive: true });
 }
+
+startUp();

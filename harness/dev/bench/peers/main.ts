@@ -1,19 +1,19 @@
 /**
- * npm run bench:peers: seedquake and other simulators (see peers/), in turns. Needs cargo. `-- echo` measures only a bare echo among five
- * nodes, in turmoil, madsim and Stateright. `-- replicate` measures only five nodes with clients, timers and faults, in madsim.
+ * npm run bench -- peers: seedquake and other simulators (the crates in this folder), in turns. Needs cargo. `echo` measures only a bare echo among five
+ * nodes, in turmoil, madsim and Stateright. `replicate` measures only five nodes with clients, timers and faults, in madsim.
  */
 
 import { execFileSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { catalogueFrom } from "../../campaign/project/load.ts";
-import type { Context, Node, NodeId } from "../../protocol.ts";
-import { median } from "../../report/studies/mutants.ts";
-import { prepare } from "../../run/prepare.ts";
-import { runOnce } from "../../run/simulate.ts";
-import { loadScenario } from "../../scenario/index.ts";
-import { Cluster, roots, setGuards } from "../../sim/index.ts";
-import { registry } from "./common.ts";
+import { catalogueFrom } from "../../../campaign/project/load.ts";
+import type { Context, Node, NodeId } from "../../../protocol.ts";
+import { median } from "../../../report/studies/mutants.ts";
+import { prepare } from "../../../run/prepare.ts";
+import { runOnce } from "../../../run/simulate.ts";
+import { loadScenario } from "../../../scenario/index.ts";
+import { Cluster, roots, setGuards } from "../../../sim/index.ts";
+import { registry } from "../common.ts";
 import { protocol, scenarioText } from "./replicate.ts";
 
 const [runs, rounds, followers] = [500, 200, 4];
@@ -68,7 +68,7 @@ function ownSeconds(): number {
 
 /** Builds a crate of peers/ outside the sources, and returns the path of its program. */
 function built(folder: string, program: string): string {
-  const root = join(import.meta.dirname, "../../../..");
+  const root = join(import.meta.dirname, "../../../../..");
   const crate = join(root, "node_modules/.cache/seedquake-peers", folder);
   cpSync(join(root, "harness/dev/bench/peers", folder), crate, { recursive: true, preserveTimestamps: true });
   const env = { ...process.env, RUSTFLAGS: "--cfg madsim" };

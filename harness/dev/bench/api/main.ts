@@ -1,5 +1,5 @@
 /**
- * npm run bench:api [-- wrong|fixed|correct] [names]: what as-if-serial finds in twelve small projects with only the files that `init` writes,
+ * npm run bench -- api [wrong|fixed|correct] [names]: what as-if-serial finds in twelve small projects with only the files that `init` writes,
  * and whether their corrected twins and other correct apps hold. Installs the projects' packages. SEEDQUAKE_SEEDS: the seeds of
  * each case that must hold (50).
  */
@@ -7,11 +7,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { correct, writeApp } from "../../races/testing/apps.ts";
-import { correctWithDatabase } from "../../races/testing/database-apps.ts";
-import { initialised, tryProject } from "../../races/testing/projects.ts";
-import { usual } from "../../races/testing/usual-apps.ts";
-import { type BuggyApp, bugs, installPackages } from "../testing/fixtures/buggy-apps/projects.ts";
+import { correct, writeApp } from "../../../races/testing/apps.ts";
+import { correctWithDatabase } from "../../../races/testing/database-apps.ts";
+import { initialised, tryProject } from "../../../races/testing/projects.ts";
+import { usual } from "../../../races/testing/usual-apps.ts";
+import { type BuggyApp, bugs, installPackages } from "../../testing/fixtures/buggy-apps/projects.ts";
 
 const [only, ...names] = process.argv.slice(2);
 const seeds = Number(process.env["SEEDQUAKE_SEEDS"] ?? 50);

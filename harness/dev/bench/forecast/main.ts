@@ -1,5 +1,5 @@
 /**
- * npm run bench:forecast: fits the forecast of run/forecast.ts on half of the mutants, and compares it with what happens to the other half.
+ * npm run bench -- forecast: fits the forecast of run/forecast.ts on half of the mutants, and compares it with what happens to the other half.
  * It takes about an hour on two cores, and continues where it was interrupted. Delete its file of finds to measure again.
  * `--held-out` fits nothing and takes half as long: it tests the coefficients that are in use.
  */
@@ -7,7 +7,7 @@
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { openExecutor } from "../../campaign/executors/open.ts";
+import { openExecutor } from "../../../campaign/executors/open.ts";
 import {
   behaviourOf,
   type Coefficients,
@@ -18,11 +18,11 @@ import {
   noveltyOf,
   type QuietCampaign,
   statedPercent,
-} from "../../campaign/forecast.ts";
-import { catalogueFrom } from "../../campaign/project/load.ts";
-import { prepare } from "../../run/prepare.ts";
-import { runOnce } from "../../run/simulate.ts";
-import { registry } from "./common.ts";
+} from "../../../campaign/forecast.ts";
+import { catalogueFrom } from "../../../campaign/project/load.ts";
+import { prepare } from "../../../run/prepare.ts";
+import { runOnce } from "../../../run/simulate.ts";
+import { registry } from "../common.ts";
 import { findBugs, type HiddenBug, plantBugs } from "./hidden-bugs.ts";
 
 /** The lengths of the quiet campaigns. */

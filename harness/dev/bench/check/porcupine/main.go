@@ -1,4 +1,4 @@
-// Times Porcupine on recorded histories, for `npm run bench:check -- --part porcupine --porcupine ./porcupine-bench`.
+// Times Porcupine on recorded histories, for `npm run bench -- check --part porcupine --porcupine ./porcupine-bench`.
 //
 // Build it anywhere: put this file into a folder of its own, then
 //

@@ -1,31 +1,31 @@
-/** npm run bench:check: what the checker takes for histories of a thousand to a million operations, part by part, each in a process of its own. */
+/** npm run bench -- check: what the checker takes for histories of a thousand to a million operations, part by part, each in a process of its own. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import type { FormatName } from "../../check/formats/index.ts";
-import { checkLinearizable } from "../../check/index.ts";
-import { models } from "../../check/models/registry.ts";
-import { atoms, fewValues } from "../../check/testing/atoms.ts";
-import { falsified, simulated } from "../../check/testing/simulated.ts";
-import { timeCommand } from "./check/command.ts";
-import { explain } from "./check/explain.ts";
-import { porcupine } from "./check/porcupine.ts";
-import { milliseconds, number, peakMb, print, read, timed, type Verdict, watch } from "./check/timing.ts";
+import type { FormatName } from "../../../check/formats/index.ts";
+import { checkLinearizable } from "../../../check/index.ts";
+import { models } from "../../../check/models/registry.ts";
+import { atoms, fewValues } from "../../../check/testing/atoms.ts";
+import { falsified, simulated } from "../../../check/testing/simulated.ts";
+import { timeCommand } from "./command.ts";
+import { explain } from "./explain.ts";
+import { porcupine } from "./porcupine.ts";
+import { milliseconds, number, peakMb, print, read, timed, type Verdict, watch } from "./timing.ts";
 
 const usage = `
-npm run bench:check -- [--part forms|engine|etcd|explain|command]... [--model NAME]... [--sizes 1000,10000] [--clients 5,100]
-npm run bench:check -- --part porcupine --porcupine ./porcupine-bench
-npm run bench:check -- --files history.jsonl --files etcd.log --model cas-register [--format NAME]
+npm run bench -- check [--part forms|engine|etcd|explain|command]... [--model NAME]... [--sizes 1000,10000] [--clients 5,100]
+npm run bench -- check --part porcupine --porcupine ./porcupine-bench
+npm run bench -- check --files history.jsonl --files etcd.log --model cas-register [--format NAME]
 
 forms    every model on generated histories, valid and with one wrong answer after 95 %
 engine   cas-register with 5 values, 10 clients, 10,000 operations, 0 to 20 of them crashed
 etcd     the etcd logs of SEEDQUAKE_HISTORIES (default ../shared/histories), all together, once warm
 explain  a verdict with its explanation against the bare verdict
 command  the whole command on an invalid file of every model, with reading and explaining
-porcupine  the same files by Porcupine (a binary made of harness/dev/bench/porcupine/main.go) and by us
+porcupine  the same files by Porcupine (a binary made of harness/dev/bench/check/porcupine/main.go) and by us
 --files  times the given files, without the reading`;
 
 const { values: flags } = parseArgs({
@@ -226,7 +226,7 @@ function command(): void {
 
 function sideBySide(): void {
   if (flags.porcupine === undefined)
-    throw new Error("--part porcupine takes --porcupine, the binary made of harness/dev/bench/porcupine/main.go.");
+    throw new Error("--part porcupine takes --porcupine, the binary made of harness/dev/bench/check/porcupine/main.go.");
   if (
     porcupine(
       flags.porcupine,

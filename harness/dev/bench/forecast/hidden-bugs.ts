@@ -1,15 +1,15 @@
 /** Mutants in scenarios that were not written for them, with the run that finds each: the observations on which the forecast is calibrated. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import type { Executor } from "../../campaign/executors/executor.ts";
-import { findScenarioFiles, readCases } from "../../campaign/project/load.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
-import { harshScenario } from "../../campaign/studies/mutants.ts";
-import { thoroughnessOf } from "../../campaign/thoroughness.ts";
-import { prepare } from "../../run/prepare.ts";
-import { runOnce } from "../../run/simulate.ts";
-import { type Catalogue, fullName, type Scenario } from "../../scenario/index.ts";
-import { finish, hashText } from "../../sim/index.ts";
+import type { Executor } from "../../../campaign/executors/executor.ts";
+import { findScenarioFiles, readCases } from "../../../campaign/project/load.ts";
+import { runCampaign } from "../../../campaign/run-campaign.ts";
+import { harshScenario } from "../../../campaign/studies/mutants.ts";
+import { thoroughnessOf } from "../../../campaign/thoroughness.ts";
+import { prepare } from "../../../run/prepare.ts";
+import { runOnce } from "../../../run/simulate.ts";
+import { type Catalogue, fullName, type Scenario } from "../../../scenario/index.ts";
+import { finish, hashText } from "../../../sim/index.ts";
 
 /** One mutant in one scenario. */
 export interface HiddenBug {

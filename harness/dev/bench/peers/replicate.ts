@@ -1,6 +1,6 @@
 /** A small replicated store with clients, timers and faults, as peers/replicate has it for madsim: a fixed leader commits what three of five nodes have. */
 
-import type { Context, Node, NodeId, Protocol, Request } from "../../protocol.ts";
+import type { Context, Node, NodeId, Protocol, Request } from "../../../protocol.ts";
 
 type Op = { f: "read" | "write" | "cas"; key?: string; value?: number; from?: number | null; to?: number };
 type Entry = { client: NodeId; serial: number; op: Op };

@@ -1,6 +1,6 @@
 /** A minimal protocol for benchmarks: two nodes send one message back and forth. What remains is the cost of the world itself. */
 
-import type { Context, Node, NodeId } from "../../protocol.ts";
+import type { Context, Node, NodeId } from "../../../protocol.ts";
 
 interface Ping {
   readonly type: "ping";

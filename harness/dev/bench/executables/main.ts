@@ -1,13 +1,13 @@
 /**
- * npm run bench:executables: the wall time of a warm simulated run of the examples in scenarios/live, beside that of the same run with
- * --live. `-- redis` or `-- zookeeper` takes one of them, and `-- --runs 3` sets the runs of the longer commands. It uses one worker.
+ * npm run bench -- executables: the wall time of a warm simulated run of the examples in scenarios/live, beside that of the same run with
+ * --live. `redis` or `zookeeper` takes one of them, and `--runs 3` sets the runs of the longer commands. It uses one worker.
  */
 
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { compareWithLive } from "./warm-runs.ts";
+import { compareWithLive } from "../warm-runs.ts";
 
 const benches = {
   redis: {

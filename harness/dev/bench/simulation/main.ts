@@ -1,27 +1,18 @@
-/**
- * npm run bench: events and runs a second, each as a ratio to a baseline measured in the same run; where the time goes; start-up; workers; the queue.
- * `-- simulation`, `-- start-up`, `-- commands`, `-- workers` or `-- queue` measures only that section. `--against <checkout>` compares
- * the commands with those of another version.
- */
+/** npm run bench -- simulation: events and runs a second, each as a ratio to a baseline measured in the same run, and where the time goes. */
 
 import { execFileSync } from "node:child_process";
-import { cpus } from "node:os";
 import { performance } from "node:perf_hooks";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { catalogueFrom } from "../../campaign/project/load.ts";
-import { checkLinearizable } from "../../check/index.ts";
-import { prepare } from "../../run/prepare.ts";
-import { runOnce, runTraced } from "../../run/simulate.ts";
-import { loadScenario } from "../../scenario/index.ts";
-import { EventQueue } from "../../sim/core/queue.ts";
-import { Cluster, roots, setGuards } from "../../sim/index.ts";
-import { commands } from "./commands.ts";
-import { judged, registry, row } from "./common.ts";
+import { catalogueFrom } from "../../../campaign/project/load.ts";
+import { checkLinearizable } from "../../../check/index.ts";
+import { prepare } from "../../../run/prepare.ts";
+import { runOnce, runTraced } from "../../../run/simulate.ts";
+import { loadScenario } from "../../../scenario/index.ts";
+import { EventQueue } from "../../../sim/core/queue.ts";
+import { Cluster, roots, setGuards } from "../../../sim/index.ts";
+import { judged, registry, row } from "../common.ts";
 import { Pinger } from "./ping.ts";
-import { queue } from "./queue.ts";
-import { startUp } from "./start-up.ts";
-import { workers } from "./workers.ts";
 
 /** Without faults, and as busy as its clients make it. The options are the defaults, written out so that no others are generated. */
 const busy = `
@@ -169,24 +160,6 @@ function share(part: number, whole: number): string {
   return `${((part * 100) / whole).toFixed(0)} %`;
 }
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { part: { type: "string" }, against: { type: "string" } },
-});
-const sections: Readonly<Record<string, () => void | Promise<void>>> = {
-  simulation,
-  "start-up": startUp,
-  commands: () => commands(values.against),
-  workers,
-  queue,
-};
-
-if (values.part !== undefined) console.log(await parts[values.part as keyof typeof parts]());
-else {
-  const unknown = positionals.find((name) => !Object.hasOwn(sections, name));
-  if (unknown !== undefined) throw new Error(`there is no section "${unknown}"; expected ${Object.keys(sections).join(", ")}`);
-  console.log(
-    `node ${process.version}, ${cpus().length} cores (${cpus()[0]?.model ?? "unknown"}); best of several, one core unless said otherwise`,
-  );
-  for (const name of positionals.length > 0 ? positionals : Object.keys(sections)) await sections[name]!();
-}
+const { values } = parseArgs({ options: { part: { type: "string" } } });
+if (values.part === undefined) await simulation();
+else console.log(await parts[values.part as keyof typeof parts]());

@@ -1,6 +1,6 @@
 /**
- * npm run bench:cpython: how many of CPython's own tests of system calls pass in the simulation, among those that pass natively, and which
- * limit each other one meets. `-- <module> <pattern>` selects tests, and prints their tracebacks.
+ * npm run bench -- cpython: how many of CPython's own tests of system calls pass in the simulation, among those that pass natively, and which
+ * limit each other one meets. `<module> <pattern>` selects tests, and prints their tracebacks.
  * It needs the Debian packages libpython3.11-testsuite and bubblewrap.
  */
 

@@ -7,14 +7,14 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { judged, row } from "./common.ts";
+import { judged, row } from "../common.ts";
 
-const cli = fileURLToPath(new URL("../../cli.js", import.meta.url));
+const cli = fileURLToPath(new URL("../../../cli.js", import.meta.url));
 /** Both sides run the same seeds. Jobs get shorter towards the end, so half of them are shorter than usual, and cost more. */
 const seeds = "5000";
 const rounds = 2;
 
-export async function queue(): Promise<void> {
+async function queue(): Promise<void> {
   console.log(`\nqueue: ${seeds} judged runs on one thread, the mean of ${rounds} rounds`);
   if (spawnSync("redis-server", ["--version"]).error !== undefined)
     return console.log("  skipped: redis-server is not installed");
@@ -55,3 +55,5 @@ export async function queue(): Promise<void> {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
+
+await queue();

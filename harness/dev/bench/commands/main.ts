@@ -1,12 +1,13 @@
-/** How long the commands of an edit-and-run loop take as whole processes, with warm caches. */
+/** How long the commands of an edit-and-run loop take as whole processes, with warm caches. `--against <checkout>` compares two versions. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
 import { globSync } from "tinyglobby";
-import { row } from "./common.ts";
+import { row } from "../common.ts";
 
 const turns = 5;
 const payments = "scenarios/apps/payments";
@@ -33,10 +34,10 @@ function commandsOf(checkout: string, out: string): Readonly<Record<string, read
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1]!;
 
 /** `other`: a built checkout of another version, whose commands take turns with ours. */
-export function commands(other?: string): void {
+function commands(other?: string): void {
   console.log(`\ncommands: a whole process, by the clock, median of ${turns}`);
   const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
-  const checkouts = [fileURLToPath(new URL("../../../..", import.meta.url)), ...(other === undefined ? [] : [resolve(other)])];
+  const checkouts = [fileURLToPath(new URL("../../../../..", import.meta.url)), ...(other === undefined ? [] : [resolve(other)])];
   const all = checkouts.map((checkout, i) => commandsOf(checkout, join(folder, `${i}`)));
   for (const name of Object.keys(all[0]!)) {
     const turn = (): number[] => checkouts.map((checkout, i) => timed(checkout, all[i]![name]!));
@@ -51,3 +52,5 @@ export function commands(other?: string): void {
   }
   rmSync(folder, { recursive: true });
 }
+
+commands(parseArgs({ options: { against: { type: "string" } } }).values.against);

@@ -1,5 +1,5 @@
 /**
- * npm run bench:shop [-- folder]: how long `seedquake run` takes to confirm each race of a shop with 60 write operations, with an empty search
+ * npm run bench -- shop [folder]: how long `seedquake run` takes to confirm each race of a shop with 60 write operations, with an empty search
  * cache. With a folder, the project, its packages and its migrated database are kept there for the next time.
  */
 

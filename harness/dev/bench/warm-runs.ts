@@ -1,6 +1,6 @@
 /** Times a warm simulated run of a scenario beside the same run on real processes. */
 
-import { row } from "../common.ts";
+import { row } from "./common.ts";
 import { timePassingRun } from "./timed-command.ts";
 
 /**

@@ -1,21 +1,21 @@
-/** npm run bench:apps: what hosting costs in memory, against real sockets, at each start of a process, and with PostgreSQL. Installs Express and ws. */
+/** npm run bench -- apps: what hosting costs in memory, against real sockets, at each start of a process, and with PostgreSQL. Installs Express and ws. */
 
 import { execSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { catalogueFor, readCases } from "../../campaign/project/load.ts";
-import { embeddedSqlite } from "../../hosts/databases/sqlite/index.ts";
-import { readDefinition } from "../../hosts/nodejs/describe.ts";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
-import { leadGlobals } from "../../hosts/nodejs/globals.ts";
-import { bundleProgram } from "../../hosts/nodejs/modules/bundle.ts";
-import { loadProgram } from "../../hosts/nodejs/program.ts";
-import { prepareFile, writeFiles } from "../../hosts/nodejs/testing/project.ts";
-import { prepare } from "../../run/prepare.ts";
-import type { Prepared } from "../../run/prepared.ts";
-import { runOnce } from "../../run/simulate.ts";
+import { catalogueFor, readCases } from "../../../campaign/project/load.ts";
+import { embeddedSqlite } from "../../../hosts/databases/sqlite/index.ts";
+import { readDefinition } from "../../../hosts/nodejs/describe.ts";
+import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { leadGlobals } from "../../../hosts/nodejs/globals.ts";
+import { bundleProgram } from "../../../hosts/nodejs/modules/bundle.ts";
+import { loadProgram } from "../../../hosts/nodejs/program.ts";
+import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
+import { prepare } from "../../../run/prepare.ts";
+import type { Prepared } from "../../../run/prepared.ts";
+import { runOnce } from "../../../run/simulate.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
 process.on("exit", () => rmSync(project, { recursive: true, force: true }));
@@ -117,7 +117,7 @@ async function start(): Promise<string> {
 /** Takes minutes, so it runs only when it is named. */
 async function bank(): Promise<string> {
   const path = "scenarios/apps/bank/bank.yaml";
-  const catalogue = await catalogueFor(new URL("../../../protocols/index.js", import.meta.url).href, [path]);
+  const catalogue = await catalogueFor(new URL("../../../../protocols/index.js", import.meta.url).href, [path]);
   const [right, wrong] = readCases(path, catalogue).map((scenario) => prepare(scenario, catalogue));
   const after = async (first: number, last: number): Promise<string> => {
     const ms = await cpuMs(async () => {

@@ -6,19 +6,19 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
-import { protocols } from "../../../protocols/index.ts";
-import { readCases } from "../../campaign/project/load.ts";
-import { harshScenario } from "../../campaign/studies/mutants.ts";
-import { freshRuns, suggest } from "../../campaign/studies/suggest/suggest.ts";
-import { faults } from "../../faults/index.ts";
-import { prepare } from "../../run/prepare.ts";
-import { isPromised } from "../../run/prepared.ts";
-import type { Run } from "../../run/run.ts";
-import { runOnce } from "../../run/simulate.ts";
-import { type Catalogue, loadScenario, type Scenario } from "../../scenario/index.ts";
-import { writeCase } from "../../scenario/plan/expand.ts";
-import { workloads } from "../../workloads/index.ts";
-import { row } from "./common.ts";
+import { protocols } from "../../../../protocols/index.ts";
+import { readCases } from "../../../campaign/project/load.ts";
+import { harshScenario } from "../../../campaign/studies/mutants.ts";
+import { freshRuns, suggest } from "../../../campaign/studies/suggest/suggest.ts";
+import { faults } from "../../../faults/index.ts";
+import { prepare } from "../../../run/prepare.ts";
+import { isPromised } from "../../../run/prepared.ts";
+import type { Run } from "../../../run/run.ts";
+import { runOnce } from "../../../run/simulate.ts";
+import { type Catalogue, loadScenario, type Scenario } from "../../../scenario/index.ts";
+import { writeCase } from "../../../scenario/plan/expand.ts";
+import { workloads } from "../../../workloads/index.ts";
+import { row } from "../common.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const runs = 100;

@@ -5,15 +5,15 @@
  * Arguments name protocols; default: all.
  */
 
-import { protocols } from "../../../protocols/index.ts";
-import type { Campaign } from "../../campaign/campaign.ts";
-import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import { withEvidence } from "../../campaign/findings/known-bugs.ts";
-import { readCases } from "../../campaign/project/load.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
-import { harshScenario } from "../../campaign/studies/mutants.ts";
-import { faults } from "../../faults/index.ts";
-import type { Context, Protocol } from "../../protocol.ts";
+import { protocols } from "../../../../protocols/index.ts";
+import type { Campaign } from "../../../campaign/campaign.ts";
+import { ThisThread } from "../../../campaign/executors/this-thread.ts";
+import { withEvidence } from "../../../campaign/findings/known-bugs.ts";
+import { readCases } from "../../../campaign/project/load.ts";
+import { runCampaign } from "../../../campaign/run-campaign.ts";
+import { harshScenario } from "../../../campaign/studies/mutants.ts";
+import { faults } from "../../../faults/index.ts";
+import type { Context, Protocol } from "../../../protocol.ts";
 import {
   type BaselineEntry,
   baselineText,
@@ -21,10 +21,10 @@ import {
   failuresOf,
   readBaseline,
   updateBaseline,
-} from "../../report/baseline.ts";
-import type { Catalogue } from "../../scenario/index.ts";
-import { workloads } from "../../workloads/index.ts";
-import { row } from "./common.ts";
+} from "../../../report/baseline.ts";
+import type { Catalogue } from "../../../scenario/index.ts";
+import { workloads } from "../../../workloads/index.ts";
+import { row } from "../common.ts";
 
 /** The mutants that fail within a few runs. The thresholds of the comparison were chosen on the first six groups. */
 const groups: Readonly<Record<string, string>> = {
