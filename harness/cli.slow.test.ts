@@ -54,7 +54,7 @@ describe("seedquake", () => {
     const help = await seedquake("--help");
     expect(help.status).toBe(0);
     const shown = [...help.out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name!);
-    expect(shown.join(" ")).toBe("tour init race run worker merge replay open explain check list show fmt record mutate");
+    expect(shown.join(" ")).toBe("tour init run race worker merge replay open explain check list show fmt record mutate");
     for (const name of [...shown, "mutants", "schema"]) {
       expect(help.out).toContain(name);
       expect((await seedquake(name, "--help")).out).toContain("Examples:");

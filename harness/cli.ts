@@ -24,8 +24,8 @@ const groups: Readonly<Record<string, Commands>> = {
     init: () => import("./cli/init/init.ts"),
   },
   "To find bugs:": {
-    race: () => import("./cli/race/race.ts"),
     run: () => import("./cli/run/run.ts"),
+    race: () => import("./cli/race/race.ts"),
     worker: () => import("./cli/commands/worker.ts"),
     merge: () => import("./cli/run/merge.ts"),
   },
@@ -89,11 +89,11 @@ function nameWithArguments(command: Command): string {
 async function program(typed: string | undefined, end: (status: number) => void): Promise<Command> {
   const cli = new Command("seedquake")
     .description(
-      "Runs distributed systems in a simulator, injects faults, and checks every response that clients get. A seed repeats its run with the same seedquake and, for an app, the same major version of Node.js.",
+      "Runs your unchanged servers on a simulated network, disk and clock, injects faults, and checks what the clients saw. Each failure comes with a command that repeats it. It also tests protocols written in TypeScript, and finds races in web back ends.",
     )
     .addHelpText(
       "after",
-      `\nFurther commands: ${Object.keys(further).join(", ")}.\n\n\`seedquake <command> --help\` shows options and examples. Start with \`seedquake tour\`.`,
+      `\nFurther commands: ${Object.keys(further).join(", ")}.\n\n\`seedquake <command> --help\` shows options and examples. Start with \`seedquake tour\`.\nTo test your own server, run \`seedquake init --app <executable>\`.`,
     )
     .helpCommand(false)
     .version(ourPackage.version)

@@ -10,13 +10,13 @@ const root = join(import.meta.dirname, "../../..");
 
 /** What each stop must print. Seeds, times and node names are left open, as they change with the edition. */
 const findings: readonly (readonly RegExp[])[] = [
+  [/redis\.every-second linearizable violated/, /redis loses power.*\.aof/],
+  [/counter\.synced 20 runs/, /counter\.not-synced linearizable violated/],
+  [/charged-twice linearizable violated/, /insert into charges .* COMMIT .* insert into charges/],
+  [/oversold as-if-serial violated/, /check then insert: both requests POST \/events\/1\/tickets got 201/],
   [/raft-partitioned-leader\.right 40 runs/, /1 of 1 fault had an effect/],
   [/election safety violated/, /n\d crashes, .*votedFor n\d -> null/, /faults -> 1,/],
-  [/redis\.every-second linearizable violated/, /redis loses power.*\.aof/],
   [/stale-read\.jsonl: invalid/, /write "draft" .* write "final" .* read -> "draft"/],
-  [/counter\.synced 20 runs/, /counter\.not-synced linearizable violated/],
-  [/oversold as-if-serial violated/, /check then insert: both requests POST \/events\/1\/tickets got 201/],
-  [/charged-twice linearizable violated/, /insert into charges .* COMMIT .* insert into charges/],
   [/on-workers alerts violated/, /0 of \d+ operations failed/, /WorkerDown is a false alarm/],
 ];
 

@@ -36,6 +36,33 @@ export interface Stop {
 /** Each shows another use of the product, and takes a few seconds. */
 export const stops: readonly Stop[] = [
   {
+    title: "A real server runs unchanged in the simulator",
+    says: "This is the redis-server on your PATH, with a simulated disk, network and clock. It syncs its file once a second, so a power cut loses writes that it has acknowledged, as its documentation says.",
+    args: ["run", "scenarios/live/redis", "--case", "every-second", "--futures", "1"],
+    status: exit.asExpected,
+    executable: "redis-server",
+  },
+  {
+    title: "A Node.js server fails, and its fix passes",
+    says: "A counter that does not sync its file loses additions in a power cut. The fixed version of the program passes.",
+    args: ["run", "scenarios/apps/counter"],
+    status: exit.asExpected,
+  },
+  {
+    title: "An app is tested together with a real PostgreSQL",
+    says: "A server books payments, and retries when its database connection breaks. Here it breaks just after a commit, whose response is lost, so a payment is charged twice.",
+    args: ["run", "scenarios/apps/payments", "--case", "charged-twice", "--futures", "1"],
+    status: exit.asExpected,
+    needs: { [pglite.name]: pglite.version, pg: "8" },
+  },
+  {
+    title: "A race in an API is found without test code",
+    says: "A shop counts the tickets that are sold, and then inserts one. From its OpenAPI document alone, seedquake finds the requests that conflict, holds one between two statements, and compares the result with what the same app gives when it takes them one at a time.",
+    args: ["run", "scenarios/apps/tickets", "--case", "oversold"],
+    status: exit.asExpected,
+    needs: { [pglite.name]: pglite.version, pg: "8" },
+  },
+  {
     title: "A correct protocol passes",
     says: "Raft replicates a key-value store on five servers, and its leader is cut off together with one of the clients. Every run generates different times and operations from its seed, and every history is checked for linearizability.",
     args: ["run", "scenarios/raft-partitioned-leader.yaml", "--case", "right", "--runs", "40"],
@@ -48,37 +75,10 @@ export const stops: readonly Stop[] = [
     status: exit.asExpected,
   },
   {
-    title: "A real server runs unchanged in the simulator",
-    says: "This is the redis-server on your PATH, with a simulated disk, network and clock. It syncs its file once a second, so a power cut loses writes that it has acknowledged, as its documentation says.",
-    args: ["run", "scenarios/live/redis", "--case", "every-second", "--futures", "1"],
-    status: exit.asExpected,
-    executable: "redis-server",
-  },
-  {
     title: "A recorded history is checked",
     says: "The history can come from any system, also from Jepsen. Here one client reads a value that had been overwritten before it sent the request.",
     args: ["check", "scenarios/histories/stale-read.jsonl", "--model", "register"],
     status: exit.violation,
-  },
-  {
-    title: "Node programs run unchanged in the simulator",
-    says: "A counter that does not sync its file loses additions in a power cut. The fixed version of the program passes.",
-    args: ["run", "scenarios/apps/counter"],
-    status: exit.asExpected,
-  },
-  {
-    title: "A race in an API is found without test code",
-    says: "A shop counts the tickets that are sold, and then inserts one. From its OpenAPI document alone, seedquake finds the requests that conflict, holds one between two statements, and compares the result with what the same app gives when it takes them one at a time.",
-    args: ["run", "scenarios/apps/tickets", "--case", "oversold"],
-    status: exit.asExpected,
-    needs: { [pglite.name]: pglite.version, pg: "8" },
-  },
-  {
-    title: "An app is tested together with a real PostgreSQL",
-    says: "A server books payments, and retries when its database connection breaks. Here it breaks just after a commit, whose response is lost, so a payment is charged twice.",
-    args: ["run", "scenarios/apps/payments", "--case", "charged-twice", "--futures", "1"],
-    status: exit.asExpected,
-    needs: { [pglite.name]: pglite.version, pg: "8" },
   },
   {
     title: "An alerting rule is tested",
@@ -119,6 +119,7 @@ async function tour(folder: string): Promise<number> {
   // They belong to the output above; only a tour that fails needs an explanation.
   if (status === exit.asExpected) takeProblems();
   out(`\n${await describeFullSuite(`${home}scenarios`)}`);
+  out("To test your own server, run `npx seedquake init --app <executable>`, and see docs/guides/server.md.");
   return status;
 }
 

@@ -62,8 +62,8 @@ export const add: Add = (cli, end) => {
       `
 Examples:
   seedquake init                        in your project: an app and a scenario that fit its server, a script, and a CI job
-  seedquake init --app src/server.ts    only the app and the scenario, for the server that you name
-  seedquake init --app redis-server     the same for an executable, by its name or its path
+  seedquake init --app redis-server     only the app and the scenario, for an executable with this name or path
+  seedquake init --app src/server.ts    the same for a Node.js server
   seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.7.0.tgz`,

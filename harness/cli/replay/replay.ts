@@ -95,6 +95,7 @@ export const add: Add = (cli, end) => {
       "after",
       `
 Examples:
+  seedquake replay scenarios/live/redis/redis.yaml --case every-second --seed 1
   seedquake replay scenarios/mutants/raft-vote-not-persisted.yaml --seed 408
   seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3 --timeline
   seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3 --log-level warn

@@ -169,7 +169,9 @@ export const add: Add = (cli, end) => {
       `
 Examples:
   seedquake run                                             every scenario in scenarios/
-  seedquake run scenarios/raft-harsh.yaml --runs 500        one scenario, 500 seeds
+  seedquake run scenarios/live/redis                        the installed Redis under simulated power cuts
+  seedquake run scenarios/go/etcd/etcd.yaml --bail          etcd, until the first failure
+  seedquake run scenarios/raft-harsh.yaml --runs 500        a protocol, with 500 seeds
   seedquake run scenarios/mutants --grep raft --seed random
   seedquake run scenarios --time 10m --bail --reporter dots junit:out/junit.xml
   seedquake run --changed origin/main --baseline scenarios/baseline.json
