@@ -1,4 +1,4 @@
-/** npm run picture -- REPORT: writes docs/report.png, the README's picture of its scenario's report. Needs chromium and pngquant on the PATH. */
+/** npm run picture -- REPORT: writes docs/report.png, the README's picture of the server tutorial's report. Needs chromium and pngquant on the PATH. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
@@ -33,7 +33,7 @@ async function screenshot(executablePath: string, file: string): Promise<Buffer>
 
 const [report] = process.argv.slice(2);
 if (report === undefined || !existsSync(report))
-  throw new Error("expected the path of a report.html; run the README's scenario, and name its report");
+  throw new Error("expected the path of a report.html; follow docs/server-tutorial.md, and name its report");
 const input = await screenshot(findChromium(), report);
 // A palette of 256 colours makes the file much smaller.
 const png = execFileSync("pngquant", ["--nofs", "--strip", "-"], { input });
