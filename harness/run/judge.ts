@@ -157,7 +157,7 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
     unnamedFaults,
     plan,
     history,
-    trace: trace.map(withShortLine),
+    trace: (recording.activity === undefined ? trace : trace.map(withShortWrite)).map(withShortLine),
     samples,
     states,
     ...(recording.goroutines && { goroutines: recording.goroutines }),
@@ -175,6 +175,16 @@ function isGeneratedId(id: string, { faults }: Prepared): boolean {
 
 /** The most characters of a log line that a trace keeps. Digests and facts come from the whole line. */
 export const longestLogLine = 2_000;
+
+/** More of a write than any report shows. The rest would only be copied from thread to thread. */
+const maxWriteBytes = 16_384;
+
+function withShortWrite(record: TraceRecord): TraceRecord {
+  if (record.kind !== "append") return record;
+  const value = record.value as { readonly bytes?: string };
+  if (value?.bytes === undefined || value.bytes.length <= maxWriteBytes) return record;
+  return { ...record, value: { ...value, bytes: value.bytes.slice(0, maxWriteBytes), length: value.bytes.length } };
+}
 
 function withShortLine(record: TraceRecord): TraceRecord {
   if (record.kind !== "log" || !(record.message?.length > longestLogLine)) return record;

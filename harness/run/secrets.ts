@@ -33,7 +33,7 @@ export function secretsOf(scenario: Scenario, catalogue: Catalogue): Secrets {
 const dataFields: ReadonlySet<string> = new Set(["output", "body", "form", "headers", "value", "data", "rows"]);
 /** Outside such data, a single word in these fields is an identifier that reports depend on, even if a password such as "fail" equals it. */
 const identifierFields: ReadonlySet<string> = new Set(
-  `by channel check code digest f family fate fault foundDigest goals how id kind language op outcome phase site tcp type unknownCode
+  `by call channel check code digest f family fate fault foundDigest goals how id kind language op outcome phase site tcp type unknownCode
   unnamedFaults verb verdict why world`.split(/\s+/),
 );
 

@@ -32,6 +32,9 @@ it("finds each bug that it announces, passes the correct code, and writes the re
   for (const [i, output] of outputs.entries())
     for (const finding of findings[i]!) expect(output.replace(/\s+/g, " "), `stop ${i + 1}`).toMatch(finding);
 
+  const redis = outputs.find((output) => output.includes("redis.every-second"))!;
+  expect(redis.match(/^ +[\d.]+ ms {2}/gm)!.length).toBeLessThanOrEqual(7);
+
   const reports = [...out.matchAll(/^ +report +(.*)$/gm)].map(([, path]) => resolve(root, path!));
   expect(reports.length).toBeGreaterThanOrEqual(3);
   expect(reports.filter((path) => !existsSync(path))).toEqual([]);

@@ -9,17 +9,26 @@ import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts
 /** The usual CPU time of each, in µs. The first is that of a NATS cluster. */
 const costUs = { event: 120, start: 20_000 } as const;
 
+/** After so many lines in a run, those of a pattern that has occurred so many times are a flood. Reports shorten longer lines one by one. */
+const flood = { lines: 5_000, times: 100, maxLength: 2_000 } as const;
+
 class ActivityCounter {
   hasThreads = false;
   private readonly facts = new Map<string, number>();
   private readonly failedMaintenance = new Map<string, number>();
-  private readonly patterns = new Set<string>();
+  private readonly patterns = new Map<string, number>();
+  private lines = 0;
   private readonly blocks = new Map<string, Buffer>();
   private readonly started = new Set<string>();
   private workUs = 0;
 
-  onLine(line: string): void {
-    this.patterns.add(patternOf(parseLogLine(line)));
+  /** Returns whether the line is part of a flood. */
+  onLine(line: string): boolean {
+    const parsed = parseLogLine(line);
+    const pattern = patternOf(parsed);
+    const times = (this.patterns.get(pattern) ?? 0) + 1;
+    this.patterns.set(pattern, times);
+    return ++this.lines > flood.lines && times > flood.times && line.length <= flood.maxLength;
   }
 
   /** A fact that never occurs is listed with 0. */
@@ -38,7 +47,7 @@ class ActivityCounter {
 
   /** `server`: undefined for a client. */
   onStart(server?: string): void {
-    if (server !== undefined && this.started.has(server)) this.patterns.add(restartPattern);
+    if (server !== undefined && this.started.has(server)) this.patterns.set(restartPattern, 1);
     if (server !== undefined) this.started.add(server);
     this.workUs += costUs.start;
   }
@@ -60,7 +69,7 @@ class ActivityCounter {
       ...(reached.length > 0 && { reached: Object.fromEntries(reached) }),
       facts: Object.fromEntries(this.facts),
       ...(this.failedMaintenance.size > 0 && { failedMaintenance: Object.fromEntries(this.failedMaintenance) }),
-      logPatterns: [...this.patterns].map(hashText),
+      logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
       workUs: this.workUs + events * costUs.event,
     };

@@ -244,8 +244,9 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   print(line: string): void {
     printing.onLine(this.options.mask?.(line) ?? line, this.id);
     this.onLine?.(line);
-    this.ctx.log(line);
-    activity?.onLine(line);
+    const { facts = {} } = this.options;
+    if (activity?.onLine(line) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(line);
+    else this.ctx.log(line);
     this.options.onPrint?.(line);
     if (this.life !== undefined) this.life.lastLine = line;
     this.match(() => line);

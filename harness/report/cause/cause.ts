@@ -23,9 +23,15 @@ import { versionsSentence, withVersionSteps } from "./versions.ts";
 /**
  * Explains the violation of a run, or returns undefined if it has none. `wording` describes operations and messages. For a
  * mutant, `correctRun` is the run of the same plan and seed with the correct code. `isMinimal`: shrinking has shown that every
- * fault of the run is needed.
+ * fault of the run is needed. `isShrunk`: it has at least begun.
  */
-export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, isMinimal = false): Cause | undefined {
+export function causeOf(
+  run: TracedRun,
+  wording: Words,
+  correctRun?: TracedRun,
+  isMinimal = false,
+  isShrunk = false,
+): Cause | undefined {
   const summary = headline(run, wording);
   if (summary === undefined) return undefined;
   const { operations, culprit } = summary;
@@ -60,7 +66,11 @@ export function causeOf(run: TracedRun, wording: Words, correctRun?: TracedRun, 
   if (!hasServers) return { ...cause, steps: complete(chosen) };
   const room = roomIn({ ...cause, steps: complete([]) }, lastLinesOf(run));
   const finding = { named: operations, wrong: app?.wrong, silent: goroutines.deadlocked ?? stall?.suspect };
-  return { ...cause, output: room.output, steps: complete(serverSteps(run, words, chosen, { ...finding, ...room, isMinimal })) };
+  return {
+    ...cause,
+    output: room.output,
+    steps: complete(serverSteps(run, words, chosen, { ...finding, ...room, isMinimal, isShrunk })),
+  };
 }
 
 /** A violation that was found after the run has no trace record. */

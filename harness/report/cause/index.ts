@@ -22,9 +22,10 @@ export function causeFor({ scenario, run, folder, failure }: ReportedRun, settin
   if (run.violation === undefined || failure?.unconfirmed === true) return undefined;
   if (!known.has(run)) {
     const words = setting.words(scenario.workload.name);
+    const isShrunk = (failure?.shrinkRuns ?? 0) > 0;
     known.set(
       run,
-      partOf(setting, `${folder}, cause`, () => alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal)),
+      partOf(setting, `${folder}, cause`, () => alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk)),
     );
   }
   return known.get(run);

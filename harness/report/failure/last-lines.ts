@@ -48,7 +48,9 @@ export function lastLinesOf(run: TracedRun): string[] {
 /** A line that is repeated is shown once, so that a retry loop does not hide what came before it. `shown`: lines to leave out. */
 function printedLines({ violation, trace }: TracedRun, node: string, shown: readonly string[] = []): string[] {
   const lines = trace.flatMap((record) =>
-    record.kind === "log" && record.node === node && !repeatsMessage(trace, record) ? [String(record.message)] : [],
+    record.kind === "log" && record.node === node && !repeatsMessage(trace, record)
+      ? [String(record.message), ...(record.more ?? [])]
+      : [],
   );
   const printed = violation?.data?.["printed"];
   // The lines of the handler that ended the run are not in the trace.

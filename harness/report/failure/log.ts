@@ -6,6 +6,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { judgedTrace, type ReportedRun } from "../reported-run.ts";
 import { type LogLevel, logLevels, type Paint, type RunFile, type Style } from "../reporter.ts";
 import { traceIdsOf } from "../telemetry/correlation.ts";
+import { withEveryLine } from "../words/floods.ts";
 import { formatData, json, ms, visible } from "../words/text.ts";
 
 interface Entry {
@@ -81,6 +82,10 @@ export function logLines(run: TracedRun, level: LogLevel = "debug"): string {
       { n: record.n, kind: record.kind, trace_id: traceIdOf(record), ...entry.own },
       entry.message,
     );
+    if (record.kind !== "log" || record.more === undefined || !root.isLevelEnabled(entry.level)) continue;
+    // The other lines of a flood differ only in their last field.
+    const fields = lines.at(-1)!.slice(0, lines.at(-1)!.indexOf(',"msg":'));
+    lines.push(record.more.map((message) => `${fields},"msg":${JSON.stringify(message)}}\n`).join(""));
   }
   return lines.join("");
 }
@@ -92,7 +97,7 @@ const looks: Readonly<Record<LogLevel, Style>> = { debug: "dim", info: "green", 
  * virtual time.
  */
 export function prettyLog(run: TracedRun, level: LogLevel, paint: Paint): string[] {
-  const entries = recordsOf(run).flatMap((record) => {
+  const entries = withEveryLine(recordsOf(run)).flatMap((record) => {
     const entry = entryOf(record);
     return entry === undefined || logLevels.indexOf(entry.level) < logLevels.indexOf(level) ? [] : [{ record, entry }];
   });

@@ -64,7 +64,7 @@ export function stackTracesOf({ trace, activity, violation }: TracedRun, first: 
     if (record.atUs > violation.atUs || !["log", "fact", "crash"].includes(record.kind)) continue;
     if (!printed.has(record.node)) printed.set(record.node, { lines: [], ends: new Map() });
     const { lines, ends } = printed.get(record.node)!;
-    if (record.kind === "log") lines.push(String(record.message));
+    if (record.kind === "log") for (const line of [String(record.message), ...(record.more ?? [])]) lines.push(line);
     else if (record.kind === "fact" && /^(?:exits with code|dies of) /.test(record.name))
       ends.set(lines.length, record.name !== "exits with code 0");
     else if (record.kind === "crash" && !ends.has(lines.length)) ends.set(lines.length, false);

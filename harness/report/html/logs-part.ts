@@ -3,6 +3,7 @@
 import type { TracedRun } from "../../run/run.ts";
 import { parseLogLine } from "../../text/log-lines.ts";
 import { eventWords } from "../words/events.ts";
+import { withEveryLine } from "../words/floods.ts";
 import { cut, visible } from "../words/text.ts";
 import type { PageLogs } from "./model.ts";
 
@@ -11,7 +12,7 @@ const noOperations = { asked: (op: string) => op, outcome: () => "" };
 const faultKinds: ReadonlySet<string> = new Set(["crash", "restart", "pause", "resume", "wipe", "disk"]);
 
 export function logsPart({ trace }: TracedRun): PageLogs {
-  const records = trace.filter(({ kind }) => kind === "log" || faultKinds.has(kind));
+  const records = withEveryLine(trace).filter(({ kind }) => kind === "log" || faultKinds.has(kind));
   const lines = records.slice(-max.lines).map((record): PageLogs["lines"][number] => {
     const { n, atUs, node } = record;
     if (record.kind !== "log") return [n, atUs, node, "fault", eventWords(record, noOperations).text];

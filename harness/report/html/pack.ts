@@ -76,7 +76,7 @@ export class Values {
       // A page with every byte of large messages would not open.
       const max = this.characters > maxCharacters ? shortestValue : longestValue;
       this.characters += Math.min(text.length, max);
-      place = this.all.push(text.length > max ? withShortTexts(value, max) : value);
+      place = this.all.push(text.length > max ? withShortTexts(withFewBytes(value, max), max) : value);
       this.places.set(text, place);
     }
     this.known.set(value, place);

@@ -5,7 +5,7 @@ export const maxTracedBytes = 256;
 
 /** `value` with the beginning of its `bytes`, and their whole `length`. */
 export function withFewBytes(value: unknown, max = maxTracedBytes): unknown {
-  const { bytes } = Object(value);
+  const { bytes, length } = Object(value);
   if (typeof bytes !== "string" || bytes.length <= max) return value;
-  return { ...Object(value), bytes: bytes.slice(0, max), length: bytes.length };
+  return { ...Object(value), bytes: bytes.slice(0, max), length: length ?? bytes.length };
 }

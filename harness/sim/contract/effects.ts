@@ -57,7 +57,7 @@ export interface Refusal {
  *     fact         name                data                                             of the data
  *     statement    Statement                                                            of the statement
  *     goal         name
- *     log          message             data                                             of the data
+ *     log          message             data                 1 if part of a flood        of the data
  *     done         outcome             output or reason                                 of the output
  *     die          DiskError that the handler did not catch
  *     synced       name; it took time  Cover                latest writes left out
@@ -92,7 +92,7 @@ export class Effects {
     this.details[at] = detail;
     this.numbers[at] = number;
     this.hashes[at] = hash;
-    if (this.sites !== undefined) this.sites[at] = callSite();
+    if (this.sites !== undefined) this.sites[at] = kind === effectKind.log && number === 1 ? undefined : callSite();
     return true;
   }
 

@@ -136,6 +136,8 @@ export interface MachineContext extends Context {
   readonly handlerRecord: number;
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */
   continues(record: number): void;
+  /** Like `log`. In the trace, successive lines of this kind share one record, which has no site. */
+  logInFlood(line: string): void;
   drive(): Drive;
   /** The process is about to take this step on its disk. A fault may begin here, and `weight` times as likely as at a usual step. */
   beforeStep(name: string, weight: number): void;

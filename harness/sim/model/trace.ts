@@ -146,7 +146,8 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }
-    | { readonly kind: "log"; readonly message: string; readonly data?: unknown }
+    /** `more`: the lines that directly follow it, where a complete server floods its log with lines of the same patterns. */
+    | { readonly kind: "log"; readonly message: string; readonly data?: unknown; readonly more?: readonly string[] }
     /**
      * `cut`: the place, if the crash fell between two effects. `lost`: writes that did not survive. `torn`: appends that were torn. `by`:
      * the fault. `why`: the disk error that the process died of.

@@ -197,6 +197,11 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.handler.effects.add(effectKind.log, message, data, 0, hash);
   }
 
+  logInFlood(line: string): void {
+    this.check("log");
+    this.handler.effects.add(effectKind.log, line, undefined, 1, 0);
+  }
+
   fact(name: string, data: object = nothing): void {
     this.state(name, data, 0);
   }

@@ -90,16 +90,9 @@ export class EffectRunner {
       if (isWatched && !this.passMoment(node, effects, i, "before", cause)) return;
       const hash = hashes[i]!;
       switch (kinds[i]) {
-        case effectKind.send: {
-          const receiver = subjects[i] as SimNode;
-          if (deps.monitors.observesMessages && numbers[i] === channelNumber.message && !node.isMonitor) {
-            deps.monitors.message(details[i], node.id, receiver.id, deps.loop.nowUs / 1000);
-            if (deps.loop.stop !== undefined) return;
-          }
-          deps.transport.transmit(node, receiver, numbers[i]!, details[i], hash, cause, site);
-          if (numbers[i] === channelNumber.answer && !this.observeResponse(details[i] as NodeResponse, node, receiver)) return;
+        case effectKind.send:
+          if (!this.send(node, effects, i, cause)) return;
           break;
-        }
         case effectKind.setTimer:
           deps.timers.set(node, subjects[i] as string, details[i], numbers[i]!, hash, cause, site);
           break;
@@ -157,7 +150,8 @@ export class EffectRunner {
           if (deps.loop.stop !== undefined) return;
           break;
         case effectKind.log:
-          this.log(node, subjects[i] as string, details[i], hash, cause, site);
+          if (numbers[i] === 1) this.logInFlood(node, subjects[i] as string, cause);
+          else this.log(node, subjects[i] as string, details[i], hash, cause, site);
           break;
         case effectKind.done:
           deps.operations.recordCompletion(node, {
@@ -183,6 +177,18 @@ export class EffectRunner {
       if (isWatched && !this.passMoment(node, effects, i, "after", cause)) return;
     }
     if (effects.refusals !== undefined) this.traceRefusals(node, effects.refusals, count, cause);
+  }
+
+  /** Applies the effect `i`. Returns false if a monitor has ended the run. */
+  private send(node: SimNode, { subjects, details, numbers, hashes, sites }: Effects, i: number, cause: number): boolean {
+    const { monitors, loop, transport } = this.deps;
+    const receiver = subjects[i] as SimNode;
+    if (monitors.observesMessages && numbers[i] === channelNumber.message && !node.isMonitor) {
+      monitors.message(details[i], node.id, receiver.id, loop.nowUs / 1000);
+      if (loop.stop !== undefined) return false;
+    }
+    transport.transmit(node, receiver, numbers[i]!, details[i], hashes[i]!, cause, sites?.[i]);
+    return numbers[i] !== channelNumber.answer || this.observeResponse(details[i] as NodeResponse, node, receiver);
   }
 
   private traceRefusals(node: SimNode, refusals: Refusal[], applied: number, cause: number): void {
@@ -388,6 +394,16 @@ export class EffectRunner {
     if (!recorder.tracing) return;
     const bare = { kind: "log", message } as const;
     recorder.record(node.id, cause, data === undefined ? bare : { ...bare, data }, site);
+  }
+
+  private logInFlood(node: SimNode, message: string, cause: number): void {
+    const { recorder, loop } = this.deps;
+    recorder.addToDigest(digestKind.log, node.key, mix(hashText(message), 0));
+    if (!recorder.tracing) return;
+    const last = recorder.trace.at(-1);
+    const isNext = last?.kind === "log" && last.node === node.id && last.cause === cause && last.atUs === loop.nowUs;
+    if (isNext && last.more !== undefined) (last.more as string[]).push(message);
+    else recorder.record(node.id, cause, { kind: "log", message, more: [] });
   }
 
   private reachGoal(node: SimNode, goal: string, cause: number, site: string | undefined): void {

@@ -29,8 +29,9 @@ export class CodeFile {
   }
 
   get frameTable(): FrameTable {
+    if (this.table !== undefined) return this.table;
     const section = this.elf.section(".eh_frame");
-    this.table ??= new FrameTable(this.elf.contents.readAt(section?.offset ?? 0, section?.size ?? 0), section?.address ?? 0);
+    this.table = new FrameTable(this.elf.contents.readAt(section?.offset ?? 0, section?.size ?? 0), section?.address ?? 0);
     return this.table;
   }
 

@@ -53,6 +53,14 @@ describe.skipIf(!canRun("gcc", "addr2line"))("a server in C", () => {
     expect((await replay(counterexampleIn(said))).said).toContain("the digest matches");
   });
 
+  it.each(["-gdwarf-4", "-gdwarf-5", "-gdwarf-5 -gz"])("crashes in a header's first function, built with %s", async (flags) => {
+    write("check.h", "static void check(void) {\n  *(int *)0 = 1;\n}\n");
+    write("ids.c", `#include "check.h"\n${server.replace("abort()", "check()")}`);
+    build(`gcc ${flags} -w -pthread ids.c -o ids`);
+    define({ executable: "./ids", args: ["abort"] });
+    expect((await search(1, "--shrink", "none")).said).toContain("at check (check.h:2) at serve (ids.c:11)");
+  });
+
   it.skipIf(!canRun("gdb"))("crashes, and gdb shows it before that and at the crash", async () => {
     const { said } = await searchFor("abort");
     expect(said).toContain("ids died of SIGABRT in serve (ids.c:10)");

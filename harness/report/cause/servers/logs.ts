@@ -7,7 +7,8 @@ import { shareOfRuns } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { restartPattern } from "../../../text/log-lines.ts";
-import { cut, visible } from "../../words/text.ts";
+import { hasFlood } from "../../words/floods.ts";
+import { cut, visible, wordsOf } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { stepAt } from "./clue.ts";
@@ -75,9 +76,10 @@ function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonl
 }
 
 /** `same`: all lines of its pattern. */
-function repeatsOf({ record, text }: Line, same: readonly Line[]): string {
+function repeatsOf({ record, text }: Line, same: readonly Line[], isFlooded: boolean): string {
+  const total = `${isFlooded ? "at least " : ""}${same.length}`;
   const others = [...new Set(same.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
-  const times = same.every((line) => line.text === text) ? `${same.length} times` : `one of ${same.length} such lines`;
+  const times = same.every((line) => line.text === text) ? `${total} times` : `one of ${total} such lines`;
   return same.length < 2 ? "" : ` (${times}${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
 }
 
@@ -119,23 +121,32 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
     all.filter(({ fact }) => fact === undefined),
     ({ pattern }) => pattern,
   );
-  const decreased = decreasedCounters(run.trace, byPattern.values());
+  const decreased = decreasedCounters(run.trace, hasFlood(run.trace) ? [] : byPattern.values());
+  const isFlooded = hasFlood(run.trace);
   const printed = output.join("\n");
   const ranked = [...byPattern.values()]
     .flatMap((same) => bestOf(same, focus, weightOf, decreased) ?? [])
     .sort(byEvidence)
     .filter(({ line }) => !printed.includes(visible(line.record.message)));
   const unknown = ranked.filter(({ weight, line }) => weight === weights.unknown && line.record.atUs >= focus.fromUs);
-  const shown = [...ranked.filter(({ weight }) => weight > weights.unknown), ...unknown.slice(0, max.unknownLines)];
+  const telling = ranked.filter(({ weight }) => weight > weights.unknown);
+  const shown = [...telling, ...unknown].slice(0, Math.max(telling.length, max.unknownLines));
   const remarkOn = (line: Line): string =>
     decreased.has(line)
       ? ` (it logged ${decreased.get(line)} before its restart)`
-      : repeatsOf(line, byPattern.get(line.pattern)!);
+      : repeatsOf(line, byPattern.get(line.pattern)!, isFlooded);
   return {
     logs: shown.slice(0, max.lines).map(({ line }) => stepOf(line, remarkOn(line))),
     facts: rankFacts(facts.length > 0 ? facts : takeoverLines(byPattern), focus).map((line) => stepOf(line)),
-    complaintAfter: (crash) => Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
+    complaintAfter: (crash) =>
+      namesLoss(printed, crash) ? 1 : Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
   };
+}
+
+/** Whether the last output of a failed server names a file that this crash has damaged. */
+function namesLoss(printed: string, crash: TraceRecord): boolean {
+  const words = wordsOf(printed.replaceAll("/", " "));
+  return crash.kind === "crash" && (crash.losses ?? []).some(({ path }) => words.has(path.slice(path.lastIndexOf("/") + 1)));
 }
 
 interface WeighedLine {

@@ -336,3 +336,10 @@ it("says who has worked since the heal, with each distinct error of that time", 
     "kv2 logged once: no quorum",
   ]);
 });
+
+it("tells in full the power cut whose file a failed server names, although later ones lose more", () => {
+  const lose = (by: string, path: string) => crash(by, { losses: [{ path, what: "lost", record: path, bytes: 9 }] });
+  const records = [...lose("first", "/data/MANIFEST"), ...many(9, (i) => lose(`cut-${i}`, "/data/LOG")), log("bad MANIFEST")];
+  const violation = { check: "starts", code: "cannot-start", atUs: 900_000, sentence: "", data: { node: "kv1" } };
+  expect(storyText(records, [], { violation })).toContain("wrote 9 bytes to /data/MANIFEST");
+});

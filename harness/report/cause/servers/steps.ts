@@ -20,6 +20,7 @@ import { rankMaintenance, rankOtherOperations, rankStallOperations, requestSteps
 export interface ServerOptions extends Finding {
   /** Whether shrinking has shown that the failure needs every fault. */
   readonly isMinimal: boolean;
+  readonly isShrunk: boolean;
   /** Whether the story has room for these steps. */
   readonly fits: (steps: readonly CauseStep[]) => boolean;
   /** The lines of output that follow the steps, and need not be among them. */
@@ -28,6 +29,8 @@ export interface ServerOptions extends Finding {
 
 /** With no more faults than this, each is shown, whatever it did. */
 const fewFaults = 5;
+/** If shrinking has left more than this, it has ended before it could tell which are needed. */
+const maxShrunkFaults = 16;
 /** A plan with no more operations than this has been shrunk, so most of them are needed. */
 const fewOperations = 15;
 const requiredOperations = 3;
@@ -109,7 +112,7 @@ export function serverSteps(
   options: ServerOptions,
 ): CauseStep[] {
   const focus = focusOf(run, options);
-  const isSmall = options.isMinimal || faultCount(run.plan) <= fewFaults;
+  const isSmall = options.isMinimal || faultCount(run.plan) <= (options.isShrunk ? maxShrunkFaults : fewFaults);
   const { logs, facts, complaintAfter } = rankLogLines(run, focus, options.output);
   const faults = rankFaults(run, words, focus, complaintAfter);
   const delays = rankDelays(run, words, focus, isSmall);
@@ -117,7 +120,7 @@ export function serverSteps(
   const ofKind = (kind: FaultClue["kind"]): FaultClue[] => faults.filter((fault) => fault.kind === kind);
   const isStall = run.violation!.check === "liveness" && options.named.length > 0;
   const relevantDelays = firstOfEach(
-    delays.filter(({ isRelevant }) => isRelevant),
+    delays.filter(({ isRelevant }) => isRelevant || (isSmall && faults.length === 0)),
     ({ place }) => place,
   );
   const hasCrash = ofKind("crash").some(({ isRelevant }) => isRelevant);
@@ -156,7 +159,7 @@ export function serverSteps(
   // These are shown even if the story then is too long.
   const required = [
     ...ranked.operations.slice(0, evidenceOf(run.violation!, run).isCycle ? all : requiredOperations),
-    ...(isSmall ? stepsOf(firstOfEach([...faults, ...delays], ({ source }) => source)) : []),
+    ...(isSmall ? [faults, delays].flatMap((clues) => stepsOf(firstOfEach<Clue>(clues, ({ source }) => source))) : []),
   ];
   let shown = new Map(required.map((step) => [step.n, step]));
   for (const [kind, max] of turns)

@@ -2,6 +2,7 @@
 
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { hasFlood } from "../../words/floods.ts";
 import { count, cut, ms, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import { endOf } from "../servers/focus.ts";
@@ -85,7 +86,7 @@ function errorsSince(run: TracedRun, healN: number, operations: readonly Recorde
     .map(({ record, text, pattern }) => ({ node: record.node, text, pattern }));
   return [
     ...errorLines(received, "got", max.errors, "report.html"),
-    ...errorLines(logged, "logged", max.loggedErrors, "run.log"),
+    ...errorLines(logged, hasFlood(run.trace) ? "logged at least" : "logged", max.loggedErrors, "run.log"),
   ];
 }
 

@@ -74,7 +74,7 @@ export function LogsSection({ logs, cursor, firstDrawn, onCursor }: Props): JSX.
       </p>
       <ol ref={list}>
         {shown.map(([n, atUs, who, level, text], i) => (
-          <li key={n} class={level}>
+          <li key={`${n} ${i}`} class={level}>
             <button
               type="button"
               disabled={n < firstDrawn}
