@@ -73,7 +73,10 @@ function spanOf(
 
 /** The affected nodes or links. A fault that targets a leader does not itself name the node. */
 function whereOf(effects: readonly TraceRecord[]): string | undefined {
-  const nodes = effects.filter(({ kind }) => kind !== "send" && kind !== "disconnect").map(({ node }) => node);
+  // A crash may also reset the connections of other nodes.
+  const crashes = effects.filter(({ kind }) => kind === "crash");
+  const atNodes = crashes.length > 0 ? crashes : effects.filter(({ kind }) => kind !== "send" && kind !== "disconnect");
+  const nodes = atNodes.map(({ node }) => node);
   if (nodes.length > 0) return [...new Set(nodes)].sort().join(", ");
   const links = new Map<string, readonly [string, string]>();
   for (const record of effects) if (record.kind === "send") links.set(`${record.node} -> ${record.to}`, [record.node, record.to]);

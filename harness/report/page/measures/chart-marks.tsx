@@ -57,7 +57,8 @@ export function Times({
 }
 
 /** What was drawn, in figures. */
-export function AsTable({ children }: { readonly children: ComponentChildren }): JSX.Element {
+export function AsTable({ children, isEmpty }: { readonly children: ComponentChildren; readonly isEmpty: boolean }): JSX.Element | null {
+  if (isEmpty) return null;
   return (
     <details>
       <summary>as a table</summary>

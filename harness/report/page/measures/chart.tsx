@@ -91,7 +91,7 @@ export function Chart({ title, unit, series, faults, endUs, slotUs }: ChartProps
           ))}
         </p>
       )}
-      <AsTable>
+      <AsTable isEmpty={series.every(({ points }) => points.length === 0)}>
         <thead>
           <tr>
             <th scope="col">at</th>

@@ -160,7 +160,7 @@ function Panel({ panel, dashboard, faults }: Props & { readonly panel: PageDashb
         {threshold !== undefined && `threshold ${threshold} `}
         {panel.left > 0 && `and ${panel.left} more`}
       </p>
-      <AsTable>
+      <AsTable isEmpty={series.length === 0}>
         <caption>{expr}</caption>
         <tbody>
           {series[0]?.values.map((_, i) => (
