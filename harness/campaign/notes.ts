@@ -12,6 +12,7 @@ import { notTested, unplannedExit, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
+import { assertionNotes } from "./servers/assertion-notes.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { searchNotes } from "./servers/search-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
@@ -35,6 +36,7 @@ export function notesOf(
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
     ...(isPass && results.metrics.search ? searchNotes(results.metrics.search) : []),
+    ...(isPass && results.valid > 0 ? assertionNotes(scenario, results.metrics) : []),
     ...delayNotes(scenario, results),
     ...(results.notes ?? []),
     ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),

@@ -146,6 +146,7 @@ export class CampaignTotals {
       sum.effects += effects;
       if (effects > 0) sum.effective++;
     }
+    for (const goal of Object.keys(run.activity?.assertions ?? {})) if (!this.goals.has(goal)) this.goals.set(goal, 0);
     for (const goal of run.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
     this.figures.add(run.seed, run.figures);
     this.metrics.add(run);

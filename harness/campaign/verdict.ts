@@ -10,6 +10,7 @@ import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
 import { replacesFaults } from "../run/strategies/index.ts";
 import { describeNeeds, isProfile } from "../scenario/plan/profiles.ts";
+import { isAssertionCode } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
 import { warning } from "../text/notes.ts";
@@ -207,6 +208,7 @@ function verdictOf(
 /** What `seedquake explain` explains of a violation. */
 export function codeOf({ family, check, code, data }: Violation): Code | undefined {
   if (check === upgradeCheck) return upgradeCheck;
+  if (isAssertionCode(code)) return code;
   if (family !== "contract" && family !== "checker") return family;
   return data?.["anomaly"] === undefined
     ? (codes.find((one) => one === code) ?? codes.find((one) => family === "checker" && one === check))
@@ -244,7 +246,9 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (missed.length > 0) {
     const runs = countOf(totals.runs, "run");
     const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;
-    const reason = `${runs} never reached the ${goals}, which the scenario lists under "reach"`;
+    const near = closest(missed[0]!, Object.keys(totals.metrics.metrics().assertions ?? {}));
+    const hint = near === undefined || near === missed[0] ? "" : `; did you mean "${near}"?`;
+    const reason = `${runs} never reached the ${goals}, which the scenario lists under "reach"${hint}`;
     return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
   }
   const unproven = unprovenSentence(totals.alerts, scenario.observe);
@@ -261,7 +265,8 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   const invoked = ok + fail + totals.operations.info;
   const hasFewSuccesses =
     asked > 0 && (ok === 0 || ppmOf(ok, invoked) < minSuccessPpm || ppmOf(ok, asked) < minPlannedSuccessPpm);
-  if (prepared.world.hasCompleteServers && scenario.require.answeredPpm === 0 && hasFewSuccesses) {
+  const needsResponses = prepared.world.hasCompleteServers === true && prepared.workload.runsCommands !== true;
+  if (needsResponses && scenario.require.answeredPpm === 0 && hasFewSuccesses) {
     const share =
       ok === 0 ? `none of ${countOf(asked, "operation")}` : `only ${ok} of ${asked} operations, of which ${invoked} were sent,`;
     const advice = "let `ready` wait until the servers work, give the workload more time, or use fewer faults";

@@ -78,6 +78,9 @@ const lastFormatWith = {
   unaimedDisk: 5,
   /** The remainders of a seed decide how a run of complete servers starts and ends, and a long outage does not extend `settle`. */
   periodicSeeds: 5,
+
+  /** A Linux program has no file for its assertions, and no variables that name it. */
+  noAssertions: 5,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -99,7 +99,7 @@ export function judgeRun(
     ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
     effects,
     ...(alerts && { alerts }),
-    goals: [...new Set([...goals, ...functionGoals(prepared, recording)])].sort(),
+    goals: [...new Set([...goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),
     ...(notes.length > 0 && { notes }),
     ...(remarks.length > 0 && { remarks }),
     ...(coverage && { coverage }),
@@ -129,6 +129,10 @@ function searchOf(prepared: Prepared, plan: Plan, recording: Recording): Pick<Ru
   const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs } = recording;
   const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
   return { search: { profiles, longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs), steps } };
+}
+
+function heldAssertions({ activity }: Recording): string[] {
+  return Object.entries(activity?.assertions ?? {}).flatMap(([message, held]) => (held > 0 ? message : []));
 }
 
 /** The functions under `reach` that the run has reached. */
@@ -223,6 +227,8 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
   if (stuck.verdict === "invalid" && recording.deadlock !== undefined)
     return { ...stuck, violation: { ...stuck.violation, cycle: recording.deadlock.lines.join(" ") } };
   if (stuck.verdict !== "valid") return stuck;
+  // A test command checks while it runs, even if a fault then kills it.
+  if (recording.commands !== undefined) return last;
   if (plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
     return { verdict: "unknown", sentence: "no operation succeeded in this run, so it is inconclusive", code: "not-answered" };
   return last;

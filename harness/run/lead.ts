@@ -1,6 +1,7 @@
 /** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
 import type { Recording } from "../check/checkers/recording.ts";
+import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import { keptOnDisk } from "./on-disk.ts";
@@ -32,7 +33,16 @@ export function measureStartUp(prepared: Prepared): StartUp {
   return keptOnDisk(prepared, "start", measure, prepared.world.runCost === "highest");
 }
 
+/** Starts the app once, to see which test commands it has and how it gets ready. */
+export function makeCommandCatalog(prepared: Prepared): CommandCatalog {
+  const options = { plan: { operations: [], faults: [], healAtUs: 0 }, untilReady: true };
+  const make = (): CommandCatalog => record({ ...prepared, commandCatalog: undefined }, measuredSeed, options).commands!.catalog;
+  return keptOnDisk(prepared, "commands", make, true);
+}
+
 export interface SingleDryRun {
+  /** How long the test commands that it ran took, in µs. */
+  readonly commandsUs?: Readonly<Record<string, number>>;
   readonly startUp: StartUp;
   readonly profile: Profile;
   /** False if its executables each had only one thread. */
@@ -58,7 +68,12 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const plan = withStartFaults(planOfSeed(measuredSeed), false);
     const recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
-    const result = { startUp, profile: census.profile(), hasThreads: recording.activity?.hasThreads !== false };
+    const result = {
+      startUp,
+      profile: census.profile(),
+      hasThreads: recording.activity?.hasThreads !== false,
+      ...(recording.commands && { commandsUs: durationsOfCommands(recording) }),
+    };
     const failure = setUpFailure(prepared, measuredSeed, plan, recording);
     if (failure !== undefined) throw new Unsaved({ ...result, failure });
     return result;
@@ -69,6 +84,15 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     if (error instanceof Unsaved) return error.result;
     throw error;
   }
+}
+
+function durationsOfCommands({ history, endUs }: Recording): Record<string, number> {
+  const planned = history.filter(({ id }) => !id.startsWith("probe-"));
+  // The first one of each name counts, since it is the least likely to have waited for another.
+  const entries = planned
+    .toReversed()
+    .map((one) => [one.input["command"], Math.min(one.returnedAtUs, one.infoAtUs ?? endUs) - one.invokedAtUs]);
+  return Object.fromEntries(entries);
 }
 
 function startUpOf({ readyAtUs = 0, program }: Recording): StartUp {

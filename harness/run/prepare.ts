@@ -12,12 +12,15 @@ import type { Catalogue } from "../scenario/index.ts";
 import { clusterOf, isBound, planGenerator, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import { oldSystemOf } from "../scenario/values/old.ts";
 import { parseMutation, roots } from "../sim/index.ts";
+import type { CommandCatalog } from "../sim/model/commands.ts";
 import { checkersOf } from "../workloads/checkers.ts";
+import { assertions } from "../workloads/servers/commands.ts";
 import { postponed } from "../worlds/postponed.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import { assessor } from "./alerts.ts";
-import { makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./lead.ts";
+import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./lead.ts";
 import { keptOnDisk } from "./on-disk.ts";
+import { planCommands } from "./planner/commands.ts";
 import { withoutTolerated } from "./planner/draft.ts";
 import { fromStart } from "./planner/from-start.ts";
 import { addMaintenance } from "./planner/maintenance.ts";
@@ -40,6 +43,7 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
 export interface DryRuns {
   profile?: Profile;
   single?: SingleDryRun;
+  catalog?: CommandCatalog;
   bySize?: Map<string, DryRuns>;
 }
 
@@ -56,9 +60,21 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     .filter(({ name }) => scenario.check.includes(name))
     .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
   if ((workload.runsToEnd ?? world.hasCompleteServers) === true && !checkers.includes(exitStatus)) checkers.push(exitStatus);
+  if (workload.runsCommands === true && !checkers.includes(assertions)) checkers.push(assertions);
   const assess = scenario.observe && assessor(scenario.observe, () => prepared, catalogue);
   if (assess !== undefined) checkers.push(alertChecker(assess));
-  const planOfSeed = (seed: number): Plan => generate(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
+  const commandCatalog = workload.runsCommands && ((): CommandCatalog => (shared.catalog ??= makeCommandCatalog(forDryRuns())));
+  const withCommands = (plan: Plan, seed: number, durationsUs: SingleDryRun["commandsUs"] = {}): Plan =>
+    commandCatalog === undefined
+      ? plan
+      : planCommands({ ...site, commands: commandCatalog().commands, durationsUs }, plan, rootSeed(scenario, seed));
+  const planOfSeed = (seed: number): Plan =>
+    withCommands(generate(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed)), seed);
+  // A strategy changes the faults, so the commands are aimed again, unless it has chosen the faults for these very commands.
+  const reaimed = (plan: Plan, seed: number): Plan =>
+    commandCatalog === undefined || !hasSingleDryRun || replacesFaults(strategyOf(scenario))
+      ? plan
+      : withCommands(plan, seed, singleDryRun().commandsUs);
   // Strategies plan as if the system were ready at time 0.
   let measured: StartUp | undefined;
   // Without the planted bug, so that runs with and without it have the same plans and can be compared.
@@ -96,6 +112,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     mutant,
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),
     workload,
+    commandCatalog,
     faults: new Map(catalogue.faults.map((fault) => [fault.word, fault])),
     invariants: [
       ...protocol.invariants.filter(
@@ -112,7 +129,9 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     assess,
     linearizable: checkers.some(({ name }) => name === linearizability),
     plan: (seed) =>
-      scenario.explicit?.plan ?? found(seed) ?? timed(maintained(aimed(prepared, plans.plan(seed), seed), seed), seed),
+      scenario.explicit?.plan ??
+      found(seed) ??
+      timed(maintained(aimed(prepared, reaimed(plans.plan(seed), seed), seed), seed), seed),
     failedDryRun: () => [shared, ...(shared.bySize?.values() ?? [])].find(({ single }) => single?.failure)?.single?.failure,
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
@@ -137,7 +156,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     hasProcesses: world.nodeKind !== "handlers",
     hasCompleteServers: world.hasCompleteServers === true,
     needsOverlap: workload.needsOverlap === true,
-    unharmed: world.unharmed,
+    unharmed: clusterOf(scenario, catalogue).unharmed,
     hasThreads: () => (world.goRoles ?? []).length > 0 || singleDryRun().hasThreads,
     startUpUs: leadUs,
     allowsReordering: protocol.transport === "datagram",

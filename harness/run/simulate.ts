@@ -34,6 +34,8 @@ function both(one: Heartbeat | undefined, other: Heartbeat | undefined): Heartbe
 /** Runs a seed and judges nothing. */
 export function record(prepared: Prepared, seed: number, options: RunOptions): Recording {
   const { plan = prepared.plan(seed), observer = options.scout } = options;
+  // The catalog takes a run of its own, which cannot be made inside this one.
+  prepared.commandCatalog?.();
   const watchers = runWatchers();
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
   const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);

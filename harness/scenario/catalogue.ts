@@ -53,12 +53,14 @@ export function clusterOf(
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, transport, orders, client, createClient, bears } = protocol;
   const hasMachines = worldOf(protocol).nodeKind === "machines";
+  const { unharmed, testerRoles = [] } = worldOf(protocol);
+  const testers = scenario.servers.filter((server) => testerRoles.includes(server.role)).map(({ id }) => id);
   const role = scenario.membership;
   const spares = scenario.servers.filter((server) => server.role === role && server.spare === true).map(({ id }) => id);
   return {
     servers: scenario.servers,
     clients: scenario.clients,
-    unharmed: worldOf(protocol).unharmed,
+    unharmed: testers.length === 0 ? unharmed : [...(unharmed ?? []), ...testers],
     ...(scenario.observe && { monitor: scenario.observe.node }),
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
     selectors: [

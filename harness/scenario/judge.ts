@@ -6,6 +6,7 @@ import { exitStatus } from "../check/checkers/exit-status.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
 import { responsesCheck } from "../check/checkers/responses.ts";
 import type { Protocol } from "../protocol.ts";
+import { assertionsCheck } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 import { api } from "../workloads/api/workload.ts";
@@ -96,15 +97,14 @@ export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Rep
   const maps = world.codeMaps?.();
   const functions = (maps ?? []).flatMap(({ files }) => files.flatMap((one) => one.functions.map(({ name }) => name)));
   const known = [...(protocol.goals ?? []), ...functions];
-  const hintFor = (goal: string): string =>
-    functions.length === 0 || closest(goal, known) !== undefined
-      ? didYouMean(goal, known)
-      : "write a fact, or a function of a covered package, such as wal.Repair or wal.WAL.cut";
   const checkName = (path: Path, goal: string, at?: "key"): void => {
     // The functions of a program that was not built are not known.
     if (world.codeMaps !== undefined && maps === undefined && goal.includes(".")) return;
+    // Only runs show the messages of assertions, so all that can be refused here is a misspelling of another goal.
+    if (world.hasCompleteServers === true && closest(goal, known) === undefined) return;
     if (known.length === 0) report(path, "unknown-name", `${protocol.name} has no goals; remove "${goal}"`, at);
-    else if (!known.includes(goal)) report(path, "unknown-name", `${protocol.name} has no goal "${goal}"; ${hintFor(goal)}`, at);
+    else if (!known.includes(goal))
+      report(path, "unknown-name", `${protocol.name} has no goal "${goal}"; ${didYouMean(goal, known)}`, at);
   };
   reach.forEach((goal, i) => {
     if (reach.indexOf(goal) < i) report(["reach", i], "named-twice", `"${goal}" is listed twice; list it once`);
@@ -169,6 +169,7 @@ export function compileExpectation(
     ...(stated.length > 0 ? ["invariants"] : []),
     ...(worldOf(protocol).hasCompleteServers === true ? [deadlock.name, exitStatus.name] : []),
     ...(worldOf(protocol).runs === "app" ? [intactValuesCheck] : []),
+    ...(worldOf(protocol).runs === "protocol" ? [] : [assertionsCheck]),
     ...["liveness", "contract", "any"],
   ];
   if (!judged.includes(check)) {

@@ -274,6 +274,10 @@ function compile(
     const message = `the workload ${serving} needs an app in the simulation, without "old"`;
     report(["workload", serving], "workload-not-served", message, "key");
   }
+  if (workload.runsCommands === true && (world.hasCompleteServers !== true || world.isLive === true)) {
+    const message = `the workload ${serving} needs Linux programs in the simulation; name a compose file, or add a role such as tester: { commands: "./tests" }, and do not use --live`;
+    report(["workload", serving], "workload-not-served", message, "key");
+  }
   const whyNoScripts = workload.script && world.whyNoScripts?.();
   if (whyNoScripts !== undefined)
     report(["workload", serving], "workload-not-served", `the workload ${serving} ${whyNoScripts}`, "key");

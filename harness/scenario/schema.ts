@@ -215,7 +215,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     reach: doc(
       z.array(z.string()).min(1),
-      "Goals of the protocol, facts of the app, or Go functions that at least one run must reach. Otherwise the result is inconclusive.",
+      "Goals of the protocol, facts of the app, messages of its assertions, or Go functions that at least one run must reach. Otherwise the result is inconclusive.",
       ["second leader elected"],
     ).optional(),
     "out-of-reach": doc(

@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Code } from "../codes.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import { type Catalogue, protocolOf } from "./catalogue.ts";
+import { type Catalogue, protocolOf, worldOf } from "./catalogue.ts";
 import { doc } from "./fields.ts";
 import { matchSchema } from "./problems/match-schema.ts";
 import { formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems/problems.ts";
@@ -111,9 +111,11 @@ export function regressionScenarios(
   const { seed, around, was } = one;
   const own = scenario.explicit?.seed ?? seed;
   if (own !== seed) wrong("seed", "suite-seed", `expected ${own}, the seed in ${scenario.file}, found ${seed}`);
-  const goals = protocolOf(scenario, catalogue).goals ?? [];
+  const system = protocolOf(scenario, catalogue);
+  const goals = system.goals ?? [];
   const unknown = one.reach.find((goal) => !goals.includes(goal));
-  if (unknown !== undefined)
+  // Only runs show the messages of assertions.
+  if (unknown !== undefined && worldOf(system).hasCompleteServers !== true)
     wrong("reach", "unknown-name", `${scenario.protocol} has no goal "${unknown}"; ${didYouMean(unknown, goals)}`);
   const description = was === undefined ? scenario.description : `${was}: ${scenario.description}`;
   // Minima and limits are meant for the original campaign.

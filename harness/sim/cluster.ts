@@ -45,6 +45,11 @@ export class Cluster extends FaultableCluster {
     }
   }
 
+  /** Makes all that a node has written durable. */
+  syncDisk(id: NodeId): void {
+    this.find(id).disk.sync(this.nowUs);
+  }
+
   /** Handles all events up to and including a time. Ends early at a violation or when a budget is used up. */
   runUntil(untilUs: number): void {
     this.loop.runUntil(untilUs);
@@ -95,10 +100,10 @@ export class Cluster extends FaultableCluster {
     this.loop.call(atUs, action);
   }
 
-  /** Calls the node's timer without a name as soon as it can act: something has happened outside the cluster. */
-  wake(id: NodeId): void {
+  /** Calls a timer of the node as soon as it can act: something has happened outside the cluster. */
+  wake(id: NodeId, timer = ""): void {
     const node = this.find(id);
-    if (node.up) this.parts.timers.set(node, "", undefined, node.clock.elapsedUs(this.nowUs), 0, 0, undefined);
+    if (node.up) this.parts.timers.set(node, timer, undefined, node.clock.elapsedUs(this.nowUs), 0, 0, undefined);
   }
 
   protected pausesOf(node: NodeId): readonly FaultId[] {

@@ -17,6 +17,7 @@ import { members } from "./members.ts";
 import { propose } from "./propose.ts";
 import { register } from "./register.ts";
 import { requests } from "./requests.ts";
+import { commands } from "./servers/commands.ts";
 import { exitStatus } from "./servers/exit-status.ts";
 import { watch } from "./servers/watch.ts";
 import { topic } from "./topic.ts";
@@ -31,6 +32,7 @@ export const workloads: readonly Workload[] = [
   bank,
   broadcast,
   cells,
+  commands,
   counter,
   events,
   exitStatus,

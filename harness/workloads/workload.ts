@@ -52,6 +52,8 @@ export interface Workload<Settings = unknown> {
   forServers?(settings: Settings, written: Partial<Settings>): Settings;
   /** Whether the first role is a program that ends, instead of a server that clients use. */
   readonly runsToEnd?: true;
+  /** Whether its operations are programs on the nodes of an app. */
+  readonly runsCommands?: true;
   /** Whether its anomalies need many overlapping operations more than they need faults. */
   readonly needsOverlap?: true;
   /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated. */

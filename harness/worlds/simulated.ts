@@ -67,6 +67,8 @@ export interface Variation {
   readonly awaitEnd?: () => void;
   /** Called before the probes, unless the faults have exceeded the tolerance. It may run the cluster until its servers listen. */
   readonly awaitListeners?: () => void;
+  /** Called just before that, for a workload whose work goes on after the heal. */
+  readonly finishWork?: (awaitListeners: () => void) => void;
   /** Called when all probes have succeeded, unless the faults have exceeded the tolerance. It may run the cluster until its servers have started. */
   readonly awaitStarts?: (cluster: Cluster) => void;
   /** Called when a run has settled. It may run the cluster further, and returns the recording with what it has found. */
@@ -174,7 +176,9 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         cluster.settleChanges(setup.scenario.settleUs);
         cluster.shutDownRemoved(setup.scenario.settleUs);
         const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
-        if (!isExcused) variation.awaitListeners?.();
+        const awaitListeners = (): void => (isExcused ? undefined : variation.awaitListeners?.());
+        variation.finishWork?.(awaitListeners);
+        awaitListeners();
         const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
         settled = settle(variation.outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup, cluster, {
           isHosted: variation.finalReads === true,

@@ -8,6 +8,7 @@ import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
+import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { CodeMap } from "../sim/model/servers.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -37,6 +38,8 @@ export interface World {
   readonly nodeNames?: ReadonlyMap<string, readonly string[]>;
   /** See `unharmed` of Cluster in faults/fault.ts. */
   readonly unharmed?: readonly string[] | undefined;
+  /** Roles that only run test commands against the others. Their nodes are unharmed too. */
+  readonly testerRoles?: readonly string[];
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
   /**
@@ -144,6 +147,8 @@ export function programsIn(
 
 /** A scenario with everything that it names looked up. */
 export interface Setup {
+  /** Under the workload `commands`, except in the run that makes the catalog. */
+  readonly commandCatalog?: (() => CommandCatalog) | undefined;
   readonly scenario: Scenario;
   /** See `formatOf`. */
   readonly format?: Format;

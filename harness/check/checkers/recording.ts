@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Stop } from "../../sim/model/budgets.ts";
+import type { CommandResults } from "../../sim/model/commands.ts";
 import type { DelayCoverage } from "../../sim/model/delays.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { Deadlock, NodeGoroutines } from "../../sim/model/goroutines.ts";
@@ -203,6 +204,8 @@ export interface Recording {
   readonly deadlock?: Deadlock;
   /** Only if the first role is a program that ends. */
   readonly program?: EndedProgram;
+  /** Only under the workload `commands`. */
+  readonly commands?: CommandResults;
   /** When all faults ended. */
   readonly healAtUs: number;
   readonly endUs: number;

@@ -27,6 +27,7 @@ import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import type { Server } from "./app-text.ts";
 import { withCleanUp } from "./clean-up.ts";
+import { findComposeFile, initCompose, withComposeNote } from "./compose/init-compose.ts";
 import { initBuiltProgram, initNamedExecutable } from "./executables/init-executable.ts";
 import { initGo } from "./go/init-go.ts";
 import { initApp, type TimeLimits, type Written } from "./init-app.ts";
@@ -161,6 +162,7 @@ async function searchBriefly(project: string, [scenario, ...options]: readonly s
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
 async function setUpNamed(entry: string, folder: string, limits: TimeLimits): Promise<Result> {
+  if (/\.ya?ml$/.test(entry)) return initCompose(folder, entry);
   const executable = initNamedExecutable(folder, entry);
   if (executable !== undefined) return executable;
   const isFolder = statSync(resolve(folder, entry), { throwIfNoEntry: false })?.isDirectory() === true;
@@ -204,13 +206,19 @@ async function setUp(
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
-  if (isGoProject(folder)) return initGo(folder);
+  if (isGoProject(folder)) return withComposeNote(folder, await initGo(folder));
   const isForeign = existsSync(target) && !existsSync(join(target, "package.json"));
   const built = isForeign ? initBuiltProgram(folder) : undefined;
-  if (built !== undefined) return built;
+  if (built !== undefined) return withComposeNote(folder, built);
   const others = isForeign ? serversWithoutPackage(folder) : [];
   if (others.length > 0)
-    return { lines: ["nothing was written", ...others.map((note) => `note: ${note}`)], next: [], hasFailed: true };
+    return withComposeNote(folder, {
+      lines: ["nothing was written", ...others.map((note) => `note: ${note}`)],
+      next: [],
+      hasFailed: true,
+    });
+  const composeFile = findComposeFile(folder);
+  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, composeFile);
   const staging = mkdtempSync(join(tmpdir(), "seedquake-init-"));
   try {
     const isNew = !existsSync(join(target, "package.json"));
@@ -268,6 +276,14 @@ async function setUp(
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
+}
+
+/** Whether the project has a Node.js server, or other scenarios. Its compose file then probably holds only their databases. */
+function hasOtherSubject(folder: string): boolean {
+  if (!existsSync(join(folder, "package.json"))) return false;
+  const base = readCodebase(folder);
+  const hasScenarios = existsSync(join(folder, "scenarios")) && !existsSync(join(folder, "scenarios/services.yaml"));
+  return hasScenarios || base.apps.length > 0 || surveyProject(base) !== undefined || serversNotHosted(folder, base).length > 0;
 }
 
 /** A Go module may have a package.json for its front end or its tools, which does not make it a Node.js project. */

@@ -1,8 +1,10 @@
 /** One run of an app: creates the machines of its servers and clients, and holds what they share. */
 
+import { resolve } from "node:path";
 import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../../protocol.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
+import type { CommandSettings } from "../../workloads/servers/commands.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { RunInfo } from "../common/define.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
@@ -15,7 +17,10 @@ import type { ProbeHooks } from "../nodejs/app-process.ts";
 import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import type { BundledApp, Environment } from "./bundled-app.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
+import { CommandClient } from "./commands/client.ts";
+import { CommandRun } from "./commands/command-run.ts";
 import { ContainerRun } from "./containers/container-run.ts";
+import { visibleFilesOf } from "./executables/visible.ts";
 import { NativeClientMachine } from "./native/client.ts";
 import type { NativeLaunch } from "./native/node.ts";
 import { ProgramEnds } from "./program-ends.ts";
@@ -40,6 +45,8 @@ export class AppRun {
   readonly waits: boolean;
   /** In a run with two versions. */
   readonly deployment: AppDeployment | undefined;
+  /** Under the workload `commands`. */
+  readonly commands: CommandRun | undefined;
   private readonly app: BundledApp;
   private readonly roles: Roles;
   private readonly options: AppRunOptions;
@@ -65,6 +72,7 @@ export class AppRun {
     this.waits = needsStart && (probe?.directedStarts.size ?? 0) === 0 && workload.runsToEnd !== true;
     this.clients = { workload: workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
     this.deployment = setup.old && new AppDeployment(setup, cluster);
+    this.commands = workload.runsCommands && this.createCommandRun();
     const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
     cluster.takesRequests = (node) => this.readiness.restarts.isReady(node, wakeClient);
   }
@@ -87,7 +95,8 @@ export class AppRun {
   createClient(ctx: ClientContext, env: Options, given: ClientPolicy): ClientMachine | NativeClientMachine {
     const { app } = this;
     const policy: ClientPolicy = { ...given, role: given.role ?? app.firstRole };
-    if (this.roles.nativeClient !== undefined) return this.createNativeClient(ctx, env as Environment, policy);
+    if (this.roles.nativeClient !== undefined && this.commands === undefined)
+      return this.createNativeClient(ctx, env as Environment, policy);
     const options: NodeMachineOptions = {
       ...app.machineOptions,
       program: app.programOf(app.hosted.client),
@@ -96,8 +105,31 @@ export class AppRun {
       image: app.emptyDisk,
       facts: app.definition.facts,
     };
+    if (this.commands !== undefined) {
+      const awaited = isAwaited(app.definition) ? this.readiness : undefined;
+      if (awaited === undefined) this.readiness.sessions.set(ctx.id, undefined);
+      return new CommandClient(
+        this.commands,
+        this.options.cluster,
+        ctx as ClientContext<Segment>,
+        options,
+        policy,
+        awaited,
+        undefined,
+        this.info,
+      );
+    }
     const readiness = this.waits ? this.readiness : undefined;
     return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi(), this.info);
+  }
+
+  private createCommandRun(): CommandRun {
+    const { app, readiness } = this;
+    const { setup, cluster } = this.options;
+    const folders = new Map<string, string>();
+    for (const [role, fields] of Object.entries(app.definition.roles))
+      if ("commands" in fields) folders.set(role, visibleFilesOf(app).simulatedPathOf(resolve(app.from, fields.commands)));
+    return new CommandRun(setup, { cluster, readiness, folders, settings: setup.scenario.workload.settings as CommandSettings });
   }
 
   private createService(ctx: Context, server: Server): Machine {
@@ -119,7 +151,10 @@ export class AppRun {
       probe: this.options.probe,
       facts: this.app.definition.facts,
       discovery: this.app.discovery,
-      onProcess: (node, process) => this.readiness.restarts.started(node, process),
+      onProcess: (node, process) => {
+        this.readiness.restarts.started(node, process);
+        this.commands?.onProcess(node, process);
+      },
       containers: this.containers,
       awaitsClients: () => this.waits && !this.readiness.areClientsReady,
     };

@@ -25,7 +25,7 @@ const pauseMs = 50;
 export type ForApi = Pick<Surroundings, "portOf" | "clockOf"> & Pick<ProbeHooks, "began" | "startNode">;
 
 export class ClientMachine extends Machine<NodeProcess> {
-  private readonly client: ClientContext<Segment>;
+  protected readonly client: ClientContext<Segment>;
   private readonly policy: ClientPolicy;
   private readonly readiness: Readiness | undefined;
   private readonly forApi: ForApi | undefined;

@@ -89,7 +89,7 @@ function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<
       ...("names" in role && { min: role.nodes, max: role.nodes }),
     })),
     client: { target: hosted.nativeClient === undefined ? "any" : "sticky", tryMs: timeoutMs, timeoutMs, retry: false },
-    workloads: hosted.operates ? [] : ["api", "exit-status"],
+    workloads: hosted.operates ? [] : ["api", "commands", "exit-status"],
     invariants: [starts],
     goals: [...new Set([...facts, ...maintenance])],
     maintenance,

@@ -64,6 +64,8 @@ export interface HostedNative {
 }
 
 export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {
+  /** Whether it runs nothing but test commands. */
+  readonly isTester?: true;
   /** A role of containers has no `files`. It has `image`, or the `names` of the nodes of a compose file. */
   readonly isContainer?: true;
   readonly image?: ListedImage;

@@ -19,6 +19,7 @@ import {
   goClientFields,
   goRoleFields,
   hasContainers,
+  idleProgram,
   imageRoleFields,
   isContainer,
   isNative,
@@ -147,7 +148,14 @@ export async function prepareApp(
     if (isNative(fields)) {
       notes.push(...warnOfOthers(name, `the role ${role}`, fields, "go" in fields ? goRoleFields : executableRoleFields));
       const prepared = await prepareNative(`the role ${role}`, fields);
-      roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
+      const tester = fields.args === idleProgram.args && { isTester: true as const };
+      roles.push({
+        name: role,
+        nodes: fields.nodes ?? 1,
+        ...tester,
+        ...prepared,
+        ...envFilesOf(name, role, fields, { root, from }),
+      });
       continue;
     }
     notes.push(...warnOfOthers(name, `the role ${role}`, fields, roleFields));
@@ -421,7 +429,7 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, connect, l
   }
   for (const [role, fields] of Object.entries(roles)) {
     if ("service" in fields || "command" in fields || isNative(fields) || isContainer(fields)) continue;
-    const { args, files, modules, empty } = fields;
+    const { args, files, modules, empty } = fields as AppRole;
     for (const [field, list = []] of Object.entries({ args, files, modules, empty })) {
       if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;
       throw new BundleError(

@@ -24,6 +24,7 @@ import { withTranscript } from "../nodejs/diagnostics/transcript.ts";
 import { directedStartsOf } from "../nodejs/directed-starts.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
+import type { CommandRun } from "./commands/command-run.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { listThreads } from "./executables/launch.ts";
@@ -78,6 +79,7 @@ export interface Hosting {
     readonly waits: boolean;
     readonly deployment?: AppDeployment | undefined;
     readonly ends?: ProgramEnds;
+    readonly commands?: CommandRun | undefined;
   };
   /** The real folder of the project. */
   readonly root?: string;
@@ -140,7 +142,8 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         readiness.onMachine = (machine) => recovery!.watch(machine);
       };
       const start = (cluster: Cluster): void => {
-        if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
+        if (app?.commands !== undefined) readyAtUs = app.commands.start(plan, seed);
+        else if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
       };
       const awaitStarts = (cluster: Cluster): void => {
         // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
@@ -168,6 +171,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
             finalReads: true,
             findsDeadlocks: checksEnd && options.script === undefined,
             awaitEnd: () => app?.ends?.awaitEnd(),
+            finishWork: (awaitListeners) => app?.commands?.finish(awaitListeners),
             ...(!legacy.uncheckedLastStarts && { awaitStarts }),
             ...(hasServers && { awaitListeners: () => recovery?.awaitListeners() }),
             outagesExtendSettle: hasServers && !legacy.periodicSeeds,
@@ -194,6 +198,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         ...recording,
         ...(brokenSetUp && { brokenSetUp }),
         ...(program && { program }),
+        ...(app?.commands && { commands: app.commands.results() }),
         restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
         ...(readyAtUs !== undefined && { readyAtUs }),
         trace:

@@ -177,7 +177,15 @@ export interface ExecutableSetup extends Pick<NativeProgram, "args"> {
 }
 
 /** An unchanged Linux server in any language. */
-export interface ExecutableRole extends ExecutableClient, NativeRole {}
+export interface ExecutableRole extends ExecutableClient, NativeRole {
+  /** A folder of test programs, or of such folders, which the workload `commands` runs on its nodes. It counts from the app's file. */
+  readonly commands?: string;
+}
+
+/** A node that only runs test commands. They may test other roles, or a library that stores its data on this node. */
+export interface TesterRole extends Omit<ExecutableRole, "executable" | "args" | "commands"> {
+  readonly commands: string;
+}
 
 /** A server in a container image. It runs only in the simulation. `args` replaces the command of the image. */
 export interface ImageRole
@@ -296,7 +304,7 @@ export interface AppOptions<Op = Operation, Session = unknown, Connection = unkn
   readonly description?: string;
   /** The processes of the app. Clients send their requests to the servers of the first role. */
   readonly roles?: Readonly<
-    Record<string, AppRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole | CommandRole>
+    Record<string, AppRole | GoRole | ExecutableRole | TesterRole | ImageRole | ComposeRole | ServiceRole | CommandRole>
   >;
   /** A compose file. Each service is a node, and those that `roles` does not list form further roles, the largest first. */
   readonly compose?: ComposeOptions["file"] | ComposeOptions;

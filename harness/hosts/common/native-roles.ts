@@ -21,7 +21,11 @@ const roleFields = ["nodes", "ports", "empty", "hosts", "envFile", "expectedExit
 export const goClientFields = ["go", ...programFields] as const satisfies (keyof GoClient)[];
 export const goRoleFields = [...goClientFields, ...roleFields, "cover"] as const satisfies (keyof GoRole)[];
 export const executableClientFields = ["executable", ...programFields] as const satisfies (keyof ExecutableClient)[];
-export const executableRoleFields = [...executableClientFields, ...roleFields] as const satisfies (keyof ExecutableRole)[];
+export const executableRoleFields = [
+  ...executableClientFields,
+  ...roleFields,
+  "commands",
+] as const satisfies (keyof ExecutableRole)[];
 
 const containerFields = ["ports", "hosts", "cpus", "expectedExits"] as const;
 export const composeRoleFields = ["services", ...containerFields] as const satisfies (keyof ComposeRole)[];
@@ -42,6 +46,9 @@ export type NativeFields = Partial<ExecutableRole>;
 
 /** In a command, stands for the executable that seedquake has built from the role's Go package. */
 export const builtProgram = "";
+
+/** The first process of a role that has only test commands. */
+export const idleProgram = { executable: "sleep", args: ["infinity"] } as const;
 
 /** The size of Linux's usual CPU set. */
 const maxCpus = 1_024;
@@ -88,6 +95,25 @@ function findKindProblem(whose: string, program: object, app: App): string | und
   return "executable" in program
     ? findExecutableProblem(whose, program as ExecutableRole)
     : findGoProblem(whose, program as GoRole);
+}
+
+/** Gives each role that has only test commands a first process, which does nothing. @throws if a role cannot have `commands` */
+export function withIdleTesters(app: App): App {
+  const holders = Object.entries(app.roles).filter(([, role]) => "commands" in Object(role));
+  const completed = holders.map(([name, role]) => {
+    const { commands } = role as ExecutableRole;
+    if (typeof commands !== "string" || commands === "")
+      throw new Error(
+        `expected a folder as \`commands\` of the role ${name}, found ${JSON.stringify(commands)}; write "./tests"`,
+      );
+    const other = ["go", "entry", "command", "image", "services"].find((field) => field in role);
+    if (other !== undefined)
+      throw new Error(
+        `the role ${name} has \`commands\` and also \`${other}\`; move them to a role of their own, as in tester: { commands: ${JSON.stringify(commands)} }`,
+      );
+    return [name, "executable" in role ? role : { ...role, ...idleProgram }];
+  });
+  return holders.length === 0 ? app : { ...app, roles: { ...app.roles, ...Object.fromEntries(completed) } };
 }
 
 function findGoProblem(whose: string, program: GoRole): string | undefined {

@@ -12,6 +12,7 @@ export interface Needs {
   /** Those, and the ones that only some scenarios may use. */
   readonly possible: readonly string[];
   readonly readable: readonly string[];
+  readonly commands?: string | undefined;
   readonly install?: string | undefined;
 }
 
@@ -62,7 +63,14 @@ function needsOfRole(whose: string, role: string, fields: ExecutableRole): Needs
       }
     }
   }
-  return { whose, certain: [...certain], possible: [...possible], readable: fields.readable ?? [], install: fields.install };
+  return {
+    whose,
+    certain: [...certain],
+    possible: [...possible],
+    readable: fields.readable ?? [],
+    commands: fields.commands,
+    install: fields.install,
+  };
 }
 
 export function needsOf({ roles = {}, client }: Partial<App>): Needs[] {

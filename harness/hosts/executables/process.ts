@@ -7,6 +7,7 @@ import type { CallStack } from "../../sim/model/servers.ts";
 import { shortened } from "../../text/data.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
+import { mountAssertionSink } from "../linux/assertions/sink.ts";
 import { Descriptors } from "../linux/descriptors.ts";
 import { FailedCalls } from "../linux/exits/failed-calls.ts";
 import { errorNameOf } from "../linux/failure.ts";
@@ -24,6 +25,8 @@ import { Segments } from "./calls/shared-memory-calls.ts";
 import { Crashes, nameOfSignal } from "./debug/crash.ts";
 import { Inspector, WatchedOutput } from "./debug/inspector.ts";
 import { Warnings } from "./debug/stacks.ts";
+import { type FolderEntry, listFolder } from "./files/folders.ts";
+import { replaceSdkLibrary } from "./files/sdk-library.ts";
 import { reasons } from "./limits.ts";
 import { AddressSpace, AddressSpaces } from "./memory/address-space.ts";
 import { PageCache } from "./memory/page-cache.ts";
@@ -85,7 +88,6 @@ export class ExecutableProcess implements Process {
   constructor(host: ProcessHost, options: ExecutableOptions) {
     this.host = host;
     this.options = options;
-    this.env = options.env;
     // No two machines read the same nanoseconds.
     this.kernel = new Kernel(
       host,
@@ -108,6 +110,7 @@ export class ExecutableProcess implements Process {
     );
     const tree = this.kernel.part(Tree);
     for (const volume of options.volumes) tree.mount(volume.at, volume);
+    this.env = { ...options.env, ...mountAssertionSink(this.kernel) };
     tree.onAbsent = (path) => {
       if (this.absentPaths.push(path) > 400) this.absentPaths.splice(0, 200);
     };
@@ -147,7 +150,8 @@ export class ExecutableProcess implements Process {
       this.spawned.set(process, spawned);
       const failure = this.load(process, options.argv);
       if (failure === undefined) return spawned;
-      spawned.startProblem = `cannot be executed: ${failure.why}`;
+      if (failure.code === "EIO") spawned.diskError = "execve failed with EIO";
+      else spawned.startProblem = `cannot be executed: ${failure.why}`;
       endProcess(process.mainThread, statusOfExit(failure.code === "ENOENT" ? 127 : 126));
       return spawned;
     });
@@ -158,6 +162,11 @@ export class ExecutableProcess implements Process {
     const { clock } = this.kernel;
     clock.update();
     clock.addTimer({ dueMs: clock.nowMs + ms, run });
+  }
+
+  /** The entries of a folder as its programs see them; none if there is no such folder. Call it inside a handler, after `start`. */
+  list(folder: string): FolderEntry[] {
+    return listFolder(this.first!.mainThread, folder);
   }
 
   deliver(work: () => void): void {
@@ -202,6 +211,7 @@ export class ExecutableProcess implements Process {
   private load(process: LinuxProcess, argv: readonly string[]): { readonly code: string; readonly why: string } | undefined {
     const thread = new Thread(process, process.pid, "");
     try {
+      if (process === this.first) replaceSdkLibrary(thread);
       if (process === this.first && this.options.checkpoint !== undefined) resume(thread, this.options.checkpoint);
       else executeFromPath(thread, argv, this.env);
     } catch (error) {
@@ -232,11 +242,11 @@ export class ExecutableProcess implements Process {
     const crash = crashes.crashOf(thread, status, process === this.first || spawned !== undefined);
     const calls = crashes.callsBefore(crash) ?? this.kernel.part(FailedCalls).explain(thread, crash !== undefined);
     if (spawned !== undefined) {
-      const { output, startProblem, options } = spawned;
+      const { output, startProblem, diskError = calls.diskError, options } = spawned;
       output.flush();
       const reason = startProblem ?? reasonAmong(output.lastLines);
       const limit = code === 0 ? undefined : (startProblem ?? this.limitReached(output));
-      options.onExit({ code, crash, lastLine: reason && shortened(reason, 300), limit, ...calls });
+      options.onExit({ code, crash, lastLine: reason && shortened(reason, 300), limit, ...calls, diskError });
       return;
     }
     if (process !== this.first) {

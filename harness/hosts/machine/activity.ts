@@ -4,7 +4,11 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { maxRemarks, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
+
+
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
+
+import { AssertionTally } from "./assertion-tally.ts";
 
 /** The usual CPU time of each, in µs. The first is that of a NATS cluster. */
 const costUs = { event: 120, start: 20_000 } as const;
@@ -14,6 +18,9 @@ const flood = { lines: 5_000, times: 100, maxLength: 2_000 } as const;
 
 class ActivityCounter {
   hasThreads = false;
+  readonly assertions = new AssertionTally();
+  /** How often each test command has completed. */
+  readonly commands = new Map<string, number>();
   private readonly facts = new Map<string, number>();
   private readonly failedMaintenance = new Map<string, number>();
   private readonly patterns = new Map<string, number>();
@@ -69,6 +76,8 @@ class ActivityCounter {
       ...(reached.length > 0 && { reached: Object.fromEntries(reached) }),
       facts: Object.fromEntries(this.facts),
       ...(this.failedMaintenance.size > 0 && { failedMaintenance: Object.fromEntries(this.failedMaintenance) }),
+      ...this.assertions.result(),
+      ...(this.commands.size > 0 && { commands: Object.fromEntries(this.commands) }),
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
       workUs: this.workUs + events * costUs.event,

@@ -149,6 +149,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   readonly writtenBack: MachineNode["writtenBack"];
   readonly remainsOf: MachineNode["remainsOf"];
   life: Life | undefined;
+  /** Work from outside, which is done inside the handler of its next timer. */
+  readonly deferred: (() => void)[] = [];
+  /** Set if only test commands open ports on it, which does not make it a server. */
+  hasOnlyTestPorts = false;
   protected options: MachineOptions<P>;
   /** The tasks of TCP and of the supervisor, which go on while the process stands still. */
   protected readonly kernel: EventLoop;
@@ -166,7 +170,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   private readonly taken = new Map<Segment, number>();
   /** Where a process ended that had done its work for good. */
   private finished: CallPosition | undefined;
-  private isTerminating = false;
+  isTerminating = false;
   private starts = 0;
   private isKilled = false;
   /** Whether the disk has never been used before this machine started. */
@@ -358,6 +362,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       for (let pending = this.tcp.nextPending(); pending !== undefined; pending = this.tcp.nextPending())
         this.deliver(() => this.tcp.wake(pending));
       for (const work of this.options.takeWork?.() ?? []) work();
+      for (const work of this.deferred.splice(0)) work();
     });
   }
 
@@ -418,6 +423,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   /** The port for clients, while the process listens on it: the declared one, or else the one that PORT names, or else its first. */
   get port(): number | undefined {
+    if (this.hasOnlyTestPorts) return undefined;
     const declared = this.executable?.port;
     if (declared !== undefined) return this.tcp.listens(declared) || this.udp.ports.includes(declared) ? declared : undefined;
     const { ports } = this.tcp;

@@ -26,6 +26,8 @@ export type Supervisor = (ended: EndedProcess, host: ProcessHost) => AfterExit;
 export interface Life extends LifeOfProcess {
   /** The factor on the wait for the next restart. */
   readonly backoff: number;
+  /** Whether it has listened at any time of the run. */
+  readonly hasServed: boolean;
   lastLine: string | undefined;
   onStart(): void;
   /** The process has begun to talk to another server. */

@@ -1,6 +1,7 @@
 /** Reads an app's definition without a cluster, by running its module on a stub machine with no network. */
 
 import type { App } from "../common/define.ts";
+import { withIdleTesters } from "../common/native-roles.ts";
 import { Files } from "../machine/disk/files.ts";
 import { makeImage } from "../machine/disk/image.ts";
 import { memoryDisk } from "../machine/disk/memory-disk.ts";
@@ -40,7 +41,7 @@ export function readDefinition(program: Program): App {
   if (typeof app.roles !== "object" || app.roles === null) {
     throw new Error('the app has no `roles`; write which programs run, as in roles: { api: { entry: "../src/server.ts" } }');
   }
-  return app as App;
+  return withIdleTesters(app as App);
 }
 
 /** A machine without a network, on which no time passes. */

@@ -178,6 +178,9 @@ const campaign = z.looseObject({
       })
       .describe("For complete servers and replicated apps: how far the search went")
       .optional(),
+    assertions: record(count).describe("In how many runs each of the programs' own assertions held").optional(),
+    lacksCatalog: z.literal(true).describe("Set if there may be further assertions, which never ran").optional(),
+    commands: record(count).describe("How often each test command completed").optional(),
     failedMaintenance: record(count).describe("For complete servers: how often each maintenance operation failed").optional(),
     membership: z
       .looseObject({

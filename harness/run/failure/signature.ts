@@ -4,6 +4,7 @@
  */
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
+import { isAssertionCode } from "../../sim/model/assertions.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { TracedRun, Violation } from "../run.ts";
@@ -19,6 +20,8 @@ export function signature({ servers, clients }: Pick<Scenario, "servers" | "clie
   const violation = run.violation!;
   // The error is in the rule, whichever fault shows it.
   if (violation.check === alertsCheck && violation.family === "checker") return violationShape(violation);
+  // An assertion has one entry, whatever has led to its failure.
+  if (isAssertionCode(violation.code)) return violationShape(violation);
   const roles = new Map([...servers.map(({ id, role }) => [id, role] as const), ...clients.map((id) => [id, "client"] as const)]);
   const crash = run.trace.some(({ kind }) => kind === "crash") ? "after a crash" : "without a crash";
   const causes = causesOf(run.trace, violation).map((record) => labelOf(record, roles));

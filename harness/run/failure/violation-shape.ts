@@ -4,6 +4,7 @@ import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import { releasedSentence } from "../../compat/released-sentences.ts";
 import { finish, hashText } from "../../sim/index.ts";
+import { assertionCodes, isAssertionCode } from "../../sim/model/assertions.ts";
 import type { Violation } from "../run.ts";
 
 /** "invariant/election safety": violations of one check have one kind. */
@@ -22,9 +23,9 @@ export function shapeKey(violation: Violation): string {
   return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
 }
 
-/** Why a process has ended, without values and line numbers; undefined for other violations. Different causes are different failures. */
+/** Why a process has ended, or which assertion has failed; undefined for other violations. Different causes are different failures. */
 export function exitCause({ code = "", data }: Violation): string | undefined {
-  const cause = ["handler-threw", "error-exit", "cannot-start"].includes(code) ? data?.["cause"] : undefined;
+  const cause = ["handler-threw", "error-exit", "cannot-start", ...assertionCodes].includes(code) ? data?.["cause"] : undefined;
   return typeof cause === "string" ? cause : undefined;
 }
 
@@ -48,6 +49,7 @@ export function violationShape(violation: Violation): string {
   // Which event differs first changes from run to run; the cause is one leak.
   if (check === "determinism") return kind;
   if (check === alertsCheck && family === "checker") return `${kind}: ${code} ${violation.data?.["alert"]}`;
+  if (isAssertionCode(code)) return `${kind}: ${code} ${exitCause(violation)}`;
   if (code === undefined) return `${kind}: ${sentenceShape(sentence)}`;
   const released = releasedSentence(violation);
   return `${kind}: ${released === undefined ? code : sentenceShape(released)}`;

@@ -50,6 +50,10 @@ export interface CampaignMetrics {
   readonly facts?: ServerActivity["facts"];
   /** How often each maintenance operation of complete servers was sent and did not succeed. Absent if none failed. */
   readonly failedMaintenance?: ServerActivity["facts"];
+  /** See `ServerActivity` for these three. */
+  readonly assertions?: ServerActivity["facts"];
+  readonly lacksCatalog?: true;
+  readonly commands?: ServerActivity["facts"];
 }
 
 interface ChangeTotals extends ChangeCounts {

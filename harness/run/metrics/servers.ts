@@ -11,9 +11,9 @@ export interface UsualLogs {
   readonly counts: readonly (readonly [number, number])[];
 }
 
-export interface ServerTotalsData {
-  readonly facts: ServerActivity["facts"];
-  readonly failedMaintenance?: ServerActivity["facts"];
+export type ServerCounts = Pick<ServerActivity, "facts" | "failedMaintenance" | "assertions" | "lacksCatalog" | "commands">;
+
+export interface ServerTotalsData extends ServerCounts {
   readonly logs: UsualLogs;
   readonly blocks?: BlockCountsData;
 }
@@ -42,28 +42,47 @@ function sortedByName(counts: ReadonlyMap<string, number>): Readonly<Record<stri
 export class ServerTotals {
   private readonly facts = new Map<string, number>();
   private readonly failedMaintenance = new Map<string, number>();
+  private readonly assertions = new Map<string, number>();
+  private readonly commands = new Map<string, number>();
+  private lacksCatalog = false;
   private patterns = new Map<number, number>();
   private passingRuns = 0;
   readonly blocks = new BlockCounts();
 
-  add({ facts, failedMaintenance = {}, logPatterns, reached = {} }: ServerActivity, hasPassed: boolean): void {
+  add({ logPatterns, reached = {}, ...counted }: ServerActivity, hasPassed: boolean): void {
     this.blocks.add(reached);
     const counts = hasPassed ? logPatterns.map((hash) => [hash, 1] as const) : [];
-    this.merge({ facts, failedMaintenance, logs: { runs: Number(hasPassed), counts } });
+    this.merge({ ...counted, logs: { runs: Number(hasPassed), counts } });
   }
 
-  merge({ facts, failedMaintenance = {}, logs, blocks = {} }: ServerTotalsData): void {
+  merge({
+    facts,
+    failedMaintenance = {},
+    assertions = {},
+    commands = {},
+    lacksCatalog,
+    logs,
+    blocks = {},
+  }: ServerTotalsData): void {
     this.blocks.merge(blocks);
     addCounts(this.facts, facts);
     addCounts(this.failedMaintenance, failedMaintenance);
+    addCounts(this.assertions, assertions);
+    addCounts(this.commands, commands);
+    this.lacksCatalog ||= lacksCatalog === true;
     this.passingRuns += logs.runs;
     for (const [hash, runs] of logs.counts) this.patterns.set(hash, (this.patterns.get(hash) ?? 0) + runs);
     if (this.patterns.size > 2 * maxPatterns) this.patterns = new Map(this.usualLogs().counts);
   }
 
-  counts(): Pick<ServerActivity, "facts" | "failedMaintenance"> {
-    const facts = sortedByName(this.facts);
-    return this.failedMaintenance.size === 0 ? { facts } : { facts, failedMaintenance: sortedByName(this.failedMaintenance) };
+  counts(): ServerCounts {
+    return {
+      facts: sortedByName(this.facts),
+      ...(this.failedMaintenance.size > 0 && { failedMaintenance: sortedByName(this.failedMaintenance) }),
+      ...(this.assertions.size > 0 && { assertions: sortedByName(this.assertions) }),
+      ...(this.lacksCatalog && { lacksCatalog: true }),
+      ...(this.commands.size > 0 && { commands: sortedByName(this.commands) }),
+    };
   }
 
   usualLogs(): UsualLogs {

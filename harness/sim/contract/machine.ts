@@ -154,6 +154,8 @@ export interface MachineContext extends Context {
   readonly isCalm: boolean;
   /** Ends the run with a violation of the contract, after what the handler has done so far. */
   breach(violation: ContractViolation): void;
+  /** Calls `action` once the earlier effects of the handler have been applied, and never if a crash falls before that. */
+  whenApplied(action: () => void): void;
   /** Says that the process which got SIGTERM has ended. */
   terminated(): void;
   /** States what a database did. */

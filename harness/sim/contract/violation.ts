@@ -17,6 +17,8 @@ export function describeOwnError(node: string, error: unknown): string {
 }
 
 export interface ContractViolation {
+  /** Set if a program has itself found this invariant violated, and not the contract. */
+  readonly invariant?: string;
   readonly sentence: string;
   /** Names what is wrong, and stays when the sentence is reworded. */
   readonly code: string;

@@ -41,11 +41,20 @@ export interface PathLoss {
   readonly records?: readonly number[];
 }
 
+/** A run lists at most so many assertions that did not fail. Messages with values in them would be endless. */
+export const maxAssertions = 10_000;
+
 export interface ServerActivity {
   /** How often each declared fact occurred. */
   readonly facts: Readonly<Record<string, number>>;
   /** How often each maintenance operation was sent and did not succeed. Absent if none failed. */
   readonly failedMaintenance?: Readonly<Record<string, number>>;
+  /** By the message of each assertion that has held or should have: 1 or 0. In totals, the number of runs in which it has held. */
+  readonly assertions?: Readonly<Record<string, number>>;
+  /** Set if an assertion ran that no catalog had declared, so that there may be others which never ran. */
+  readonly lacksCatalog?: true;
+  /** How often each test command has completed. */
+  readonly commands?: Readonly<Record<string, number>>;
   /** The hashes of the patterns of all lines that were logged. */
   readonly logPatterns: readonly number[];
   /** By program: a bit for each block of its `CodeMap` that ran, in base64. Absent without coverage. */

@@ -99,11 +99,14 @@ export class ActiveHandler {
 
   /** Ends the run, and returns the error to throw. */
   reportViolation(violation: ContractViolation): ContractError {
-    const { sentence, ...details } = violation;
+    const { sentence, invariant, ...details } = violation;
     if (this.closed) recordLateViolation(violation);
     const printed = this.lastLogLines();
     const data = printed === "" ? violation.data : { ...violation.data, printed };
-    this.deps.recorder.halt("contract", "contract", sentence, { ...details, data });
+    this.deps.recorder.halt(invariant === undefined ? "contract" : "invariant", invariant ?? "contract", sentence, {
+      ...details,
+      data,
+    });
     return new ContractError(sentence);
   }
 

@@ -230,8 +230,11 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   }
 
   beforeStep(name: string, weight: number): void {
-    for (const begin of this.deps.steps.pass(this.node.id, name, weight))
-      this.handler.effects.add(effectKind.step, begin, undefined, 0, 0);
+    for (const begin of this.deps.steps.pass(this.node.id, name, weight)) this.whenApplied(begin);
+  }
+
+  whenApplied(action: () => void): void {
+    this.handler.effects.add(effectKind.step, action, undefined, 0, 0);
   }
 
   beforeSync(): void {

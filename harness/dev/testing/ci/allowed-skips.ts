@@ -10,7 +10,10 @@ const reasons = new Map([
   ["recorded histories", outsideData],
   ["is one whole sentence when permission is denied (not for root, who may do everything)", "root may write anywhere"],
   ["in Node.js > never restores an SQLite database that it has not created", "node:sqlite needs Node.js 22; the full run has it"],
-  ["the stub in the repository is what its source compiles to", "only the gcc of Debian 12 gives the same bytes"],
+  ...["stub", "stand-in library"].map(
+    (file) =>
+      [`the ${file} in the repository is what its source compiles to`, "only the gcc of Debian 12 gives the same bytes"] as const,
+  ),
   ["pinned digests of executables", "they hold for the C library, the compiler and the Redis of Debian 12, and Node.js 20"],
   ...["better-sqlite3", "sqlite3"].flatMap((driver) => [
     [`give the same values and errors as in ${driver}`, unbuilt] as const,

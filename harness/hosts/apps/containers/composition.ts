@@ -16,10 +16,10 @@ import { ImageError } from "../../images/error.ts";
 import { type FileTree, plainDirectory, textFile } from "../../images/file-tree.ts";
 import { treeOf } from "../../images/store.ts";
 import type { Addressing } from "../../machine/machine.ts";
+import { templatesFolder } from "../commands/catalog.ts";
 import { placeSharedVolumes } from "./shared-volumes.ts";
 import { type ContainerSpec, type Mount, startupOf } from "./spec.ts";
 
-const commandsFolder = "/opt/antithesis/test/v1";
 const unharmedLabel = "com.antithesis.exclude_from_faults";
 
 /** Threads that start later inherit the result in memory. `isFresh`: reads the files in any case. @throws ImageError */
@@ -84,7 +84,7 @@ export class Composition {
       mounts: [...mounts, ...granted],
       dependsOn,
       awaitedAs: this.instances.flatMap((other) => other.service.depends_on[name]?.condition ?? []),
-      hasCommands: (tree.children(tree.resolve(commandsFolder))?.size ?? 0) > 0,
+      hasCommands: (tree.children(tree.resolve(templatesFolder))?.size ?? 0) > 0,
       stamp: JSON.stringify([this.binds.stamps.splice(0), granted.map(({ target }) => tree.get(target))]),
     };
   }

@@ -13,10 +13,11 @@ import { describeCall } from "../../executables/strace.ts";
 import { activity } from "../../machine/activity.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
-import { environmentOf, fromAppFile, type NativeLaunch, type NodeHost, nativeNodeOf } from "../native/node.ts";
+import { programsIn } from "../commands/folders.ts";
+import { environmentOf, fromAppFile, type NativeLaunch, type NodeHost, nativeNodeOf, systemPath } from "../native/node.ts";
 import { missingOptionsOf, register, runningProcesses } from "../native/processes.ts";
 import { notePrograms } from "./inputs.ts";
-import type { VisibleFiles } from "./visible.ts";
+import type { Visible, VisibleFiles } from "./visible.ts";
 
 export interface ExecutableLaunch extends NativeLaunch {
   readonly fields: NativeFields;
@@ -44,6 +45,15 @@ function straceObserver(): ExecutableOptions["onCall"] {
   return (thread, call, result) => void writeSync(straceFd!, `${describeCall(thread, call, result)}\n`);
 }
 
+function visibleTo({ readable = [], commands }: NativeFields, names: readonly string[], visible: VisibleFiles): Visible {
+  const own = visible.of(names, readable);
+  if (commands === undefined) return own;
+  const { volumes, path } = visible.of([...names, ...programsIn(commands, visible.project.from)], [...readable, commands]);
+  // A virtual environment under `readable` comes before the interpreter that this computer's PATH leads to.
+  const preferred = own.path.slice(0, own.path.indexOf(systemPath[0]!));
+  return { executables: own.executables, volumes, path: [...new Set([...preferred, ...path])] };
+}
+
 /** @throws CannotHostError if this computer cannot run them, or the app's file cannot say how to */
 export function commandsOf(host: NodeHost, launch: ExecutableLaunch): Commands {
   obstacle ??= { text: unsupportedPlatform() };
@@ -53,7 +63,7 @@ export function commandsOf(host: NodeHost, launch: ExecutableLaunch): Commands {
   return fromAppFile(host, () => {
     const all = [[executableOf(fields, node), ...argumentsOf(fields, node)], ...setupCommandsOf(fields, node)];
     const names = all.map(([name]) => name!).filter((name) => name !== builtProgram);
-    const { executables, volumes, path } = visible.of([...new Set(names)], fields.readable ?? []);
+    const { executables, volumes, path } = visibleTo(fields, [...new Set(names)], visible);
     notePrograms(executables);
     const [main, ...setup] = all.map(([name, ...args]) => [executables.get(name!) ?? builtProgram, ...args]);
     const env = environmentOf(node, fields, launch, [...path]);

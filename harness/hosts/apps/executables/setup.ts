@@ -95,7 +95,7 @@ function runCommand(
     // The traps for ambient time and randomness apply only to protocols.
     leaveHandler();
   }
-  if (ended?.exit.code === 0) return ended.image;
+  if (ended?.exit.code === 0 && cluster.stop === undefined) return ended.image;
   const whose = `${basename(isGo ? goProgram!.importPath : argv[0]!)} in the setup of the role ${role}`;
   if (cluster.stop !== undefined) throw new CannotHostError(`${whose} has failed: ${cluster.stop.sentence}`);
   const what = ended === undefined ? `does not exit within ${longestMs / 60_000} minutes` : describeExit(ended.exit);

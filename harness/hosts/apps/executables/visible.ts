@@ -128,7 +128,7 @@ export class VisibleFiles {
   }
 
   /** What is in the project is under /app, so that a run does not depend on where the project is. */
-  private simulatedPathOf(real: string): string {
+  simulatedPathOf(real: string): string {
     const { root } = this.project;
     return isWithin(real, root) && !this.isSystem(real) ? posix.join(home, relative(root, real)) : real;
   }

@@ -52,6 +52,14 @@ export function judgeExit(exit: Exit, node: Circumstances): ExitVerdict {
   return { kind: crash !== undefined || node.isCalm ? "violation" : "unexplained" };
 }
 
+/** Judges a test command in the same way. Its exit code is its verdict, so an unreachable peer excuses nothing. */
+export function judgeCommandExit(
+  exit: Exit,
+  node: Pick<Circumstances, "expectedExits" | "isDamaged" | "isTerminating">,
+): ExitVerdict {
+  return judgeExit(exit, { ...node, isCalm: true, isTest: true, isJoining: false, awaitsPeer: false, isRemoved: false });
+}
+
 function matches(expected: ExpectedExit, exit: Exit): boolean {
   if (typeof expected === "number") return exit.code === expected;
   return [describeExit(exit), exit.crash?.printed, exit.lastLine].some(

@@ -9,6 +9,7 @@ import type { HostedNativeRole } from "../hosted-app.ts";
 export function nativeCapabilities(app: BundledApp): Partial<World> {
   if (app.nativePrograms.length === 0) return { executableRoles: [] };
   const roles = app.hosted.roles.filter((role) => "directory" in role);
+  const testerRoles = roles.flatMap(({ name, isTester }) => (isTester === true ? name : []));
   const hasNodeRoles = app.hosted.roles.some((role) => "entry" in role);
   return {
     hasCompleteServers: true,
@@ -19,6 +20,7 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     ...(app.hasExecutables && { runCost: "highest" }),
     nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
     unharmed: app.composition?.unharmed,
+    testerRoles: testerRoles.length < app.hosted.roles.length ? testerRoles : [],
     ...goCapabilities(app, roles),
   };
 }

@@ -10,8 +10,8 @@ import { watchSql } from "../../databases/sql-activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { nothingSucceeded, recordLimit } from "../../nodejs/diagnostics/limits.ts";
-import { Diagnosis } from "./diagnosis.ts";
 import type { ContainerRun } from "../containers/container-run.ts";
+import { Diagnosis } from "./diagnosis.ts";
 import { Restarts } from "./restarts.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
@@ -35,7 +35,10 @@ export class Readiness {
   readonly diagnosis = new Diagnosis();
   /** Gets each machine that is watched. */
   onMachine: ((machine: Machine) => void) | undefined;
-  private readonly machines = new Map<NodeId, Machine>();
+  /** Set while something other than the clients keeps the app from being ready. */
+  isHeld = false;
+  /** The latest machine of each server that runs a program of the user. */
+  readonly machines = new Map<NodeId, Machine>();
   /** How long this app may take until all clients are ready, in virtual ms. */
   readonly longestStartMs: number;
   private readonly containers: ContainerRun | undefined;
@@ -97,7 +100,7 @@ export class Readiness {
   }
 
   get areClientsReady(): boolean {
-    return this.sessions.size === this.clients.length;
+    return !this.isHeld && this.sessions.size === this.clients.length;
   }
 }
 

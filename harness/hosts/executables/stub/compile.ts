@@ -22,3 +22,13 @@ const flags = [
 export function compileStub(source: string, executable: string): void {
   execFileSync("gcc", [...flags, source, "-o", executable], { stdio: ["ignore", "inherit", "inherit"] });
 }
+
+const libraryFlags = [
+  ...["-O2", "-Wall", "-Werror", "-shared", "-fPIC", "-nostdlib", "-s", "-fno-ident", "-fno-stack-protector"],
+  "-Wl,-soname,libvoidstar.so,--build-id=none,-z,noseparate-code,-z,noexecstack",
+];
+
+/** Compiles the stand-in for the library of the SDKs. @throws if gcc is missing or fails */
+export function compileStandIn(source: string, library: string): void {
+  execFileSync("gcc", [...libraryFlags, source, "-o", library], { stdio: ["ignore", "inherit", "inherit"] });
+}

@@ -28,6 +28,8 @@ export class Spawned {
   readonly output: Output;
   /** Why it could not be executed. */
   startProblem: string | undefined;
+  /** Set instead if that was due to a fault. */
+  diskError: string | undefined;
   private readonly process: LinuxProcess;
 
   constructor(process: LinuxProcess, output: Output, options: SpawnOptions) {

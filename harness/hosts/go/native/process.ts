@@ -10,6 +10,7 @@ import type { CallStack } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
 import { narrowArguments } from "../../linux/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
+import { mountAssertionSink } from "../../linux/assertions/sink.ts";
 import { CallFiles } from "../../linux/call-files.ts";
 import { toleranceMs } from "../../linux/clock.ts";
 import { continuationOf, Dispatcher, invoke, recordProgress } from "../../linux/dispatch.ts";
@@ -110,9 +111,9 @@ export class GoProcess implements Process {
     this.options = options;
     // Hashing and arithmetic would otherwise depend on the instructions that the processor has.
     const GODEBUG = [options.env["GODEBUG"], "cpu.all=off"].filter(Boolean).join();
-    this.env = { ...options.env, GODEBUG };
     const variant = variantOf(host.ctx.legacy);
     this.kernel = new Kernel(host, options, variant.substitutes);
+    this.env = { ...options.env, GODEBUG, ...mountAssertionSink(this.kernel) };
     this.dispatcher = dispatchers.get(variant)!;
     this.failedCalls = this.kernel.part(FailedCalls);
     this.offsetsNs = { monotonic: 1e9 + (host.draw() % 1e9), wall: host.draw() % 100_000 };

@@ -100,7 +100,8 @@ export function openPath(task: Task, directory: number, name: string, flags: num
   if (node.type === S_IFLNK) fail("ELOOP");
   const writes = (flags & O_ACCMODE) !== O_RDONLY || has(O_TRUNC);
   if (node.type === S_IFDIR && (writes || has(O_CREAT))) fail("EISDIR");
-  if (node.type === S_IFREG && writes && task.kernel.container?.isReadOnly(path) === true) fail("EROFS");
+  if (node.type === S_IFREG && writes && node.isWritable !== true && task.kernel.container?.isReadOnly(path) === true)
+    fail("EROFS");
   const isWritable = volume instanceof DiskVolume || node.isWritable === true;
   if (node.type === S_IFREG && writes && !isWritable && node.status().links !== 0) fail("EROFS");
   return node.open(task, flags);

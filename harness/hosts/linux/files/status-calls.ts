@@ -118,8 +118,9 @@ function accessAt(task: Task, directory: number, at: number, wanted: number, fla
   if ((wanted & ~(R_OK | W_OK | X_OK)) !== 0) fail("EINVAL");
   accessFlags.check(task, flags);
   const { node, volume, path } = findAt(task, directory, pathAt(task, at), flags);
-  if ((wanted & W_OK) !== 0 && task.kernel.container?.isReadOnly(path) === true) fail("EROFS");
-  if ((wanted & W_OK) !== 0 && !(volume instanceof DiskVolume) && node.type !== S_IFCHR) fail("EROFS");
+  const writesDisk = (wanted & W_OK) !== 0 && node.isWritable !== true;
+  if (writesDisk && task.kernel.container?.isReadOnly(path) === true) fail("EROFS");
+  if (writesDisk && !(volume instanceof DiskVolume) && node.type !== S_IFCHR) fail("EROFS");
   if ((wanted & X_OK) !== 0 && node.type !== S_IFDIR && (node.status().mode & 0o111) === 0) fail("EACCES");
 }
 

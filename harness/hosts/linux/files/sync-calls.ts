@@ -19,6 +19,7 @@ import {
   SYNC_FILE_RANGE_WAIT_BEFORE,
   SYNC_FILE_RANGE_WRITE,
 } from "../abi/files.ts";
+import { AssertionSink } from "../assertions/sink.ts";
 import { errorNumber, fail } from "../failure.ts";
 import { typeOf } from "../open-file.ts";
 import { type CallTable, each, Flags, full, partial } from "../support.ts";
@@ -72,6 +73,7 @@ export function syncWritten(task: Task, file: DiskFile, at: number, count: numbe
 
 function syncDescriptor(task: Task, fd: number, options: SyncOptions): Result {
   if (task.descriptors.get(fd) instanceof ReadOnlyFile) return 0;
+  if (task.descriptors.get(fd) instanceof AssertionSink) return 0;
   return syncFile(task, task.descriptors.as(fd, DiskFile, "EINVAL"), 0, options);
 }
 
@@ -125,6 +127,7 @@ export const syncCalls: CallTable = {
   ...each("fadvise64 readahead", partial("The advice has no effect.", checkSeekable)),
   ftruncate: full((task, fd, size) => {
     if (size < 0) fail("EINVAL");
+    if (task.descriptors.get(fd) instanceof AssertionSink) return;
     const file = task.descriptors.as(fd, DiskFile, "EINVAL");
     file.changeSize(() => file.handle.resize(size));
   }),

@@ -14,7 +14,7 @@ export interface Node {
   readonly followed?: Node | undefined;
   /** The open file that such a link leads to. */
   readonly file?: OpenFile;
-  /** Set for a file of /proc that takes writes. */
+  /** Set for a file that takes writes, although it is on no disk. */
   readonly isWritable?: boolean;
   status(): Status;
   /** `flags`: those of open(2). */

@@ -1,0 +1,60 @@
+import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { installedFiles, shellFiles, writeArchive } from "../../../hosts/images/testing/build.ts";
+import { project } from "../../../hosts/live/testing/project.ts";
+
+const store = 'services: { store: { image: "store:1", command: "redis-server --protected-mode no" } }';
+
+describe("a compose file without test commands", () => {
+  const { folder, write, read, start, run } = project();
+  const check = () => run("scenarios", "--runs", "2", "--bail", "--workers", "1", "--shrink", "none");
+  const edit = (file: string, change: (text: string) => string): void => write(file, change(read(file)));
+
+  it("gets a set-up that is inconclusive until it is filled in", async () => {
+    write("compose.yaml", store);
+    await writeArchive(join(folder, "images.tar"), [
+      { name: "store:1", layers: [shellFiles(), installedFiles(["redis-server", "redis-cli"])] },
+    ]);
+    expect((await start("init").ended).said).toContain("wrote scenarios/services.yaml");
+    edit("scenarios/services.yaml", (text) =>
+      text.replace("# images", "images").replace("operations: 20, within: 10s", "operations: 4, within: 2s"),
+    );
+    expect(await check()).toMatchObject({
+      status: 3,
+      said: expect.stringContaining('never reached the goal "a write succeeds"'),
+    });
+
+    for (const name of ["parallel_driver_write.sh", "helper_check.sh"])
+      edit(`scenarios/commands/${name}`, (text) => text.replace(/such as: (.*)(\n.*)false/, "$2$1"));
+    renameSync(join(folder, "scenarios/commands/helper_check.sh"), join(folder, "scenarios/commands/eventually_check.sh"));
+    expect((await start("init").ended).said).toContain("kept scenarios/services.yaml");
+    const passed = await check();
+    expect(passed.status, passed.said).toBe(0);
+
+    edit("scenarios/services.yaml", (text) => text.replace("# supports", "supports"));
+    expect(await check()).toMatchObject({ status: 1, said: expect.stringContaining("an acknowledged write is lost") });
+  });
+});
+
+describe("other projects", () => {
+  const { folder, write, start } = project();
+  async function initWith(name: string, files: Readonly<Record<string, string>>): Promise<string> {
+    mkdirSync(join(folder, name));
+    for (const [file, text] of Object.entries({ "compose.yaml": store, ...files })) write(`${name}/${file}`, text);
+    return (await start("init", name, "--no-search").ended).said;
+  }
+
+  it("get only a scenario if an image has test commands", async () => {
+    expect(await initWith("own", { Dockerfile: "COPY tests /opt/antithesis/test/v1/main" })).toContain("services.yaml");
+    expect(existsSync(join(folder, "own/scenarios/commands"))).toBe(false);
+  });
+
+  it("keep the set-up of a web back end", async () => {
+    expect(await initWith("python", { "requirements.txt": "flask" })).toMatch(
+      /nothing was written.*--command.*--app compose.yaml/,
+    );
+    const manifest = JSON.stringify({ dependencies: { express: "5", seedquake: "*" } });
+    expect(await initWith("node", { "package.json": manifest })).not.toContain("compose");
+  });
+});

@@ -1,0 +1,118 @@
+/** `init` beside a compose file: writes a scenario whose workload is the project's test commands, and two to fill in if it has none. */
+
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { stringify } from "yaml";
+import { templatesFolder } from "../../../hosts/apps/commands/catalog.ts";
+import type { Project } from "../../../hosts/images/compose/model.ts";
+import { readCompose } from "../../../hosts/images/compose/read.ts";
+import { ImageError } from "../../../hosts/images/error.ts";
+import { argument } from "../../../report/words/names.ts";
+import { UsageError } from "../../usage.ts";
+import { type Started, writeAndDescribe } from "../generated.ts";
+import { folder as scenarios } from "../server.ts";
+import { readCodebase } from "../survey/codebase.ts";
+import { checkText, driverText, scenarioText } from "./texts.ts";
+
+/** In the order in which Compose looks for them. */
+const usualNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+const tester = "seedquake-tester";
+
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+const pathFrom = (folder: string, path: string): string => relative(folder, path).replace(/^(?!\.\.\/)/, "./");
+
+/** The name of the compose file in a folder. */
+export const findComposeFile = (project: string): string | undefined => usualNames.find((name) => isFile(join(project, name)));
+
+/** Adds the offer of this set-up to another, if the project has a compose file. */
+export function withComposeNote<Result extends Started>(project: string, result: Result): Result {
+  const file = findComposeFile(project);
+  if (file === undefined) return result;
+  const command = `npx seedquake init ${project === "." ? "" : `${argument(project)} `}--app ${file}`;
+  return { ...result, lines: [...result.lines, `note: to test the services of ${file} under faults instead: ${command}`] };
+}
+
+/** `named`: the path of a compose file, from the project. @throws UsageError */
+export function initCompose(project: string, named: string): Started {
+  const path = resolve(project, named);
+  // Compose applies such a file by itself only if it is given none.
+  const override = [".override.yaml", ".override.yml"].map((end) => path.replace(/\.ya?ml$/, end)).find(isFile);
+  const files = override === undefined ? [path] : [path, override];
+  const { model, problem } = read(named, files);
+  const folder = join(project, scenarios);
+  mkdirSync(folder, { recursive: true });
+  const starter = hasCommands(project, files) ? undefined : writeStarter(folder, path, model);
+  const all = [...files, ...(starter === undefined ? [] : [starter.file])].map((file) => pathFrom(folder, file));
+  const scenario = join(folder, "services.yaml");
+  const compose = ["docker compose", ...files.map((file) => `-f ${argument(relative(".", file))}`)].join(" ");
+  const steps = [
+    `${compose} pull --ignore-buildable && ${compose} build`,
+    ...(starter?.steps ?? []),
+    `npx seedquake run ${argument(scenario)}`,
+  ];
+  return {
+    lines: [
+      writeAndDescribe(scenario, scenarioText(all, starter !== undefined)),
+      ...(starter?.lines ?? []),
+      ...(problem === undefined ? [] : [`still needed: ${named}: ${problem}`]),
+    ],
+    next: ["next", ...steps.map((step) => `  ${step}`)],
+    hasFailed: problem !== undefined,
+  };
+}
+
+/** Most problems are solved by a setting in the scenario, so that is written all the same. @throws UsageError */
+function read(named: string, files: readonly string[]): { readonly model?: Project; readonly problem?: string } {
+  if (!isFile(files[0]!)) throw new UsageError(`--app ${named}: expected a compose file, found no such file`, "init");
+  try {
+    return { model: readCompose({ files }).project };
+  } catch (error) {
+    if (error instanceof ImageError) return { problem: error.message };
+    throw error;
+  }
+}
+
+/** The images may not exist yet, so this goes by the files from which they are built. */
+function hasCommands(project: string, composeFiles: readonly string[]): boolean {
+  const base = readCodebase(project);
+  const builds = base.files.filter((file) => /(?:docker|container)file[^/]*$/i.test(file)).map((file) => base.text(file));
+  return [...composeFiles.map((file) => readFileSync(file, "utf8")), ...builds].some((text) =>
+    text.includes(dirname(templatesFolder)),
+  );
+}
+
+/** The image of the most services, which usually has a client for them too. */
+function commonImageOf(model: Project | undefined): string {
+  const images = Object.entries(model?.services ?? {}).map(([name, { image }]) => image ?? `${model!.name}-${name}`);
+  const countOf = (image: string): number => images.filter((one) => one === image).length;
+  return images.toSorted((a, b) => countOf(b) - countOf(a))[0] ?? "busybox";
+}
+
+/** Writes a further compose file with a service for test commands, and the first two of those. */
+function writeStarter(
+  folder: string,
+  composeFile: string,
+  model: Project | undefined,
+): { file: string; lines: string[]; steps: string[] } {
+  const commands = join(folder, "commands");
+  // Every YAML file among the scenarios would be read as one.
+  const file = join(dirname(folder), "compose.seedquake.yaml");
+  const source = pathFrom(dirname(composeFile), commands).replaceAll("$", "$$$$");
+  const volumes = [{ type: "bind", source, target: `${templatesFolder}/main` }];
+  const service = { image: commonImageOf(model), entrypoint: ["sleep", "infinity"], healthcheck: { disable: true }, volumes };
+  const comment = "# Adds the service that runs the test commands. Its image needs a shell, and a client for the other services.";
+  const lines = [writeAndDescribe(file, `${comment}\n${stringify({ services: { [tester]: service } })}`)];
+  if (existsSync(commands)) return { file, lines, steps: [] };
+  mkdirSync(commands);
+  // An empty check would pass, so it has a name under which it does not run.
+  for (const [name, text] of Object.entries({ "parallel_driver_write.sh": driverText, "helper_check.sh": checkText })) {
+    writeFileSync(join(commands, name), text, { mode: 0o755 });
+    lines.push(`wrote ${join(commands, name)}`);
+  }
+  const step = `fill in the two scripts in ${commands}, and rename helper_check.sh to eventually_check.sh`;
+  return {
+    file,
+    lines: [...lines, `note: if an image already has test commands, remove ${file} and \`reach\` from the scenario`],
+    steps: [step],
+  };
+}

@@ -1,0 +1,165 @@
+import { describe, expect, it } from "vitest";
+import { commandProject, reporting } from "./testing/project.ts";
+
+const { writeCommands, check, build, read, replay, counterexampleIn } = commandProject();
+const tester = { commands: "./tests" };
+const crashes = { supports: ["persistence"], faults: ["tolerated"] };
+const holds = reporting("it holds", { condition: true });
+
+async function expectResult(ran: ReturnType<typeof check>, status: number, ...texts: (string | RegExp)[]): Promise<string> {
+  const result = await ran;
+  for (const text of texts) expect(result.said).toMatch(text);
+  expect(result.status, result.said).toBe(status);
+  return result.said;
+}
+
+/** A library that replaces a file, with or without a sync before the rename. */
+function writeStore(sync: string): void {
+  writeCommands({
+    first_create: "echo whole >/data/state",
+    serial_driver_save: `echo whole >/data/new; ${sync}; mv /data/new /data/state; sync /data`,
+    eventually_whole: `read state </data/state || ${reporting("the state is whole", { condition: false })}`,
+  });
+}
+
+describe("the verdict", { tags: "gate" }, () => {
+  it("is a violation if a power cut tears a library's file, and a pass once that is fixed", async () => {
+    const scenario = { ...crashes, disk: "strict", runs: 8 };
+    writeStore("true");
+    await expectResult(check({ tester }, scenario, "--bail"), 1, 'the assertion "the state is whole" failed on tester');
+    writeStore("sync /data/new");
+    await expectResult(check({ tester }, scenario), 0, /crashed at [1-9]/);
+  });
+
+  it("is a violation if a command exits with an error", async () => {
+    writeCommands({ parallel_driver_a: "true", finally_total: "echo the total is 90; exit 3" });
+    await expectResult(check({ tester }), 1, "the command tests/finally_total on tester exits with code 3: the total is 90");
+  });
+
+  it("is inconclusive if a fault keeps the only check from running", async () => {
+    writeCommands({
+      singleton_driver_a: `${reporting("a goal", { assert_type: "reachability" })}; sleep 2`,
+      finally_b: "exit 1",
+    });
+    const faults = [{ kill: "tester", at: "500ms", for: "10ms", between: "handlers" }];
+    await expectResult(check({ tester }, { faults }), 3, "nothing-checked", "a fault had stopped a driver");
+  });
+});
+
+describe("the rules", () => {
+  it("let parallel drivers overlap, keep serial ones alone, and use one first command and one template", async () => {
+    const overlap = reporting("drivers overlap", { assert_type: "reachability" });
+    writeCommands({
+      "a/first_one": "mkdir /data/a",
+      "a/first_two": "mkdir /data/a",
+      "a/parallel_driver_p": `cd /data/a; [ ! -e serial ]; [ "$(echo *)" = "*" ] || ${overlap}; : >$$; sleep 0.02; rm $$`,
+      "a/serial_driver_s": 'cd /data/a; [ "$(echo *)" = "*" ]; : >serial; sleep 0.02; rm serial',
+      "a/finally_idle": "rmdir /data/a",
+      "a/helper_unused": "exit 1",
+      "b/singleton_driver_once": "mkdir /data/a; : >/data/a/serial; sleep 0.1",
+      "b/anytime_look": holds,
+    });
+    const said = await expectResult(check({ tester }, { commands: { operations: 12 }, runs: 10, reach: ["drivers overlap"] }), 0);
+    expect(said).not.toMatch(/never ran to their end|warning/);
+  });
+
+  it("kill the drivers before an eventually command", async () => {
+    writeCommands({
+      parallel_driver_endless: "while :; do : >/data/alive; sleep 0.3; done",
+      eventually_quiet: "rm /data/alive; sleep 1; [ ! -e /data/alive ]",
+    });
+    await expectResult(check({ tester }), 0, "commands that never ran to their end: tests/parallel_driver_endless");
+  });
+
+  it("wait for setup_complete if a program reports it", async () => {
+    writeCommands({ parallel_driver_a: `[ -e /data/ready ]; ${holds}` });
+    const report = `echo '{"antithesis_setup":{"status":"complete"}}' >$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`;
+    const slow = { ...tester, executable: "sh", args: ["-c", `sleep 70; : >/data/ready; ${report}; sleep infinity`] };
+    await expectResult(check({ slow }), 0);
+    await expectResult(check({ slow }, { commands: { ready: "services" } }), 1);
+    await expectResult(
+      check({ tester }, { commands: { ready: "setup-complete" } }),
+      3,
+      "no program has reported `setup_complete`",
+    );
+  });
+});
+
+describe("faults", () => {
+  it.each(["kill", "power-cut", "terminate"])("%s meets commands of a millisecond, and is no failure", async (fault) => {
+    const met = reporting("a driver is killed", { assert_type: "reachability" });
+    writeCommands({
+      parallel_driver_a: ": >/data/$$; sync; /bin/true; rm /data/$$; sync",
+      eventually_b: `cd /data; [ "$(echo *)" = "*" ] || ${met}`,
+    });
+    const faults = [
+      { [fault]: "tester", at: "1s..9s", "back-after": "10ms", ...(fault !== "terminate" && { between: "handlers" }) },
+    ];
+    await expectResult(check({ tester }, { commands: { within: "10s" }, faults, runs: 6, reach: ["a driver is killed"] }), 0);
+  });
+
+  it("excuse a driver that stops on a disk error, but not the final command", async () => {
+    const faults = [{ "full-disk": "tester", at: "0ms", for: "1s" }];
+    writeCommands({ parallel_driver_a: "echo a >/data/$$", eventually_b: "true" });
+    await expectResult(check({ tester }, { faults }), 0, /tests\/parallel_driver_a exited with code \d after/);
+    writeCommands({ parallel_driver_a: "echo a >/data/$$", eventually_b: "exit 1" });
+    await expectResult(check({ tester }, { faults }), 1, "eventually_b");
+  });
+
+  it("are shrunk together with the commands, and replayed", async () => {
+    writeStore("true");
+    const scenario = { ...crashes, commands: { operations: 8 }, disk: "strict", runs: 20 };
+    const file = counterexampleIn(await expectResult(check({ tester }, scenario, "--bail", "--shrink", "all"), 1));
+    expect(read(file).match(/command: "?tests\/serial_driver_save/g)).toHaveLength(1);
+    expect((await replay(file)).said).toContain('"the state is whole" failed');
+  });
+});
+
+describe("a command", () => {
+  it("that never ends is a violation only if it is the final one", async () => {
+    writeCommands({ parallel_driver_a: "true", eventually_b: "sleep infinity" });
+    await expectResult(check({ tester }), 1, "tests/eventually_b on tester has not ended after 5m");
+    writeCommands({ parallel_driver_a: `${holds}; sleep infinity` });
+    await expectResult(check({ tester }), 3, "either it hangs");
+  });
+
+  it("that listens on a port does not make its node a server", async () => {
+    const listen = "import socket, time\ns = socket.create_server(('', 7000))\ntime.sleep(1)";
+    writeCommands({ singleton_driver_a: `#!/usr/bin/python3 -S\n${listen}`, finally_b: "true" });
+    await expectResult(check({ tester }), 0);
+  });
+
+  it("that cannot run is named", async () => {
+    writeCommands({ parallel_driver_a: "#!/no/such/shell" });
+    await expectResult(check({ tester }), 3, "tests/parallel_driver_a on tester cannot be executed: there is no /no/such/shell");
+    await expectResult(check({ tester }, { commands: { template: "test" } }), 3, /no template "test"; did you mean .?tests/);
+    await expectResult(check({ tester: { ...tester, executable: "true" } }), 3, "keep it running");
+    build("chmod -x tests/*");
+    await expectResult(check({ tester }), 3, "tests/parallel_driver_a of tester is not executable");
+    await expectResult(check({ tester: { commands: "./none" } }), 2, "under `commands`, and there is no such");
+  });
+});
+
+describe("assertions", () => {
+  const service = (...lines: string[]) => ({
+    service: { executable: "sh", args: ["-c", [...lines, "sleep infinity"].join("\n")] },
+  });
+
+  it("are goals that a pass lists, and that `reach` requires", async () => {
+    const roles = service(holds, reporting("a read succeeds", { assert_type: "sometimes", condition: false }));
+    await expectResult(check(roles, { reach: ["it holds"] }), 0, 'or never true: "a read succeeds"', "no catalog");
+    await expectResult(check(roles, { reach: ["a read succeeds"] }), 3, 'never reached the goal "a read succeeds"');
+  });
+
+  it("each have an entry in a baseline", async () => {
+    const gate = (message: string, ...args: string[]) =>
+      check(service(reporting(message, { condition: false })), {}, "--baseline", "known.json", ...args);
+    await gate("rule 1", "--update-baseline");
+    await expectResult(gate("rule 1"), 0);
+    await expectResult(gate("rule 2"), 1);
+  });
+
+  it("leave no verdict if one is malformed", async () => {
+    await expectResult(check(service(holds, reporting("a", { condition: "false" }))), 3, "antithesis_assert.condition");
+  });
+});

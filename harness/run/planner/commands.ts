@@ -1,0 +1,134 @@
+/**
+ * Chooses the test commands of a run, and their times. Most commands take a few milliseconds, so at random times they would meet neither
+ * each other nor a fault. They therefore start in bursts, each just before a fault.
+ */
+
+import { isCrash, type PlannedFault } from "../../faults/fault.ts";
+import type { NodeId } from "../../protocol.ts";
+import { isDriver, isPlanned, type TestCommand } from "../../sim/model/commands.ts";
+import type { CommandOperation, CommandSettings } from "../../workloads/servers/commands.ts";
+import type { PlannedOperation } from "../../workloads/workload.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import { Chance } from "../strategies/chance.ts";
+import type { Site } from "../strategies/strategy.ts";
+import { withoutTolerated } from "./draft.ts";
+import { turnOf } from "./rotation.ts";
+
+export interface CommandSite extends Pick<Site, "scenario" | "traits"> {
+  readonly commands: readonly TestCommand[];
+  /** How long some of the commands took in a dry run, in µs. */
+  readonly durationsUs: Readonly<Record<string, number>>;
+}
+
+/** A crash of a node kills all commands that run there, so it gets at most one for so many drivers. */
+const driversPerCrash = 4;
+/** The guesses for the duration of a command, without a dry run. */
+const usualDurationsUs = [1_000, 5_000, 25_000, 125_000];
+
+const isSingleton = ({ kind }: TestCommand): boolean => kind === "singleton_driver";
+
+/** Replaces the operations of a plan. Their number is the stated one, since each costs a process. */
+export function planCommands(site: CommandSite, plan: Plan, seed: number): Plan {
+  const chance = new Chance("commands", seed);
+  const chosen = chooseCommands(site, seed, chance);
+  const faults = limitCrashes(site, plan, chosen, chance);
+  const operations = schedule(site, { ...plan, faults }, chosen, chance).sort((a, b) => a.atUs - b.atUs);
+  return { ...plan, faults, operations: operations.map((one, i) => ({ id: `o${i + 1}`, ...one })) };
+}
+
+/** What may run together: within one template, each singleton or all other drivers, with the `anytime` commands. */
+function setsOf(commands: readonly TestCommand[]): TestCommand[][] {
+  return [...new Set(commands.map(({ template }) => template))].flatMap((template) => {
+    const own = commands.filter((one) => one.template === template);
+    const repeated = own.filter((one) => !isSingleton(one));
+    const sets = own.filter(isSingleton).map((singleton) => [singleton, ...own.filter((one) => !isDriver(one))]);
+    return sets.length === 0 || repeated.some(isDriver) ? [repeated, ...sets] : sets;
+  });
+}
+
+/** A driver comes first. */
+function chooseCommands({ scenario, commands }: CommandSite, seed: number, chance: Chance): TestCommand[] {
+  const sets = setsOf(commands.filter(isPlanned));
+  if (sets.length === 0) return [];
+  // Each round has another order. Otherwise a set could always get the same few profiles, which also take turns.
+  const round = Math.floor(Math.abs(seed - 1) / sets.length);
+  const all = turnOf(new Chance("templates", round).shuffled(sets), seed).name;
+  const drivers = all.filter(isDriver);
+  // One driver may undo what another needs, so some runs leave some out. Dry runs, which have negative seeds, should see all.
+  const isSwarm = seed > 0 && drivers.length > 2 && chance.odds(35);
+  const kept = isSwarm ? chance.some(drivers, chance.between(2, drivers.length - 1)) : drivers;
+  const repeated = all.filter((one) => !isSingleton(one) && (!isDriver(one) || kept.includes(one)));
+  const chosen = kept.length === 0 ? [] : [chance.pick(kept)];
+  const { operations } = scenario.workload.settings as CommandSettings;
+  while (repeated.length > 0 && chosen.length < operations) chosen.push(chance.pick(repeated));
+  return chosen;
+}
+
+function nodesOf({ servers }: Scenario, commands: readonly TestCommand[]): NodeId[] {
+  return servers.filter(({ role, spare }) => spare !== true && commands.some((one) => one.role === role)).map(({ id }) => id);
+}
+
+/** The faults that the scenario lists itself all stay. */
+function limitCrashes(
+  { scenario, traits }: CommandSite,
+  plan: Plan,
+  chosen: readonly TestCommand[],
+  chance: Chance,
+): PlannedFault[] {
+  const drivers = chosen.filter(isDriver);
+  const hosts = nodesOf(scenario, drivers);
+  const listed = new Set(withoutTolerated(scenario, plan).faults);
+  const strikesHost = ({ params: { nodes } }: PlannedFault): boolean =>
+    Array.isArray(nodes) && nodes.some((node) => hosts.includes(node));
+  const crashes = plan.faults.filter((one) => isCrash(traits(one.fault)) && strikesHost(one) && !listed.has(one));
+  const dropped = new Set(chance.shuffled(crashes).slice(Math.ceil(drivers.length / driversPerCrash)));
+  return plan.faults.filter((one) => !dropped.has(one));
+}
+
+function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[], chance: Chance): Omit<PlannedOperation, "id">[] {
+  const { scenario, commands } = site;
+  const operations: Omit<PlannedOperation, "id">[] = [];
+  let targets: PlannedFault[] = [];
+  let { clients } = scenario;
+  while (operations.length < chosen.length) {
+    const burst = chosen.slice(operations.length, operations.length + chance.between(1, 2 * clients.length));
+    if (targets.length === 0) targets = chance.shuffled(plan.faults);
+    const durationUs = durationOf(site, burst[0]!, chance);
+    // Some bursts are left alone, so that there is finished work for a fault to destroy.
+    const target = operations.length === 0 || chance.odds(75) ? targets.pop() : undefined;
+    const latestUs = Math.max(0, plan.healAtUs - durationUs);
+    const startUs = target === undefined ? chance.between(0, latestUs) : startNear(site, target, durationUs, chance);
+    const spreadUs = chance.pick([0, durationUs]);
+    for (const [i, command] of burst.entries()) {
+      const holders = nodesOf(
+        scenario,
+        commands.filter(({ name }) => name === command.name),
+      );
+      const op: CommandOperation = { f: "run", command: command.name, random: chance.between(0, 999_999_999) };
+      if (holders.length > 1) op.node = chance.pick(holders);
+      const atUs = startUs + (i === 0 ? 0 : chance.between(0, spreadUs));
+      const lastUs = i === 0 ? latestUs : Math.max(0, plan.healAtUs - 1);
+      operations.push({ client: clients[operations.length % clients.length]!, atUs: Math.min(Math.max(0, atUs), lastUs), op });
+      // A singleton may keep its client busy for the whole run.
+      if (isSingleton(command) && clients.length > 1) clients = clients.slice(1);
+    }
+  }
+  return operations;
+}
+
+function durationOf({ durationsUs }: CommandSite, { name }: TestCommand, chance: Chance): number {
+  const known = Object.values(durationsUs);
+  return durationsUs[name] ?? chance.pick(known.length > 0 ? known : usualDurationsUs);
+}
+
+/** A time at which a command must start to be under way when the fault begins, or while it lasts. */
+function startNear(
+  { traits }: CommandSite,
+  { fault, atUs, forUs = 0, moment }: PlannedFault,
+  durationUs: number,
+  chance: Chance,
+): number {
+  const beginUs = moment?.fromUs ?? atUs;
+  const isInside = moment === undefined && !isCrash(traits(fault)) && (beginUs === 0 || chance.odds(50));
+  return isInside ? beginUs + chance.between(0, forUs) : beginUs - chance.between(0, durationUs);
+}

@@ -1,0 +1,47 @@
+/** The test commands of an app. Plain data. */
+
+/** The prefixes of their file names, without the last underscore. */
+export const commandKinds = [
+  "first",
+  "parallel_driver",
+  "serial_driver",
+  "singleton_driver",
+  "anytime",
+  "eventually",
+  "finally",
+] as const;
+
+export type CommandKind = (typeof commandKinds)[number];
+
+export interface TestCommand {
+  /** Its template and its file: "bank/parallel_driver_transfer.py". */
+  readonly name: string;
+  readonly template: string;
+  readonly kind: CommandKind;
+  /** The role whose nodes hold it, and its path there. */
+  readonly role: string;
+  readonly path: string;
+}
+
+export const isDriver = ({ kind }: TestCommand): boolean => kind.endsWith("_driver");
+export const isFinalCheck = ({ kind }: TestCommand): boolean => kind === "eventually" || kind === "finally";
+/** Whether it runs under faults, as an operation of the plan. */
+export const isPlanned = (command: TestCommand): boolean => isDriver(command) || command.kind === "anytime";
+
+/** What one start of an app has shown. All its runs and replays depend on it, so it has nothing that varies with timing. */
+export interface CommandCatalog {
+  readonly commands: readonly TestCommand[];
+  /** Whether a program reports `setup_complete`. */
+  readonly reportsSetup: boolean;
+  /** The roles of which every node listens on a port. */
+  readonly listeningRoles: readonly string[];
+  readonly warnings: readonly string[];
+  /** Why no command can run, as a sentence without its full stop. */
+  readonly problem?: string | undefined;
+}
+
+export interface CommandResults {
+  readonly catalog: CommandCatalog;
+  /** Whether an assertion or a final command could have failed the run. */
+  readonly hasChecked: boolean;
+}
