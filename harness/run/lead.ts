@@ -1,5 +1,6 @@
 /** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
+import { withEachCommandOnce } from "./planner/commands.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -65,7 +66,8 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
   const measure = (): SingleDryRun => {
     const census = new Census();
     // A fault during the start would count as start-up time.
-    const plan = withStartFaults(planOfSeed(measuredSeed), false);
+    const whole = withStartFaults(planOfSeed(measuredSeed), false);
+    const plan = prepared.workload.runsCommands === true ? withEachCommandOnce(whole) : whole;
     const recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
     const result = {
@@ -88,9 +90,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
 
 function durationsOfCommands({ history, endUs }: Recording): Record<string, number> {
   const planned = history.filter(({ id }) => !id.startsWith("probe-"));
-  // The first one of each name counts, since it is the least likely to have waited for another.
   const entries = planned
-    .toReversed()
     .map((one) => [one.input["command"], Math.min(one.returnedAtUs, one.infoAtUs ?? endUs) - one.invokedAtUs]);
   return Object.fromEntries(entries);
 }

@@ -1,6 +1,7 @@
 /** Prepares a scenario for its runs: looks up what it names, and chooses the strategy that plans its seeds. */
 
 import { alertChecker } from "../alerts/monitoring/checker.ts";
+import type { Checker } from "../check/checkers/checker.ts";
 import { exitStatus } from "../check/checkers/exit-status.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
 import { promise } from "../check/invariants/index.ts";
@@ -52,15 +53,8 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   const scenario = withSecrets(given, catalogue);
   const protocol = protocolOf(scenario, catalogue);
   const workload = workloadOf(scenario, catalogue);
-  const mutant =
-    scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`);
   const world = worldOf(protocol);
-  const bound = scenario.limits.find(isBound);
-  const checkers = checkersOf(workload)
-    .filter(({ name }) => scenario.check.includes(name))
-    .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
-  if ((workload.runsToEnd ?? world.hasCompleteServers) === true && !checkers.includes(exitStatus)) checkers.push(exitStatus);
-  if (workload.runsCommands === true && !checkers.includes(assertions)) checkers.push(assertions);
+  const checkers = checkersFor(scenario, workload, world);
   const assess = scenario.observe && assessor(scenario.observe, () => prepared, catalogue);
   if (assess !== undefined) checkers.push(alertChecker(assess));
   const commandCatalog = workload.runsCommands && ((): CommandCatalog => (shared.catalog ??= makeCommandCatalog(forDryRuns())));
@@ -109,20 +103,12 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     format: formatOf(scenario, catalogue),
     protocol,
     old: oldSystemOf(scenario, catalogue),
-    mutant,
+    mutant: scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`),
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),
     workload,
     commandCatalog,
     faults: new Map(catalogue.faults.map((fault) => [fault.word, fault])),
-    invariants: [
-      ...protocol.invariants.filter(
-        ({ name, lemma }) =>
-          scenario.check.includes(name) ||
-          (scenario.check.includes("invariants") && (lemma !== true || checksLemma(scenario, name))),
-      ),
-      ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
-      ...(scenario.promises ?? []).map((shape) => promise(shape)),
-    ],
+    invariants: invariantsFor(scenario, protocol, catalogue),
     world,
     documents: catalogue.documents,
     checkers,
@@ -173,6 +159,28 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   // The other strategies plan by dry runs, which say nothing about a run that will go differently.
   const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, planOfSeed);
   return prepared;
+}
+
+function checkersFor(scenario: Scenario, workload: Prepared["workload"], world: Prepared["world"]): Checker[] {
+  const bound = scenario.limits.find(isBound);
+  const checkers = checkersOf(workload)
+    .filter(({ name }) => scenario.check.includes(name))
+    .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
+  if ((workload.runsToEnd ?? world.hasCompleteServers) === true && !checkers.includes(exitStatus)) checkers.push(exitStatus);
+  if (workload.runsCommands === true && !checkers.includes(assertions)) checkers.push(assertions);
+  return checkers;
+}
+
+function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catalogue: Catalogue): Prepared["invariants"] {
+  return [
+    ...protocol.invariants.filter(
+      ({ name, lemma }) =>
+        scenario.check.includes(name) ||
+        (scenario.check.includes("invariants") && (lemma !== true || checksLemma(scenario, name))),
+    ),
+    ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
+    ...(scenario.promises ?? []).map((shape) => promise(shape)),
+  ];
 }
 
 /** Faults are generated for a cluster, so each size has plans of its own. */

@@ -48,7 +48,7 @@ export const add: Add = (cli, end) => {
     .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
     .option(
       "--app <entry>",
-      "add an app and a scenario to the current project, for the server with this entry file, Go package, executable or jar",
+      "add an app and a scenario to the current project, for the server with this entry file, Go package, executable, jar or compose file",
     )
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
@@ -206,19 +206,8 @@ async function setUp(
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
-  if (isGoProject(folder)) return withComposeNote(folder, await initGo(folder));
-  const isForeign = existsSync(target) && !existsSync(join(target, "package.json"));
-  const built = isForeign ? initBuiltProgram(folder) : undefined;
-  if (built !== undefined) return withComposeNote(folder, built);
-  const others = isForeign ? serversWithoutPackage(folder) : [];
-  if (others.length > 0)
-    return withComposeNote(folder, {
-      lines: ["nothing was written", ...others.map((note) => `note: ${note}`)],
-      next: [],
-      hasFailed: true,
-    });
-  const composeFile = findComposeFile(folder);
-  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, composeFile);
+  const other = await setUpOtherKind(folder, from);
+  if (other !== undefined) return other;
   const staging = mkdtempSync(join(tmpdir(), "seedquake-init-"));
   try {
     const isNew = !existsSync(join(target, "package.json"));
@@ -276,6 +265,24 @@ async function setUp(
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
+}
+
+/** Undefined for a Node.js project, and for a new one. */
+async function setUpOtherKind(folder: string, from: string | undefined): Promise<Result | undefined> {
+  if (isGoProject(folder)) return withComposeNote(folder, await initGo(folder));
+  const isForeign = existsSync(folder) && !existsSync(join(folder, "package.json"));
+  const built = isForeign ? initBuiltProgram(folder) : undefined;
+  if (built !== undefined) return withComposeNote(folder, built);
+  const others = isForeign ? serversWithoutPackage(folder) : [];
+  if (others.length > 0)
+    return withComposeNote(folder, {
+      lines: ["nothing was written", ...others.map((note) => `note: ${note}`)],
+      next: [],
+      hasFailed: true,
+    });
+  const composeFile = findComposeFile(folder);
+  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, composeFile);
+return undefined;
 }
 
 /** Whether the project has a Node.js server, or other scenarios. Its compose file then probably holds only their databases. */

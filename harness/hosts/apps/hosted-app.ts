@@ -57,6 +57,8 @@ export interface HostedRole {
 export interface HostedNative {
   /** Absent for an executable, which is looked up when a node starts. */
   readonly go?: HostedGoProgram;
+  /** Whether it runs nothing but test commands. */
+  readonly isTester?: true;
   /** The file with the initial contents of its disk. */
   readonly files: string;
   /** The folder of the app's file on the simulated disk. */
@@ -64,8 +66,6 @@ export interface HostedNative {
 }
 
 export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {
-  /** Whether it runs nothing but test commands. */
-  readonly isTester?: true;
   /** A role of containers has no `files`. It has `image`, or the `names` of the nodes of a compose file. */
   readonly isContainer?: true;
   readonly image?: ListedImage;

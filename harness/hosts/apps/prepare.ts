@@ -102,7 +102,7 @@ export async function prepareApp(
     const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from));
     const placed = { files: disk.name, directory: posix.resolve(toSimulatedPath(from, root)) };
     programs.set(disk.name, disk);
-    if ("executable" in fields) return placed;
+    if ("executable" in fields) return fields.args === idleProgram.args ? { ...placed, isTester: true } : placed;
     const {
       hosted,
       executable,
@@ -148,14 +148,7 @@ export async function prepareApp(
     if (isNative(fields)) {
       notes.push(...warnOfOthers(name, `the role ${role}`, fields, "go" in fields ? goRoleFields : executableRoleFields));
       const prepared = await prepareNative(`the role ${role}`, fields);
-      const tester = fields.args === idleProgram.args && { isTester: true as const };
-      roles.push({
-        name: role,
-        nodes: fields.nodes ?? 1,
-        ...tester,
-        ...prepared,
-        ...envFilesOf(name, role, fields, { root, from }),
-      });
+      roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
       continue;
     }
     notes.push(...warnOfOthers(name, `the role ${role}`, fields, roleFields));

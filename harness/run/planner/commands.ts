@@ -3,6 +3,8 @@
  * each other nor a fault. They therefore start in bursts, each just before a fault.
  */
 
+import { withFaults } from "../strategies/groups.ts";
+import { atBegin } from "../../faults/crash.ts";
 import { isCrash, type PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import { isDriver, isPlanned, type TestCommand } from "../../sim/model/commands.ts";
@@ -21,7 +23,9 @@ export interface CommandSite extends Pick<Site, "scenario" | "traits"> {
 }
 
 /** A crash of a node kills all commands that run there, so it gets at most one for so many drivers. */
-const driversPerCrash = 4;
+const driversPerCrash = [2, 4, 8];
+/** The guesses for how many steps on disk a burst takes. */
+const stepCounts = [4, 16, 64];
 /** The guesses for the duration of a command, without a dry run. */
 const usualDurationsUs = [1_000, 5_000, 25_000, 125_000];
 
@@ -31,9 +35,19 @@ const isSingleton = ({ kind }: TestCommand): boolean => kind === "singleton_driv
 export function planCommands(site: CommandSite, plan: Plan, seed: number): Plan {
   const chance = new Chance("commands", seed);
   const chosen = chooseCommands(site, seed, chance);
-  const faults = limitCrashes(site, plan, chosen, chance);
+  const drivers = chosen.filter(isDriver);
+  const crashes = chance.shuffled(crashesOfHosts(site, plan, drivers));
+  const kept = crashes.slice(0, Math.ceil(drivers.length / chance.pick(driversPerCrash)));
+  const faults = [...plan.faults.filter((one) => !crashes.includes(one)), ...kept.map((one) => atEarlyStep(one, chance))];
   const operations = schedule(site, { ...plan, faults }, chosen, chance).sort((a, b) => a.atUs - b.atUs);
-  return { ...plan, faults, operations: operations.map((one, i) => ({ id: `o${i + 1}`, ...one })) };
+  const planned = { ...plan, operations: operations.map((one, i) => ({ id: `o${i + 1}`, ...one })) };
+  return withFaults(planned, [...faults, ...lastCrash(site, planned, crashes.slice(kept.length), chance)]);
+}
+
+/** For a dry run: each command of a plan once, and apart from the others, so that its duration is its own. */
+export function withEachCommandOnce(plan: Plan): Plan {
+  const distinct = [...new Map(plan.operations.map((one) => [one.op["command"], one])).values()];
+  return { ...plan, operations: distinct.map((one, i) => ({ ...one, atUs: Math.floor((i * plan.healAtUs) / distinct.length) })) };
 }
 
 /** What may run together: within one template, each singleton or all other drivers, with the `anytime` commands. */
@@ -68,21 +82,29 @@ function nodesOf({ servers }: Scenario, commands: readonly TestCommand[]): NodeI
   return servers.filter(({ role, spare }) => spare !== true && commands.some((one) => one.role === role)).map(({ id }) => id);
 }
 
-/** The faults that the scenario lists itself all stay. */
-function limitCrashes(
-  { scenario, traits }: CommandSite,
-  plan: Plan,
-  chosen: readonly TestCommand[],
-  chance: Chance,
-): PlannedFault[] {
-  const drivers = chosen.filter(isDriver);
+/** The crashes of `tolerated` that would kill drivers. The faults that the scenario lists itself stay as they are. */
+function crashesOfHosts({ scenario, traits }: CommandSite, plan: Plan, drivers: readonly TestCommand[]): PlannedFault[] {
   const hosts = nodesOf(scenario, drivers);
   const listed = new Set(withoutTolerated(scenario, plan).faults);
-  const strikesHost = ({ params: { nodes } }: PlannedFault): boolean =>
-    Array.isArray(nodes) && nodes.some((node) => hosts.includes(node));
-  const crashes = plan.faults.filter((one) => isCrash(traits(one.fault)) && strikesHost(one) && !listed.has(one));
-  const dropped = new Set(chance.shuffled(crashes).slice(Math.ceil(drivers.length / driversPerCrash)));
-  return plan.faults.filter((one) => !dropped.has(one));
+  const strikesHost = ({ params: { nodes } }: PlannedFault): boolean => Array.isArray(nodes) && nodes.some((node) => hosts.includes(node));
+  return plan.faults.filter((one) => isCrash(traits(one.fault)) && strikesHost(one) && !listed.has(one));
+}
+
+/** A crash that waits for a rare step on disk lets hundreds pass, and a few commands may not have so many. So most simply count steps. */
+function atEarlyStep(crash: PlannedFault, chance: Chance): PlannedFault {
+  if (crash.moment?.what !== "step" || chance.odds(30)) return crash;
+  const { name: _, ...anyStep } = crash.moment;
+  return { ...crash, moment: { ...anyStep, nth: chance.between(1, chance.pick(stepCounts)) } };
+}
+
+/** One of the crashes that are left over, after the last command. Nothing then overwrites what it has lost. */
+function lastCrash(site: CommandSite, { operations, healAtUs }: Plan, spare: readonly PlannedFault[], chance: Chance): PlannedFault[] {
+  const crash = spare.find(({ fault }) => fault === "power-cut");
+  if (crash === undefined) return [];
+  const { atUs: startUs, op } = operations.at(-1)!;
+  const atUs = startUs + durationOf(site, String(op["command"]), chance) * chance.between(1, 2 * site.scenario.clients.length);
+  const { moment: _, ...timed } = crash;
+  return atUs < healAtUs ? [{ ...timed, atUs, params: atBegin(crash.params) ?? crash.params }] : [];
 }
 
 function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[], chance: Chance): Omit<PlannedOperation, "id">[] {
@@ -93,11 +115,13 @@ function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[],
   while (operations.length < chosen.length) {
     const burst = chosen.slice(operations.length, operations.length + chance.between(1, 2 * clients.length));
     if (targets.length === 0) targets = chance.shuffled(plan.faults);
-    const durationUs = durationOf(site, burst[0]!, chance);
+    const durationUs = durationOf(site, burst[0]!.name, chance);
     // Some bursts are left alone, so that there is finished work for a fault to destroy.
     const target = operations.length === 0 || chance.odds(75) ? targets.pop() : undefined;
     const latestUs = Math.max(0, plan.healAtUs - durationUs);
-    const startUs = target === undefined ? chance.between(0, latestUs) : startNear(site, target, durationUs, chance);
+    // Commands that share a processor, or wait for each other, take longer.
+    const busyUs = durationUs * chance.pick([1, burst.length]);
+    const startUs = target === undefined ? chance.between(0, latestUs) : startNear(site, target, busyUs, chance);
     const spreadUs = chance.pick([0, durationUs]);
     for (const [i, command] of burst.entries()) {
       const holders = nodesOf(
@@ -116,7 +140,7 @@ function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[],
   return operations;
 }
 
-function durationOf({ durationsUs }: CommandSite, { name }: TestCommand, chance: Chance): number {
+function durationOf({ durationsUs }: CommandSite, name: string, chance: Chance): number {
   const known = Object.values(durationsUs);
   return durationsUs[name] ?? chance.pick(known.length > 0 ? known : usualDurationsUs);
 }
@@ -129,6 +153,7 @@ function startNear(
   chance: Chance,
 ): number {
   const beginUs = moment?.fromUs ?? atUs;
-  const isInside = moment === undefined && !isCrash(traits(fault)) && (beginUs === 0 || chance.odds(50));
+  if (moment !== undefined) return beginUs;
+  const isInside = !isCrash(traits(fault)) && (beginUs === 0 || chance.odds(50));
   return isInside ? beginUs + chance.between(0, forUs) : beginUs - chance.between(0, durationUs);
 }

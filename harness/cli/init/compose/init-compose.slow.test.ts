@@ -9,7 +9,7 @@ const store = 'services: { store: { image: "store:1", command: "redis-server --p
 describe("a compose file without test commands", () => {
   const { folder, write, read, start, run } = project();
   const check = () => run("scenarios", "--runs", "2", "--bail", "--workers", "1", "--shrink", "none");
-  const edit = (file: string, change: (text: string) => string): void => write(file, change(read(file)));
+  const edit = (file: string, change: (text: string) => string) => write(file, change(read(file)));
 
   it("gets a set-up that is inconclusive until it is filled in", async () => {
     write("compose.yaml", store);
@@ -32,7 +32,7 @@ describe("a compose file without test commands", () => {
     const passed = await check();
     expect(passed.status, passed.said).toBe(0);
 
-    edit("scenarios/services.yaml", (text) => text.replace("# supports", "supports"));
+    edit("scenarios/services.yaml", (text) => text.replace("[tolerated]", "[{ kill: store, at: 1s, for: 10ms }]"));
     expect(await check()).toMatchObject({ status: 1, said: expect.stringContaining("an acknowledged write is lost") });
   });
 });

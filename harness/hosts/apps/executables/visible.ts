@@ -124,7 +124,8 @@ export class VisibleFiles {
   private isSystem(path: string): boolean {
     const { root } = this.project;
     const isOwn = (folder: string): boolean => isWithin(path, root) && !isWithin(folder, root);
-    return this.system!.some((folder) => isWithin(path, folder) && !isOwn(folder));
+    this.system ??= systemFolders();
+    return this.system.some((folder) => isWithin(path, folder) && !isOwn(folder));
   }
 
   /** What is in the project is under /app, so that a run does not depend on where the project is. */
