@@ -1,11 +1,11 @@
 /** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
-import { withEachCommandOnce } from "./planner/commands.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import { keptOnDisk } from "./on-disk.ts";
+import { withEachCommandOnce } from "./planner/commands.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
 import { setUpFailure } from "./set-up.ts";
@@ -90,8 +90,10 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
 
 function durationsOfCommands({ history, endUs }: Recording): Record<string, number> {
   const planned = history.filter(({ id }) => !id.startsWith("probe-"));
-  const entries = planned
-    .map((one) => [one.input["command"], Math.min(one.returnedAtUs, one.infoAtUs ?? endUs) - one.invokedAtUs]);
+  const entries = planned.map((one) => [
+    one.input["command"],
+    Math.min(one.returnedAtUs, one.infoAtUs ?? endUs) - one.invokedAtUs,
+  ]);
   return Object.fromEntries(entries);
 }
 

@@ -282,7 +282,7 @@ async function setUpOtherKind(folder: string, from: string | undefined): Promise
     });
   const composeFile = findComposeFile(folder);
   if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, composeFile);
-return undefined;
+  return undefined;
 }
 
 /** Whether the project has a Node.js server, or other scenarios. Its compose file then probably holds only their databases. */

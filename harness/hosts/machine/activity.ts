@@ -5,7 +5,6 @@ import { hashText } from "../../sim/core/chance.ts";
 import { maxRemarks, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
 
-
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 
 import { AssertionTally } from "./assertion-tally.ts";

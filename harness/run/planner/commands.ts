@@ -3,7 +3,6 @@
  * each other nor a fault. They therefore start in bursts, each just before a fault.
  */
 
-import { withFaults } from "../strategies/groups.ts";
 import { atBegin } from "../../faults/crash.ts";
 import { isCrash, type PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
@@ -12,6 +11,7 @@ import type { CommandOperation, CommandSettings } from "../../workloads/servers/
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { Chance } from "../strategies/chance.ts";
+import { withFaults } from "../strategies/groups.ts";
 import type { Site } from "../strategies/strategy.ts";
 import { withoutTolerated } from "./draft.ts";
 import { turnOf } from "./rotation.ts";
@@ -86,7 +86,8 @@ function nodesOf({ servers }: Scenario, commands: readonly TestCommand[]): NodeI
 function crashesOfHosts({ scenario, traits }: CommandSite, plan: Plan, drivers: readonly TestCommand[]): PlannedFault[] {
   const hosts = nodesOf(scenario, drivers);
   const listed = new Set(withoutTolerated(scenario, plan).faults);
-  const strikesHost = ({ params: { nodes } }: PlannedFault): boolean => Array.isArray(nodes) && nodes.some((node) => hosts.includes(node));
+  const strikesHost = ({ params: { nodes } }: PlannedFault): boolean =>
+    Array.isArray(nodes) && nodes.some((node) => hosts.includes(node));
   return plan.faults.filter((one) => isCrash(traits(one.fault)) && strikesHost(one) && !listed.has(one));
 }
 
@@ -98,7 +99,12 @@ function atEarlyStep(crash: PlannedFault, chance: Chance): PlannedFault {
 }
 
 /** One of the crashes that are left over, after the last command. Nothing then overwrites what it has lost. */
-function lastCrash(site: CommandSite, { operations, healAtUs }: Plan, spare: readonly PlannedFault[], chance: Chance): PlannedFault[] {
+function lastCrash(
+  site: CommandSite,
+  { operations, healAtUs }: Plan,
+  spare: readonly PlannedFault[],
+  chance: Chance,
+): PlannedFault[] {
   const crash = spare.find(({ fault }) => fault === "power-cut");
   if (crash === undefined) return [];
   const { atUs: startUs, op } = operations.at(-1)!;
@@ -128,7 +134,7 @@ function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[],
         scenario,
         commands.filter(({ name }) => name === command.name),
       );
-      const op: CommandOperation = { f: "run", command: command.name, random: chance.between(0, 999_999_999) };
+      const op: CommandOperation = { f: "run", command: command.name, random: `r${chance.between(0, 999_999_999)}` };
       if (holders.length > 1) op.node = chance.pick(holders);
       const atUs = startUs + (i === 0 ? 0 : chance.between(0, spreadUs));
       const lastUs = i === 0 ? latestUs : Math.max(0, plan.healAtUs - 1);

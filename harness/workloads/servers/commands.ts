@@ -26,8 +26,8 @@ const operationSchema = z.strictObject({
   command: z.string(),
   /** Only if several nodes hold the command. */
   node: z.string().optional(),
-  /** Decides its random numbers. */
-  random: z.number().optional(),
+  /** Decides its random numbers. It is a text, since the shrinker would try smaller numbers. */
+  random: z.string().optional(),
 });
 
 export type CommandSettings = z.infer<typeof schema>;
@@ -53,8 +53,7 @@ export const commands: Workload<CommandSettings> = {
   runsCommands: true,
   withinUs,
   check: checkTimed,
-  draw: (settings, clients) =>
-    generateTimed(settings, clients, fc.nat(), (_number, random) => ({ f: "run", command: "", random })),
+  draw: (settings, clients) => generateTimed(settings, clients, fc.constant(0), () => ({ f: "run", command: "" })),
   probes: () => [],
   checkers: [assertions],
   simpler: () => [],

@@ -86,7 +86,7 @@ export class CommandRun {
   }
 
   /** Performs the operation of a client. */
-  request({ command: name, node: wanted, random = 0 }: CommandOperation, onEnd: JobRequest["onEnd"]): void {
+  request({ command: name, node: wanted, random = "" }: CommandOperation, onEnd: JobRequest["onEnd"]): void {
     const { cluster } = this.options;
     const holders = this.template
       .filter((one) => one.name === name)
@@ -179,7 +179,7 @@ export class CommandRun {
         `${purpose} node`,
         nodes.filter((one) => !cluster.isGone(one)),
       ) ?? nodes[0]!;
-    const op: CommandOperation = { f: "run", command: command.name, node, random: this.randomFor(command.name) };
+    const op: CommandOperation = { f: "run", command: command.name, node, random: `r${this.randomFor(command.name)}` };
     cluster.offer(cluster.nowUs, this.setup.scenario.clients[0]!, `probe-${purpose}`, op);
     const isWaiting = (): boolean => !cluster.operations.some(({ id }) => id === `probe-${purpose}`);
     cluster.runWhile(this.deadlineUs, isWaiting);

@@ -1,7 +1,7 @@
 /** A project whose test commands are shell scripts. */
 
-import { chmodSync, mkdirSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { idProject } from "../../../executables/testing/id-servers.ts";
 
 /** A line of a script that reports an assertion. */
@@ -18,10 +18,7 @@ export function commandProject() {
     writeCommands(scripts: Readonly<Record<string, string>>): void {
       rmSync(join(folder, "tests"), { recursive: true, force: true });
       for (const [name, text] of Object.entries(scripts)) {
-        const path = join(folder, "tests", name);
-        mkdirSync(dirname(path), { recursive: true });
         write(`tests/${name}`, text.startsWith("#!") ? text : `#!/bin/sh -e\n${text}`);
-        chmodSync(path, 0o755);
       }
     },
     /** `scenario`: its keys, of which `commands` has the settings of the workload. */
@@ -33,7 +30,7 @@ export function commandProject() {
       );
       const workload = { commands: { operations: 4, within: "1s", ...Object(commands) } };
       write("test.yaml", JSON.stringify({ app: "./test.app.ts", workload, runs: 1, ...scenario }));
-      return run("test.yaml", "--workers", "1", ...(args.includes("--shrink") ? [] : ["--shrink", "none"]), ...args);
+      return run("test.yaml", ...(args.includes("--shrink") ? [] : ["--shrink", "none"]), ...args);
     },
   };
 }
