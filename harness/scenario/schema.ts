@@ -168,7 +168,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     network: network.optional(),
     disk: doc(
       z.enum(["strict", "ext4"]),
-      "For an app or a program: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4 (default if all roles are Go servers or executables): as that file system with its default options.",
+      "For an app or a Maelstrom node: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4 (default if all roles are Go servers or executables): as that file system with its default options.",
       "ext4",
     ).optional(),
     start: doc(
@@ -178,14 +178,14 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     date: doc(
       z.string({ error: "expected a date such as 2027-03-01" }),
-      "For an app or a program: what the simulated clocks show when a run begins, as a day or a time in UTC (default: 2026-01-12T13:46:40Z). The migrations of a simulated database run on the default date, and --live uses the real one.",
+      "For an app or a Maelstrom node: what the simulated clocks show when a run begins, as a day or a time in UTC (default: 2026-01-12T13:46:40Z). The migrations of a simulated database run on the default date, and --live uses the real one.",
       "2027-03-01",
     ).optional(),
     observe: observe.optional(),
     alerts: alerts.optional(),
     faults: doc(
       z.array(faultItem, { error: "expected a list of faults" }),
-      "The faults that happen. The item `tolerated` stands for all that the protocol, program or app is meant to tolerate.",
+      "The faults that happen. The item `tolerated` stands for all that the system under test is meant to tolerate.",
     ).optional(),
     "longest-outage": doc(
       duration,

@@ -167,7 +167,7 @@ const campaign = z.looseObject({
       })
       .describe("For Go programs and executables: how many delay points ran, and at how many of them something was ever delayed")
       .optional(),
-    facts: record(count).describe("For complete servers: how often each declared fact occurred").optional(),
+    facts: record(count).describe("For Linux servers: how often each declared fact occurred").optional(),
     search: z
       .object({
         profiles: record(count).describe("The number of runs of each profile"),
@@ -176,12 +176,12 @@ const campaign = z.looseObject({
           .object({ ran: z.array(z.string()), crashed: z.array(z.string()) })
           .describe("The steps on disk that ran, and those with a crash"),
       })
-      .describe("For complete servers and replicated apps: how far the search went")
+      .describe("For Linux servers and replicated apps: how far the search went")
       .optional(),
     assertions: record(count).describe("In how many runs each of the programs' own assertions held").optional(),
     lacksCatalog: z.literal(true).describe("Set if there may be further assertions, which never ran").optional(),
     commands: record(count).describe("How often each test command completed").optional(),
-    failedMaintenance: record(count).describe("For complete servers: how often each maintenance operation failed").optional(),
+    failedMaintenance: record(count).describe("For Linux servers: how often each maintenance operation failed").optional(),
     membership: z
       .looseObject({
         accepted: count,
