@@ -12,6 +12,7 @@ import { ScenarioError } from "./problems/problems.ts";
 import { scenarioSchema } from "./schema.ts";
 import { catalogue as small } from "./testing/catalogue.ts";
 import { type OwnModules, withOwn } from "./user-modules.ts";
+import { composeKeysOf } from "./values/compose.ts";
 import { whenWords } from "./words.ts";
 
 const [paxos] = small.protocols;
@@ -28,6 +29,7 @@ const catalogue: Catalogue = {
   protocols: [all, piped, small.protocols[1]!, hosted, talking],
   workloads: small.workloads,
   faults,
+  own: { url: "", sha256: "", names: { "x.yaml": { [JSON.stringify(composeKeysOf({ compose: "./c.yaml" }))]: "hosted" } } },
 };
 
 const work = "workload: { key-value: { operations: 9, within: 8s } }";
@@ -38,6 +40,7 @@ const withOld = (fault: string): string => of("all", "old: { protocol: all }", `
 /** A scenario of an app. */
 const ofGo = (fault: string): string => `program: talking\n${work}\nfaults: [{ ${fault} }]\n`;
 const ofApp = (line: string): string => `app: hosted\n${work}\n${line}\n`;
+const composed = (line = ""): string => `compose: ./c.yaml\n${work}\n${line}\n`;
 const ofProgram = (line: string): string => `program: talking\n${work}\n${line}\n`;
 
 function complaints(text: string, given = catalogue): string {
@@ -84,6 +87,13 @@ const keys: Readonly<Record<string, Kind>> = {
   ],
   protocol: [lines(), of("alll"), `${work}\n`, of("[all]")],
   app: [`app: hosted\n${work}\n`, lines("app: hosted"), `app: all\n${work}\n`, of("hosted"), `app: ./none.ts\n${work}\n`],
+  compose: [
+    composed(),
+    lines("compose: ./c.yaml"),
+    `compose: 3\n${work}\n`,
+    `compose: { file: ./c.yaml, profile: [a] }\n${work}\n`,
+  ],
+  images: [composed("images: []"), ofApp("images: [./i.tar]"), composed("images: ./i.tar"), composed("old: { images: [1] }")],
   program: [`program: talking\n${work}\n`, lines("program: talking"), `program: hosted\n${work}\n`, ofApp("program: talking")],
   "program-hash": [
     ofProgram("program-hash: sha256:0123"),
@@ -287,6 +297,14 @@ test("every key of a file", () => {
       1:1: app: all is a protocol; write protocol: all.
       1:1: protocol: hosted is an app; write app: hosted.
       1:6: app: expected one of all, piped, commit, hosted, talking, found the text "./none.ts".
+    compose
+      3:1: compose: a scenario has either "compose" or "protocol", found both; an app names its compose file in its own file.
+      1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, readable, ignore, found the number 3.
+      1:28: compose.profile: unknown key; did you mean "profiles"?
+    images
+      3:1: images: this needs "compose" in the scenario; an app names its images in its own file.
+      3:9: images: expected a list of paths, such as [./images.tar], found the text "./i.tar".
+      3:17: old.images[0]: expected text, found the number 1.
     program
       3:1: program: a scenario has either a protocol or a program, found both; remove one of the two.
       1:1: program: hosted is an app; write app: hosted.
@@ -431,7 +449,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, images, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
