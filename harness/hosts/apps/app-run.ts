@@ -65,7 +65,7 @@ export class AppRun {
     this.containers = new ContainerRun({
       nowUs: () => cluster.nowUs,
       hasPower: (node) => cluster.isUp(node),
-      signalsReadiness: () => app.definition.ready !== undefined,
+      signalsReadiness: (node) => app.definition.ready !== undefined && app.composition?.unharmed.includes(node) === true,
     });
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
@@ -75,6 +75,14 @@ export class AppRun {
     this.commands = workload.runsCommands && this.createCommandRun();
     const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
     cluster.takesRequests = (node) => this.readiness.restarts.isReady(node, wakeClient);
+  }
+
+  /** The plan of a program that ends begins when that starts, which in a container may be long after the boot. */
+  awaitTest(): void {
+    const { setup, cluster } = this.options;
+    if (setup.workload.runsToEnd !== true || !this.app.hasContainers) return;
+    const tests = setup.scenario.servers.filter(({ role }) => role === this.app.firstRole);
+    cluster.runWhile(2_000 * this.readiness.longestStartMs, () => tests.some(({ id }) => this.containers.isWaiting(id)));
   }
 
   /** Called for each server, and again after each power cut. `env`: what the scenario adds. */

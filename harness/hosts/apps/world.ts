@@ -80,6 +80,7 @@ export interface Hosting {
     readonly deployment?: AppDeployment | undefined;
     readonly ends?: ProgramEnds;
     readonly commands?: CommandRun | undefined;
+    awaitTest?(): void;
   };
   /** The real folder of the project. */
   readonly root?: string;
@@ -144,6 +145,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       const start = (cluster: Cluster): void => {
         if (app?.commands !== undefined) readyAtUs = app.commands.start(plan, seed);
         else if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
+        app?.awaitTest?.();
       };
       const awaitStarts = (cluster: Cluster): void => {
         // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.

@@ -34,7 +34,9 @@ const { write, read, seedquake, folder } = own;
 async function passes(compose: object, scenario?: object): Promise<string> {
   own.describe(compose, scenario);
   const { status, said } = await seedquake();
-  expect(status, said).toBe(0);
+  // Without a fault, a test that has succeeded is inconclusive.
+  if (scenario !== undefined && ("faults" in scenario || "workload" in scenario)) expect(status, said).toBe(0);
+  else expect(said).toContain("needs a fault that has an effect before the program ends");
   return said;
 }
 

@@ -15,6 +15,8 @@ import type { Exit, ProcessHost } from "../../machine/process.ts";
 import { type Health, watchHealth } from "./health.ts";
 import type { ContainerSpec, Mount } from "./spec.ts";
 
+/** Health checks and entry scripts wait for tens of seconds, one service after the other. */
+export const longestStartOfContainersMs = 300_000;
 /** A container that is busy without listening may be a job that forms the cluster. The start waits this long for it, in µs. */
 const graceUs = 60_000_000;
 /** A process that sleeps for longer only keeps its container alive. */
@@ -43,8 +45,8 @@ interface NodeState extends Store {
 export interface RunView {
   nowUs(): number;
   hasPower(node: NodeId): boolean;
-  /** Whether the app says by itself when it is ready, so that nothing has to be guessed. */
-  signalsReadiness(): boolean;
+  /** Whether the app says by itself when it is ready, so that the start need not wait for this node to listen or end. */
+  signalsReadiness(node: NodeId): boolean;
 }
 
 const versionOf = ({ image, startup }: ContainerSpec): string => JSON.stringify([image.digest, startup.argv]);
@@ -68,14 +70,19 @@ export class ContainerRun {
     return this.nodes.get(spec.node)!.image;
   }
 
-  hasStarted(node: NodeId): boolean {
-    return this.nodes.get(node)?.startedUs !== undefined;
+  /** Whether the node is a container that has yet to start for the first time. */
+  isWaiting(node: NodeId): boolean {
+    return this.nodes.has(node) && this.nodes.get(node)!.startedUs === undefined;
   }
 
   /** `delayMs`: how long the part of its first start takes that is skipped. @throws CannotHostError if it can never start */
   mayStart({ node, dependsOn, mounts }: ContainerSpec, delayMs: number): boolean {
     const state = this.nodes.get(node)!;
     if (state.startedUs !== undefined) return true;
+    if (this.view.nowUs() > longestStartOfContainersMs * 1_000)
+      throw new CannotHostError(
+        `${node} has not started after ${longestStartOfContainersMs / 1_000} s: ${this.pending()[0]![1]}`,
+      );
     for (const [other, condition] of dependsOn) {
       const health = this.nodes.get(other)?.health;
       if (condition === "service_healthy" && health?.state === "unhealthy")
@@ -116,7 +123,7 @@ export class ContainerRun {
       if (why === undefined) this.ready.add(node);
       else pending.push([node, `${node} ${why}`]);
     }
-    return pending.sort(([a], [b]) => Number(this.hasStarted(b)) - Number(this.hasStarted(a)));
+    return pending.sort(([a], [b]) => Number(this.isWaiting(a)) - Number(this.isWaiting(b)));
   }
 
   /** Undefined for a mount that is simply a folder of the node's own disk. */
@@ -165,16 +172,16 @@ export class ContainerRun {
     if (spec.startup.health !== undefined && health.state === "starting")
       return `is not healthy: its health check ${health.problem ?? "has not ended"}`;
     const isListening = host.tcp.ports.length > 0;
-    const nowMs = (this.view.nowUs() - startedUs) / 1_000;
+    const nowMs = this.view.nowUs() / 1_000;
     const isIdle = host.tcp.open === 0 && (process.nextMs ?? Number.POSITIVE_INFINITY) > nowMs + idleMs;
-    const isSettled = isListening || isIdle || spec.hasCommands || this.view.signalsReadiness();
+    const isSettled = isListening || isIdle || spec.hasCommands || this.view.signalsReadiness(spec.node);
     if (!isSettled && this.view.nowUs() < startedUs + graceUs) return "is neither listening nor finished";
     if (health.state === "unhealthy")
       remark("warning", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
     if (!isSettled)
       remark(
         "warning",
-        `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, define \`ready\` in the app's file`,
+        `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, list it under \`compose.unharmed\`, and define \`ready\``,
       );
     return undefined;
   }

@@ -95,7 +95,7 @@ class ContainerNode {
 
   private launch(host: ProcessHost, containers: ContainerRun): ExecutableProcess {
     const { spec } = this;
-    const skipped = this.runs.has(containers) && !containers.hasStarted(spec.node) ? this.firstStart?.[1] : undefined;
+    const skipped = this.runs.has(containers) && containers.isWaiting(spec.node) ? this.firstStart?.[1] : undefined;
     this.noteInput(`the image of ${spec.name}`, spec.image.digest);
     for (const id of skipped?.read ?? []) this.noteRead(id);
     for (const line of skipped?.printed ?? []) host.print(line);

@@ -10,14 +10,12 @@ import { watchSql } from "../../databases/sql-activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { nothingSucceeded, recordLimit } from "../../nodejs/diagnostics/limits.ts";
-import type { ContainerRun } from "../containers/container-run.ts";
+import { type ContainerRun, longestStartOfContainersMs } from "../containers/container-run.ts";
 import { Diagnosis } from "./diagnosis.ts";
 import { Restarts } from "./restarts.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
 export const longestStartMs = 30_000;
-/** Health checks and entry scripts wait for tens of seconds, one service after the other. */
-const longestStartOfContainersMs = 300_000;
 /** How often `ready` is asked, and how often a client looks whether its turn has come, in ms. */
 const askEveryMs = 50;
 const lookEveryMs = 5;
