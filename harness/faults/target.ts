@@ -58,7 +58,8 @@ export function parseTarget(value: Target, cluster: Cluster, also: readonly stri
   if (nodeNames(cluster).includes(value)) return chooseAll([value]);
   if (cluster.selectors.includes(value)) return { select: value };
   const ofRole = cluster.servers.filter((server) => server.role === value).map((server) => server.id);
-  if (ofRole.length > 0) return { pool: ofRole, min: 1, max: 1 };
+  const harmed = ofRole.filter((id) => servers.includes(id));
+  if (ofRole.length > 0) return { pool: harmed.length > 0 ? harmed : ofRole, min: 1, max: 1 };
   const zones = cluster.zones ?? {};
   if (Object.hasOwn(zones, value)) return chooseAll(zones[value]!);
 

@@ -13,6 +13,8 @@ const shortestPart = 12;
 /** An ellipsis is evidence of a cut, so a shorter beginning counts before one. */
 const shortestBeforeEllipsis = 6;
 
+const longestWhole = 4_000;
+
 const inRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
@@ -59,7 +61,7 @@ export class Secrets {
     for (const [name, value] of files.flatMap((file) => Object.entries(file))) {
       const count = (counts.get(name) ?? 0) + 1;
       counts.set(name, count);
-      for (const [part, secret] of partsOf(name, value)) {
+      for (const [part, secret] of partsOf(name, value).flatMap(inPieces)) {
         for (const [suffix, encode] of Object.entries(encodings)) {
           const [text, id] = [encode(secret), `${name}${count > 1 ? `.${count}` : ""}${part}${suffix}`];
           this.texts.set(id, text);
@@ -96,6 +98,12 @@ export class Secrets {
   resolve(text: string, onMissing: (id: string) => never): string {
     return text.replace(reference, (_, id: string) => this.texts.get(id) ?? onMissing(id));
   }
+}
+
+/** A regular expression cannot hold a text of any length. The last piece takes the rest, so that none is short. */
+function inPieces([part, secret]: readonly [string, string]): (readonly [string, string])[] {
+  if (secret.length <= longestWhole) return [[part, secret]];
+  return [...secret.matchAll(/.{1,1999}$|.{1000}/gsu)].map(([piece], i) => [`${part}.piece${i + 1}`, piece]);
 }
 
 /** The value itself, the password in a URL, and the lines of a PEM key, each with a suffix for its id. */

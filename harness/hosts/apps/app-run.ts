@@ -5,12 +5,14 @@ import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../.
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
 import type { CommandSettings } from "../../workloads/servers/commands.ts";
+import { startOf } from "../../worlds/first-start.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { RunInfo } from "../common/define.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
 import { runInfoOf } from "../common/run-info.ts";
 import type { Server } from "../databases/service.ts";
 import { ServiceMachine } from "../databases/service-machine.ts";
+import { activity } from "../machine/activity.ts";
 import { Machine, type MachineOptions } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import type { ProbeHooks } from "../nodejs/app-process.ts";
@@ -34,6 +36,7 @@ import type { RunOptions } from "./upgrades/release.ts";
 export interface AppRunOptions {
   readonly setup: Setup;
   readonly cluster: Cluster;
+  readonly seed: number;
   readonly onBoot: (node: NodeId) => void;
   readonly probe: ProbeHooks | undefined;
 }
@@ -63,9 +66,12 @@ export class AppRun {
     this.info = runInfoOf(setup, cluster);
     this.ends = new ProgramEnds(setup, cluster);
     this.containers = new ContainerRun({
+      isFirstStart: startOf(setup, options.seed) === "first",
       nowUs: () => cluster.nowUs,
       hasPower: (node) => cluster.isUp(node),
-      signalsReadiness: (node) => app.definition.ready !== undefined && app.composition?.unharmed.includes(node) === true,
+      signalsReadiness: (node) =>
+        activity?.assertions.isSetupComplete === true ||
+        (app.definition.ready !== undefined && app.composition?.unharmed.includes(node) === true),
     });
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;

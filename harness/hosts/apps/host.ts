@@ -28,8 +28,8 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   const roles = new Roles(app);
   let loaded: Promise<void> | undefined;
   let run: AppRun;
-  const world = worldOf(app, roles, (setup, onBoot, probe, cluster) => {
-    run = new AppRun(app, roles, { setup, onBoot, probe, cluster });
+  const world = worldOf(app, roles, (setup, onBoot, probe, cluster, seed) => {
+    run = new AppRun(app, roles, { setup, onBoot, probe, cluster, seed });
     return run;
   });
   const system = programsIn(world, {

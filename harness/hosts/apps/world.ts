@@ -74,6 +74,7 @@ export interface Hosting {
     onBoot: (node: NodeId) => void,
     probe: Probe | undefined,
     cluster: Cluster,
+    seed: number,
   ) => {
     readonly readiness: Readiness;
     readonly waits: boolean;
@@ -136,16 +137,16 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
           const { background } = probe;
           if (background !== undefined) afterRun(followJobs(() => background.enter()));
         }
-        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe, cluster);
+        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe, cluster, seed);
         if (app === undefined || legacy.unjudgedExits) return;
         const { waits, readiness } = app;
         recovery = new Recovery(setup, cluster, () => waits && !readiness.areClientsReady);
         readiness.onMachine = (machine) => recovery!.watch(machine);
       };
       const start = (cluster: Cluster): void => {
+        app?.awaitTest?.();
         if (app?.commands !== undefined) readyAtUs = app.commands.start(plan, seed);
         else if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
-        app?.awaitTest?.();
       };
       const awaitStarts = (cluster: Cluster): void => {
         // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.

@@ -18,6 +18,8 @@ export interface TreeNode {
   readonly stored?: readonly [layer: number, file: number];
   readonly source?: { readonly path: string; readonly mtimeMs: number; readonly isSecret: boolean };
   readonly text?: string;
+  /** Overrides `stored` with the real path of a file from another image. */
+  readonly borrowed?: string | undefined;
 }
 
 type Children = Map<string, TreeNode>;

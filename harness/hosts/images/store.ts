@@ -102,6 +102,7 @@ export function treeOf({ digest, layers }: ListedImage): FileTree {
 }
 
 /** The real file with the contents of a node, if there is one. */
-export function realFileOf({ layers }: ListedImage, { stored, source }: TreeNode): string | undefined {
+export function realFileOf({ layers }: ListedImage, { stored, source, borrowed }: TreeNode): string | undefined {
+  if (borrowed !== undefined) return borrowed;
   return stored === undefined ? source?.path : join(layerFolder(layers[stored[0]]!.digest), String(stored[1]));
 }

@@ -61,7 +61,9 @@ export function addressOf(ctx: MachineContext, id: NodeId, addressing?: Addressi
   const given = addressing?.addresses.get(id);
   if (given !== undefined) return given;
   const at = ctx.servers.indexOf(id);
-  return at >= 0 ? `10.0.0.${at + 1}` : `10.0.1.${Number(/\d+$/.exec(id)?.[0] ?? 0) % 256}`;
+  const usual = at >= 0 ? `10.0.0.${at + 1}` : `10.0.1.${Number(/\d+$/.exec(id)?.[0] ?? 0) % 256}`;
+  const isTaken = addressing !== undefined && [...addressing.addresses.values()].includes(usual);
+  return isTaken ? usual.replace("10.0.", "10.254.") : usual;
 }
 
 /** How a run's monitor finds the machines, and they find it. */
@@ -99,6 +101,8 @@ export interface MachineOptions<P extends Process = Process> {
   readonly discovery?: ServiceDiscovery;
   /** For a job that must run only once: whether it has done its work, perhaps before a power cut. */
   readonly isDone?: () => boolean;
+  /** Whether a process that has done its work is started again all the same. */
+  readonly isRepeated?: boolean;
   /** How long TCP retransmits before a connection fails. */
   readonly timeoutMs?: number;
   /** For a machine without a network: the message of the CannotHostError that a packet causes. */
@@ -308,6 +312,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (wasTerminating) this.reportTerminated();
     else if (next === "finished") this.finished = this.progress.mark();
     else this.scheduleRestart();
+    if (this.isFinished && !this.staysDown) this.kernel.after(restartMs.min * this.starts, () => this.restart());
   }
 
   // What happens to the machine
@@ -413,6 +418,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return this.options.isDone?.() === true;
   }
 
+  private get staysDown(): boolean {
+    return this.isFinished && this.options.isRepeated !== true;
+  }
+
   get isFinished(): boolean {
     return this.finished !== undefined;
   }
@@ -441,7 +450,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (what === "start") {
       this.attend(() => {
         this.isKilled = false;
-        if (this.current === undefined && !this.isFinished) this.boot();
+        if (this.current === undefined && !this.staysDown) this.boot();
       });
     } else if (what === "terminate") this.attend(() => this.terminate());
     else if ("killAfter" in what) this.kill(what.killAfter);
@@ -507,7 +516,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   /** No process is started on a machine that is paused. */
   protected restart(): void {
-    if (this.current !== undefined || this.isKilled || this.isFinished) return;
+    if (this.current !== undefined || this.isKilled || this.staysDown) return;
     if (!this.progress.isStopped) this.boot();
     else this.kernel.after(restartMs.min, () => this.restart());
   }

@@ -74,7 +74,7 @@ export function faultKinds(
       const nodes = targets.flatMap(({ id, role }) => (roles.includes(role) ? id : []));
       if (nodes.length === targets.length) return [{ name, [word]: target, ...options }];
       if (target === "all") return [{ name, [word]: nodes, ...options }];
-      const spared = cluster.servers.flatMap((server) => (targets.includes(server) ? [] : server.role));
+      const spared = cluster.servers.flatMap((server) => (targets.some(({ role }) => role === server.role) ? [] : server.role));
       return roles
         .filter((role) => !spared.includes(role))
         .map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }));

@@ -1,6 +1,7 @@
 /** What the keys of a compose file do, as shell scripts inside the containers see it. */
 
 import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -93,7 +94,7 @@ describe("a container", () => {
   it("does not start if a service that it needs is unhealthy", async () => {
     const b = script("sleep 1000", { healthcheck: { test: "sleep 9", interval: "1s", timeout: "1s" } });
     own.describe({ services: { a: script("true", { depends_on: { b: { condition: "service_healthy" } } }), b } });
-    expect((await seedquake()).said).toMatch(/inconclusive.*a cannot start, because b is unhealthy: its health check times out/);
+    expect((await seedquake()).said).toMatch(/unknown.*a cannot start, because b is unhealthy: its health check times out/);
   });
 
   it("gets its stop signal, and restarts with its files but without its tmpfs", async () => {
@@ -118,6 +119,27 @@ describe("a container", () => {
     expect((await seedquake("replay reports/s-1/counterexample.yaml", variables)).said).toContain("the digest matches");
     expect(read("calls")).toContain("exit_group");
     expect(read("calls")).not.toContain("mkdir");
+    own.describe({ services: { a } }, { start: "first" });
+    expect((await seedquake(undefined, variables)).said).toContain("a exits with code 1: 1000 /tmp 0077 yes 999 /initialized");
+    expect(read("calls")).toContain("mkdir");
+  });
+
+  it("reports an assertion from the long work of its entry script, also with a read-only root", async () => {
+    const record = JSON.stringify({ antithesis_assert: { message: "the set-up is whole", condition: false } });
+    const lines = `echo '${record}' >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl; for i in $(seq 1000); do echo > /dev/null; done; exec /bin/true`;
+    own.describe({ services: { a: script(lines, { read_only: true }) } });
+    expect((await seedquake()).said).toMatch(/is violated.*the set-up is whole/);
+  });
+
+  it("runs again after a success only with restart: always", async () => {
+    const volumes = ["data:/v"];
+    const a = script("sleep 2; is $(wc -l < /v/once) 1; [ $(wc -l < /v/again) -gt 1 ]", { volumes });
+    const services = {
+      a,
+      once: script("echo >> /v/once", { volumes }),
+      worker: script("echo >> /v/again", { volumes, restart: "always" }),
+    };
+    await passes({ services, volumes: { data: {} } }, strike("power-cut", "once"));
   });
 });
 
@@ -128,7 +150,7 @@ describe("a shared volume", () => {
     const job = script("echo job >> /v/prepared; chown store /v", { volumes: ["data:/v"] });
     const db = script(
       `is $(stat -c %U /data) store; cd /data
-      [ -e kept ] || { echo kept > kept; sync; for i in 1 2 3 4 5 6 7 8; do echo lost > lost$i; done; }
+      [ -e kept ] || { sleep 0.1; echo kept > kept; sync; for i in 1 2 3 4 5 6 7 8; do echo lost > lost$i; done; }
       until grep -q request prepared; do sleep 0.5; done; echo response >> prepared; sleep 1000`,
       { volumes: ["data:/data"], depends_on: completed("job") },
     );
@@ -144,6 +166,16 @@ describe("a shared volume", () => {
     );
     const faults = ["all", "job"].map((node) => ({ "power-cut": node, at: "500ms", between: "handlers", "back-after": "10ms" }));
     await passes({ services: { a, db, job }, volumes }, { app: "./a.app.ts", faults });
+  });
+
+  it("gives no verdict if only an undeclared job keeps faults away from it", async () => {
+    const perm = script("true", { image: "db:1", volumes: ["data:/opt"] });
+    const a = script("is $(cat /v/version) 1; nc -l -p 80 & sleep 1; echo x > /v/x", {
+      volumes: ["data:/v"],
+      depends_on: ["perm"],
+    });
+    own.describe({ services: { a, perm }, volumes });
+    expect((await seedquake()).said).toMatch(/could not be judged.*because perm may write to it too/);
   });
 
   it("has locks between several writers, which a power cut releases", async () => {
@@ -186,6 +218,24 @@ describe("the user's files", () => {
     own.describe({ services });
     expect((await seedquake()).said).toMatch(/the service a mounts \S+elsewhere, which leads outside the project/);
     await passes({ services }, { compose: { file: "./compose.yaml", readable: [outside.folder] } });
+  });
+
+  it("do not include the reports, or the secrets of included and large files", async () => {
+    write("sub/values", "INCLUDED=hidden-in-include");
+    write("creds", "USER=bob", "PASSWORD=hidden-in-line");
+    write("large", randomBytes(40_000).toString("base64"));
+    write("earlier/summary.json", '{ "schemaVersion": 1, "campaigns": [] }');
+    const command = ["sh", "-c", ". /app/creds; test -e /app/earlier || echo $INCLUDED $$PASSWORD; exit 1"];
+    write(
+      "sub/c.yaml",
+      JSON.stringify({ services: { a: { image: "shell", command, volumes: ["..:/app"], secrets: ["creds", "large"] } } }),
+    );
+    own.describe({
+      include: [{ path: "sub/c.yaml", env_file: "sub/values" }],
+      secrets: { creds: { file: "creds" }, large: { file: "large" } },
+    });
+    expect((await seedquake()).said).toContain("a exits with code 1: $INCLUDED $PASSWORD");
+    expect(read("reports/s-1/counterexample.yaml")).not.toContain("creds");
   });
 
   it("keep their secrets out of reports and caches", async () => {
@@ -247,6 +297,23 @@ describe("a register in a file", () => {
     expect(own.textOf("upgrade")).toContain("the image of db (old)");
     write("new.app.ts", role("db:2", `[ -e /data/2here ] || ln -s 1here /data/2here; ${server}`));
     await passes({}, scenario);
+  });
+
+  it("survives an upgrade from git, in a folder that only the old image has", async () => {
+    const text = "f=/opt/only-1/x; read v; [ $v = r ] || echo $v > $f; cat $f 2> /dev/null || echo null";
+    const compose = (image: string): object => ({
+      services: { db: script(`nc -ll -p 80 -e sh -c '${text}'`, { image, init: true, volumes: ["/opt"] }) },
+    });
+    write("a.app.ts", app({ compose: "./compose.yaml", images: [join(folder, "images.tar")] }));
+    own.describe(compose("db:1"));
+    const commit =
+      "git init -q && git add a.app.ts compose.yaml package.json && git -c user.name=test -c user.email=test@example.com commit -qm first";
+    execFileSync("sh", ["-c", commit], { cwd: folder });
+    const scenario = { app: "./a.app.ts", old: { git: "HEAD" }, workload, clients: 1, runs: 4 };
+    expect(await passes(compose("db:2"), scenario)).not.toContain("a change of image");
+    expect(await passes(compose("db:1"), { ...scenario, env: { A: 1 }, old: { git: "HEAD", env: { A: 2 } } })).toContain(
+      "not tested: a change of image",
+    );
   });
 
   it("is not used before a job that nothing waits for has ended", async () => {

@@ -7,8 +7,9 @@ import type { NodeId } from "../../../protocol.ts";
 import type { ComposeSettings } from "../../../scenario/values/compose.ts";
 import { warning } from "../../../text/notes.ts";
 import type { Variables } from "../../../text/secrets.ts";
+import { parseVariables } from "../../common/variables.ts";
 import type { ListedImage } from "../../images/archive.ts";
-import { BindMounts, type Owner } from "../../images/compose/bind-mounts.ts";
+import { BindMounts, type Listings, type Owner } from "../../images/compose/bind-mounts.ts";
 import type { Service } from "../../images/compose/model.ts";
 import { type ComposeFile, readCompose } from "../../images/compose/read.ts";
 import { addressingOf, type Instance, instancesOf } from "../../images/compose/topology.ts";
@@ -22,12 +23,14 @@ import { type ContainerSpec, type Mount, startupOf } from "./spec.ts";
 
 const unharmedLabel = "com.antithesis.exclude_from_faults";
 
+type SharedFile = ComposeFile & { readonly listings: Listings };
+
 /** Threads that start later inherit the result in memory. `isFresh`: reads the files in any case. @throws ImageError */
-export function composeFileOf(settings: ComposeSettings, isFresh = false): ComposeFile {
+export function composeFileOf(settings: ComposeSettings, isFresh = false): SharedFile {
   const request = { ...settings, files: settings.file.map((file) => resolve(file)) };
   const key = `seedquake compose ${JSON.stringify(request)}`;
-  if (isFresh || getEnvironmentData(key) === undefined) setEnvironmentData(key, readCompose(request));
-  return getEnvironmentData(key) as ComposeFile;
+  if (isFresh || getEnvironmentData(key) === undefined) setEnvironmentData(key, { ...readCompose(request), listings: new Map() });
+  return getEnvironmentData(key) as SharedFile;
 }
 
 export class Composition {
@@ -37,7 +40,7 @@ export class Composition {
   readonly unharmed: readonly NodeId[];
   readonly secrets: Variables[];
   readonly notes = new Set<string>();
-  private readonly file: ComposeFile;
+  private readonly file: SharedFile;
   private readonly instances: readonly Instance[];
   private readonly binds: BindMounts;
   private readonly ignored: readonly string[];
@@ -51,7 +54,7 @@ export class Composition {
     this.addressing = addressingOf(this.file.project);
     const sources = (settings.ignore ?? []).filter((one) => /^[./]/.test(one));
     this.ignored = sources.map((source) => resolve(dirname(path), source));
-    this.binds = new BindMounts(path, settings.readable ?? [], this.ignored);
+    this.binds = new BindMounts(path, { ...this.file, readable: settings.readable ?? [], ignored: this.ignored });
     const specs = this.instances.map((instance) => this.specOf(instance, images[instance.name]!));
     this.specs = new Map(specs.map((spec) => [spec.node, spec]));
     this.secrets.push(...this.binds.envFiles.values());
@@ -73,8 +76,8 @@ export class Composition {
     const mounts = volumes.map((volume) => this.mount(name, volume, tree, owner));
     const granted = [...this.grant(instance, "configs", tree, owner), ...this.grant(instance, "secrets", tree, owner)];
     const dependsOn = this.instances.flatMap((other) => {
-      const condition = service.depends_on[other.name]?.condition;
-      return condition === undefined ? [] : [[other.node, condition] as const];
+      const { condition, required } = service.depends_on[other.name] ?? {};
+      return condition === undefined ? [] : [[other.node, condition, required !== false] as const];
     });
     return {
       ...instance,
@@ -100,6 +103,7 @@ export class Composition {
         target,
         isReadOnly,
         isTmpfs: type === "tmpfs",
+        isVolume: type === "volume",
         source: source && (this.file.project.volumes[source]?.name ?? source),
       };
     }
@@ -124,7 +128,7 @@ export class Composition {
       const real = file && this.binds.locate(`the service ${name} has among its ${kind}`, file);
       const text = real && statSync(real).isFile() ? readFileSync(real, "utf8") : (content ?? this.file.variables[environment]);
       if (text === undefined) throw new ImageError(`${source} among the ${kind} of the service ${name} has no file or value`);
-      if (kind === "secrets") this.secrets.push({ [`SECRET_${source}`]: text.trim() });
+      if (kind === "secrets") this.secrets.push({ [`SECRET_${source}`]: text.trim() }, parseVariables(text));
       if (real) this.binds.copy(real, tree, target, owner);
       const node = real ? tree.get(target)! : { ...textFile(text), mode: 0o444 };
       tree.put(target, {
@@ -132,17 +136,16 @@ export class Composition {
         uid: Number(uid) >>> 0,
         gid: Number(gid) >>> 0,
         mode: typeof mode === "string" ? Number.parseInt(mode, 8) : (mode ?? node.mode),
-        ...(node.source && kind === "secrets" && { source: { ...node.source, isSecret: true } }),
       });
       return { target, isReadOnly: true };
     });
   }
 }
 
-/** `listed`: the services that the user has chosen, which replace those with test commands. */
+/** `listed`: the services that the user has chosen, which replace those with test commands or the label. */
 function unharmedAmong(specs: readonly ContainerSpec[], listed: readonly string[] | undefined): NodeId[] {
   const isExempt = ({ awaitedAs, service, name }: ContainerSpec): boolean =>
-    awaitedAs.includes("service_completed_successfully") || unharmedLabel in service.labels || listed?.includes(name) === true;
+    awaitedAs.includes("service_completed_successfully") || (listed?.includes(name) ?? Boolean(service.labels[unharmedLabel]));
   const sparesTesters = listed === undefined && specs.some((spec) => !isExempt(spec) && !spec.hasCommands);
   return specs.filter((spec) => isExempt(spec) || (sparesTesters && spec.hasCommands)).map(({ node }) => node);
 }

@@ -13,7 +13,7 @@ import { MountedFiles } from "../../machine/disk/mounted-files.ts";
 import { Divergence } from "../../machine/disk/stored.ts";
 import type { Exit, ProcessHost } from "../../machine/process.ts";
 import { type Health, watchHealth } from "./health.ts";
-import type { ContainerSpec, Mount } from "./spec.ts";
+import { type ContainerSpec, isRepeated, type Mount } from "./spec.ts";
 
 /** Health checks and entry scripts wait for tens of seconds, one service after the other. */
 export const longestStartOfContainersMs = 300_000;
@@ -43,6 +43,8 @@ interface NodeState extends Store {
 }
 
 export interface RunView {
+  /** Whether the run tests a first start, of which nothing may then be skipped. */
+  readonly isFirstStart: boolean;
   nowUs(): number;
   hasPower(node: NodeId): boolean;
   /** Whether the app says by itself when it is ready, so that the start need not wait for this node to listen or end. */
@@ -53,7 +55,7 @@ const versionOf = ({ image, startup }: ContainerSpec): string => JSON.stringify(
 const forOneDisk = (image: Image): Image => ({ ...image, divergence: new Divergence(image.names.keys()) });
 
 export class ContainerRun {
-  private readonly view: RunView;
+  readonly view: RunView;
   private readonly nodes = new Map<NodeId, NodeState>();
   private readonly ready = new Set<NodeId>();
   /** The shared volumes that are on no node's disk. */
@@ -83,12 +85,7 @@ export class ContainerRun {
       throw new CannotHostError(
         `${node} has not started after ${longestStartOfContainersMs / 1_000} s: ${this.pending()[0]![1]}`,
       );
-    for (const [other, condition] of dependsOn) {
-      const health = this.nodes.get(other)?.health;
-      if (condition === "service_healthy" && health?.state === "unhealthy")
-        throw new CannotHostError(`${node} cannot start, because ${other} is unhealthy: its health check ${health.problem}`);
-    }
-    if (!dependsOn.every(([other, condition]) => this.hasReached(other, condition))) return false;
+    if (dependsOn.filter((dependency) => this.blocks(node, dependency)).length > 0) return false;
     if (mounts.some(({ home }) => home !== undefined && !this.nodes.has(home.node))) return false;
     state.releasedUs ??= this.view.nowUs();
     return this.view.nowUs() >= state.releasedUs + delayMs * 1_000;
@@ -112,7 +109,7 @@ export class ContainerRun {
 
   /** A job may delete the data that it has prepared, so it runs again only with another image or command. */
   isDone(spec: ContainerSpec): boolean {
-    return this.nodes.get(spec.node)!.done.has(versionOf(spec));
+    return !isRepeated(spec) && this.nodes.get(spec.node)!.done.has(versionOf(spec));
   }
 
   /** The nodes whose first start is not over, each with a sentence that says why. Those that wait for others come last. */
@@ -127,7 +124,8 @@ export class ContainerRun {
   }
 
   /** Undefined for a mount that is simply a folder of the node's own disk. */
-  sharedMountOf(host: ProcessHost, { target, home }: Mount, isHarmed: boolean): ContainerMount | undefined {
+  sharedMountOf(host: ProcessHost, mount: Mount, isHarmed: boolean): ContainerMount | undefined {
+    const { target, home } = mount;
     if (home === undefined || (home.isOnDisk && home.node === host.id && home.path === target)) return undefined;
     const owner = this.nodes.get(home.node)!;
     const diskName = home.isOnDisk ? home.node : `${home.node}:${home.path}`;
@@ -135,15 +133,12 @@ export class ContainerRun {
       this.separate.set(diskName, { disk: memoryDisk(), image: forOneDisk(owner.image) });
     const { disk, image } = this.separate.get(diskName) ?? owner;
     const files = new MountedFiles({ disk, image, source: home.path, target, guest: host.id }, () => host.now());
-    let mustWarn = isHarmed;
+    let reportedPorts: number | undefined;
     files.onAccess = (id, how) => {
       if (how === "reads") owner.onRead(id);
-      if (how === "reads" || !mustWarn) return;
-      mustWarn = false;
-      remark(
-        "warning",
-        `${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`,
-      );
+      if (how === "reads" || !isHarmed || reportedPorts === host.tcp.ports.length) return;
+      reportedPorts = host.tcp.ports.length;
+      this.reportUntested(host, mount);
     };
     return { target, files, diskName };
   }
@@ -151,6 +146,26 @@ export class ContainerRun {
   locksBeside(node: NodeId): Locks[] {
     const others = [...this.nodes].filter(([other]) => other !== node && this.view.hasPower(other));
     return others.flatMap(([, { latest }]) => (latest?.process.isDead === false ? latest.process.locks : []));
+  }
+
+  /** @throws CannotHostError if it always will */
+  private blocks(node: NodeId, [other, condition, isRequired]: ContainerSpec["dependsOn"][number]): boolean {
+    const health = this.nodes.get(other)?.health;
+    if (condition !== "service_healthy" || health?.state !== "unhealthy") return !this.hasReached(other, condition);
+    if (!isRequired) return false;
+    throw new CannotHostError(`${node} cannot start, because ${other} is unhealthy: its health check ${health.problem}`);
+  }
+
+  /** A server writes to a volume that no fault reaches. That is an error if the other writers have turned out to be jobs. */
+  private reportUntested(host: ProcessHost, { target, rivals = [] }: Mount): void {
+    const states = rivals.map((node) => this.nodes.get(node));
+    const names = [...new Set(states.map((state, i) => state?.spec.name ?? rivals[i]))].join(", ");
+    const problem = `${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`;
+    const sentence = `${problem}, because ${names} may write to it too; to test them, list the other services under \`compose.unharmed\``;
+    if (rivals.length === 0) remark("warning", problem);
+    else if (states.every((state) => state !== undefined && this.isDone(state.spec)) && host.tcp.ports.length > 0)
+      host.escaped(new CannotHostError(sentence));
+    else remark("warning", sentence);
   }
 
   private hasReached(node: NodeId, condition: Condition): boolean {

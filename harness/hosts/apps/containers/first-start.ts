@@ -8,12 +8,16 @@ import { leaveHandler } from "../../../sim/contract/guards.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import { type Checkpoint, checkpointOf } from "../../executables/tasks/checkpoint.ts";
 import type { LinuxProcess, Thread } from "../../executables/tasks/tasks.ts";
+import { AssertionSink } from "../../linux/assertions/sink.ts";
+import type { ContainerMount } from "../../linux/container.ts";
 import type { OpenFile } from "../../linux/open-file.ts";
 import { sharedMemoryFolder } from "../../linux/tree/disk-volume.ts";
 import { Tree } from "../../linux/tree/tree.ts";
 import { hashOfName } from "../../linux/tree/volume.ts";
 import { withoutActivity } from "../../machine/activity.ts";
-import { type Image, makeImage } from "../../machine/disk/image.ts";
+import { Files } from "../../machine/disk/files.ts";
+import { type Entry, type Image, makeImage } from "../../machine/disk/image.ts";
+import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import { Divergence } from "../../machine/disk/stored.ts";
 import { Machine, type MachineOptions } from "../../machine/machine.ts";
 import type { ProcessHost } from "../../machine/process.ts";
@@ -28,6 +32,8 @@ export interface SkippedStart {
   readonly checkpoint: Checkpoint;
   readonly elapsedMs: number;
   readonly printed: readonly string[];
+  /** The features that it has missed. */
+  readonly unsupported: readonly string[];
   /** The ids of the files that it has read. */
   readonly read: readonly string[];
 }
@@ -39,7 +45,23 @@ export interface FirstStartOptions extends Pick<MachineOptions, "image" | "addre
   readonly id: NodeId;
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly epochMs: number;
-  processOptions(host: ProcessHost): ExecutableOptions;
+  readonly sharedFolders: readonly string[];
+  processOptions(host: ProcessHost, shared: readonly ContainerMount[]): ExecutableOptions;
+}
+
+/** Stands for a shared volume. What a script finds or leaves there concerns other containers, so nothing later can be skipped. */
+class WatchedFiles extends Files {
+  private readonly onUse: () => void;
+
+  constructor(target: string, onUse: () => void) {
+    super(memoryDisk(), "/", () => 0, makeImage([target]));
+    this.onUse = onUse;
+  }
+
+  override names(directory: Entry): ReturnType<Files["names"]> {
+    this.onUse();
+    return super.names(directory);
+  }
 }
 
 function hasFilesInMemory({ kernel }: Thread): boolean {
@@ -53,14 +75,17 @@ class Rehearsal {
   isOver = false;
   readonly printed: string[] = [];
   readonly read = new Set<string>();
+  readonly unsupported = new Set<string>();
   private calls = 0;
   private first: { readonly process: LinuxProcess; readonly streams: readonly (OpenFile | undefined)[] } | undefined;
   private argv: readonly string[] | undefined;
 
-  onCall(thread: Thread): void {
+  onCall(thread: Thread, result: unknown): void {
     const { process, kernel } = thread;
     const { descriptors } = process;
     this.calls++;
+    // Assertions must reach the run.
+    if (typeof result === "number" && descriptors.find(result) instanceof AssertionSink) this.isOver = true;
     this.first ??= { process, streams: descriptors.numbers.map((fd) => descriptors.find(fd)) };
     if (process !== this.first.process) return;
     if (kernel.listeners.has(process)) this.isOver = true;
@@ -72,7 +97,13 @@ class Rehearsal {
       descriptors.numbers.length === streams.length && streams.every((one, fd) => descriptors.find(fd) === one);
     const checkpoint = hasSameStreams && !hasFilesInMemory(thread) ? checkpointOf(thread) : undefined;
     if (checkpoint === undefined) return;
-    const skipped = { checkpoint, elapsedMs: kernel.nowMs, printed: [...this.printed], read: [...this.read] };
+    const skipped = {
+      checkpoint,
+      elapsedMs: kernel.nowMs,
+      printed: [...this.printed],
+      read: [...this.read],
+      unsupported: [...this.unsupported],
+    };
     this.result = [kernel.host.files.snapshot(), skipped];
   }
 }
@@ -82,6 +113,9 @@ export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
   const { id, image } = options;
   const rehearsal = new Rehearsal();
   let process: ExecutableProcess | undefined;
+  function end(): void {
+    rehearsal.isOver = true;
+  }
   const machine: MachineOptions = {
     ...options,
     image: { ...image, divergence: new Divergence([]) },
@@ -90,10 +124,16 @@ export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
     onPrint: (line) => void rehearsal.printed.push(line),
     onFileAccess: (file) => void rehearsal.read.add(file),
     onTransmit(to) {
-      if (to !== id) rehearsal.isOver = true;
+      if (to !== id) end();
     },
     launch(host) {
-      process = new ExecutableProcess(host, { ...options.processOptions(host), onCall: (thread) => rehearsal.onCall(thread) });
+      const shared = options.sharedFolders.map((target) => ({ target, diskName: target, files: new WatchedFiles(target, end) }));
+      process = new ExecutableProcess(host, {
+        ...options.processOptions(host, shared),
+        onChildCrash: end,
+        onUnsupported: (what) => void rehearsal.unsupported.add(what),
+        onCall: (thread, _call, result) => rehearsal.onCall(thread, result),
+      });
       return process;
     },
     supervisor: () => "finished",
@@ -109,5 +149,5 @@ export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
     process?.kill();
     leaveHandler();
   }
-  return rehearsal.result ?? [{ ...makeImage([]), names: new Map() }, null];
+  return rehearsal.result ?? [{ names: new Map(), contents: new Map() }, null];
 }

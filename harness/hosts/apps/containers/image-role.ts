@@ -50,7 +50,11 @@ export function specOfImageNode({ config, ...rest }: ImageNode, image: ListedIma
     image,
     tree,
     startup,
-    mounts: [],
+    mounts: Object.keys(image.settings.Volumes ?? {}).map((path) => ({
+      target: tree.resolve(path),
+      isReadOnly: false,
+      isVolume: true,
+    })),
     dependsOn: [],
     awaitedAs: [],
     hasCommands: false,

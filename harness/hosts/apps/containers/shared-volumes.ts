@@ -5,6 +5,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { isWithin } from "../../common/paths.ts";
+import { realFileOf } from "../../images/store.ts";
 import type { ContainerSpec, Mount } from "./spec.ts";
 
 interface Use {
@@ -29,6 +30,13 @@ function addNestedMounts(specs: readonly ContainerSpec[]): void {
   }
 }
 
+function copyContents(from: Use, to: Use, path = ""): void {
+  const { tree, image } = from.spec;
+  const node = tree.get(from.mount.target + path)!;
+  to.spec.tree.put(to.mount.target + path, { ...node, borrowed: realFileOf(image, node) });
+  for (const name of tree.children(from.mount.target + path)?.keys() ?? []) copyContents(from, to, `${path}/${name}`);
+}
+
 /** Sets `home` of the mounts that are shared. */
 export function placeSharedVolumes(specs: readonly ContainerSpec[], unharmed: readonly NodeId[]): void {
   addNestedMounts(specs);
@@ -39,10 +47,15 @@ export function placeSharedVolumes(specs: readonly ContainerSpec[], unharmed: re
     const writers = uses.filter(({ spec, mount }) => !mount.isReadOnly && !unharmed.includes(spec.node));
     const preferred = [...writers, ...uses];
     // Docker fills an empty volume with what an image has at its mount point.
-    const first = preferred.find(({ spec, mount }) => spec.tree.children(mount.target)?.size) ?? preferred[0]!;
+    const filled = preferred.find(({ spec, mount }) => spec.tree.children(mount.target)?.size);
+    const first = preferred[0]!;
+    if (filled !== undefined && filled !== first && first.mount.isVolume) copyContents(filled, first);
     const isOnDisk = writers.length > 0 && writers.every(({ spec }) => spec === first.spec);
     // Nothing can change a real folder that all mount read-only, so each keeps its copy.
     if (source!.startsWith("/") && uses.every(({ mount }) => mount.isReadOnly)) continue;
-    for (const { mount } of uses) mount.home = { node: first.spec.node, path: first.mount.target, isOnDisk };
+    for (const { spec, mount } of uses) {
+      mount.home = { node: first.spec.node, path: first.mount.target, isOnDisk };
+      mount.rivals = writers.flatMap((other) => (other.spec === spec ? [] : other.spec.node));
+    }
   }
 }

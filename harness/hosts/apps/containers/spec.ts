@@ -33,10 +33,13 @@ export interface Mount {
   readonly target: string;
   readonly isReadOnly: boolean;
   readonly isTmpfs?: boolean;
+  readonly isVolume?: boolean;
   /** For a folder that other containers may mount too: the name of a volume, or a real path. */
   readonly source?: string | undefined;
   /** Set if they do: the container that has its first contents, and where. Without `isOnDisk`, it is on no node's disk. */
   home?: { readonly node: NodeId; readonly path: string; readonly isOnDisk: boolean };
+  /** The other servers that may write to it. */
+  rivals?: readonly NodeId[];
 }
 
 export interface ContainerSpec extends Instance {
@@ -45,12 +48,17 @@ export interface ContainerSpec extends Instance {
   readonly tree: FileTree;
   readonly startup: Startup;
   readonly mounts: Mount[];
-  readonly dependsOn: readonly (readonly [NodeId, Condition])[];
+  readonly dependsOn: readonly (readonly [node: NodeId, condition: Condition, isRequired: boolean])[];
   /** What other containers wait for. */
   readonly awaitedAs: readonly Condition[];
   readonly hasCommands: boolean;
   /** Stands for the files that `tree` adds to the image. */
   readonly stamp: string;
+}
+
+/** Whether it starts again even after it has succeeded. */
+export function isRepeated({ service, awaitedAs }: ContainerSpec): boolean {
+  return ["always", "unless-stopped"].includes(service.restart ?? "") && !awaitedAs.includes("service_completed_successfully");
 }
 
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { relative } from "node:path";
 import { join } from "node:path/posix";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
+import { isWithin } from "../../common/paths.ts";
 import { isElf } from "../../executables/elf/elf.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import type { ListedImage } from "../../images/archive.ts";
@@ -13,6 +14,7 @@ import { contentsOf } from "../../linux/files/read-only-file.ts";
 import { readRange } from "../../linux/tree/real-volume.ts";
 import type { Entry, StoredFiles } from "../../machine/disk/image.ts";
 import type { StoredFile } from "../../machine/disk/stored.ts";
+import type { Mount } from "./spec.ts";
 
 /** A larger file is read from the real disk each time. */
 const maxKeptBytes = 2 ** 20;
@@ -53,10 +55,18 @@ export class StoredTree implements StoredFiles {
   private readonly tree: FileTree;
   private readonly directories = new Map<string, Record<string, Entry>>();
   private readonly files = new Map<string, StoredFile>();
+  private readonly mounts: readonly Mount[];
 
-  constructor(image: ListedImage, tree: FileTree) {
+  constructor(image: ListedImage, tree: FileTree, mounts: readonly Mount[]) {
+    this.mounts = mounts.toSorted((a, b) => b.target.length - a.target.length);
     this.image = image;
     this.tree = tree;
+  }
+
+  isInVolume(id: string): boolean {
+    // The files of `config` belong to a version, wherever they are.
+    if (this.tree.get(id)?.text !== undefined) return false;
+    return this.mounts.find(({ target }) => isWithin(id, target))?.isVolume === true;
   }
 
   has(id: string): boolean {

@@ -15,7 +15,7 @@ import type { ContainerRun } from "../containers/container-run.ts";
 import { type FirstStart, rehearseFirstStart } from "../containers/first-start.ts";
 import { imageNodeOf, specOfImageNode } from "../containers/image-role.ts";
 import { containerOf, withEngineFiles } from "../containers/launch.ts";
-import type { ContainerSpec } from "../containers/spec.ts";
+import { type ContainerSpec, isRepeated } from "../containers/spec.ts";
 import { StoredTree } from "../containers/stored-tree.ts";
 import { hostOf } from "../executables/first-disk.ts";
 import { noteInput } from "../executables/inputs.ts";
@@ -23,6 +23,7 @@ import { startExecutable } from "../executables/launch.ts";
 import { cachedSetup } from "../executables/setup-cache.ts";
 import type { HostedNativeRole } from "../hosted-app.ts";
 import { fromAppFile, nativeNodeOf } from "../native/node.ts";
+import { missingOptionsOf } from "../native/processes.ts";
 import { executableOptions } from "../startup/executables.ts";
 import type { RoleRelease, RunOptions } from "../upgrades/release.ts";
 import type { RoleHost } from "./role-host.ts";
@@ -39,8 +40,8 @@ class ContainerNode {
   private readonly image: Image;
   private readonly directory: string;
   private firstStart: FirstStart | undefined;
-  /** The runs whose disk this version has prepared. */
-  private readonly runs = new WeakSet<ContainerRun>();
+  /** The runs that begin from it. */
+  private readonly runs = new WeakMap<ContainerRun, FirstStart>();
 
   constructor(app: BundledApp, spec: ContainerSpec, fields: Fields, version: Version, address: string) {
     const tree = withEngineFiles(spec, address);
@@ -49,7 +50,7 @@ class ContainerNode {
     this.fields = fields;
     this.version = version;
     this.directory = tree.resolve(spec.startup.directory);
-    this.stored = new StoredTree(spec.image, tree);
+    this.stored = new StoredTree(spec.image, tree, spec.mounts);
     this.image = { names: new Map(), contents: new Map(), stored: this.stored };
   }
 
@@ -59,10 +60,16 @@ class ContainerNode {
       setup: undefined,
       machineOptions: (run) => this.machineOptions(ctx, run),
       firstDisk: ({ containers }) => {
-        // What it writes to a shared volume, another container may be waiting for.
-        if (!this.sharesVolumes) this.firstStart ??= this.rehearse(ctx);
-        this.runs.add(containers);
-        return containers.add(this.spec, ctx.drive().direct!, { ...this.image, ...this.firstStart?.[0] }, this.noteRead);
+        if (!containers.view.isFirstStart) {
+          this.firstStart ??= this.rehearse(ctx);
+          this.runs.set(containers, this.firstStart);
+        }
+        return containers.add(
+          this.spec,
+          ctx.drive().direct!,
+          { ...this.image, ...this.runs.get(containers)?.[0] },
+          this.noteRead,
+        );
       },
     };
   }
@@ -84,9 +91,10 @@ class ContainerNode {
       onFileAccess: this.noteRead,
       launch: (host) => this.launch(host, containers),
       onExit: (exit, isTerminating) => containers.onExit(spec, exit, isTerminating),
+      isRepeated: isRepeated(spec),
       isDone: () => containers.isDone(spec),
       startWhen: (boot) => {
-        if (!containers.mayStart(spec, this.firstStart?.[1]?.elapsedMs ?? 0)) return false;
+        if (!containers.mayStart(spec, this.runs.get(containers)?.[1]?.elapsedMs ?? 0)) return false;
         boot();
         return true;
       },
@@ -95,10 +103,11 @@ class ContainerNode {
 
   private launch(host: ProcessHost, containers: ContainerRun): ExecutableProcess {
     const { spec } = this;
-    const skipped = this.runs.has(containers) && containers.isWaiting(spec.node) ? this.firstStart?.[1] : undefined;
+    const skipped = containers.isWaiting(spec.node) ? this.runs.get(containers)?.[1] : undefined;
     this.noteInput(`the image of ${spec.name}`, spec.image.digest);
     for (const id of skipped?.read ?? []) this.noteRead(id);
     for (const line of skipped?.printed ?? []) host.print(line);
+    for (const what of skipped?.unsupported ?? []) missingOptionsOf(host.id, `the role ${host.ctx.role}`).onUnsupported?.(what);
     const isHarmed = this.app.composition?.unharmed.includes(spec.node) !== true;
     const shared = spec.mounts.flatMap((mount) => containers.sharedMountOf(host, mount, isHarmed) ?? []);
     const options = this.processOptions(host, shared);
@@ -120,9 +129,16 @@ class ContainerNode {
     const { addressing, hosts = [] } = this.app.machineOptions;
     const servers = ctx.servers.map((server) => ({ id: server, role: ctx.roleOf(server) }));
     const place = { id, servers, epochMs, hosts };
+    const sharedFolders = this.spec.mounts.flatMap(({ home, target }) => (home ? target : []));
     const run = (): FirstStart =>
-      rehearseFirstStart({ ...place, addressing, image: this.image, processOptions: (host) => this.processOptions(host, []) });
-    if (this.app.secrets.length > 0) return run();
+      rehearseFirstStart({
+        ...place,
+        addressing,
+        image: this.image,
+        sharedFolders,
+        processOptions: (host, shared) => this.processOptions(host, shared),
+      });
+    if (this.app.machineOptions.mask !== undefined) return run();
     const { tree: _tree, ...settings } = this.spec;
     const names = addressing && [...addressing.addresses, ...addressing.aliases];
     const key = JSON.stringify([place, names, settings, this.fields.cpus]);

@@ -49,6 +49,12 @@ export class Roles implements Release {
     for (const role of roles) this.hosts.set(role.name, await loadRole(this.app, role));
   }
 
+  get images(): ReadonlyMap<string, string> {
+    const { compose, roles } = this.app.hosted;
+    const ofRoles = roles.flatMap((role) => ("image" in role ? [[role.name, role.image!] as const] : []));
+    return new Map([...Object.entries(compose?.images ?? {}), ...ofRoles].map(([name, { digest }]) => [name, digest]));
+  }
+
   define(): void {
     this.app.define();
   }

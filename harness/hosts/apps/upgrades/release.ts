@@ -2,6 +2,7 @@
 
 import type { Context, Options } from "../../../protocol.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import { notTested } from "../../../text/notes.ts";
 import type { System, VersionComparison } from "../../../worlds/world.ts";
 import type { Server } from "../../databases/service.ts";
 import { comparisonOf, type PendingMigration, pendingMigration, type SchemaSource } from "../../databases/upgrades/pending.ts";
@@ -38,6 +39,8 @@ export interface DatabaseRelease extends SchemaSource {
 export interface Release {
   /** The kind of each role that is a service, such as "postgres". */
   readonly services: Readonly<Record<string, string>>;
+  /** The digest of each image, by its role or service. */
+  readonly images: ReadonlyMap<string, string>;
   /** Reads the app's file. It must be called before a run, outside of any process. */
   define(): void;
   serverOf(role: string): Server | undefined;
@@ -64,5 +67,11 @@ export function compareReleases(system: System, current: Release): VersionCompar
   const changed = system.roles.find(({ name }) => old.services[name] !== current.services[name]);
   if (changed !== undefined)
     return `the role ${changed.name} is another kind of server in the old version; give the new one another name`;
-  return comparisonOf(Object.keys(current.services), pendingMigrations(old, current));
+  const comparison = comparisonOf(Object.keys(current.services), pendingMigrations(old, current));
+  const hasSameImages = current.images.size > 0 && [...current.images].every(([name, digest]) => old.images.get(name) === digest);
+  if (typeof comparison === "string" || !hasSameImages) return comparison;
+  const note = notTested(
+    "a change of image, because both versions have the same ones; give the old version other tags or `images`",
+  );
+  return { ...comparison, notes: [...(comparison.notes ?? []), note] };
 }

@@ -1,6 +1,6 @@
 /** Adds the user's files to a container's tree. They are only ever read, and no link among them is followed on the real disk. */
 
-import { existsSync, lstatSync, readdirSync, readlinkSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Variables } from "../../../text/secrets.ts";
 import { ourCacheFolder } from "../../common/cache.ts";
@@ -21,6 +21,33 @@ function projectOf(composeFile: string): string | undefined {
   return folders.find((folder) => existsSync(join(folder, ".git"))) ?? folders[0];
 }
 
+/** Whether a folder holds seedquake's own reports. They change with each command, so a run that saw them would not repeat. */
+function hasReports(folder: string): boolean {
+  const summary = join(folder, "summary.json");
+  if (folder.endsWith(".replay")) return existsSync(join(folder, "story.txt"));
+  const text = lstatSync(summary, { throwIfNoEntry: false })?.isFile() ? readFileSync(summary, "utf8") : "";
+  return text.includes('"schemaVersion"') && text.includes('"campaigns"');
+}
+
+/** The modes of a checkout depend on the umask. Only a private file keeps its own, as servers require of a key. */
+function modeOf(status: Stats): number {
+  if (status.isDirectory()) return (status.mode & 0o077) === 0 ? 0o700 : 0o755;
+  if ((status.mode & 0o077) === 0) return status.mode & 0o700;
+  return (status.mode & 0o100) === 0 ? 0o644 : 0o755;
+}
+
+/** What each source has, by the paths from there. All threads of a command use the same, whatever changes meanwhile. */
+export type Listings = Map<string, readonly (readonly [path: string, node: TreeNode])[]>;
+
+export interface BindOptions {
+  /** What may be mounted besides the project. */
+  readonly readable: readonly string[];
+  /** Sources that count as missing. */
+  readonly ignored: readonly string[];
+  readonly secretFiles: readonly string[];
+  readonly listings: Listings;
+}
+
 export class BindMounts {
   /** The variables of the .env files that were mounted, by path. */
   readonly envFiles = new Map<string, Variables>();
@@ -28,9 +55,12 @@ export class BindMounts {
   readonly stamps: string[] = [];
   private readonly allowed: readonly string[];
   private readonly ignored: readonly string[];
+  private readonly secretFiles: readonly (string | undefined)[];
+  private readonly listings: Listings;
 
-  /** `readable`: what may be mounted besides the project. `ignored`: sources that count as missing. */
-  constructor(composeFile: string, readable: readonly string[], ignored: readonly string[]) {
+  constructor(composeFile: string, { readable, ignored, secretFiles, listings }: BindOptions) {
+    this.secretFiles = secretFiles.map(realPathOf);
+    this.listings = listings;
     this.allowed = [projectOf(composeFile), ...readable.map(realPathOf)].filter((path) => path !== undefined);
     this.ignored = ignored;
   }
@@ -54,20 +84,31 @@ export class BindMounts {
 
   /** Replaces what the tree has at `target`. `real` is from `locate`. @throws ImageError */
   copy(real: string, tree: FileTree, target: string, owner: Owner): void {
+    if (!this.listings.has(real)) this.listings.set(real, this.list(real));
+    tree.empty(target);
+    for (const [path, node] of this.listings.get(real)!) {
+      tree.put(join(target, path), { ...node, ...owner });
+      if (node.source && isEnvFile(node.source.path)) this.envFiles.set(node.source.path, readEnvFile(node.source.path));
+    }
+    this.stamps.push(JSON.stringify([target, this.listings.get(real)]));
+  }
+
+  private list(real: string): [string, TreeNode][] {
+    const nodes: [string, TreeNode][] = [];
     const what = `the bind mount ${relative(process.cwd(), real) || "."}`;
     const budget = new Budget(maxBytes, maxEntries);
     const cache = realPathOf(ourCacheFolder());
     const add = (path: string, to: string): void => {
-      const node = path === cache ? undefined : this.nodeOf(path, owner);
+      const node = this.nodeOf(path);
       if (node === undefined) return;
+      if (node.kind === "directory" && path !== real && (path === cache || path.endsWith("/.git") || hasReports(path))) return;
       budget.spend(what, node.size ?? 0, 1);
-      this.stamps.push(JSON.stringify([to, node]));
-      tree.put(to, node);
+      nodes.push([to, node]);
       if (node.kind === "directory") for (const name of readdirSync(path).sort()) add(join(path, name), join(to, name));
     };
-    tree.empty(target);
     try {
-      add(real, target);
+      add(real, ".");
+      return nodes;
     } catch (error) {
       if (!("syscall" in Object(error))) throw error;
       throw new ImageError(
@@ -77,15 +118,13 @@ export class BindMounts {
   }
 
   /** Undefined for a socket, a FIFO or a device. */
-  private nodeOf(path: string, owner: Owner): TreeNode | undefined {
+  private nodeOf(path: string): TreeNode | undefined {
     const status = lstatSync(path);
-    // These bits depend on the umask of whoever checked the project out.
-    const common = { ...plainDirectory, ...owner, mode: status.mode & 0o755 };
+    const common = { ...plainDirectory, mode: modeOf(status) };
     if (status.isDirectory()) return common;
     if (status.isSymbolicLink()) return { ...common, kind: "link", mode: 0o777, to: readlinkSync(path) };
     if (!status.isFile()) return undefined;
-    const isSecret = isEnvFile(path);
-    if (isSecret) this.envFiles.set(path, readEnvFile(path));
+    const isSecret = isEnvFile(path) || this.secretFiles.includes(path);
     return { ...common, kind: "file", size: status.size, source: { path, mtimeMs: status.mtimeMs, isSecret } };
   }
 }

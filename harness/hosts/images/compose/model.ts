@@ -47,10 +47,11 @@ const service = keys(
     user: text,
     group_add: z.array(numeral).optional(),
     init: flag,
+    restart: text,
     stop_signal: text,
     read_only: flag,
     healthcheck: keys({ test: texts, disable: flag, retries: number, ...times }).optional(),
-    depends_on: mapOf(keys({ condition }, "required restart")),
+    depends_on: mapOf(keys({ condition, required: flag }, "restart")),
     hostname: text,
     domainname: text,
     container_name: text,
@@ -71,7 +72,7 @@ const service = keys(
       "mode placement labels restart_policy update_config rollback_config",
     ).optional(),
   },
-  `ports expose logging restart stop_grace_period profiles pull_policy env_file label_file annotations attach develop ${limits}`,
+  `ports expose logging stop_grace_period profiles pull_policy env_file label_file annotations attach develop ${limits}`,
 );
 
 const ipam = keys({ config: z.array(keys({ subnet: text }, "gateway ip_range aux_addresses")).optional() }, "driver");

@@ -49,7 +49,7 @@ export class Directories {
 
   /** The next change of the directory may change the result. */
   names({ id }: Entry): Names {
-    return overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id));
+    return overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id), this.image.divergence);
   }
 
   /** The record after these changes, which the caller must write. */
@@ -61,7 +61,8 @@ export class Directories {
     const own = this.resolve(id, previous);
     const deployed = this.overlay?.names.get(id);
     const isLarge = previous instanceof Revision || Object.keys(own).length > this.maxCopiedNames;
-    if (!isLarge || deployed !== undefined) return { name, value: applied({ ...overlaid(own, deployed) }, changes) };
+    if (!isLarge || deployed !== undefined)
+      return { name, value: applied({ ...overlaid(own, deployed, this.image.divergence) }, changes) };
     const summary = Object.fromEntries(changes.map(([changed, entry]) => [changed, entry ?? null]));
     return { name, value: new Revision(previous, changes), summary };
   }

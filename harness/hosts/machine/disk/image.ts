@@ -21,6 +21,8 @@ export interface Entry {
 /** The files of a container image. The id of each is its path. */
 export interface StoredFiles {
   has(id: string): boolean;
+  /** An upgrade leaves the contents of a volume alone. */
+  isInVolume(id: string): boolean;
   names(id: string): Readonly<Record<string, Entry>> | undefined;
   file(id: string): StoredFile | undefined;
 }

@@ -21,7 +21,7 @@ export function composeProject(images: () => readonly TestImage[] = () => []) {
   function describe(compose: object, scenario: object = {}): void {
     write("compose.yaml", JSON.stringify({ name: "test", ...compose }));
     const system = "app" in scenario ? {} : { compose: "./compose.yaml", images: ["./images.tar"] };
-    write("s.yaml", JSON.stringify({ ...system, workload: { "exit-status": {} }, runs: 1, ...scenario }));
+    write("s.yaml", JSON.stringify({ ...system, workload: { "exit-status": {} }, runs: 1, start: "warm", ...scenario }));
   }
   function seedquake(line = "run s.yaml --workers 1 --shrink none", variables: Readonly<Record<string, string>> = {}) {
     return own.startWith(variables, ...line.split(" ")).ended;
