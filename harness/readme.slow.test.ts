@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { command, type } from "./dev/testing/command.ts";
 import { protocolExample } from "./dev/testing/examples-in-docs.ts";
 import { blocksOf, readPage } from "./dev/testing/transcripts.ts";
@@ -49,6 +50,11 @@ describe("README.md", () => {
       statuses.push((await type(project, ...args, ...(args[0] === "run" ? ["--workers", "1", ...quickly] : []))).status);
     }
     expect(statuses).toEqual([1, 0, 0, 1]);
+  });
+
+  it("shows the same scenario for a compose file as the guide", () => {
+    const scenarioOf = (page: string): unknown => parse(blocksOf(page).find(({ code }) => code.startsWith("compose:"))!.code);
+    expect(scenarioOf("README.md")).toEqual(scenarioOf("docs/guides/containers.md"));
   });
 
   it("gives only bugs and figures that the manual has", () => {
