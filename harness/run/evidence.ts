@@ -1,4 +1,4 @@
-/** The evidence of a violation in one form for all checkers. Reports take it from here, and never from the violation's sentence. */
+/** The evidence of a violation in one form for all checkers. */
 
 import type { Evidence, Judgement } from "../check/checkers/checker.ts";
 import type { RecordedOperation } from "../check/checkers/recording.ts";

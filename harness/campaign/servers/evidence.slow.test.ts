@@ -145,7 +145,7 @@ describe("a Go server", { timeout: 300_000 }, () => {
     );
     expect(status, said).toBe(1);
     expect(said).toMatch(
-      /loses power.*main\.go:16 wrote \d+ bytes to \/data\/log .*never synced; (?:lost|torn) \(in main\.record </,
+      /loses power.*main\.go:16 wrote \d+ bytes to \/data\/log .*not synced; (?:lost|torn.*?) \((?:last )?in main\.record </,
     );
     expect(said).toContain("logs [restored]: restoring");
     expect(said).toMatch(/read -> \[[\d,]*\], from store/);

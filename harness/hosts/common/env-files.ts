@@ -26,7 +26,7 @@ export function maskOf(files: readonly Variables[]): Mask | undefined {
 }
 
 /** The fields of trace records that hold what programs print, send, store or return. */
-const said = ["message", "name", "request", "data", "value", "text", "result", "error", "output", "sentence"];
+const said = ["message", "more", "name", "request", "data", "value", "text", "result", "error", "output", "sentence"];
 /** The fields of segments and of writes to files that say what they are. */
 const structure = ["kind", "type"];
 

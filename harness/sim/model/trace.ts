@@ -169,7 +169,13 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "restart"; readonly version?: "old" | "new" }
     | { readonly kind: "wipe" }
     /** What else a fault did to the disk, or what it was not allowed to do: "has the record "ballot" damaged". `isRefusal`: a call has failed, and nothing is damaged. */
-    | { readonly kind: "disk"; readonly says: string; readonly by: string; readonly isRefusal?: true }
+    | {
+        readonly kind: "disk";
+        readonly says: string;
+        readonly by: string;
+        readonly isRefusal?: true;
+        readonly failedSyncOf?: string;
+      }
     /** A fault delays one goroutine of the node. */
     | ({ readonly kind: "delay" } & Delay)
     | { readonly kind: "pause" }

@@ -148,7 +148,7 @@ export class DiskFaults {
     const count = node.disk.discard(name, isLost);
     recorder.addToDigest(digestKind.destroyed, node.key, count);
     const says = `fails to sync ${path}${count === 0 ? "" : `, and loses ${formatWrites(count)}`}`;
-    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by }, site);
+    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by, failedSyncOf: name }, site);
   }
 
   // Loss of durable state

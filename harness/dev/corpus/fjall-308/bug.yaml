@@ -15,4 +15,4 @@ aimed:
   faults: [{ full-disk: db, at: 100ms, for: 500ms }, { kill: db, at: 800ms, back-after: 10ms }]
   runs: 100
 symptom: '^records-kept: lost'
-story: ['full']
+story: ['\.jnl, because the disk is full']

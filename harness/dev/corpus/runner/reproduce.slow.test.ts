@@ -5,7 +5,7 @@ import { readPage } from "../../testing/transcripts.ts";
 import { type Bug, readBug, readBugs } from "./bugs.ts";
 import { openBuild } from "./command.ts";
 import { checkout } from "./paths.ts";
-import { type Attempt, reproduce } from "./reproduce.ts";
+import { type Attempt, checkStory, reproduce } from "./reproduce.ts";
 
 const documented = readPage("docs/bugs-found.md").match(/(?<=npm run reproduce -- )[a-z\d-]+/g)!;
 const planted = readBugs().filter(({ origin, aimed }) => origin === "planted" && aimed !== undefined);
@@ -27,4 +27,11 @@ it.each([
   const { problem, output } = await attempt({ ...readBug("before-sync"), ...change });
   expect(output).toContain("records-kept is violated");
   expect(problem).toContain(expected);
+});
+
+it("checks a story by replaying the saved counterexample", async () => {
+  const bug = { ...readBug("torn-commit"), story: [/loses power/, /Version file/] };
+  const { problem, report } = await checkStory(openBuild(checkout), bug, { seconds: 60, runs: 1, bail: true, firstSeed: 1 });
+  expect(problem).toBe("the story does not mention /Version file/");
+  expect(report).toMatch(/\.replay$/);
 });

@@ -49,7 +49,7 @@ describe.skipIf(!canRun("gcc", "addr2line"))("a server in C", () => {
 
   it("loses a write whose line the story names", async () => {
     const { said } = await searchFor("unsynced", "faults: [{ power-cut: ids, at: 100ms, for: 10ms }]");
-    expect(said).toMatch(/ids\.c:8 wrote \d+ bytes to \/data\/last .*? never synced; lost \(in save < serve/);
+    expect(said).toMatch(/ids\.c:8 wrote \d+ bytes to \/data\/last .*? not synced; lost \(last in save < serve/);
     expect((await replay(counterexampleIn(said))).said).toContain("the digest matches");
   });
 

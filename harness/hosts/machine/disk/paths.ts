@@ -6,6 +6,8 @@ import type { Entry, Image } from "./image.ts";
 
 export class Paths {
   private readonly known = new Map<string, string>();
+  /** The name that each file has lost last. */
+  private readonly removed = new Map<string, string>();
   private readonly root: Entry;
   private readonly image: Image;
   private readonly namesOf: (directory: Entry) => Names;
@@ -19,7 +21,13 @@ export class Paths {
   /** The name `path` has led to `before`, and now leads to `after`. */
   onChange({ call, path }: NameChange, before: Entry | undefined, after: Entry | undefined): void {
     if (call === "rename" && after?.kind === "directory") this.known.clear();
-    if (before !== undefined && (this.known.get(before.id) ?? path) === path) this.known.set(before.id, `${path} (deleted)`);
+    if (call === "link" && this.known.get(after!.id)?.endsWith(" (deleted)")) this.known.delete(after!.id);
+    if (call === "link" || call === "chmod") return;
+    if (before !== undefined) {
+      // It may have another name.
+      this.known.delete(before.id);
+      this.removed.set(before.id, path);
+    }
     if (after !== undefined) this.known.set(after.id, path);
   }
 
@@ -27,7 +35,7 @@ export class Paths {
   pathOf(id: string): string {
     if (id.endsWith("/")) return id === "/" ? id : `${this.pathOf(id.slice(0, -1))}/`;
     let path = this.known.get(id);
-    path ??= this.isAtFirstPath(id) ? id : (this.search(id, this.root) ?? `${id} (deleted)`);
+    path ??= this.isAtFirstPath(id) ? id : (this.search(id, this.root) ?? `${this.removed.get(id) ?? id} (deleted)`);
     this.known.set(id, path);
     return path;
   }

@@ -43,8 +43,9 @@ function patternWeights(run: TracedRun, lines: readonly Line[]): (line: Line) =>
   return ({ level, pattern, crash }) => {
     const count = runsWith(pattern);
     const isOfRestart = crash !== undefined;
-    if (ofStart.has(pattern) || (isOfRestart && restartRuns > 0 && (count ?? 0) >= shares.routine * restartRuns))
-      return undefined;
+    // The start of this run counts as healthy unless passing runs show otherwise.
+    const isOfStart = ofStart.has(pattern) && (count === undefined || count >= shares.routine * allRuns);
+    if (isOfStart || (isOfRestart && restartRuns > 0 && (count ?? 0) >= shares.routine * restartRuns)) return undefined;
     const ofLevel = level === "error" || level === "warning" ? weights[level] : 0;
     // A run without a restart lacks all the lines of one.
     const runs = isOfRestart && ofLevel === 0 ? restartRuns : allRuns;

@@ -38,6 +38,11 @@ function makeCall(files: Files, below: (count: number) => number): { text: strin
     files.create(path, "file", 0o644);
     return { text: `created ${path}` };
   }
+  if (choice === 0) {
+    files.link(path, "/app/backup");
+    files.remove("/app/backup");
+    files.sync(files.must("/app"));
+  }
   if (choice < 5) {
     files.write(file, files.size(file), Buffer.alloc(1 + below(6_000), 1));
     return { text: `wrote ${path}`, id: file.id };
@@ -83,7 +88,7 @@ const folderOf = (path: string): string => path.slice(0, path.lastIndexOf("/"));
 
 /** Returns the paths that the sentence is about. */
 function checkSentence(sentence: string, { calls, last }: Life, after: State): string[] {
-  const [, action = "", time, result = ""] = /^\S+ (.*) (?:at|since) ([\d.]+) ms, .*never synced; (.*)$/.exec(sentence) ?? [];
+  const [, action = "", time, result = ""] = /^\S+ (.*) (?:at|since) ([\d.]+) ms, .*not synced; (.*)$/.exec(sentence) ?? [];
   const call = calls.find(({ ms }) => ms === Number(time));
   const syncedLater = calls.filter(({ ms, text }) => text === "synced" && ms > Number(time)).map(({ id }) => id);
   const [verb, first = "", , second] = action.split(" ");
@@ -112,7 +117,7 @@ function checkSyncs(records: readonly TraceRecord[], id: string, { calls, last }
   const writes = own.filter((call) => call.text !== "synced");
   const names = new Set(writes.map((call) => call.text.at(-1)));
   if (names.size < 3) expect(new Set(text.match(/(?<=to |and )[a-d]\b/g))).toEqual(names);
-  const isCalledSynced = !/without|a part|did not/.test(text);
+  const isCalledSynced = !/had not|a part|did not|failed/.test(text);
   if (own.at(-1)?.text === "synced") expect(isCalledSynced, text).toBe(true);
   const [was, is] = [last!, after].map((state) => [...state.values()].find((file) => file.id === id));
   if (isCalledSynced && is !== undefined) expect(is.bytes.equals(was!.bytes), text).toBe(true);
@@ -183,4 +188,25 @@ it("traces the writes that a full disk refuses, under the file's present name, a
     "fails to write 104 bytes at offset 4096 of /data/b, because the disk is full",
   ]);
   expect(traced!.digestText()).toBe(plain!.digestText());
+});
+
+it("says that a sync has failed, and not that there was none", () => {
+  recordStacks(true);
+  const sentences = [1, 2, 3, 4, 5, 6].flatMap((seed) => {
+    function* program({ files }: { files: Files }): Generator<number> {
+      yield 5;
+      const file = files.create("/data/a", "file", 0o644);
+      files.write(file, 0, Buffer.from("abc"));
+      for (const entry of [file, files.must("/data")]) expect(() => files.sync(entry)).toThrow("EIO");
+    }
+    const cluster = boot(program, { seed, trace: true });
+    runUntil(cluster, 1);
+    cluster.addDiskFault("error", "n1", { kind: "unsyncable" });
+    cutPower(cluster, 9);
+    const { trace } = cluster;
+    expect(storedText(trace)).toBe("n1 wrote to a with a sync that failed");
+    const crash = trace.find((record) => record.kind === "crash")!;
+    return lossesOf(trace, crash).map((loss) => lossText(trace, crash, loss, false));
+  });
+  expect(sentences[0]).toContain("created /data/a at 5.000 ms, the sync at 5.000 ms failed; it is gone");
 });

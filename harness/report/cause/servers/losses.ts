@@ -80,16 +80,16 @@ function syncText(trace: Trace, crash: Crash, loss: Loss): string {
   const sync = since.filter((record) => record.kind === "sync").findLast(({ of }) => of === loss.record);
   if (sync?.isPretended === true) return `the sync at ${ms(sync.atUs)} ms only pretended to store it`;
   if (sync !== undefined) return `not covered by the sync that ended at ${ms(sync.atUs)} ms`;
-  const isSyncing = crash.stack?.some(({ name }) => /sync$/i.test(name)) === true;
-  const isFresh = first?.atUs === crash.atUs && !since.some((record) => record.kind === "send" && record.tcp === "data");
-  return `${isOfName(loss) ? "its directory " : ""}${isSyncing || isFresh ? "not yet" : "never"} synced`;
+  const failed = since.findLast((record) => record.kind === "disk" && record.failedSyncOf === loss.record);
+  if (failed !== undefined) return `the sync at ${ms(failed.atUs)} ms failed`;
+  return `${isOfName(loss) ? "its directory " : ""}not synced`;
 }
 
 function authorOf({ site, stack }: TraceRecord): string {
   return site === undefined ? visible(ownFrames(stack)[0]?.name ?? "it") : shortSite(site);
 }
 
-/** "wal.go:212 wrote 41 bytes to /data/wal/7.log at 5.000 ms, never synced; lost" */
+/** "wal.go:212 wrote 41 bytes to /data/wal/7.log at 5.000 ms, not synced; lost" */
 export function lossText(trace: Trace, crash: Crash, loss: Loss, hasCallers: boolean): string {
   const { records } = loss;
   const [first, last] = [records[0], records.at(-1)];

@@ -37,16 +37,19 @@ export function fileWritesIn(records: readonly TraceRecord[]): RecordOf<"append"
 
 const maxFiles = 2;
 
-/** "to wal and synced that, and to LOG without a sync", for the records of one node. Empty if it wrote nothing. */
+/** "to wal and synced that, and to LOG and had not synced that", for the records of one node. Empty if it wrote nothing. */
 function writtenText(records: readonly TraceRecord[]): string {
   const syncs = records.filter((record) => record.kind === "sync");
   const durable = new Set(syncs.flatMap(({ covers = [] }) => covers));
   const stateOf = (writes: readonly RecordOf<"append">[]): string => {
     const unsynced = writes.filter(({ n }) => !durable.has(n));
     if (unsynced.length === 0) return "and synced that";
+    const { log, n: firstN } = unsynced[0]!;
+    if (records.some((one) => one.kind === "disk" && one.failedSyncOf === log && one.n > firstN))
+      return "with a sync that failed";
     if (unsynced.length < writes.length) return "and synced a part of that";
-    const sync = syncs.findLast(({ of, n }) => of === writes[0]!.log && n > writes[0]!.n);
-    return sync === undefined ? "without a sync" : "with a sync that did not store it";
+    const sync = syncs.findLast(({ of, n }) => of === log && n > firstN);
+    return sync === undefined ? "and had not synced that" : "with a sync that did not store it";
   };
   const byPath = groupBy(fileWritesIn(records), ({ log, path = log }) => path);
   const nameOf = (path: string): string => {
@@ -59,7 +62,7 @@ function writtenText(records: readonly TraceRecord[]): string {
   return parts.join(", and ");
 }
 
-/** "n1, n2 wrote to wal and synced that; n3 wrote to wal without a sync". Empty if these records have no write. */
+/** "n1, n2 wrote to wal and synced that; n3 wrote to wal and had not synced that". Empty if these records have no write. */
 export function storedText(records: readonly TraceRecord[]): string {
   const byNode = groupBy(records, ({ node }) => node);
   const byText = groupBy([...byNode.keys()].sort(), (node) => writtenText(byNode.get(node)!));
@@ -67,7 +70,7 @@ export function storedText(records: readonly TraceRecord[]): string {
   return [...byText].map(([text, nodes]) => `${nodes.join(", ")} wrote ${text}`).join("; ");
 }
 
-/** ", from n2; before that response, n2 wrote to wal without a sync": what follows the result of an operation. */
+/** ", from n2; before that response, n2 wrote to wal and had not synced that": what follows the result of an operation. */
 export function servedText(run: TracedRun, operation: RecordedOperation, isEarlierWrite: boolean): string {
   const response = responseTo(run, operation);
   if (response === undefined) return "";

@@ -46,7 +46,17 @@ function storyText(records: readonly Fields[], usual: readonly string[] = [], fi
     .map(({ op, input, atUs, node }) => {
       const end = trace.find((one) => one["kind"] === "return" && one["op"] === op);
       const { outcome = "info", output, reason, atUs: returnedAtUs = Number.POSITIVE_INFINITY }: Fields = end ?? {};
-      return { id: op, client: node, reason, input: input as Op, outcome, output, invokedAtUs: atUs, returnedAtUs };
+      return {
+        id: op,
+        client: node,
+        reason,
+        timedOut: reason === "timeout",
+        input: input as Op,
+        outcome,
+        output,
+        invokedAtUs: atUs,
+        returnedAtUs,
+      };
     });
   const history = operations.filter(({ input }) => input["maintenance"] !== true);
   const totals = new ServerTotals();
@@ -138,7 +148,7 @@ it("tells an early power cut that lost data in full, however many delays follow"
   ]);
   expect(lines.slice(1, 4)).toEqual([
     "before os.Rename < pebble.Open (open.go:88)",
-    "wal.go:212 wrote 41 bytes to /data/wal/7.log at 0.000 ms, never synced; lost",
+    "wal.go:212 wrote 41 bytes to /data/wal/7.log at 0.000 ms, not synced; lost",
     "39 more faults from here on, which timeline.txt lists: 39 delay-goroutine",
   ]);
 });
@@ -190,7 +200,7 @@ it("says that a response had left before the crash, and counts no sync that came
     ...operation("o2", "get"),
   ]);
   expect(lines).toContain(
-    "put -> ok, from kv1, which sent it at 20.000 ms, before it went down; before that response, kv1 wrote to wal without a sync",
+    "put -> ok, from kv1, which sent it at 20.000 ms, before it went down; before that response, kv1 wrote to wal and had not synced that",
   );
 });
 
@@ -261,7 +271,7 @@ it("tells a torn write before removed files that are back, and the last change w
   ]);
   expect(lines.slice(1, 3)).toEqual([
     "after creating /data/wal in db.Open (open.go:8), at 0.000 ms",
-    "it wrote 9 bytes to /data/log, never synced; torn: 5 of them are lost",
+    "it wrote 9 bytes to /data/log, not synced; torn: 5 of them are lost",
   ]);
 });
 
@@ -292,7 +302,10 @@ it("shows the line of a pattern that is nearest to the failure, and does not cal
 
 it("shows a line with which one server takes the place of another, but none that all print at their start", () => {
   const start = [log("is up"), log("is up", "kv2"), log("leads term 1")];
-  const text = storyText([...start, ...operation("o1", "put"), log("is up", "kv2"), log("leads term 2", "kv2")]);
+  const text = storyText(
+    [...start, ...operation("o1", "put"), log("is up", "kv2"), log("leads term 2", "kv2")],
+    ["is up", "leads term 1"],
+  );
   expect(text).toMatch(/kv1 +logs: leads term 1.*kv2 +logs: leads term 2/s);
   expect(text).not.toContain("is up");
 });
@@ -324,7 +337,13 @@ it("says who has worked since the heal, with each distinct error of that time", 
     log("[ERR] no quorum", "kv2"),
   ];
   const text = storyText(records, [], { violation: { check: "liveness", atUs: 900_000, sentence: "" } });
-  expect(text.replace(/\s+/g, " ")).toContain("has served other clients since the heal (c1)");
+  expect(text.replace(/\s+/g, " ")).not.toContain("client library");
+  const [request, send, end] = failure("p9", "timeout");
+  const ignored = [request!, send!, { ...respond, to: "c2" }, { ...receive("")[0], node: "c2" }, end!];
+  const deaf = storyText([...records, ...ignored], [], { violation: { check: "liveness", atUs: 900_000, sentence: "" } });
+  expect(deaf.replace(/\s+/g, " ")).toContain(
+    "other clients since the heal (c1), so the cause may be in the client library of c2",
+  );
   expect(/Since the heal.*?\n\n/s.exec(text)![0].trim().split("\n  ")).toEqual([
     "Since the heal at 50.000 ms:",
     "c1: 1 of 1 operation succeeded, the last at 90.000 ms",
@@ -342,4 +361,17 @@ it("tells in full the power cut whose file a failed server names, although later
   const records = [...lose("first", "/data/MANIFEST"), ...many(9, (i) => lose(`cut-${i}`, "/data/LOG")), log("bad MANIFEST")];
   const violation = { check: "starts", code: "cannot-start", atUs: 900_000, sentence: "", data: { node: "kv1" } };
   expect(storyText(records, [], { violation })).toContain("wrote 9 bytes to /data/MANIFEST");
+});
+
+it("shows a line of the first start that the starts of passing runs lack", () => {
+  const lines = story([log("[WRN] no config"), log("[ERR] cannot lock"), ...operation("o1", "put")], ["[WRN] no config"]);
+  expect(lines.slice(0, -2)).toEqual(["kv1 logs an error: cannot lock"]);
+});
+
+it("blames the server of the last failed operation, even if the client only connects to it", () => {
+  const connect = (to: string) => ({ ...respond, node: "c1", to, tcp: "connect" });
+  const failure = { kind: "return", node: "c1", op: "o1", outcome: "fail" };
+  const records = [invoke("o1", "get"), connect("kv3"), failure, invoke("o2", "get"), connect("kv1")];
+  const text = storyText(records, [], { violation: { check: "liveness", atUs: 50_000, sentence: "" } });
+  expect(text.replace(/\s+/g, " ")).toContain("kv3 has sent no data to c1.");
 });

@@ -16,7 +16,7 @@ const max = { errors: 5, loggedErrors: 3, length: 140 } as const;
 export interface SinceHeal {
   readonly title: string;
   readonly lines: readonly string[];
-  /** Follows the headline, if the suspect has served other clients. */
+  /** Follows the headline, if the suspect has served other clients, and still responds to those that wait. */
   readonly sentence: string | undefined;
 }
 
@@ -90,6 +90,14 @@ function errorsSince(run: TracedRun, healN: number, operations: readonly Recorde
   ];
 }
 
+/** Whether the last operation of a client that has ended timed out, although this server sent it data meanwhile. */
+function ignoresData({ trace }: TracedRun, operations: readonly RecordedOperation[], client: string, server: string): boolean {
+  const last = operations.findLast((one) => one.client === client && Number.isFinite(endOf(one)));
+  if (last?.timedOut !== true) return false;
+  const during = trace.filter(({ node, atUs }) => node === client && last.invokedAtUs < atUs && atUs < endOf(last));
+  return during.some((record) => record.kind === "deliver" && record.from === server && record.tcp === "data");
+}
+
 /** Undefined if the run has ended before its heal. `suspect`: the server that a waiting client asked last. */
 export function sinceHeal(activity: Activity, suspect: string | undefined): SinceHeal | undefined {
   const { run } = activity;
@@ -98,16 +106,13 @@ export function sinceHeal(activity: Activity, suspect: string | undefined): Sinc
   const operations = run.history.filter((operation) => endOf(operation) >= heal.atUs);
   const successes = operations.filter(({ outcome }) => outcome === "ok");
   const served = groupBy(successes, (operation) => responseTo(run, operation)?.node);
-  const { operations: last, fromUs } = evidenceOf(run.violation!, run);
+  const { operations: last } = evidenceOf(run.violation!, run);
   const waiting = new Set(last.map(({ client }) => client));
   const successful = new Set(successes.map(({ client }) => client));
   const groups = groupBy(operations, ({ client }) => `${waiting.has(client)} ${successful.has(client)}`);
-  // Only a success after the stall has begun speaks for the server.
-  const onsetUs = Math.max(heal.atUs, fromUs);
-  const others = (served.get(suspect ?? "") ?? []).filter(
-    ({ client, invokedAtUs }) => !waiting.has(client) && invokedAtUs >= onsetUs,
-  );
-  const advice = `the cause may be in the connection or the client library of ${listOf([...waiting])}`;
+  const others = (served.get(suspect ?? "") ?? []).filter(({ client }) => !waiting.has(client));
+  const isDeaf = others.length > 0 && [...waiting].every((client) => ignoresData(run, operations, client, suspect!));
+  const advice = `the cause may be in the client library of ${listOf([...waiting])}, which got data and yet timed out`;
   return {
     title: `Since the heal at ${ms(heal.atUs)} ms`,
     lines: [
@@ -115,7 +120,6 @@ export function sinceHeal(activity: Activity, suspect: string | undefined): Sinc
       ...serverStates(activity, heal.n, served),
       ...errorsSince(run, heal.n, operations),
     ],
-    sentence:
-      others.length === 0 ? undefined : `It has served other clients since the heal (${clientsOf(others)}), so ${advice}.`,
+    sentence: !isDeaf ? undefined : `It has served other clients since the heal (${clientsOf(others)}), so ${advice}.`,
   };
 }

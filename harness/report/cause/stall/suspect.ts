@@ -3,7 +3,9 @@
 import type { RecordedOperation } from "../../../run/run.ts";
 import type { acceptanceFacts } from "../../../sim/model/membership.ts";
 import { messageName } from "../../words/messages.ts";
-import { ms, valuesOf, wordsOf } from "../../words/text.ts";
+import { ms, valuesOf } from "../../words/text.ts";
+import { mentionedValues } from "../relevance.ts";
+import { endOf } from "../servers/focus.ts";
 import type { Activity } from "./activity.ts";
 import { times } from "./messages.ts";
 import type { MessagesWithoutResponse } from "./missing-responses.ts";
@@ -32,14 +34,21 @@ export function findSuspect(
 }
 
 /** The data of complete servers is opaque, so it is not known which of it needs a response, unless a client waits for that. */
-function askedServer({ run: { trace }, down }: Activity, [open]: readonly RecordedOperation[]): Suspect | undefined {
-  const data = trace.filter((record) => record.kind === "send").filter(({ tcp }) => (tcp ?? "data") === "data");
-  const request = data.findLast(({ node }) => node === open?.client);
+function askedServer({ run: { trace, history }, down }: Activity, [open]: readonly RecordedOperation[]): Suspect | undefined {
+  const sends = trace.filter((record) => record.kind === "send");
+  const data = sends.filter(({ tcp = "data" }) => tcp === "data");
+  const requests = sends.filter(({ node, tcp = "data" }) => node === open?.client && (tcp === "data" || tcp === "connect"));
+  // The last operation may have only just begun, on a server that works.
+  const ended = history.findLast((one) => one.client === open?.client && Number.isFinite(endOf(one)));
+  const failed = ended?.outcome === "ok" ? undefined : ended;
+  const ofFailure = failed && requests.findLast(({ atUs }) => failed.invokedAtUs <= atUs && atUs < endOf(failed));
+  const request = ofFailure ?? requests.at(-1);
   if (request === undefined || down.has(request.to)) return undefined;
   const { node: client, to: node } = request;
   const response = data.findLast((record) => record.node === node && record.to === client);
   if (response === undefined) return { node, finding: `has sent no data to ${client}` };
-  return { node, finding: `is the server that ${client} asked last, and last sent data to it at ${ms(response.atUs)} ms` };
+  const when = node === requests.at(-1)!.to ? "last" : "in its last failed operation";
+  return { node, finding: `is the server that ${client} asked ${when}, and last sent data to it at ${ms(response.atUs)} ms` };
 }
 
 /** Whether every replica returned the same as the last reads that the violation names. An update is then lost everywhere. */
@@ -54,8 +63,7 @@ function agree({ run: { history } }: Activity, operations: readonly RecordedOper
 
 /** The server that an overdue invariant names first. */
 function namedServer({ run: { violation }, servers }: Activity): string | undefined {
-  const { data = {}, sentence } = violation!;
-  return [...valuesOf([data["node"], ...Object.values(data)]), ...wordsOf(sentence)].find((word) => servers.includes(word));
+  return [...valuesOf([violation!.data?.["node"]]), ...mentionedValues(violation)].find((word) => servers.includes(word));
 }
 
 /** Of the replicas whose last reads the violation names, the one that returned the least. */

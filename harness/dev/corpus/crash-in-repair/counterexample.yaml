@@ -1,0 +1,370 @@
+# records-kept is violated: lost: c2 added 46 and was acknowledged, but c1's "read -> [7,8,11,14,15,17,18,23,24,25,27,31,32,34,41,118,120,119]" lacks it.
+format: 6
+description: crash-in-repair-general
+app: "./store.app.ts"
+env: { STORE: rotation, BUG: crash-in-repair }
+nodes: [db]
+clients: { names: [c1, c2, c3], target: any, try: 200ms, timeout: 200ms, retry: false }
+workload:
+  records: { operations: 80, within: 4s }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: first
+settle: 20s
+check: [records-kept, invariants]
+expect: valid
+seed: 1008
+heal: 4s
+faults:
+  - { name: tolerated-kill-all.14, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.293172s }, for: 4.905ms }
+  - { name: tolerated-kill-all.18, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.609587s }, for: 4.085ms }
+  - { name: tolerated-kill-all.26, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.425658s }, for: 712us }
+  - { name: tolerated-kill-all.27, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.499964s }, for: 4.651ms }
+  - { name: tolerated-kill.16, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.481196s }, for: 964us }
+  - { name: tolerated-kill.21, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.894229s }, for: 1.936ms }
+  - { name: tolerated-kill.9, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 776.393ms }, for: 1.093ms }
+  - { name: tolerated-power-cut-all.1, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 41.731ms }, for: 6.851ms }
+  - { name: tolerated-power-cut-all.4, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 360.255ms }, for: 243us }
+  - { name: tolerated-power-cut-all.7, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 622.183ms }, for: 8.884ms }
+  - { name: tolerated-power-cut-mid-send.12, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.053356s }, for: 2.561ms }
+  - { name: tolerated-power-cut-mid-send.13, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.161144s }, for: 654us }
+  - { name: tolerated-power-cut-mid-send.15, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.353141s }, for: 5.49ms }
+  - { name: tolerated-power-cut-mid-send.2, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 153.931ms }, for: 6.964ms }
+  - { name: tolerated-power-cut-mid-send.25, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.342414s }, for: 777us }
+  - { name: tolerated-power-cut-mid-send.29, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.674825s }, for: 9.673ms }
+  - { name: tolerated-power-cut-mid-send.5, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 460.444ms }, for: 3.466ms }
+  - { name: tolerated-power-cut-mid-send.6, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 533.813ms }, for: 3.511ms }
+  - { name: tolerated-power-cut-mid-send.8, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 725.667ms }, for: 2.111ms }
+  - { name: tolerated-power-cut-mid-write.10, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 914.303ms }, for: 2.174ms }
+  - { name: tolerated-power-cut-mid-write.17, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.532835s }, for: 3.615ms }
+  - { name: tolerated-power-cut-mid-write.20, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.783137s }, for: 1.56ms }
+  - { name: tolerated-power-cut-mid-write.30, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.811855s }, for: 2.752ms }
+  - { name: tolerated-power-cut-mid-write.31, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.839686s }, for: 1.333ms }
+  - { name: tolerated-power-cut.11, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 988.668ms }, for: 5.861ms }
+  - { name: tolerated-power-cut.19, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.780259s }, for: 8.111ms }
+  - { name: tolerated-power-cut.22, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.03828s }, for: 2.385ms }
+  - { name: tolerated-power-cut.23, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.101562s }, for: 7.776ms }
+  - { name: tolerated-power-cut.24, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.169946s }, for: 9.553ms }
+  - { name: tolerated-power-cut.28, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.597455s }, for: 392us }
+  - { name: tolerated-power-cut.3, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 235.094ms }, for: 8.02ms }
+  - { name: tolerated-power-cut.32, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.994982s }, for: 2.825ms }
+plan:
+  - { id: o1, client: c2, at: 27.601ms, f: read }
+  - { id: o2, client: c2, at: 34.942ms, f: read }
+  - { id: o3, client: c1, at: 51.653ms, f: read }
+  - { id: o4, client: c2, at: 51.685ms, f: append, value: 4 }
+  - { id: o5, client: c2, at: 73.288ms, f: read }
+  - { id: o6, client: c2, at: 114.968ms, f: read }
+  - { id: o7, client: c2, at: 122.708ms, f: append, value: 7 }
+  - { id: o8, client: c1, at: 147.338ms, f: append, value: 8 }
+  - { id: o9, client: c1, at: 156.65ms, f: read }
+  - { id: o10, client: c3, at: 157.059ms, f: read }
+  - { id: o11, client: c2, at: 158.08ms, f: append, value: 11 }
+  - { id: o12, client: c2, at: 158.615ms, f: read }
+  - { id: o13, client: c3, at: 165.3ms, f: read }
+  - { id: o14, client: c2, at: 200.648ms, f: append, value: 14 }
+  - { id: o15, client: c1, at: 203.461ms, f: append, value: 15 }
+  - { id: o16, client: c1, at: 209.354ms, f: read }
+  - { id: o17, client: c3, at: 224.138ms, f: append, value: 17 }
+  - { id: o18, client: c2, at: 234.813ms, f: append, value: 18 }
+  - { id: o19, client: c1, at: 253.49ms, f: read }
+  - { id: o20, client: c2, at: 254.466ms, f: read }
+  - { id: o21, client: c3, at: 266.089ms, f: read }
+  - { id: o22, client: c2, at: 267.817ms, f: read }
+  - { id: o23, client: c3, at: 297.939ms, f: append, value: 23 }
+  - { id: o24, client: c1, at: 301.654ms, f: append, value: 24 }
+  - { id: o25, client: c1, at: 305.036ms, f: append, value: 25 }
+  - { id: o26, client: c3, at: 314.574ms, f: read }
+  - { id: o27, client: c2, at: 319.156ms, f: append, value: 27 }
+  - { id: o28, client: c3, at: 344.351ms, f: read }
+  - { id: o29, client: c1, at: 364.092ms, f: read }
+  - { id: o30, client: c2, at: 388.946ms, f: read }
+  - { id: o31, client: c3, at: 391.986ms, f: append, value: 31 }
+  - { id: o32, client: c1, at: 408.17ms, f: append, value: 32 }
+  - { id: o33, client: c2, at: 419.194ms, f: read }
+  - { id: o34, client: c2, at: 422.705ms, f: append, value: 34 }
+  - { id: o35, client: c3, at: 441.026ms, f: read }
+  - { id: o36, client: c1, at: 455.325ms, f: append, value: 36 }
+  - { id: o37, client: c2, at: 457.361ms, f: read }
+  - { id: o38, client: c3, at: 471.17ms, f: append, value: 38 }
+  - { id: o39, client: c1, at: 477.096ms, f: read }
+  - { id: o40, client: c2, at: 490.078ms, f: read }
+  - { id: o41, client: c2, at: 502.917ms, f: append, value: 41 }
+  - { id: o42, client: c3, at: 523.072ms, f: append, value: 42 }
+  - { id: o43, client: c1, at: 524.362ms, f: read }
+  - { id: o44, client: c3, at: 532.781ms, f: append, value: 44 }
+  - { id: o45, client: c1, at: 553.218ms, f: append, value: 45 }
+  - { id: o46, client: c2, at: 559.108ms, f: append, value: 46 }
+  - { id: o47, client: c2, at: 580.596ms, f: append, value: 47 }
+  - { id: o48, client: c1, at: 583.262ms, f: read }
+  - { id: o49, client: c1, at: 585.871ms, f: append, value: 49 }
+  - { id: o50, client: c1, at: 590.013ms, f: read }
+  - { id: o51, client: c1, at: 616.481ms, f: read }
+  - { id: o52, client: c1, at: 627.273ms, f: append, value: 52 }
+  - { id: o53, client: c1, at: 643.067ms, f: append, value: 53 }
+  - { id: o54, client: c1, at: 672.288ms, f: read }
+  - { id: o55, client: c3, at: 689.993ms, f: read }
+  - { id: o56, client: c1, at: 703.649ms, f: read }
+  - { id: o57, client: c2, at: 706.515ms, f: read }
+  - { id: o58, client: c2, at: 711.667ms, f: append, value: 58 }
+  - { id: o59, client: c3, at: 720.472ms, f: read }
+  - { id: o60, client: c3, at: 723.845ms, f: append, value: 60 }
+  - { id: o61, client: c2, at: 743.761ms, f: read }
+  - { id: o62, client: c2, at: 744.975ms, f: read }
+  - { id: o63, client: c3, at: 750.493ms, f: append, value: 63 }
+  - { id: o64, client: c2, at: 752.632ms, f: read }
+  - { id: o65, client: c3, at: 756.061ms, f: append, value: 65 }
+  - { id: o66, client: c1, at: 795.274ms, f: append, value: 66 }
+  - { id: o67, client: c3, at: 800.781ms, f: append, value: 67 }
+  - { id: o68, client: c3, at: 807.046ms, f: read }
+  - { id: o69, client: c2, at: 816.084ms, f: read }
+  - { id: o70, client: c3, at: 824.613ms, f: read }
+  - { id: o71, client: c1, at: 829.84ms, f: read }
+  - { id: o72, client: c3, at: 855.502ms, f: read }
+  - { id: o73, client: c2, at: 880.457ms, f: append, value: 73 }
+  - { id: o74, client: c2, at: 893.008ms, f: append, value: 74 }
+  - { id: o75, client: c3, at: 898.442ms, f: read }
+  - { id: o76, client: c1, at: 899.401ms, f: read }
+  - { id: o77, client: c1, at: 901.128ms, f: append, value: 77 }
+  - { id: o78, client: c2, at: 934.731ms, f: read }
+  - { id: o79, client: c1, at: 1.000614s, f: read }
+  - { id: o80, client: c1, at: 1.010057s, f: read }
+  - { id: o81, client: c2, at: 1.025117s, f: read }
+  - { id: o82, client: c3, at: 1.040266s, f: append, value: 82 }
+  - { id: o83, client: c3, at: 1.042454s, f: read }
+  - { id: o84, client: c1, at: 1.053278s, f: read }
+  - { id: o85, client: c2, at: 1.059978s, f: read }
+  - { id: o86, client: c2, at: 1.074386s, f: append, value: 86 }
+  - { id: o87, client: c1, at: 1.086565s, f: append, value: 87 }
+  - { id: o88, client: c3, at: 1.094285s, f: read }
+  - { id: o89, client: c1, at: 1.132889s, f: read }
+  - { id: o90, client: c1, at: 1.151539s, f: read }
+  - { id: o91, client: c2, at: 1.168418s, f: append, value: 91 }
+  - { id: o92, client: c1, at: 1.177431s, f: read }
+  - { id: o93, client: c1, at: 1.195959s, f: read }
+  - { id: o94, client: c1, at: 1.23884s, f: read }
+  - { id: o95, client: c3, at: 1.240523s, f: append, value: 95 }
+  - { id: o96, client: c2, at: 1.251013s, f: append, value: 96 }
+  - { id: o97, client: c1, at: 1.252014s, f: append, value: 97 }
+  - { id: o98, client: c2, at: 1.252088s, f: read }
+  - { id: o99, client: c2, at: 1.257366s, f: append, value: 99 }
+  - { id: o100, client: c2, at: 1.284088s, f: append, value: 100 }
+  - { id: o101, client: c3, at: 1.314129s, f: read }
+  - { id: o102, client: c1, at: 1.320734s, f: append, value: 102 }
+  - { id: o103, client: c3, at: 1.322045s, f: read }
+  - { id: o104, client: c2, at: 1.322982s, f: append, value: 104 }
+  - { id: o105, client: c3, at: 1.334588s, f: read }
+  - { id: o106, client: c2, at: 1.343914s, f: read }
+  - { id: o107, client: c3, at: 1.375416s, f: append, value: 107 }
+  - { id: o108, client: c2, at: 1.385798s, f: append, value: 108 }
+  - { id: o109, client: c1, at: 1.39453s, f: read }
+  - { id: o110, client: c3, at: 1.394925s, f: read }
+  - { id: o111, client: c2, at: 1.395937s, f: read }
+  - { id: o112, client: c2, at: 1.398153s, f: append, value: 112 }
+  - { id: o113, client: c2, at: 1.404538s, f: read }
+  - { id: o114, client: c1, at: 1.426419s, f: read }
+  - { id: o115, client: c2, at: 1.441857s, f: append, value: 115 }
+  - { id: o116, client: c3, at: 1.449846s, f: append, value: 116 }
+  - { id: o117, client: c3, at: 1.509338s, f: append, value: 117 }
+  - { id: o118, client: c1, at: 1.511124s, f: append, value: 118 }
+  - { id: o119, client: c2, at: 1.548819s, f: append, value: 119 }
+  - { id: o120, client: c1, at: 1.551068s, f: append, value: 120 }
+  - { id: o121, client: c1, at: 1.574589s, f: read }
+  - { id: o122, client: c2, at: 1.580154s, f: append, value: 122 }
+  - { id: o123, client: c1, at: 1.605957s, f: append, value: 123 }
+  - { id: o124, client: c3, at: 1.609778s, f: read }
+  - { id: o125, client: c3, at: 1.638103s, f: append, value: 125 }
+  - { id: o126, client: c1, at: 1.660122s, f: append, value: 126 }
+  - { id: o127, client: c2, at: 1.672143s, f: append, value: 127 }
+  - { id: o128, client: c3, at: 1.680421s, f: read }
+  - { id: o129, client: c1, at: 1.680678s, f: read }
+  - { id: o130, client: c2, at: 1.704512s, f: read }
+  - { id: o131, client: c3, at: 1.727407s, f: append, value: 131 }
+  - { id: o132, client: c3, at: 1.729594s, f: read }
+  - { id: o133, client: c1, at: 1.742005s, f: append, value: 133 }
+  - { id: o134, client: c1, at: 1.758359s, f: read }
+  - { id: o135, client: c3, at: 1.770955s, f: append, value: 135 }
+  - { id: o136, client: c1, at: 1.777655s, f: read }
+  - { id: o137, client: c1, at: 1.817364s, f: read }
+  - { id: o138, client: c2, at: 1.820186s, f: append, value: 138 }
+  - { id: o139, client: c2, at: 1.889288s, f: append, value: 139 }
+  - { id: o140, client: c2, at: 1.891365s, f: append, value: 140 }
+  - { id: o141, client: c3, at: 1.893204s, f: read }
+  - { id: o142, client: c3, at: 1.924677s, f: append, value: 142 }
+  - { id: o143, client: c3, at: 1.938039s, f: read }
+  - { id: o144, client: c1, at: 1.945131s, f: append, value: 144 }
+  - { id: o145, client: c2, at: 1.9481s, f: append, value: 145 }
+  - { id: o146, client: c1, at: 1.995706s, f: append, value: 146 }
+  - { id: o147, client: c3, at: 1.995969s, f: append, value: 147 }
+  - { id: o148, client: c3, at: 2.009893s, f: read }
+  - { id: o149, client: c2, at: 2.053508s, f: append, value: 149 }
+  - { id: o150, client: c2, at: 2.061056s, f: read }
+  - { id: o151, client: c2, at: 2.06772s, f: append, value: 151 }
+  - { id: o152, client: c3, at: 2.069063s, f: read }
+  - { id: o153, client: c3, at: 2.069693s, f: read }
+  - { id: o154, client: c2, at: 2.072841s, f: read }
+  - { id: o155, client: c1, at: 2.091094s, f: append, value: 155 }
+  - { id: o156, client: c2, at: 2.099229s, f: append, value: 156 }
+  - { id: o157, client: c3, at: 2.100653s, f: append, value: 157 }
+  - { id: o158, client: c1, at: 2.101164s, f: read }
+  - { id: o159, client: c1, at: 2.101674s, f: read }
+  - { id: o160, client: c2, at: 2.11835s, f: read }
+  - { id: o161, client: c2, at: 2.118458s, f: append, value: 161 }
+  - { id: o162, client: c3, at: 2.136437s, f: append, value: 162 }
+  - { id: o163, client: c2, at: 2.153252s, f: append, value: 163 }
+  - { id: o164, client: c1, at: 2.170362s, f: read }
+  - { id: o165, client: c1, at: 2.18542s, f: append, value: 165 }
+  - { id: o166, client: c2, at: 2.203398s, f: append, value: 166 }
+  - { id: o167, client: c2, at: 2.205159s, f: read }
+  - { id: o168, client: c2, at: 2.20711s, f: read }
+  - { id: o169, client: c1, at: 2.240939s, f: append, value: 169 }
+  - { id: o170, client: c3, at: 2.24894s, f: append, value: 170 }
+  - { id: o171, client: c2, at: 2.259312s, f: read }
+  - { id: o172, client: c3, at: 2.290646s, f: read }
+  - { id: o173, client: c3, at: 2.304917s, f: read }
+  - { id: o174, client: c1, at: 2.309894s, f: read }
+  - { id: o175, client: c3, at: 2.330718s, f: append, value: 175 }
+  - { id: o176, client: c1, at: 2.331088s, f: append, value: 176 }
+  - { id: o177, client: c3, at: 2.339256s, f: read }
+  - { id: o178, client: c3, at: 2.340929s, f: append, value: 178 }
+  - { id: o179, client: c3, at: 2.358786s, f: read }
+  - { id: o180, client: c1, at: 2.374585s, f: append, value: 180 }
+  - { id: o181, client: c2, at: 2.378035s, f: append, value: 181 }
+  - { id: o182, client: c2, at: 2.393728s, f: read }
+  - { id: o183, client: c3, at: 2.405936s, f: read }
+  - { id: o184, client: c1, at: 2.407202s, f: read }
+  - { id: o185, client: c1, at: 2.408113s, f: read }
+  - { id: o186, client: c3, at: 2.434151s, f: read }
+  - { id: o187, client: c2, at: 2.435929s, f: read }
+  - { id: o188, client: c3, at: 2.445801s, f: read }
+  - { id: o189, client: c2, at: 2.457656s, f: append, value: 189 }
+  - { id: o190, client: c3, at: 2.468711s, f: read }
+  - { id: o191, client: c2, at: 2.476938s, f: read }
+  - { id: o192, client: c1, at: 2.490431s, f: read }
+  - { id: o193, client: c2, at: 2.499412s, f: append, value: 193 }
+  - { id: o194, client: c2, at: 2.501827s, f: read }
+  - { id: o195, client: c1, at: 2.532365s, f: append, value: 195 }
+  - { id: o196, client: c3, at: 2.533569s, f: read }
+  - { id: o197, client: c3, at: 2.5954s, f: append, value: 197 }
+  - { id: o198, client: c1, at: 2.598584s, f: read }
+  - { id: o199, client: c2, at: 2.606518s, f: append, value: 199 }
+  - { id: o200, client: c3, at: 2.614988s, f: append, value: 200 }
+  - { id: o201, client: c2, at: 2.634516s, f: append, value: 201 }
+  - { id: o202, client: c2, at: 2.639451s, f: append, value: 202 }
+  - { id: o203, client: c1, at: 2.66098s, f: append, value: 203 }
+  - { id: o204, client: c1, at: 2.677817s, f: append, value: 204 }
+  - { id: o205, client: c3, at: 2.681761s, f: append, value: 205 }
+  - { id: o206, client: c1, at: 2.682603s, f: read }
+  - { id: o207, client: c1, at: 2.696477s, f: read }
+  - { id: o208, client: c3, at: 2.702794s, f: append, value: 208 }
+  - { id: o209, client: c1, at: 2.709132s, f: read }
+  - { id: o210, client: c3, at: 2.716613s, f: read }
+  - { id: o211, client: c2, at: 2.723007s, f: read }
+  - { id: o212, client: c3, at: 2.744426s, f: append, value: 212 }
+  - { id: o213, client: c1, at: 2.744808s, f: append, value: 213 }
+  - { id: o214, client: c2, at: 2.749581s, f: append, value: 214 }
+  - { id: o215, client: c2, at: 2.756302s, f: append, value: 215 }
+  - { id: o216, client: c2, at: 2.763679s, f: read }
+  - { id: o217, client: c2, at: 2.778287s, f: append, value: 217 }
+  - { id: o218, client: c2, at: 2.791777s, f: read }
+  - { id: o219, client: c3, at: 2.803751s, f: append, value: 219 }
+  - { id: o220, client: c1, at: 2.806672s, f: append, value: 220 }
+  - { id: o221, client: c2, at: 2.815923s, f: append, value: 221 }
+  - { id: o222, client: c1, at: 2.816159s, f: read }
+  - { id: o223, client: c2, at: 2.858267s, f: read }
+  - { id: o224, client: c3, at: 2.876355s, f: append, value: 224 }
+  - { id: o225, client: c3, at: 2.888909s, f: append, value: 225 }
+  - { id: o226, client: c3, at: 2.894853s, f: read }
+  - { id: o227, client: c2, at: 2.90485s, f: read }
+  - { id: o228, client: c3, at: 2.943532s, f: append, value: 228 }
+  - { id: o229, client: c2, at: 2.946524s, f: read }
+  - { id: o230, client: c3, at: 2.980067s, f: append, value: 230 }
+  - { id: o231, client: c1, at: 2.981518s, f: read }
+  - { id: o232, client: c2, at: 3.011721s, f: append, value: 232 }
+  - { id: o233, client: c2, at: 3.058213s, f: read }
+  - { id: o234, client: c1, at: 3.062258s, f: append, value: 234 }
+  - { id: o235, client: c3, at: 3.075377s, f: append, value: 235 }
+  - { id: o236, client: c3, at: 3.081726s, f: read }
+  - { id: o237, client: c2, at: 3.084602s, f: append, value: 237 }
+  - { id: o238, client: c3, at: 3.102126s, f: append, value: 238 }
+  - { id: o239, client: c1, at: 3.145186s, f: read }
+  - { id: o240, client: c2, at: 3.147637s, f: append, value: 240 }
+  - { id: o241, client: c2, at: 3.147909s, f: append, value: 241 }
+  - { id: o242, client: c2, at: 3.156569s, f: append, value: 242 }
+  - { id: o243, client: c2, at: 3.157601s, f: read }
+  - { id: o244, client: c3, at: 3.158949s, f: append, value: 244 }
+  - { id: o245, client: c2, at: 3.173924s, f: read }
+  - { id: o246, client: c3, at: 3.182534s, f: read }
+  - { id: o247, client: c1, at: 3.199491s, f: append, value: 247 }
+  - { id: o248, client: c1, at: 3.204116s, f: read }
+  - { id: o249, client: c2, at: 3.223445s, f: read }
+  - { id: o250, client: c2, at: 3.23104s, f: append, value: 250 }
+  - { id: o251, client: c2, at: 3.233127s, f: read }
+  - { id: o252, client: c1, at: 3.246981s, f: read }
+  - { id: o253, client: c1, at: 3.251475s, f: read }
+  - { id: o254, client: c2, at: 3.258388s, f: read }
+  - { id: o255, client: c3, at: 3.274004s, f: read }
+  - { id: o256, client: c2, at: 3.286302s, f: read }
+  - { id: o257, client: c2, at: 3.289984s, f: read }
+  - { id: o258, client: c1, at: 3.298638s, f: read }
+  - { id: o259, client: c1, at: 3.310576s, f: read }
+  - { id: o260, client: c2, at: 3.312704s, f: append, value: 260 }
+  - { id: o261, client: c2, at: 3.312751s, f: read }
+  - { id: o262, client: c3, at: 3.317865s, f: append, value: 262 }
+  - { id: o263, client: c1, at: 3.321319s, f: read }
+  - { id: o264, client: c1, at: 3.322557s, f: read }
+  - { id: o265, client: c3, at: 3.326654s, f: append, value: 265 }
+  - { id: o266, client: c1, at: 3.327725s, f: append, value: 266 }
+  - { id: o267, client: c3, at: 3.370538s, f: read }
+  - { id: o268, client: c3, at: 3.387369s, f: append, value: 268 }
+  - { id: o269, client: c3, at: 3.401738s, f: append, value: 269 }
+  - { id: o270, client: c1, at: 3.416667s, f: append, value: 270 }
+  - { id: o271, client: c1, at: 3.417055s, f: read }
+  - { id: o272, client: c1, at: 3.426383s, f: append, value: 272 }
+  - { id: o273, client: c1, at: 3.43712s, f: append, value: 273 }
+  - { id: o274, client: c3, at: 3.437589s, f: append, value: 274 }
+  - { id: o275, client: c2, at: 3.440925s, f: read }
+  - { id: o276, client: c3, at: 3.444119s, f: append, value: 276 }
+  - { id: o277, client: c1, at: 3.453375s, f: read }
+  - { id: o278, client: c3, at: 3.456554s, f: append, value: 278 }
+  - { id: o279, client: c2, at: 3.466657s, f: read }
+  - { id: o280, client: c3, at: 3.47115s, f: append, value: 280 }
+  - { id: o281, client: c3, at: 3.478863s, f: read }
+  - { id: o282, client: c1, at: 3.501953s, f: read }
+  - { id: o283, client: c3, at: 3.5199s, f: append, value: 283 }
+  - { id: o284, client: c2, at: 3.530153s, f: read }
+  - { id: o285, client: c1, at: 3.53233s, f: read }
+  - { id: o286, client: c2, at: 3.534221s, f: read }
+  - { id: o287, client: c3, at: 3.535249s, f: read }
+  - { id: o288, client: c2, at: 3.553701s, f: read }
+  - { id: o289, client: c2, at: 3.570361s, f: append, value: 289 }
+  - { id: o290, client: c1, at: 3.603536s, f: read }
+  - { id: o291, client: c3, at: 3.605501s, f: append, value: 291 }
+  - { id: o292, client: c3, at: 3.607231s, f: read }
+  - { id: o293, client: c1, at: 3.645915s, f: read }
+  - { id: o294, client: c2, at: 3.649994s, f: read }
+  - { id: o295, client: c2, at: 3.650031s, f: read }
+  - { id: o296, client: c1, at: 3.680914s, f: append, value: 296 }
+  - { id: o297, client: c1, at: 3.683605s, f: append, value: 297 }
+  - { id: o298, client: c1, at: 3.686047s, f: append, value: 298 }
+  - { id: o299, client: c1, at: 3.686087s, f: append, value: 299 }
+  - { id: o300, client: c3, at: 3.698411s, f: append, value: 300 }
+  - { id: o301, client: c2, at: 3.707843s, f: read }
+  - { id: o302, client: c1, at: 3.7331s, f: read }
+  - { id: o303, client: c3, at: 3.749084s, f: append, value: 303 }
+  - { id: o304, client: c3, at: 3.75136s, f: read }
+  - { id: o305, client: c1, at: 3.753771s, f: append, value: 305 }
+  - { id: o306, client: c2, at: 3.760058s, f: read }
+  - { id: o307, client: c1, at: 3.761137s, f: read }
+  - { id: o308, client: c2, at: 3.763019s, f: read }
+  - { id: o309, client: c1, at: 3.793353s, f: append, value: 309 }
+  - { id: o310, client: c3, at: 3.873111s, f: read }
+  - { id: o311, client: c2, at: 3.877701s, f: append, value: 311 }
+  - { id: o312, client: c3, at: 3.879155s, f: append, value: 312 }
+  - { id: o313, client: c3, at: 3.900712s, f: append, value: 313 }
+  - { id: o314, client: c3, at: 3.902244s, f: append, value: 314 }
+  - { id: o315, client: c2, at: 3.924519s, f: read }
+  - { id: o316, client: c2, at: 3.93674s, f: append, value: 316 }
+  - { id: o317, client: c1, at: 3.949176s, f: read }
+  - { id: o318, client: c1, at: 3.970732s, f: append, value: 318 }
+  - { id: o319, client: c1, at: 3.986094s, f: append, value: 319 }
+  - { id: o320, client: c1, at: 3.990413s, f: append, value: 320 }

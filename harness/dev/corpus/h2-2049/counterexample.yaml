@@ -1,0 +1,249 @@
+# records-kept is violated: lost: c2 added 4 and was acknowledged, but c2's "read -> [25]" lacks it.
+format: 6
+description: h2-2049-general
+app: "./h2.app.ts"
+nodes: [db]
+clients: { names: [c1, c2, c3], target: any, try: 500ms, timeout: 500ms, retry: false }
+workload:
+  records: { operations: 100, within: 4s }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: warm
+settle: 20s
+check: [records-kept, invariants]
+expect: valid
+seed: 7
+heal: 4s
+faults:
+  - { name: tolerated-kill-all.11, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.021889s }, for: 5.778ms }
+  - { name: tolerated-kill-all.13, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.151301s }, for: 3.282ms }
+  - { name: tolerated-kill-all.14, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.234976s }, for: 3.611ms }
+  - { name: tolerated-kill-all.18, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.614325s }, for: 1.033ms }
+  - { name: tolerated-kill-all.27, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.456488s }, for: 1.986ms }
+  - { name: tolerated-kill-all.28, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.575347s }, for: 7.993ms }
+  - { name: tolerated-kill-all.3, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 251.532ms }, for: 7.328ms }
+  - { name: tolerated-kill-all.5, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 378.745ms }, for: 9.886ms }
+  - { name: tolerated-kill.1, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 45.113ms }, for: 1.238ms }
+  - { name: tolerated-kill.22, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.995226s }, for: 1.621ms }
+  - { name: tolerated-kill.23, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.153028s }, for: 4.111ms }
+  - { name: tolerated-kill.25, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.321899s }, for: 859us }
+  - { name: tolerated-kill.30, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.777689s }, for: 6.741ms }
+  - { name: tolerated-kill.31, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.897119s }, for: 46us }
+  - { name: tolerated-power-cut-all.12, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.113949s }, for: 260us }
+  - { name: tolerated-power-cut-all.19, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.746494s }, for: 6.136ms }
+  - { name: tolerated-power-cut-all.21, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.937322s }, for: 5.459ms }
+  - { name: tolerated-power-cut-all.32, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.996167s }, for: 6.289ms }
+  - { name: tolerated-power-cut-all.8, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 735.535ms }, for: 6.768ms }
+  - { name: tolerated-power-cut-all.9, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 757.938ms }, for: 1.274ms }
+  - { name: tolerated-power-cut-mid-send.10, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 869.567ms }, for: 3.732ms }
+  - { name: tolerated-power-cut-mid-send.15, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.326456s }, for: 1.494ms }
+  - { name: tolerated-power-cut-mid-send.17, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.588841s }, for: 3.621ms }
+  - { name: tolerated-power-cut-mid-send.20, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.782109s }, for: 1.71ms }
+  - { name: tolerated-power-cut-mid-send.4, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 286.171ms }, for: 4.575ms }
+  - { name: tolerated-power-cut-mid-write.16, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.492704s }, for: 8.722ms }
+  - { name: tolerated-power-cut-mid-write.24, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.192028s }, for: 6.142ms }
+  - { name: tolerated-power-cut-mid-write.26, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.398015s }, for: 2.248ms }
+  - { name: tolerated-power-cut-mid-write.7, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 606.327ms }, for: 1.853ms }
+  - { name: tolerated-power-cut.2, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 96.962ms }, for: 2.906ms }
+  - { name: tolerated-power-cut.29, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 2.71687s }, for: 2.112ms }
+  - { name: tolerated-power-cut.6, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 516.986ms }, for: 517us }
+plan:
+  - { id: o1, client: c1, at: 56.82ms, f: read }
+  - { id: o2, client: c3, at: 67.321ms, f: read }
+  - { id: o3, client: c1, at: 74.116ms, f: read }
+  - { id: o4, client: c2, at: 82.391ms, f: append, value: 4 }
+  - { id: o5, client: c1, at: 83.496ms, f: read }
+  - { id: o6, client: c3, at: 99.961ms, f: append, value: 6 }
+  - { id: o7, client: c2, at: 176.234ms, f: append, value: 7 }
+  - { id: o8, client: c1, at: 185.697ms, f: append, value: 8 }
+  - { id: o9, client: c3, at: 228.031ms, f: append, value: 9 }
+  - { id: o10, client: c3, at: 230.645ms, f: read }
+  - { id: o11, client: c2, at: 233.269ms, f: append, value: 11 }
+  - { id: o12, client: c3, at: 243.872ms, f: read }
+  - { id: o13, client: c1, at: 279.732ms, f: append, value: 13 }
+  - { id: o14, client: c1, at: 310.361ms, f: read }
+  - { id: o15, client: c2, at: 322.007ms, f: append, value: 15 }
+  - { id: o16, client: c3, at: 334.25ms, f: read }
+  - { id: o17, client: c1, at: 335.345ms, f: append, value: 17 }
+  - { id: o18, client: c2, at: 345.748ms, f: append, value: 18 }
+  - { id: o19, client: c2, at: 346.808ms, f: append, value: 19 }
+  - { id: o20, client: c3, at: 357.999ms, f: read }
+  - { id: o21, client: c1, at: 359.795ms, f: read }
+  - { id: o22, client: c3, at: 369.266ms, f: append, value: 22 }
+  - { id: o23, client: c3, at: 414.524ms, f: read }
+  - { id: o24, client: c2, at: 430.079ms, f: append, value: 24 }
+  - { id: o25, client: c3, at: 452.71ms, f: append, value: 25 }
+  - { id: o26, client: c1, at: 488.137ms, f: append, value: 26 }
+  - { id: o27, client: c2, at: 490.113ms, f: read }
+  - { id: o28, client: c2, at: 511.109ms, f: read }
+  - { id: o29, client: c1, at: 518.961ms, f: append, value: 29 }
+  - { id: o30, client: c1, at: 525.141ms, f: read }
+  - { id: o31, client: c3, at: 579.761ms, f: append, value: 31 }
+  - { id: o32, client: c3, at: 582.034ms, f: read }
+  - { id: o33, client: c1, at: 603.007ms, f: read }
+  - { id: o34, client: c2, at: 629.982ms, f: append, value: 34 }
+  - { id: o35, client: c1, at: 630.875ms, f: append, value: 35 }
+  - { id: o36, client: c3, at: 650.262ms, f: read }
+  - { id: o37, client: c3, at: 700.999ms, f: read }
+  - { id: o38, client: c2, at: 711.248ms, f: read }
+  - { id: o39, client: c1, at: 758.722ms, f: read }
+  - { id: o40, client: c3, at: 773.48ms, f: read }
+  - { id: o41, client: c3, at: 794.5ms, f: append, value: 41 }
+  - { id: o42, client: c3, at: 823.397ms, f: read }
+  - { id: o43, client: c2, at: 917.261ms, f: append, value: 43 }
+  - { id: o44, client: c1, at: 927.575ms, f: append, value: 44 }
+  - { id: o45, client: c1, at: 936.303ms, f: append, value: 45 }
+  - { id: o46, client: c2, at: 984.948ms, f: read }
+  - { id: o47, client: c2, at: 1.010856s, f: append, value: 47 }
+  - { id: o48, client: c1, at: 1.027742s, f: read }
+  - { id: o49, client: c2, at: 1.034689s, f: read }
+  - { id: o50, client: c2, at: 1.041894s, f: append, value: 50 }
+  - { id: o51, client: c3, at: 1.063784s, f: read }
+  - { id: o52, client: c2, at: 1.074831s, f: append, value: 52 }
+  - { id: o53, client: c3, at: 1.093143s, f: append, value: 53 }
+  - { id: o54, client: c1, at: 1.119184s, f: read }
+  - { id: o55, client: c3, at: 1.170591s, f: append, value: 55 }
+  - { id: o56, client: c1, at: 1.199105s, f: append, value: 56 }
+  - { id: o57, client: c3, at: 1.217399s, f: read }
+  - { id: o58, client: c1, at: 1.256896s, f: read }
+  - { id: o59, client: c1, at: 1.279953s, f: append, value: 59 }
+  - { id: o60, client: c1, at: 1.285295s, f: append, value: 60 }
+  - { id: o61, client: c2, at: 1.286762s, f: read }
+  - { id: o62, client: c3, at: 1.317033s, f: read }
+  - { id: o63, client: c1, at: 1.322s, f: append, value: 63 }
+  - { id: o64, client: c3, at: 1.351539s, f: read }
+  - { id: o65, client: c2, at: 1.377617s, f: append, value: 65 }
+  - { id: o66, client: c2, at: 1.39517s, f: append, value: 66 }
+  - { id: o67, client: c3, at: 1.4134s, f: append, value: 67 }
+  - { id: o68, client: c2, at: 1.449487s, f: append, value: 68 }
+  - { id: o69, client: c3, at: 1.452606s, f: append, value: 69 }
+  - { id: o70, client: c2, at: 1.501387s, f: append, value: 70 }
+  - { id: o71, client: c2, at: 1.528683s, f: append, value: 71 }
+  - { id: o72, client: c1, at: 1.571054s, f: read }
+  - { id: o73, client: c2, at: 1.667103s, f: read }
+  - { id: o74, client: c2, at: 1.690922s, f: append, value: 74 }
+  - { id: o75, client: c2, at: 1.696272s, f: read }
+  - { id: o76, client: c2, at: 1.699988s, f: append, value: 76 }
+  - { id: o77, client: c2, at: 1.727382s, f: append, value: 77 }
+  - { id: o78, client: c3, at: 1.75043s, f: read }
+  - { id: o79, client: c1, at: 1.756449s, f: append, value: 79 }
+  - { id: o80, client: c1, at: 1.765625s, f: append, value: 80 }
+  - { id: o81, client: c3, at: 1.768897s, f: append, value: 81 }
+  - { id: o82, client: c2, at: 1.815198s, f: append, value: 82 }
+  - { id: o83, client: c3, at: 1.888248s, f: read }
+  - { id: o84, client: c1, at: 1.934787s, f: append, value: 84 }
+  - { id: o85, client: c2, at: 1.956329s, f: read }
+  - { id: o86, client: c2, at: 1.968336s, f: read }
+  - { id: o87, client: c3, at: 1.971011s, f: append, value: 87 }
+  - { id: o88, client: c2, at: 1.973254s, f: append, value: 88 }
+  - { id: o89, client: c2, at: 1.976892s, f: append, value: 89 }
+  - { id: o90, client: c3, at: 1.97759s, f: append, value: 90 }
+  - { id: o91, client: c3, at: 1.978768s, f: read }
+  - { id: o92, client: c1, at: 1.990079s, f: append, value: 92 }
+  - { id: o93, client: c2, at: 1.990641s, f: append, value: 93 }
+  - { id: o94, client: c3, at: 1.991188s, f: append, value: 94 }
+  - { id: o95, client: c3, at: 2.036792s, f: read }
+  - { id: o96, client: c1, at: 2.0555s, f: read }
+  - { id: o97, client: c2, at: 2.075697s, f: read }
+  - { id: o98, client: c2, at: 2.095057s, f: read }
+  - { id: o99, client: c2, at: 2.100234s, f: read }
+  - { id: o100, client: c1, at: 2.105732s, f: read }
+  - { id: o101, client: c3, at: 2.123091s, f: read }
+  - { id: o102, client: c2, at: 2.146073s, f: append, value: 102 }
+  - { id: o103, client: c2, at: 2.171674s, f: append, value: 103 }
+  - { id: o104, client: c3, at: 2.175875s, f: append, value: 104 }
+  - { id: o105, client: c1, at: 2.208172s, f: append, value: 105 }
+  - { id: o106, client: c1, at: 2.216517s, f: append, value: 106 }
+  - { id: o107, client: c1, at: 2.230194s, f: read }
+  - { id: o108, client: c3, at: 2.255319s, f: append, value: 108 }
+  - { id: o109, client: c3, at: 2.257314s, f: append, value: 109 }
+  - { id: o110, client: c1, at: 2.271257s, f: append, value: 110 }
+  - { id: o111, client: c2, at: 2.287298s, f: append, value: 111 }
+  - { id: o112, client: c3, at: 2.291592s, f: append, value: 112 }
+  - { id: o113, client: c3, at: 2.29619s, f: read }
+  - { id: o114, client: c1, at: 2.320551s, f: read }
+  - { id: o115, client: c1, at: 2.340906s, f: append, value: 115 }
+  - { id: o116, client: c2, at: 2.343881s, f: append, value: 116 }
+  - { id: o117, client: c1, at: 2.352651s, f: read }
+  - { id: o118, client: c3, at: 2.36691s, f: read }
+  - { id: o119, client: c1, at: 2.383936s, f: append, value: 119 }
+  - { id: o120, client: c3, at: 2.434715s, f: read }
+  - { id: o121, client: c2, at: 2.474703s, f: append, value: 121 }
+  - { id: o122, client: c2, at: 2.520181s, f: read }
+  - { id: o123, client: c2, at: 2.526252s, f: read }
+  - { id: o124, client: c3, at: 2.533147s, f: read }
+  - { id: o125, client: c3, at: 2.560608s, f: read }
+  - { id: o126, client: c2, at: 2.560844s, f: read }
+  - { id: o127, client: c1, at: 2.565139s, f: read }
+  - { id: o128, client: c3, at: 2.604622s, f: append, value: 128 }
+  - { id: o129, client: c1, at: 2.638128s, f: append, value: 129 }
+  - { id: o130, client: c3, at: 2.646317s, f: append, value: 130 }
+  - { id: o131, client: c3, at: 2.656911s, f: append, value: 131 }
+  - { id: o132, client: c3, at: 2.659489s, f: read }
+  - { id: o133, client: c1, at: 2.666029s, f: read }
+  - { id: o134, client: c2, at: 2.712706s, f: append, value: 134 }
+  - { id: o135, client: c2, at: 2.723822s, f: read }
+  - { id: o136, client: c2, at: 2.73065s, f: append, value: 136 }
+  - { id: o137, client: c3, at: 2.733268s, f: append, value: 137 }
+  - { id: o138, client: c3, at: 2.737196s, f: append, value: 138 }
+  - { id: o139, client: c1, at: 2.751354s, f: read }
+  - { id: o140, client: c2, at: 2.765073s, f: read }
+  - { id: o141, client: c1, at: 2.840046s, f: append, value: 141 }
+  - { id: o142, client: c3, at: 2.841803s, f: read }
+  - { id: o143, client: c2, at: 2.854393s, f: append, value: 143 }
+  - { id: o144, client: c2, at: 2.86973s, f: read }
+  - { id: o145, client: c1, at: 2.878662s, f: read }
+  - { id: o146, client: c1, at: 2.896182s, f: append, value: 146 }
+  - { id: o147, client: c3, at: 2.898002s, f: append, value: 147 }
+  - { id: o148, client: c3, at: 2.995621s, f: read }
+  - { id: o149, client: c3, at: 3.005262s, f: read }
+  - { id: o150, client: c3, at: 3.016928s, f: append, value: 150 }
+  - { id: o151, client: c3, at: 3.025537s, f: read }
+  - { id: o152, client: c3, at: 3.046262s, f: append, value: 152 }
+  - { id: o153, client: c1, at: 3.055164s, f: read }
+  - { id: o154, client: c3, at: 3.073578s, f: append, value: 154 }
+  - { id: o155, client: c1, at: 3.083306s, f: append, value: 155 }
+  - { id: o156, client: c2, at: 3.102897s, f: read }
+  - { id: o157, client: c1, at: 3.105785s, f: append, value: 157 }
+  - { id: o158, client: c1, at: 3.137962s, f: read }
+  - { id: o159, client: c2, at: 3.145701s, f: read }
+  - { id: o160, client: c2, at: 3.150742s, f: append, value: 160 }
+  - { id: o161, client: c2, at: 3.21443s, f: append, value: 161 }
+  - { id: o162, client: c2, at: 3.31948s, f: read }
+  - { id: o163, client: c1, at: 3.323623s, f: append, value: 163 }
+  - { id: o164, client: c2, at: 3.328974s, f: append, value: 164 }
+  - { id: o165, client: c2, at: 3.33771s, f: read }
+  - { id: o166, client: c1, at: 3.356851s, f: read }
+  - { id: o167, client: c2, at: 3.361322s, f: append, value: 167 }
+  - { id: o168, client: c2, at: 3.377048s, f: read }
+  - { id: o169, client: c3, at: 3.418093s, f: read }
+  - { id: o170, client: c1, at: 3.425771s, f: read }
+  - { id: o171, client: c1, at: 3.496931s, f: append, value: 171 }
+  - { id: o172, client: c3, at: 3.522957s, f: append, value: 172 }
+  - { id: o173, client: c1, at: 3.525949s, f: read }
+  - { id: o174, client: c1, at: 3.534696s, f: append, value: 174 }
+  - { id: o175, client: c2, at: 3.549297s, f: read }
+  - { id: o176, client: c3, at: 3.571091s, f: append, value: 176 }
+  - { id: o177, client: c1, at: 3.590636s, f: append, value: 177 }
+  - { id: o178, client: c2, at: 3.603724s, f: read }
+  - { id: o179, client: c2, at: 3.617528s, f: read }
+  - { id: o180, client: c3, at: 3.625899s, f: read }
+  - { id: o181, client: c3, at: 3.626006s, f: read }
+  - { id: o182, client: c3, at: 3.636593s, f: append, value: 182 }
+  - { id: o183, client: c2, at: 3.701389s, f: append, value: 183 }
+  - { id: o184, client: c3, at: 3.749443s, f: append, value: 184 }
+  - { id: o185, client: c2, at: 3.793901s, f: append, value: 185 }
+  - { id: o186, client: c3, at: 3.799236s, f: append, value: 186 }
+  - { id: o187, client: c2, at: 3.827147s, f: append, value: 187 }
+  - { id: o188, client: c1, at: 3.85203s, f: read }
+  - { id: o189, client: c1, at: 3.881407s, f: read }
+  - { id: o190, client: c2, at: 3.882219s, f: append, value: 190 }
+  - { id: o191, client: c2, at: 3.924882s, f: append, value: 191 }
+  - { id: o192, client: c1, at: 3.9282s, f: append, value: 192 }
+  - { id: o193, client: c2, at: 3.928216s, f: read }
+  - { id: o194, client: c1, at: 3.944617s, f: read }
+  - { id: o195, client: c1, at: 3.946478s, f: read }
+  - { id: o196, client: c3, at: 3.949452s, f: append, value: 196 }
+  - { id: o197, client: c3, at: 3.956004s, f: read }
+  - { id: o198, client: c2, at: 3.967084s, f: append, value: 198 }
+  - { id: o199, client: c3, at: 3.969165s, f: append, value: 199 }
+  - { id: o200, client: c1, at: 3.983927s, f: append, value: 200 }

@@ -1,0 +1,232 @@
+# records-prefix is violated: hole: c1 added 20 and was acknowledged, but c2's "read -> [14,17,2,3,33,56,60,7]" lacks it, whereas 33, which c2's "append 33 -> ok" added later, survived the same restart.
+format: 6
+description: leveldb-193-general
+app: "./compacting.app.ts"
+env: { NO_SYNC: "yes" }
+nodes: [db]
+clients: { names: [c1, c2, c3], target: any, try: 500ms, timeout: 500ms, retry: false }
+workload:
+  records: { operations: 100, within: 4s }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: first
+settle: 20s
+check: [records-prefix]
+expect: valid
+seed: 15
+heal: 4.02s
+faults:
+  - { name: tolerated-slow-sync.1, slow-sync: db, extra: 196.527ms, before: { step: rare, by: db, nth: 1, from: 353.333ms }, for: 500ms }
+  - { name: tolerated-slow-sync.3, slow-sync: db, extra: 68.706ms, before: { step: rare, by: db, nth: 1, from: 1.353333s }, for: 500ms }
+  - { name: tolerated-slow-sync.5, slow-sync: db, extra: 64.81ms, before: { step: rare, by: db, nth: 1, from: 2.353333s }, for: 500ms }
+  - { name: tolerated-slow-sync.7, slow-sync: db, extra: 161.679ms, before: { step: rare, by: db, nth: 1, from: 3.353333s }, for: 500ms }
+  - { name: tolerated-power-cut-all.2, power-cut: db, clients: reset, between: handlers, at: 853.333ms, for: 6.767ms }
+  - { name: tolerated-kill.4, kill: db, between: handlers, at: 1.853333s, for: 9.193ms }
+  - { name: tolerated-power-cut-mid-send.6, power-cut: db, clients: reset, between: handlers, at: 2.853333s, for: 9.929ms }
+  - { name: tolerated-kill-all.8, kill: db, between: handlers, at: 3.853333s, for: 3.472ms }
+plan:
+  - { id: o1, client: c3, at: 25.325ms, f: read }
+  - { id: o2, client: c2, at: 65.865ms, f: append, value: 2 }
+  - { id: o3, client: c3, at: 76.081ms, f: append, value: 3 }
+  - { id: o4, client: c2, at: 192.048ms, f: read }
+  - { id: o5, client: c2, at: 215.61ms, f: read }
+  - { id: o6, client: c2, at: 251.742ms, f: read }
+  - { id: o7, client: c2, at: 254.017ms, f: append, value: 7 }
+  - { id: o8, client: c2, at: 278.794ms, f: read }
+  - { id: o9, client: c2, at: 326.296ms, f: read }
+  - { id: o10, client: c2, at: 335.209ms, f: read }
+  - { id: o11, client: c2, at: 360.564ms, f: read }
+  - { id: o12, client: c3, at: 404.498ms, f: read }
+  - { id: o13, client: c2, at: 417.121ms, f: read }
+  - { id: o14, client: c2, at: 450.709ms, f: append, value: 14 }
+  - { id: o15, client: c2, at: 490.336ms, f: read }
+  - { id: o16, client: c1, at: 490.558ms, f: read }
+  - { id: o17, client: c1, at: 501.979ms, f: append, value: 17 }
+  - { id: o18, client: c3, at: 508.165ms, f: read }
+  - { id: o19, client: c3, at: 515.981ms, f: read }
+  - { id: o20, client: c1, at: 521.498ms, f: append, value: 20 }
+  - { id: o21, client: c2, at: 533.184ms, f: append, value: 21 }
+  - { id: o22, client: c2, at: 551.035ms, f: append, value: 22 }
+  - { id: o23, client: c1, at: 559.959ms, f: append, value: 23 }
+  - { id: o24, client: c2, at: 569.566ms, f: append, value: 24 }
+  - { id: o25, client: c3, at: 595.728ms, f: append, value: 25 }
+  - { id: o26, client: c1, at: 625.486ms, f: read }
+  - { id: o27, client: c2, at: 646.636ms, f: append, value: 27 }
+  - { id: o28, client: c3, at: 649.578ms, f: read }
+  - { id: o29, client: c1, at: 679.385ms, f: read }
+  - { id: o30, client: c3, at: 682.221ms, f: read }
+  - { id: o31, client: c3, at: 758.662ms, f: append, value: 31 }
+  - { id: o32, client: c3, at: 770.793ms, f: read }
+  - { id: o33, client: c2, at: 822.956ms, f: append, value: 33 }
+  - { id: o34, client: c1, at: 829.828ms, f: read }
+  - { id: o35, client: c1, at: 837.881ms, f: read }
+  - { id: m3, client: c1, at: 839.752ms, f: compact, maintenance: true }
+  - { id: o36, client: c1, at: 881.287ms, f: read }
+  - { id: o37, client: c1, at: 915.295ms, f: read }
+  - { id: o38, client: c2, at: 926.056ms, f: read }
+  - { id: m1, client: c2, at: 926.056ms, f: compact, maintenance: true }
+  - { id: o39, client: c2, at: 973.467ms, f: read }
+  - { id: o40, client: c1, at: 1.018113s, f: append, value: 40 }
+  - { id: o41, client: c1, at: 1.02163s, f: append, value: 41 }
+  - { id: o42, client: c3, at: 1.035646s, f: read }
+  - { id: o43, client: c1, at: 1.045697s, f: append, value: 43 }
+  - { id: o44, client: c1, at: 1.053501s, f: read }
+  - { id: o45, client: c3, at: 1.075166s, f: read }
+  - { id: o46, client: c2, at: 1.080822s, f: read }
+  - { id: o47, client: c3, at: 1.098948s, f: read }
+  - { id: o48, client: c2, at: 1.13519s, f: append, value: 48 }
+  - { id: o49, client: c1, at: 1.227638s, f: append, value: 49 }
+  - { id: o50, client: c2, at: 1.265198s, f: read }
+  - { id: o51, client: c2, at: 1.278542s, f: read }
+  - { id: o52, client: c2, at: 1.28594s, f: append, value: 52 }
+  - { id: o53, client: c1, at: 1.286129s, f: append, value: 53 }
+  - { id: o54, client: c1, at: 1.310174s, f: append, value: 54 }
+  - { id: o55, client: c1, at: 1.314365s, f: read }
+  - { id: o56, client: c1, at: 1.361839s, f: append, value: 56 }
+  - { id: o57, client: c2, at: 1.379714s, f: read }
+  - { id: o58, client: c3, at: 1.388573s, f: append, value: 58 }
+  - { id: o59, client: c3, at: 1.409743s, f: read }
+  - { id: o60, client: c2, at: 1.424617s, f: append, value: 60 }
+  - { id: o61, client: c2, at: 1.439075s, f: read }
+  - { id: o62, client: c2, at: 1.487294s, f: read }
+  - { id: o63, client: c1, at: 1.506709s, f: read }
+  - { id: o64, client: c2, at: 1.519637s, f: read }
+  - { id: o65, client: c2, at: 1.522789s, f: append, value: 65 }
+  - { id: o66, client: c1, at: 1.542302s, f: append, value: 66 }
+  - { id: o67, client: c2, at: 1.548992s, f: append, value: 67 }
+  - { id: o68, client: c2, at: 1.553625s, f: read }
+  - { id: o69, client: c3, at: 1.580889s, f: read }
+  - { id: o70, client: c1, at: 1.592199s, f: append, value: 70 }
+  - { id: o71, client: c3, at: 1.647652s, f: read }
+  - { id: o72, client: c3, at: 1.683683s, f: read }
+  - { id: o73, client: c3, at: 1.698341s, f: append, value: 73 }
+  - { id: o74, client: c3, at: 1.708538s, f: append, value: 74 }
+  - { id: o75, client: c3, at: 1.750611s, f: append, value: 75 }
+  - { id: o76, client: c3, at: 1.822062s, f: read }
+  - { id: o77, client: c3, at: 1.832097s, f: read }
+  - { id: m4, client: c3, at: 1.848944s, f: compact, maintenance: true }
+  - { id: o78, client: c3, at: 1.882219s, f: read }
+  - { id: o79, client: c2, at: 1.887844s, f: read }
+  - { id: o80, client: c3, at: 1.888235s, f: read }
+  - { id: o81, client: c2, at: 1.888341s, f: append, value: 81 }
+  - { id: o82, client: c2, at: 1.899843s, f: read }
+  - { id: o83, client: c1, at: 1.918264s, f: read }
+  - { id: o84, client: c1, at: 1.930625s, f: read }
+  - { id: o85, client: c3, at: 1.935383s, f: read }
+  - { id: o86, client: c3, at: 1.935863s, f: append, value: 86 }
+  - { id: o87, client: c2, at: 1.947412s, f: append, value: 87 }
+  - { id: o88, client: c3, at: 1.970881s, f: append, value: 88 }
+  - { id: o89, client: c2, at: 1.976704s, f: read }
+  - { id: o90, client: c2, at: 2.029062s, f: read }
+  - { id: o91, client: c3, at: 2.045979s, f: read }
+  - { id: o92, client: c3, at: 2.062831s, f: append, value: 92 }
+  - { id: o93, client: c2, at: 2.088358s, f: append, value: 93 }
+  - { id: o94, client: c1, at: 2.09504s, f: append, value: 94 }
+  - { id: o95, client: c1, at: 2.185588s, f: read }
+  - { id: o96, client: c1, at: 2.205417s, f: read }
+  - { id: o97, client: c3, at: 2.216984s, f: read }
+  - { id: o98, client: c3, at: 2.248457s, f: append, value: 98 }
+  - { id: o99, client: c1, at: 2.258897s, f: append, value: 99 }
+  - { id: o100, client: c2, at: 2.271463s, f: read }
+  - { id: o101, client: c2, at: 2.289593s, f: append, value: 101 }
+  - { id: o102, client: c3, at: 2.319733s, f: append, value: 102 }
+  - { id: o103, client: c2, at: 2.321565s, f: read }
+  - { id: o104, client: c2, at: 2.328497s, f: read }
+  - { id: o105, client: c2, at: 2.370531s, f: read }
+  - { id: o106, client: c2, at: 2.406617s, f: append, value: 106 }
+  - { id: o107, client: c3, at: 2.412104s, f: append, value: 107 }
+  - { id: o108, client: c1, at: 2.425824s, f: read }
+  - { id: o109, client: c3, at: 2.426833s, f: read }
+  - { id: o110, client: c3, at: 2.438796s, f: append, value: 110 }
+  - { id: o111, client: c1, at: 2.445313s, f: read }
+  - { id: o112, client: c2, at: 2.527308s, f: append, value: 112 }
+  - { id: o113, client: c2, at: 2.528985s, f: append, value: 113 }
+  - { id: o114, client: c1, at: 2.551438s, f: append, value: 114 }
+  - { id: o115, client: c3, at: 2.558278s, f: read }
+  - { id: o116, client: c1, at: 2.56355s, f: read }
+  - { id: o117, client: c1, at: 2.584569s, f: append, value: 117 }
+  - { id: o118, client: c3, at: 2.650253s, f: read }
+  - { id: o119, client: c3, at: 2.65099s, f: read }
+  - { id: o120, client: c1, at: 2.66192s, f: read }
+  - { id: o121, client: c2, at: 2.66445s, f: read }
+  - { id: o122, client: c1, at: 2.693397s, f: append, value: 122 }
+  - { id: o123, client: c1, at: 2.694671s, f: read }
+  - { id: o124, client: c2, at: 2.706908s, f: append, value: 124 }
+  - { id: o125, client: c3, at: 2.713419s, f: read }
+  - { id: o126, client: c1, at: 2.735988s, f: append, value: 126 }
+  - { id: o127, client: c3, at: 2.756913s, f: read }
+  - { id: o128, client: c3, at: 2.77255s, f: append, value: 128 }
+  - { id: o129, client: c1, at: 2.773152s, f: read }
+  - { id: o130, client: c1, at: 2.774379s, f: append, value: 130 }
+  - { id: o131, client: c3, at: 2.78641s, f: append, value: 131 }
+  - { id: o132, client: c3, at: 2.797094s, f: append, value: 132 }
+  - { id: o133, client: c3, at: 2.808667s, f: read }
+  - { id: o134, client: c2, at: 2.81243s, f: read }
+  - { id: o135, client: c1, at: 2.813245s, f: read }
+  - { id: o136, client: c1, at: 2.816224s, f: append, value: 136 }
+  - { id: o137, client: c3, at: 2.827597s, f: append, value: 137 }
+  - { id: o138, client: c3, at: 2.83056s, f: read }
+  - { id: m5, client: c1, at: 2.843368s, f: compact, maintenance: true }
+  - { id: o139, client: c3, at: 2.843563s, f: append, value: 139 }
+  - { id: o140, client: c1, at: 2.895974s, f: read }
+  - { id: o141, client: c1, at: 2.897039s, f: append, value: 141 }
+  - { id: o142, client: c2, at: 2.929743s, f: read }
+  - { id: o143, client: c3, at: 2.93728s, f: append, value: 143 }
+  - { id: o144, client: c3, at: 2.951152s, f: append, value: 144 }
+  - { id: o145, client: c1, at: 2.989835s, f: append, value: 145 }
+  - { id: o146, client: c2, at: 3.007442s, f: append, value: 146 }
+  - { id: o147, client: c3, at: 3.045456s, f: append, value: 147 }
+  - { id: o148, client: c1, at: 3.063486s, f: append, value: 148 }
+  - { id: o149, client: c2, at: 3.113187s, f: read }
+  - { id: o150, client: c2, at: 3.133527s, f: read }
+  - { id: o151, client: c2, at: 3.209876s, f: read }
+  - { id: o152, client: c2, at: 3.221282s, f: read }
+  - { id: o153, client: c3, at: 3.23493s, f: append, value: 153 }
+  - { id: o154, client: c2, at: 3.270136s, f: read }
+  - { id: o155, client: c2, at: 3.272022s, f: append, value: 155 }
+  - { id: o156, client: c3, at: 3.282125s, f: append, value: 156 }
+  - { id: o157, client: c2, at: 3.30841s, f: append, value: 157 }
+  - { id: o158, client: c3, at: 3.319224s, f: read }
+  - { id: o159, client: c1, at: 3.31975s, f: append, value: 159 }
+  - { id: o160, client: c1, at: 3.325279s, f: read }
+  - { id: o161, client: c1, at: 3.336544s, f: append, value: 161 }
+  - { id: o162, client: c3, at: 3.373656s, f: append, value: 162 }
+  - { id: o163, client: c3, at: 3.380373s, f: append, value: 163 }
+  - { id: o164, client: c1, at: 3.398063s, f: read }
+  - { id: o165, client: c1, at: 3.406791s, f: append, value: 165 }
+  - { id: o166, client: c3, at: 3.415669s, f: read }
+  - { id: o167, client: c2, at: 3.453346s, f: read }
+  - { id: o168, client: c1, at: 3.495301s, f: read }
+  - { id: o169, client: c1, at: 3.514298s, f: read }
+  - { id: o170, client: c1, at: 3.520208s, f: read }
+  - { id: o171, client: c1, at: 3.522035s, f: append, value: 171 }
+  - { id: o172, client: c1, at: 3.546815s, f: append, value: 172 }
+  - { id: o173, client: c1, at: 3.589178s, f: read }
+  - { id: o174, client: c3, at: 3.611113s, f: read }
+  - { id: o175, client: c2, at: 3.647302s, f: append, value: 175 }
+  - { id: o176, client: c2, at: 3.661829s, f: read }
+  - { id: o177, client: c2, at: 3.6724s, f: append, value: 177 }
+  - { id: o178, client: c1, at: 3.684631s, f: append, value: 178 }
+  - { id: o179, client: c3, at: 3.69927s, f: read }
+  - { id: o180, client: c3, at: 3.709693s, f: append, value: 180 }
+  - { id: o181, client: c2, at: 3.732835s, f: append, value: 181 }
+  - { id: o182, client: c2, at: 3.733541s, f: append, value: 182 }
+  - { id: o183, client: c3, at: 3.741111s, f: read }
+  - { id: o184, client: c2, at: 3.766408s, f: append, value: 184 }
+  - { id: m6, client: c2, at: 3.803047s, f: compact, maintenance: true }
+  - { id: o185, client: c2, at: 3.818703s, f: read }
+  - { id: o186, client: c3, at: 3.827997s, f: append, value: 186 }
+  - { id: o187, client: c1, at: 3.87581s, f: read }
+  - { id: o188, client: c2, at: 3.886221s, f: append, value: 188 }
+  - { id: o189, client: c2, at: 3.897227s, f: read }
+  - { id: o190, client: c2, at: 3.914773s, f: append, value: 190 }
+  - { id: o191, client: c2, at: 3.919873s, f: read }
+  - { id: o192, client: c2, at: 3.921071s, f: read }
+  - { id: o193, client: c2, at: 3.924719s, f: append, value: 193 }
+  - { id: o194, client: c2, at: 3.931497s, f: append, value: 194 }
+  - { id: o195, client: c3, at: 3.938283s, f: read }
+  - { id: o196, client: c1, at: 3.96712s, f: read }
+  - { id: o197, client: c2, at: 3.968795s, f: read }
+  - { id: o198, client: c3, at: 3.978329s, f: read }
+  - { id: o199, client: c3, at: 3.986275s, f: append, value: 199 }
+  - { id: o200, client: c2, at: 4.016129s, f: append, value: 200 }
+  - { id: m2, client: c2, at: 4.016129s, f: compact, maintenance: true }
