@@ -4,6 +4,7 @@ import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts"
 import type { ServerRequests } from "../check/checkers/recording.ts";
 import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
+import type { FoundFailure } from "../run/failure/failure.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { type CountedRemark, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
@@ -16,6 +17,7 @@ import { assertionNotes } from "./servers/assertion-notes.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { searchNotes } from "./servers/search-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
+import { isUnfinished } from "./unfinished-runs.ts";
 
 type Results = Pick<
   Campaign,
@@ -130,4 +132,15 @@ function trafficNotes({ runs, valid, operations: { asked, ok, fail, info }, metr
     `only ${started} of ${asked} operations ran, because each client waits for a response before its next request; add \`clients\`, or delay only the messages between nodes, as in network: { links: { node -> node: 100ms } }`,
     figures,
   ];
+}
+
+/** For the unshrunk failures of Linux servers whose trace is not that of the run that failed. */
+export function otherRunNotes(failures: readonly FoundFailure[]): string[] {
+  return failures.flatMap(({ seed, shrinkRuns, run, foundDigest, violation }) => {
+    const isComparable = shrinkRuns === 0 && run.activity !== undefined && violation.check !== "determinism";
+    if (!isComparable || isUnfinished(run) || run.digest === foundDigest) return [];
+    return warning(
+      `seed ${seed} gave another run when it was traced, as it may on another computer, so its story may not show the violation`,
+    );
+  });
 }

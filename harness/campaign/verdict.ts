@@ -5,6 +5,7 @@ import { exitStatus as exitStatusChecker } from "../check/checkers/exit-status.t
 import { defaultExercisedPpm, describeCoverage, exercisedShare } from "../check/coverage.ts";
 import { type Code, codes } from "../codes.ts";
 import { limits } from "../run/metrics/figures.ts";
+import { repeatedBoots } from "../run/metrics/search.ts";
 import { isPromised, type Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
@@ -22,7 +23,7 @@ import type { Campaign, Failure } from "./campaign.ts";
 import { upgradeNotes, whyUpgradeUntested } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { holdsBySilence } from "./never.ts";
-import { notesOf } from "./notes.ts";
+import { notesOf, otherRunNotes } from "./notes.ts";
 import { coveredFiles } from "./servers/coverage.ts";
 import { unaskedServers } from "./servers/requests.ts";
 import { thoroughnessOf } from "./thoroughness.ts";
@@ -86,8 +87,12 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const cutShort = isCutShort ? `; cut short by --time after only ${totals.runs} of ${end.cutShortOf} runs` : "";
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const asksAllServers = unaskedServers(totals.serverRequests).length === 0;
-  const thoroughness = asksAllServers && verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
-  const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
+  // A bug may depend on the boot, so the runs that share one count once.
+  const repeated = repeatedBoots(totals.metrics.search);
+  const independentRuns = totals.counts.valid - repeated;
+  const thoroughness = asksAllServers && verdict === "as expected" ? thoroughnessOf(scenario, independentRuns) : undefined;
+  const forecast =
+    thoroughness && canForecast(scenario) ? forecastOf(totals.runs - repeated, totals.behaviours?.result().count) : undefined;
   const results = totals.results();
   const unchecked = verdict === "as expected" ? uncheckedWarning(prepared) : undefined;
   const blocks = scenario.explicit === undefined ? totals.metrics.servers?.blocks : undefined;
@@ -108,6 +113,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
         notes: [
           ...(unchecked === undefined ? [] : [warning(unchecked)]),
           ...upgradeNotes(scenario, totals),
+          ...otherRunNotes(failures),
           ...(results.notes ?? []),
         ],
       },

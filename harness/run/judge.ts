@@ -128,7 +128,10 @@ function searchOf(prepared: Prepared, plan: Plan, recording: Recording): Pick<Ru
   if (world.hasCompleteServers !== true && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
   const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs } = recording;
   const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
-  return { search: { profiles, longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs), steps } };
+  const boots = plan.bootSeed === undefined ? {} : { sharedBoots: { [plan.bootSeed]: 1 } };
+  return {
+    search: { ...boots, profiles, longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs), steps },
+  };
 }
 
 function heldAssertions({ activity }: Recording): string[] {

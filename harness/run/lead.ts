@@ -6,6 +6,7 @@ import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import { withEachCommandOnce } from "./planner/commands.ts";
+import { isBootWorthSharing } from "./planner/shared-boots.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
 import { setUpFailure } from "./set-up.ts";
@@ -24,6 +25,8 @@ export interface StartUp {
   readonly leadUs: number;
   /** Whether the system is a program that ends. Its faults count from its start. */
   readonly ends: boolean;
+  /** See planner/shared-boots.ts. */
+  readonly sharesBoot?: boolean;
 }
 
 export function measureStartUp(prepared: Prepared): StartUp {
@@ -97,7 +100,8 @@ function durationsOfCommands({ history, endUs }: Recording): Record<string, numb
   return Object.fromEntries(entries);
 }
 
-function startUpOf({ readyAtUs = 0, program }: Recording): StartUp {
+function startUpOf(recording: Recording): StartUp {
+  const { readyAtUs = 0, program } = recording;
   const leadUs = readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
-  return { leadUs, ends: program !== undefined };
+  return { leadUs, ends: program !== undefined, sharesBoot: isBootWorthSharing(recording) };
 }

@@ -25,6 +25,7 @@ import { planCommands } from "./planner/commands.ts";
 import { withoutTolerated } from "./planner/draft.ts";
 import { fromStart } from "./planner/from-start.ts";
 import { addMaintenance } from "./planner/maintenance.ts";
+import { withSharedBoot } from "./planner/shared-boots.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { withSecrets } from "./secrets.ts";
@@ -79,8 +80,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     (shared.single ??= makeSingleDryRun(forDryRuns(), (seed) => maintained(withoutTolerated(scenario, planOfSeed(seed)), seed)));
   const startUp = (): StartUp => (measured ??= hasSingleDryRun ? singleDryRun().startUp : measureStartUp(forDryRuns()));
   const leadUs = (): number => startUp().leadUs;
-  const timed = (plan: Plan, seed: number): Plan =>
-    postponed(startUp().ends ? fromStart(site, plan, new Chance("from start", seed)) : plan, leadUs());
+  const timed = (plan: Plan, seed: number): Plan => afterStartUp(prepared, site, startUp(), plan, seed);
   const found = (seed: number): Plan | undefined => {
     const findings = workload.findings?.(reruns) ?? [];
     const operations = findings.at((seed - 1) % findings.length);
@@ -181,6 +181,12 @@ function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catal
     ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
     ...(scenario.promises ?? []).map((shape) => promise(shape)),
   ];
+}
+
+/** Fits a plan to the way in which the system starts. */
+function afterStartUp(prepared: Prepared, site: Site, startUp: StartUp, plan: Plan, seed: number): Plan {
+  const later = postponed(startUp.ends ? fromStart(site, plan, new Chance("from start", seed)) : plan, startUp.leadUs);
+  return startUp.sharesBoot === true ? withSharedBoot(prepared, later, seed) : later;
 }
 
 /** Faults are generated for a cluster, so each size has plans of its own. */

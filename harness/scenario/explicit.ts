@@ -17,7 +17,7 @@ import type { ScenarioFile } from "./schema.ts";
 import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
-const keys = ["seed", "heal", "plan", "inputs"] as const;
+const keys = ["seed", "boot-seed", "heal", "plan", "inputs"] as const;
 
 /** Whether the file is explicit. Reports a file that has only some of the keys of one. */
 export function isExplicit(file: ScenarioFile, report: Report): boolean {
@@ -91,7 +91,8 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   });
   const withinUs = workloadOf(scenario, catalogue).withinUs(scenario.workload.settings);
   const healAtUs = file.heal === undefined ? healAt(withinUs, faults, scenario.faults) : parseDuration(file.heal)!;
-  return { operations, faults, healAtUs };
+  const bootSeed = file["boot-seed"];
+  return { operations, faults, healAtUs, ...(bootSeed !== undefined && { bootSeed }) };
 }
 
 function readOperation(raw: object, path: Path, report: Report): Op {

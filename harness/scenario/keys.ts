@@ -49,6 +49,7 @@ const keys = {
   cases: "file",
   matrix: "file",
   seed: "file",
+  "boot-seed": "file",
   heal: "file",
   plan: "file",
   inputs: "file",

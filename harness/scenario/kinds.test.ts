@@ -250,6 +250,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("format: 1", "seed: 1.5", "plan: []"),
     lines("format: 1", "seed: one", "plan: []"),
   ],
+  "boot-seed": [
+    lines(...explicit, "boot-seed: 2"),
+    lines("boot-seed: 2"),
+    lines(...explicit, "boot-seed: 1.5"),
+    lines(...explicit, "boot-seed: one"),
+  ],
   heal: [lines(...explicit, "heal: 3s"), lines("heal: 3s"), lines(...explicit, "heal: 3"), lines(...explicit, "heal: soon")],
   inputs: [
     lines(...explicit, "inputs: { processor: a, files: { /app/server: b } }"),
@@ -455,6 +461,10 @@ test("every key of a file", () => {
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
       4:7: seed: expected a whole number such as 408, found the number 1.5.
       4:7: seed: expected a whole number such as 408, found the text "one".
+    boot-seed
+      3:1: boot-seed: only an explicit scenario has this key; add "format: 3", or remove the key.
+      6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
+      6:12: boot-seed: expected a whole number such as 2, found the text "one".
     heal
       3:1: heal: only an explicit scenario has this key; add "format: 3", or remove the key.
       6:7: heal: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.

@@ -173,7 +173,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     start: doc(
       z.enum(["first", "warm"]),
-      "For Go servers and executables. warm: what they wrote before they were ready is on disk, as in a cluster that has been up for a while. first: a power cut can lose it. Default: first for every seventh seed.",
+      "For Go servers and executables. warm: what they wrote before they were ready is on disk, as in a cluster that has been up for a while. first: a power cut can lose it. Default: first for every seventh seed. With either value, no seeds share a boot.",
       "warm",
     ).optional(),
     date: doc(
@@ -240,6 +240,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, the current one for apps and programs, every server must serve again at the end of the run, and every exit of a process is judged.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
+    "boot-seed": doc(
+      z.int(),
+      "Explicit scenarios: the seed until the app is ready, if the run shared its boot with others (default: seed).",
+      2,
+    ).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
     plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),
     inputs: doc(

@@ -130,9 +130,11 @@ export function regressionScenarios(
   };
   const replay: Scenario = { ...base, from: seed, runs: 1, reach: one.stale === "fail" ? one.reach : [], regression: true };
   if (around === 0) return [replay];
+  // Changed code may elect another leader in the saved boot, so each nearby run has its own.
+  const ownBoots = base.explicit && { explicit: { seed, plan: { ...base.explicit.plan, bootSeed: undefined } } };
   // With a planted bug, nearby runs may or may not fail, so only a valid scenario is searched nearby.
   return base.expect.kind === "valid"
-    ? [replay, { ...base, name: `${base.name}.around`, from: seed + 1, runs: around, regression: true }]
+    ? [replay, { ...base, name: `${base.name}.around`, ...ownBoots, from: seed + 1, runs: around, regression: true }]
     : [replay];
 }
 

@@ -263,6 +263,8 @@ export interface Plan {
   readonly faults: readonly PlannedFault[];
   /** Instead of the scenario's. */
   readonly options?: Options;
+  /** Takes the place of the run's seed until the system is ready. */
+  readonly bootSeed?: number | undefined;
   /** When all faults end. */
   readonly healAtUs: number;
 }

@@ -2,7 +2,7 @@
 
 import type { Op, RecordedOperation, Recording } from "../check/checkers/recording.ts";
 import type { ClusterView, NodeId } from "../protocol.ts";
-import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";
+import { type ClientOperation, Cluster, type Roots, roots, setGuards } from "../sim/index.ts";
 import { deadlockIn, type NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
@@ -139,6 +139,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     const endStartFaults = scheduleFaults(setup, cluster, withStartFaults(plan, true));
     cluster.boot();
     variation.start?.(cluster);
+    if (plan.bootSeed !== undefined) cluster.reroot(rootsOf(seed, options));
     if (options.untilReady === true) return recording();
     const start = startOf(setup, seed);
     if (start !== undefined) cluster.endStartUp(start === "warm");
@@ -318,6 +319,11 @@ function firstFaultOf({ faults }: Setup, plan: Plan): number {
   );
 }
 
+function rootsOf(seed: number, { diskSalt = 0 }: WorldOptions): Roots {
+  const own = roots(seed);
+  return { ...own, disks: (own.disks + diskSalt) >>> 0 };
+}
+
 function createCluster(
   setup: Setup,
   plan: Plan,
@@ -345,10 +351,9 @@ function createCluster(
           cluster.halt(violation);
           throw halted;
         };
-  const seedRoots = roots(seed);
   let sharedView: ClusterView | undefined;
   const cluster: Cluster = make({
-    roots: { ...seedRoots, disks: (seedRoots.disks + (options.diskSalt ?? 0)) >>> 0 },
+    roots: rootsOf(plan.bootSeed ?? seed, options),
     servers: scenario.servers,
     clients: scenario.clients,
     monitoring: monitoring?.options,

@@ -172,6 +172,11 @@ export interface WorldOptions {
   readonly trace?: boolean;
   /** Ends the run when the system is ready for clients, and records that time as `readyAtUs`. */
   readonly untilReady?: boolean;
+  /**
+   * Lets executables skip what earlier runs of this thread have computed: in a boot that seeds share, or in the whole run. The recording is the
+   * same, but is no evidence that runs repeat. The run may begin twice, so it must not have callbacks with a state.
+   */
+  readonly reuses?: "boot" | "run" | undefined;
   /** Goes on for this long after the end of the run, before it looks for a deadlock. In microseconds. */
   readonly lingersUs?: number;
   /** Directs the clients, in the place of the plan's operations. */

@@ -225,7 +225,7 @@ export class Pool implements Executor {
       slot.seen = -1;
       Atomics.store(slot.beats, beatAt.hurry, Number(this.hurried));
       if (!this.hurried) Atomics.store(slot.beats, beatAt.abandon, 0);
-      slot.worker.postMessage({ id: job.id, task: job.task } satisfies WorkerJob);
+      slot.worker.postMessage({ id: job.id, task: job.task, workers: this.workers } satisfies WorkerJob);
     }
     this.updateWaiting();
   }

@@ -338,7 +338,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
       return;
     }
     const startMs = nowMs();
-    const run = runOnce(prepared, task.firstSeed + i, { plan });
+    const run = runOnce(prepared, task.firstSeed + i, { plan, reuses: "boot" });
     const tookMs = nowMs() - startMs;
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);
     // A run that does not repeat has kept its trace.

@@ -2,6 +2,7 @@
 
 import { writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
+import { shareTapeMemory } from "../../hosts/executables/tape/limits.ts";
 import { printing } from "../../hosts/machine/printing.ts";
 import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
@@ -30,6 +31,8 @@ export interface WorkerSetting {
 export interface WorkerJob {
   readonly id: number;
   readonly task: Task;
+  /** The size of its pool. */
+  readonly workers: number;
 }
 
 /** What a worker says about a job. Only `found`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
@@ -145,10 +148,11 @@ function say(message: WorkerMessage): void {
   port.postMessage(message);
 }
 
-async function respond({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
+async function respond({ id, task, workers }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
   try {
     const executor = await loaded;
     job = id;
+    shareTapeMemory(workers);
     announced.clear();
     warnings.clear();
     begins(0);

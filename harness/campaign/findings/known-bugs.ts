@@ -34,7 +34,20 @@ export interface KnownBug {
 
 type Recorded = { readonly signature: string; readonly example: Example };
 
-const runKeys = ["format", "supports", "nodes", "spare", "clients", "network", "seed", "heal", "faults", "plan", "inputs"];
+const runKeys = [
+  "format",
+  "supports",
+  "nodes",
+  "spare",
+  "clients",
+  "network",
+  "seed",
+  "boot-seed",
+  "heal",
+  "faults",
+  "plan",
+  "inputs",
+];
 /** A story resembles the known one if it lacks at most this share of its steps. */
 const maxMissingShare = 0.3;
 /** How many seeds that fail only now are shrunk, in the search for a second bug. */

@@ -11,6 +11,7 @@ import type { Failure } from "../campaign.ts";
 import type { Dispatch } from "../dispatch.ts";
 import { TaskRunner } from "../executors/task-runner.ts";
 import { type CampaignOptions, campaignLoop } from "../loop.ts";
+import { otherRunNotes } from "../notes.ts";
 import { isTooLongToRepeat } from "../shrink-failures.ts";
 
 /** Any run with a restart could fail, but only one in five does, and any change to the run can alter the result. */
@@ -110,4 +111,19 @@ test("runs the whole failing plan only for its story, and once more to begin shr
   const onUnshrunk = (): void => void plans.splice(0, plans.length - 1);
   watchingRuns({ begins: (_prepared, _seed, plan) => void plans.push(JSON.stringify(plan)) }, () => shrunk(1, 1, { onUnshrunk }));
   expect(plans.filter((plan) => plan === plans[0])).toHaveLength(2);
+});
+
+test("does not blame the code for a digest from another computer", () => {
+  const catalogue = {
+    protocols: [{ ...chaotic, world: { ...simulated, hasCompleteServers: true as const } }],
+    workloads,
+    faults,
+  };
+  const scenario = loadScenario(text, "x.yaml", catalogue);
+  const runner = new TaskRunner(catalogue);
+  const { run } = runner.do({ kind: "find", scenario, firstSeed: 1, runs: 60 });
+  const found = runner.do({ kind: "failure", scenario, run: { ...run!, digest: "0" }, budget: 0 });
+  expect(found.violation.check).toBe("lucky");
+  const ofServer = { ...found, run: { ...found.run, activity: {} as NonNullable<Run["activity"]> } };
+  expect(otherRunNotes([ofServer, { ...ofServer, foundDigest: run!.digest }])).toEqual([expect.stringContaining("another run")]);
 });

@@ -1,10 +1,12 @@
 /** Says how far the search of a passing app went. */
 
-import { maxSteps, type SearchFigures } from "../../run/metrics/search.ts";
+import { maxSteps, repeatedBoots, type SearchFigures } from "../../run/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { formatUs } from "../../text/units.ts";
 
-export function searchNotes({ profiles, longestOutageUs, steps: { ran, crashed } }: SearchFigures): string[] {
+export function searchNotes(search: SearchFigures): string[] {
+  const { profiles, longestOutageUs } = search;
+  const { ran, crashed } = search.steps;
   const counts = Object.entries(profiles).sort(([, a], [, b]) => b - a);
   const reach: string[] = [];
   if (crashed.length > 0)
@@ -15,5 +17,11 @@ export function searchNotes({ profiles, longestOutageUs, steps: { ran, crashed }
   const notes = reach.length === 0 ? [] : [reach.join("; ")];
   if (counts.some(([name]) => name !== "listed"))
     notes.unshift(`runs by profile: ${counts.map(([name, runs]) => `${runs} ${name}`).join(", ")}`);
+  const boots = Object.keys(search.sharedBoots ?? {}).length;
+  const repeated = repeatedBoots(search);
+  if (repeated > 0)
+    notes.push(
+      `${boots + repeated} runs shared ${countOf(boots, "boot")}; for a boot in each run, write a case with \`start: warm\` and one with \`start: first\``,
+    );
   return notes;
 }

@@ -187,6 +187,8 @@ export interface Recording {
   readonly inputs?: RunInputs;
   /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
   readonly readyAtUs?: number;
+  /** The `workUs` of Linux servers until then, unless an executable has done what keeps its process from being reused. */
+  readonly reusableBootUs?: number;
   /** The system was ready so late that everything in the plan happened this much later. */
   readonly postponedUs?: number;
   /** A power cut has lost data while a write from before the system was ready was still unsynced. */

@@ -10,6 +10,7 @@ import { simulate } from "../../worlds/simulated.ts";
 import { appCapabilities, type Setup, type System, type World } from "../../worlds/world.ts";
 import { type Mask, masked } from "../common/env-files.ts";
 import { withSenders } from "../databases/senders.ts";
+import { reusingProcesses } from "../executables/tape/reuse.ts";
 import { listGoroutines } from "../go/goroutines.ts";
 import { countActivity, withRemarks } from "../machine/activity.ts";
 import { recordStacks } from "../machine/call-stacks.ts";
@@ -27,7 +28,7 @@ import { followJobs, followRequests } from "../nodejs/request-context.ts";
 import type { CommandRun } from "./commands/command-run.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
 import { withInputs } from "./executables/inputs.ts";
-import { listThreads } from "./executables/launch.ts";
+import { endSharedBoot, listThreads } from "./executables/launch.ts";
 import { runningGoProcesses } from "./go/machines.ts";
 import { Recovery } from "./lifetime/recovery.ts";
 import { Probe } from "./probe/probe.ts";
@@ -93,8 +94,9 @@ export interface Hosting {
 
 export function worldOfApp(hosting?: Hosting): World {
   const world = unconfirmedWorld(hosting);
-  const run: World["run"] = (...args) => {
-    const recording = withRemarks(() => world.run(...args));
+  const run: World["run"] = (setup, plan, seed, options) => {
+    const reuses = options.reuses === "boot" && plan.bootSeed === undefined ? undefined : options.reuses;
+    const recording = reusingProcesses(world, reuses, () => withRemarks(() => world.run(setup, plan, seed, options)));
     return hosting?.mask === undefined ? recording : masked(recording, hosting.mask);
   };
   return { ...world, run: confirmingDeadlocks(run) };
@@ -113,6 +115,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       let seen: ReturnType<typeof watchActs> | undefined;
       let app: ReturnType<Hosting["begin"]> | undefined;
       let readyAtUs: number | undefined;
+      let reusableBootUs: number | undefined;
       let probe: Probe | undefined;
       let recovery: Recovery | undefined;
       const boots: Boot[] = [];
@@ -147,6 +150,8 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         app?.awaitTest?.();
         if (app?.commands !== undefined) readyAtUs = app.commands.start(plan, seed);
         else if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
+        if (readyAtUs !== undefined && activity?.fitsTape === true) reusableBootUs = activity.result(cluster.events).workUs;
+        if (plan.bootSeed !== undefined) endSharedBoot();
       };
       const awaitStarts = (cluster: Cluster): void => {
         // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
@@ -204,6 +209,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         ...(app?.commands && { commands: app.commands.results() }),
         restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
         ...(readyAtUs !== undefined && { readyAtUs }),
+        ...(reusableBootUs !== undefined && { reusableBootUs }),
         trace:
           options.trace === true
             ? withSenders(

@@ -32,8 +32,9 @@ import { AddressSpace, AddressSpaces } from "./memory/address-space.ts";
 import { PageCache } from "./memory/page-cache.ts";
 import { type CallObserver, Runner } from "./runner.ts";
 import { Scheduler } from "./scheduler.ts";
-import { StubError } from "./stub/stub.ts";
-import { createStub, releaseProcessor } from "./stub/zygote.ts";
+import { StubError } from "./stub/channel.ts";
+import { releaseProcessor } from "./stub/zygote.ts";
+import { createStub } from "./tape/reuse.ts";
 import { type Checkpoint, resume } from "./tasks/checkpoint.ts";
 import { executeFromPath } from "./tasks/exec.ts";
 import { endProcess, exitCodeOf, signalOf, statusOfExit } from "./tasks/exit.ts";
@@ -71,12 +72,12 @@ export interface ExecutableOptions extends Omit<KernelOptions, "bootNs"> {
 export class ExecutableProcess implements Process {
   readonly env: Readonly<Record<string, string>>;
   readonly inspector: Inspector;
+  readonly scheduler: Scheduler;
   private readonly host: ProcessHost;
   private readonly options: ExecutableOptions;
   private readonly kernel: Kernel;
   private readonly table: ProcessTable;
   private readonly runner: Runner;
-  private readonly scheduler: Scheduler;
   private readonly output: Output;
   private readonly descriptors = new Descriptors();
   private readonly streams: StandardStreams;

@@ -24,7 +24,6 @@ import { emulateInstruction } from "./processor/emulate.ts";
 import { stopAtSpinLoop } from "./processor/spin-loop.ts";
 import { pseudoSignals, registers, tickMs } from "./stub/protocol.ts";
 import type { Report, Turn } from "./stub/stub.ts";
-import { affinity } from "./stub/zygote.ts";
 import { endProcess } from "./tasks/exit.ts";
 import { stackBacking } from "./tasks/loader.ts";
 import { enterHandler } from "./tasks/signal-frame.ts";
@@ -121,7 +120,6 @@ export class Runner {
     thread.load();
     if (!this.deliverSignals(thread)) return true;
     const { clock } = this.kernel;
-    affinity()?.follow(thread.memory.stub);
     const report = this.lockPoints.runTurn(thread, this.nextTurn(thread), () => this.runPastBreakpoints(thread));
     if (this.reportedNs !== clock.monotonicNs) clock.nowMs = (this.reportedNs - clock.bootNs) / 1e6;
     if (report === undefined) {
@@ -162,6 +160,7 @@ export class Runner {
 
   /** Undefined if the thread is in a loop that only another one can end. */
   private runUntilReport(thread: Thread): Report | undefined {
+    const { stub } = thread.memory;
     let interruption: Report | undefined;
     const step = (): boolean => {
       const report = this.resume(thread, true);
@@ -177,12 +176,18 @@ export class Runner {
       // Most spin loops are short, so at first a thread is only looked at if it stays in one place.
       if (busyTicks === looksAt && hasMoved && busyTicks < maxUnsearchedTicks) looksAt *= 2;
       if (busyTicks === looksAt) {
-        thread.wasSpinning = stopAtSpinLoop({ stub: thread.memory.stub, fs: thread.fs, step });
+        thread.wasSpinning = stopAtSpinLoop({ stub, fs: thread.fs, step });
+        // No commands lead to the place in the loop again, since the search began at a real time.
+        if (thread.wasSpinning) stub.leaveTape();
+        else if (interruption !== undefined) stub.endBusyRun();
         if (thread.wasSpinning || interruption !== undefined) return interruption;
         looksAt = Math.max(2, 4 * looksAt);
       }
       const report = this.resume(thread, false);
-      if (report.signal !== pseudoSignals.busy) return report;
+      if (report.signal !== pseudoSignals.busy) {
+        if (busyTicks > 0) stub.endBusyRun();
+        return report;
+      }
       hasMoved = previous !== undefined && (previous.rsp !== report.rsp || Math.abs(previous.rip - report.rip) > shortLoopBytes);
       previous = report;
       printing.onProgress();

@@ -17,7 +17,8 @@ export class Scheduler {
   private readonly kernel: Kernel;
   private readonly table: ProcessTable;
   private readonly runner: Runner;
-  private readonly switchPeriod: number;
+  /** Undefined if it is to be chosen again. */
+  private switchPeriod: number | undefined;
   private last: Thread | undefined;
   private isAhead = false;
   private random = 0;
@@ -26,7 +27,12 @@ export class Scheduler {
     this.kernel = table.kernel;
     this.table = table;
     this.runner = runner;
-    this.switchPeriod = switchPeriods[this.kernel.choose(switchPeriods.length)]!;
+    this.switchPeriod = this.choosePeriod();
+  }
+
+  /** After a boot that seeds share, each chooses for itself how often threads switch. */
+  reseed(): void {
+    this.switchPeriod = undefined;
   }
 
   /** See `nextMs` of Process. */
@@ -64,6 +70,7 @@ export class Scheduler {
   /** `isSeeded`: whether this turn has drawn its random number yet. */
   private choose(isSeeded: boolean): Thread | undefined {
     const { last, runner } = this;
+    this.switchPeriod ??= this.choosePeriod();
     const mayGoOn = isSeeded && last !== undefined && !last.hasEnded && last.blocked === undefined && runner.canRun(last);
     if (mayGoOn && this.below(this.switchPeriod) !== 0) return last;
     this.kernel.clock.runDueTimers();
@@ -72,6 +79,10 @@ export class Scheduler {
     // One draw for each turn keeps a run close to what it was when an operation is removed.
     if (!isSeeded && ready.length > 0) this.random = this.kernel.host.draw();
     return ready.length < 2 ? ready[0] : ready[this.below(ready.length)];
+  }
+
+  private choosePeriod(): number {
+    return switchPeriods[this.kernel.choose(switchPeriods.length)]!;
   }
 
   /** SplitMix32. */

@@ -27,6 +27,8 @@ class ActivityCounter {
   private readonly blocks = new Map<string, Buffer>();
   private readonly started = new Set<string>();
   private workUs = 0;
+  /** False once an executable has done what a tape cannot replay. */
+  fitsTape = true;
 
   /** Returns whether the line is part of a flood. */
   onLine(line: string): boolean {
@@ -103,15 +105,19 @@ export function remark(kind: RemarkKind, text: string, times = 1): void {
   if (counts.has(text) || counts.size < maxRemarks) counts.set(text, (counts.get(text) ?? 0) + times);
 }
 
+/** True inside `withoutActivity`. */
+export let isNested = false;
+
 /** For a simulation inside a run, whose result may be cached: the run must not differ by whether it took place. */
-export function withoutActivity(work: () => void): void {
-  const outer = { activity, remarked };
+export function withoutActivity<T>(work: () => T, { keepsRemarks = false } = {}): T {
+  const outer = { activity, remarked, isNested };
   activity = undefined;
-  remarked = undefined;
+  if (!keepsRemarks) remarked = undefined;
+  isNested = true;
   try {
-    work();
+    return work();
   } finally {
-    ({ activity, remarked } = outer);
+    ({ activity, remarked, isNested } = outer);
   }
 }
 

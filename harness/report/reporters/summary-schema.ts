@@ -172,6 +172,7 @@ const campaign = z.looseObject({
       .object({
         profiles: record(count).describe("The number of runs of each profile"),
         longestOutageUs: count,
+        sharedBoots: record(count).describe("The number of runs of each shared boot, by its seed").optional(),
         steps: z
           .object({ ran: z.array(z.string()), crashed: z.array(z.string()) })
           .describe("The steps on disk that ran, and those with a crash"),

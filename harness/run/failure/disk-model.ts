@@ -21,7 +21,7 @@ export function withDiskModel(prepared: Prepared, run: TracedRun): TracedRun {
   if (!run.trace.some((record) => record.kind === "crash" && record.lost + record.torn > 0)) return run;
   const onExt4: Prepared = { ...prepared, scenario: { ...scenario, disk: "ext4" } };
   for (let diskSalt = 0; diskSalt < tries; diskSalt++) {
-    const { violation, unknown } = runOnce(onExt4, run.seed, { plan: run.plan, diskSalt });
+    const { violation, unknown } = runOnce(onExt4, run.seed, { plan: run.plan, diskSalt, reuses: "run" });
     if (unknown !== undefined || sameKind(violation, run.violation)) return run;
   }
   return { ...run, passesOnExt4: tries };

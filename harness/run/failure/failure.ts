@@ -101,10 +101,11 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
-    // Few seeds of complete servers are repeated, so the run for the trace serves as that check.
-    if (prepared.world.hasCompleteServers === true && violation.check !== "determinism") {
-      const checked = checkRepetition(prepared, run, found);
-      if (checked !== run) return failure(prepared, catalogue, { ...task, run: checked }, watch);
+    // Few seeds of complete servers are repeated, so a trace with another digest calls for that check. It takes two new runs, since the
+    // first may come from a journal.
+    if (prepared.world.hasCompleteServers === true && violation.check !== "determinism" && found.digest !== run.digest) {
+      const checked = checkRepetition(prepared, runOnce(prepared, run.seed), runOnce(prepared, run.seed));
+      if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     }
     const traced = stoppable(watch.interrupted, () => withFirstStart(prepared, found)) ?? found;
     // What else a run has violated that does not repeat must not become its story.

@@ -134,6 +134,8 @@ export function variation(prepared: Prepared, index: number, { keepsFaultsShort 
       ...(fault.forUs !== undefined && { forUs: duration(fault.forUs) }),
     })),
     healAtUs: stretch(plan.healAtUs),
+    // Changed code may elect another leader in the saved boot.
+    bootSeed: index % 3 === 2 ? plan.bootSeed : undefined,
   };
   return withPlan(prepared, stretched, index % 3 === 2 ? seed : seed + index);
 }

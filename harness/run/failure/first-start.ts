@@ -13,7 +13,7 @@ export function withFirstStart(prepared: Prepared, run: TracedRun): TracedRun {
   if (run.violation === undefined || run.cutsFirstStart !== true) return run;
   const warm: Prepared = { ...prepared, scenario: { ...prepared.scenario, start: "warm" } };
   for (let diskSalt = 0; diskSalt < tries; diskSalt++) {
-    const { violation, unknown } = runOnce(warm, run.seed, { plan: run.plan, diskSalt });
+    const { violation, unknown } = runOnce(warm, run.seed, { plan: run.plan, diskSalt, reuses: "run" });
     if (unknown !== undefined || sameKind(violation, run.violation)) return run;
   }
   return { ...run, needsFirstStart: true };

@@ -42,7 +42,7 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
     .slice(0, maxNeeds)
     .map(({ candidate, ...part }) => {
       if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} cannot run without it` };
-      const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets });
+      const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets, reuses: "run" });
       return { ...part, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
     });
 }

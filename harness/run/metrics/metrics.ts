@@ -182,7 +182,7 @@ export class MetricsTotals {
   private delaySites: DelaySiteTotals | undefined;
   /** Only for complete servers. */
   servers: ServerTotals | undefined;
-  private search: SearchFigures | undefined;
+  search: SearchFigures | undefined;
 
   add({ search, seed, post, figures, traffic, membership, delaySites, activity, verdict }: RunFigures): void {
     if (search !== undefined) this.search = addSearches(this.search, search);

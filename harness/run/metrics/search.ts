@@ -8,6 +8,13 @@ export interface SearchFigures {
   /** The longest time for which a server was down or cut off, in µs. */
   readonly longestOutageUs: number;
   readonly steps: StepCoverage;
+  /** The number of runs of each shared boot, by its seed. */
+  readonly sharedBoots?: Readonly<Record<string, number>>;
+}
+
+/** How many runs had the same boot as an earlier one. */
+export function repeatedBoots(search: SearchFigures | undefined): number {
+  return Object.values(search?.sharedBoots ?? {}).reduce((sum, runs) => sum + runs - 1, 0);
 }
 
 /** Files with random names have endless steps. The first in alphabetical order are kept, which does not depend on the order of runs. */
@@ -18,7 +25,10 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
   const names = union(Object.keys(sum?.profiles ?? {}), Object.keys(more.profiles));
   const ran = union(sum?.steps.ran, more.steps.ran).slice(0, maxSteps);
   const crashed = new Set(union(sum?.steps.crashed, more.steps.crashed));
+  const sharedBoots = { ...sum?.sharedBoots };
+  for (const [seed, runs] of Object.entries(more.sharedBoots ?? {})) sharedBoots[seed] = (sharedBoots[seed] ?? 0) + runs;
   return {
+    ...(Object.keys(sharedBoots).length > 0 && { sharedBoots }),
     profiles: Object.fromEntries(names.map((name) => [name, (sum?.profiles[name] ?? 0) + (more.profiles[name] ?? 0)])),
     longestOutageUs: Math.max(sum?.longestOutageUs ?? 0, more.longestOutageUs),
     steps: { ran, crashed: ran.filter((step) => crashed.has(step)) },

@@ -77,6 +77,7 @@ export function writeExplicit(
   if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
+  if (plan.bootSeed !== undefined) add("boot-seed", plan.bootSeed);
   add("heal", formatUs(plan.healAtUs));
   list(
     "faults",

@@ -10,6 +10,7 @@ import { argumentsOf, builtProgram, executableOf, type NativeFields, setupComman
 import { unsupportedPlatform } from "../../executables/limits.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import { describeCall } from "../../executables/strace.ts";
+import { endBoot } from "../../executables/tape/reuse.ts";
 import { activity } from "../../machine/activity.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
@@ -95,6 +96,12 @@ export function startExecutable(host: ProcessHost, options: ExecutableOptions): 
       notice(`${basename(path)}, a child process in the role ${host.ctx.role}, has died of ${message}`),
   });
   return register(host.id, process);
+}
+
+/** Call it when the app is ready after a boot that several seeds share. */
+export function endSharedBoot(): void {
+  endBoot();
+  for (const [, process] of runningProcesses()) if (process instanceof ExecutableProcess) process.scheduler.reseed();
 }
 
 /** The threads that wait on those of the running nodes that `isWanted` accepts. Without `isForStory`, only those of a deadlock. */

@@ -10,6 +10,7 @@ import { defaultBudgets } from "../../../sim/model/budgets.ts";
 import { builtProgram } from "../../common/native-roles.ts";
 import { ExecutableProcess } from "../../executables/process.ts";
 import { GoProcess, type GoProgram } from "../../go/native/process.ts";
+import { withoutActivity } from "../../machine/activity.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import { Machine } from "../../machine/machine.ts";
 import { describeExit, type Exit, type Process } from "../../machine/process.ts";
@@ -111,7 +112,7 @@ export function runSetup(options: SetupOptions): Image {
   let { image } = options;
   for (const [i, argv] of setup.entries()) {
     const epochMs = options.epochMs - (setup.length - i) * longestMs;
-    image = runCommand({ ...options, image, epochMs }, argv, i + 1);
+    image = withoutActivity(() => runCommand({ ...options, image, epochMs }, argv, i + 1), { keepsRemarks: true });
   }
   return image;
 }

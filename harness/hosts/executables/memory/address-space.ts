@@ -149,12 +149,14 @@ export class AddressSpace implements Memory {
     const length = region.end - start;
     const flags = MAP_FIXED | MAP_NORESERVE | (isShared ? MAP_SHARED : MAP_PRIVATE);
     const protection = this.realProtectionOf(region);
+    const isRealFile = region.backing?.contents?.realPath !== undefined;
+    if (!isRealFile && (isShared || realPath !== undefined)) stub.leaveTape();
     if (realPath === undefined) stub.call("mmap", start, length, protection, flags | MAP_ANONYMOUS, -1, 0);
     else {
       const isWritable = isShared && region.staysReadOnly !== true;
       stub.withFile(realPath, isWritable, (fd) => stub.call("mmap", start, length, protection, flags, fd, offset));
       // The path of a copy in memory is valid only while the simulator has it open.
-      if (region.backing?.contents?.realPath === undefined) stub.settle();
+      if (!isRealFile) stub.settle();
     }
     this.release(this.regions.set(region));
     this.patchInstructions(region);

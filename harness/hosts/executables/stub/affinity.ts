@@ -6,17 +6,16 @@
 
 import { readFileSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
-import type { Stub } from "./stub.ts";
+import type { RealProcess } from "./real-process.ts";
 
 /** A mask for 1,024 processors. */
 const maskBytes = 128;
 /** About a tenth of a second. */
 const resumesPerChoice = 4_096;
 
-function setAffinity(stub: Stub, tid: number, mask: Buffer): void {
-  stub.write(stub.addresses.scratch, mask);
+function setAffinity(stub: RealProcess, tid: number, mask: Buffer): void {
   // A failure only costs time.
-  stub.tryCall("sched_setaffinity", tid, mask.length, stub.addresses.scratch);
+  stub.call("sched_setaffinity", [tid, mask.length, stub.scratch], mask);
 }
 
 /** Field 39 of proc_pid_stat(5). The name in the second field may have spaces. */
@@ -27,22 +26,22 @@ function currentProcessor(): number {
 
 export class Affinity {
   /** It is never pinned, and makes the calls that Node.js lacks. */
-  private readonly zygote: Stub;
+  private readonly zygote: RealProcess;
   private readonly tid = Number(basename(readlinkSync("/proc/thread-self")));
   private readonly allowed: Buffer;
   /** The mask with the one processor, while this thread is pinned. */
   private chosen: Buffer | undefined;
   private resumesLeft = 0;
-  private readonly masks = new WeakMap<Stub, Buffer>();
+  private readonly masks = new WeakMap<RealProcess, Buffer>();
 
-  constructor(zygote: Stub) {
+  constructor(zygote: RealProcess) {
     this.zygote = zygote;
-    const length = zygote.tryCall("sched_getaffinity", 0, maskBytes, zygote.addresses.scratch);
-    this.allowed = zygote.read(zygote.addresses.scratch, Math.max(0, length));
+    const length = zygote.call("sched_getaffinity", [0, maskBytes, zygote.scratch]);
+    this.allowed = zygote.readScratch(Math.max(0, length));
   }
 
   /** Call it before a stub runs its program. */
-  follow(stub: Stub): void {
+  follow(stub: RealProcess): void {
     if (this.allowed.length === 0) return;
     if (this.resumesLeft <= 1) this.choose();
     this.resumesLeft--;

@@ -54,6 +54,13 @@ export const reportLayout = {
   bufferLength: 128,
   bytes: 136,
 } as const;
+export const maxReportBytes = 2 ** 14;
+
+/** The length of a report with its windows. */
+export function reportLength(report: Buffer): number {
+  return reportLayout.bytes + report.readUInt32LE(reportLayout.stackLength) + report.readUInt32LE(reportLayout.bufferLength);
+}
+
 /** The first window begins this far below the stack pointer. */
 export const redZoneBytes = 128;
 

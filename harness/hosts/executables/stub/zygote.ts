@@ -1,11 +1,12 @@
-/** Creates stubs. Each thread of seedquake starts one stub that never runs a program, and forks it, which is far cheaper than a spawn. */
+/** Creates the processes of stubs. Each thread of seedquake starts one stub that never runs a program, and forks it, which is far cheaper than a spawn. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { getSystemErrorName } from "node:util";
 import { wordIn } from "../../linux/abi/structures.ts";
 import { Affinity } from "./affinity.ts";
-import { channelDescriptors } from "./protocol.ts";
-import { receive, Stub, StubError } from "./stub.ts";
+import { StubError } from "./channel.ts";
+import { channelDescriptors, type StubAddresses } from "./protocol.ts";
+import { RealProcess, receive } from "./real-process.ts";
 
 /** What Node.js has behind the parent's end of a child's pipe. No public function makes it block. */
 interface Pipe {
@@ -13,8 +14,15 @@ interface Pipe {
   unref(): void;
 }
 
-/** The child is kept so that its pipes stay open. They close with this thread, and the zygote then exits. */
-let zygote: { readonly stub: Stub; readonly child: ChildProcess; readonly affinity: Affinity } | undefined;
+interface Zygote {
+  readonly process: RealProcess;
+  readonly addresses: StubAddresses;
+  readonly affinity: Affinity;
+  /** It is kept so that its pipes stay open. They close with this thread, and the zygote then exits. */
+  readonly child: ChildProcess;
+}
+
+let zygote: Zygote | undefined;
 
 function blockingEnd(child: ChildProcess, theirs: number): number {
   const pipe = child.stdio[theirs] as unknown as Pipe;
@@ -23,7 +31,7 @@ function blockingEnd(child: ChildProcess, theirs: number): number {
   return pipe._handle.fd;
 }
 
-function startZygote(file: string): NonNullable<typeof zygote> {
+function startZygote(file: string): Zygote {
   // It stays in our session, which Linux may schedule as one group, and leaves only the process group.
   const child = spawn(file, [], { env: {}, cwd: "/", stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
   child.on("error", () => {}).unref();
@@ -40,19 +48,25 @@ function startZygote(file: string): NonNullable<typeof zygote> {
       `this system does not let it install the seccomp filter that keeps it from the real machine (${getSystemErrorName(word(0))})`,
     );
   const clocks = { clock_gettime: word(4), gettimeofday: word(5), time: word(6) };
-  const stub = new Stub(child.pid, ends, { scratch: word(1), hooks: word(2), hookTargets: word(3), ...clocks });
-  stub.awaitReport();
-  return { stub, child, affinity: new Affinity(stub) };
+  const addresses = { scratch: word(1), hooks: word(2), hookTargets: word(3), ...clocks };
+  const process = new RealProcess(child.pid, ends, addresses.scratch);
+  process.receiveReport();
+  const affinity = new Affinity(process);
+  process.onResume = (resumed) => affinity.follow(resumed);
+  return { process, addresses, affinity, child };
 }
 
-/** Undefined before the first stub. */
-export const affinity = (): Affinity | undefined => zygote?.affinity;
+/** `file`: the executable of stubs. @throws StubError */
+export function addressesIn(file: string): StubAddresses {
+  zygote ??= startZygote(file);
+  return zygote.addresses;
+}
 
-/** A stub without a program. `file`: its executable. @throws StubError */
-export function createStub(file: string): Stub {
+/** A stub's process without a program. `file`: its executable. @throws StubError */
+export function createProcess(file: string): RealProcess {
   zygote ??= startZygote(file);
   try {
-    return zygote.stub.fork();
+    return zygote.process.fork();
   } catch (error) {
     zygote.child.kill("SIGKILL");
     zygote = undefined;

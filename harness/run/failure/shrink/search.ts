@@ -42,7 +42,7 @@ const longer = { times: 1.25, events: 1_500 } as const;
 const tries = 3;
 
 /** The steps of shrinking need neither source lines nor states. */
-const bareTrace = { trace: true, sites: false, states: false } as const;
+const bareTrace = { trace: true, sites: false, states: false, reuses: "run" } as const;
 
 /** Two violations of the same kind: the same family, check and cause of an exit. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
@@ -202,7 +202,10 @@ export class Search implements Best {
   private failsWithoutFaults(candidate: Candidate): boolean {
     if (candidate.plan.faults.length === 0) return true;
     const plan = { ...candidate.plan, faults: [] };
-    const { violation } = runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan });
+    const { violation } = runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, {
+      plan,
+      reuses: "run",
+    });
     return sameKind(violation, this.first.violation);
   }
 
@@ -210,7 +213,7 @@ export class Search implements Best {
   private attempt(candidate: Candidate, max: number): Run {
     const { repeats } = this.prepared.world;
     if (!repeats && this.found === undefined) return this.first;
-    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max) };
+    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max), reuses: "run" };
     if (this.countsTime && this.found === undefined)
       options = { ...options, ...bareTrace, onRecording: ({ trace }) => this.keepTrace(candidate, trace) };
     for (let left = repeats ? 1 : tries; ; ) {

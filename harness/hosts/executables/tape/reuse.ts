@@ -1,0 +1,55 @@
+/** Decides which stubs use this thread's tape. */
+
+import { isNested } from "../../machine/activity.ts";
+import { printing } from "../../machine/printing.ts";
+import { Stub } from "../stub/stub.ts";
+import { addressesIn, createProcess, releaseProcessor } from "../stub/zygote.ts";
+import { threadLimits } from "./limits.ts";
+import { Tape } from "./tape.ts";
+import { TapedChannel, type TapedRun } from "./taped-channel.ts";
+
+const threadTape = new Tape(threadLimits);
+/** How often the tape has failed for each app. */
+const failures = new WeakMap<object, number>();
+const maxFailures = 3;
+let current: TapedRun | undefined;
+
+/**
+ * Makes a run whose stubs use the tape, and add its boot or all of it. If a process departs from the tape or is lost, `work` is called again
+ * without it. After several such runs, `app` no longer uses it.
+ */
+export function reusingProcesses<T>(app: object, records: "boot" | "run" | undefined, work: () => T, tape = threadTape): T {
+  const failed = failures.get(app) ?? 0;
+  if (records === undefined || failed >= maxFailures) return work();
+  const run: TapedRun = { tape, records, channels: new Set(), failure: undefined };
+  tape.beginRun();
+  current = run;
+  try {
+    const result = work();
+    if (run.failure === undefined) return result;
+  } catch (error) {
+    if (run.failure === undefined) throw error;
+  } finally {
+    current = undefined;
+    for (const channel of run.channels) channel.close();
+    releaseProcessor();
+  }
+  failures.set(app, failed + 1);
+  printing.onWarning?.(`a process could not be reused, so its run was made again with new ones: ${run.failure}`);
+  tape.clear();
+  return work();
+}
+
+/** Call it where the runs that share a boot begin to differ. @throws StubError */
+export function endBoot(): void {
+  if (current === undefined) return;
+  for (const channel of current.channels) channel.addCheckpoint();
+  if (current.records === "boot") current.records = "nothing";
+}
+
+/** A stub without a program. `file`: its executable. @throws StubError */
+export function createStub(file: string): Stub {
+  const addresses = addressesIn(file);
+  if (current === undefined || current.records === "nothing" || isNested) return new Stub(createProcess(file), addresses);
+  return new Stub(new TapedChannel(current, () => createProcess(file)), addresses);
+}

@@ -1,0 +1,179 @@
+/**
+ * A stub needs no process for as long as its commands are on the tape. At the first new one it forks the last checkpoint, repeats the steps
+ * from there, and goes on for real. The simulator cannot tell the difference.
+ */
+
+import { wordIn } from "../../linux/abi/structures.ts";
+import { printing } from "../../machine/printing.ts";
+import { maxBusySeconds } from "../limits.ts";
+import { type Batch, type Channel, CommandQueue, responses, StubError } from "../stub/channel.ts";
+import { commands, maxReportBytes, pseudoSignals, registers, reportLayout, tickMs } from "../stub/protocol.ts";
+import type { RealProcess } from "../stub/real-process.ts";
+import type { Place, Step, Tape } from "./tape.ts";
+
+/** What the stubs of one run share. */
+export interface TapedRun {
+  readonly tape: Tape;
+  /** Which new steps are added to the tape. */
+  records: "run" | "boot" | "nothing";
+  readonly channels: Set<TapedChannel>;
+  /** What has happened that might not have without the tape. The run then does not count. */
+  failure: string | undefined;
+}
+
+/** Repeating fewer steps is cheaper than a checkpoint. */
+const minSteps = 100;
+/** While a whole run is recorded, a checkpoint follows so many steps. A large process has fewer, since its pages are copied after each. */
+const stepsPerCheckpoint = { min: 1_000, perByte: 1 / 8_192 } as const;
+/** A tick of computing takes as long as so many steps. */
+const stepsPerTick = 300;
+
+const resume = new CommandQueue();
+resume.add(commands.resume);
+/** The simulator may still need the last report while steps are repeated. */
+const inbox = Buffer.allocUnsafeSlow(maxReportBytes);
+
+function isBusy(expected: number, response: Buffer): boolean {
+  return expected === responses.report && response.readInt32LE(reportLayout.signal) === pseudoSignals.busy;
+}
+
+/** Leaves out what differs between equal runs: CPU time, and the flags and unused state that the real kernel saves. @throws StubError */
+function verify(expected: number, recorded: Buffer, actual: Buffer): void {
+  const isEqual = (from: number, to: number): boolean => recorded.compare(actual, from, to, from, to) === 0;
+  let matches = recorded.length === actual.length;
+  if (expected === responses.report) matches &&= isEqual(0, reportLayout.ticks) && isEqual(reportLayout.ticks + 8, actual.length);
+  else matches &&= isEqual(0, expected === responses.context ? 8 * registers.flags : actual.length);
+  if (!matches) throw new StubError("it behaved differently with the same input, so the program may not be deterministic");
+}
+
+export class TapedChannel implements Channel {
+  private readonly run: TapedRun;
+  private readonly createProcess: () => RealProcess;
+  /** Undefined once it has left the tape. */
+  private place: Place | undefined;
+  private process: RealProcess | undefined;
+  /** The commands of a run that a tick has interrupted, until `endBusyRun`. */
+  private interrupted: Batch | undefined;
+  /** The steps of its process since the last checkpoint. */
+  private steps = 0;
+  private maxSteps: number = stepsPerCheckpoint.min;
+
+  constructor(run: TapedRun, createProcess: () => RealProcess) {
+    this.run = run;
+    this.createProcess = createProcess;
+    this.place = run.tape.start();
+    run.channels.add(this);
+  }
+
+  get residentBytes(): number {
+    return this.process?.residentBytes ?? 0;
+  }
+
+  exchange(batch: Batch, expected: number, into: Buffer): number {
+    const isReplaying = this.process === undefined && this.place !== undefined;
+    const known = isReplaying ? this.run.tape.follow(this.place!, batch) : undefined;
+    if (known === undefined) return this.guarded(() => this.exchangeForReal(batch, expected, into));
+    into.set(known);
+    if (expected === responses.report) into.writeUInt32LE(0, reportLayout.ticks);
+    return known.length;
+  }
+
+  endBusyRun(report: Buffer): void {
+    const { interrupted } = this;
+    this.interrupted = undefined;
+    if (interrupted !== undefined) this.guarded(() => this.record(interrupted, responses.report, report));
+  }
+
+  leaveTape(): void {
+    this.guarded(() => this.realProcess());
+    this.place = undefined;
+  }
+
+  /** Both have the same state, so the child is at the same place. */
+  fork(): Channel {
+    const child = new TapedChannel(this.run, this.createProcess);
+    child.place = this.place && { ...this.place };
+    child.process = this.guarded(() => this.process?.fork());
+    return child;
+  }
+
+  createMemoryFile(): number {
+    return this.guarded(() => this.realProcess().createMemoryFile());
+  }
+
+  /** Keeps its present state for later runs, if that saves them work. @throws StubError */
+  addCheckpoint(): void {
+    const { place, process } = this;
+    if (place === undefined || process === undefined || this.steps < minSteps) return;
+    this.steps = 0;
+    this.guarded(() => {
+      this.run.tape.addCheckpoint(place, process);
+      this.maxSteps = Math.max(stepsPerCheckpoint.min, process.residentBytes * stepsPerCheckpoint.perByte);
+    });
+  }
+
+  close(): void {
+    this.run.channels.delete(this);
+    this.place = undefined;
+    this.process?.close();
+  }
+
+  private guarded<T>(work: () => T): T {
+    try {
+      return work();
+    } catch (error) {
+      this.run.failure ??= (error as Error).message;
+      throw error;
+    }
+  }
+
+  private exchangeForReal(batch: Batch, expected: number, into: Buffer): number {
+    const length = this.realProcess().exchange(batch, expected, into);
+    // After a fork, Linux merges fewer neighbouring mappings, and may refuse an mremap that it would have allowed.
+    if (expected === responses.word && wordIn(into, 0) < 0) throw new StubError("the real mremap has failed");
+    if (this.run.records === "nothing") this.place = undefined;
+    if (this.place === undefined) return length;
+    if (isBusy(expected, into)) {
+      this.steps += stepsPerTick;
+      this.interrupted ??= { bytes: Buffer.from(batch.bytes.subarray(0, batch.length)), length: batch.length };
+    }
+    if (this.interrupted === undefined) this.record(batch, expected, into.subarray(0, length));
+    return length;
+  }
+
+  private record(batch: Batch, expected: number, response: Buffer): void {
+    const { place, run } = this;
+    if (place === undefined) return;
+    // A real call may have failed for a passing reason, such as a lack of memory.
+    if (expected === responses.report && response.readUInt32LE(reportLayout.failure) !== 0)
+      throw new StubError("a real call has failed");
+    const known = run.tape.follow(place, batch);
+    if (known !== undefined) verify(expected, known, response);
+    else if (!run.tape.append(place, batch, expected, response)) this.place = undefined;
+    if (++this.steps >= this.maxSteps && run.records === "run") this.addCheckpoint();
+  }
+
+  private realProcess(): RealProcess {
+    if (this.process !== undefined) return this.process;
+    if (this.place === undefined) throw new Error("a command was sent to a stub that is closed");
+    const { checkpoint, stretches } = this.run.tape.pathTo(this.place);
+    this.process = checkpoint?.fork() ?? this.createProcess();
+    for (const stretch of stretches) for (const step of stretch) this.repeat(this.process, step);
+    // Where one run has left the tape, others are likely to.
+    this.addCheckpoint();
+    return this.process;
+  }
+
+  private repeat(process: RealProcess, { commands: bytes, expected, response }: Step): void {
+    const into = expected > inbox.length ? Buffer.allocUnsafe(expected) : inbox;
+    let length = process.exchange({ bytes, length: bytes.length }, expected, into);
+    for (let ticks = 0; isBusy(expected, into) && ticks * tickMs < maxBusySeconds * 1_000; ticks++) {
+      this.steps += stepsPerTick;
+      printing.onProgress();
+      length = process.exchange(resume, expected, into);
+    }
+    this.steps++;
+    printing.onProgress();
+    verify(expected, response, into.subarray(0, length));
+  }
+}
