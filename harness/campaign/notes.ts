@@ -5,6 +5,7 @@ import type { ServerRequests } from "../check/checkers/recording.ts";
 import { notesOnKinds } from "../races/coverage/left-out.ts";
 import type { Settings } from "../races/settings.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
+import { emptyRun } from "../run/failure/unfinished.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { type CountedRemark, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
@@ -17,7 +18,6 @@ import { assertionNotes } from "./servers/assertion-notes.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { searchNotes } from "./servers/search-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
-import { isUnfinished } from "./unfinished-runs.ts";
 
 type Results = Pick<
   Campaign,
@@ -138,7 +138,8 @@ function trafficNotes({ runs, valid, operations: { asked, ok, fail, info }, metr
 export function otherRunNotes(failures: readonly FoundFailure[]): string[] {
   return failures.flatMap(({ seed, shrinkRuns, run, foundDigest, violation }) => {
     const isComparable = shrinkRuns === 0 && run.activity !== undefined && violation.check !== "determinism";
-    if (!isComparable || isUnfinished(run) || run.digest === foundDigest) return [];
+    // A run that never ended has no digest.
+    if (!isComparable || foundDigest === emptyRun(seed, violation).digest || run.digest === foundDigest) return [];
     return warning(
       `seed ${seed} gave another run when it was traced, as it may on another computer, so its story may not show the violation`,
     );
