@@ -24,7 +24,7 @@ export type Precondition = keyof typeof preconditions;
 export interface ProfileEntry {
   /** Its share of the runs, among the profiles whose preconditions hold. */
   readonly weight: number;
-  /** Its weight under a workload whose anomalies need overlapping operations more than they need faults. */
+  /** Its weight under a workload of transactions, whose anomalies need overlapping operations, or a crash between the phases of a commit. */
   readonly weightWithTransactions?: number;
   /** If all its runs have maintenance: how many operations of one kind they may have for 100 of the workload. */
   readonly maintenancePercents?: readonly number[];
@@ -79,6 +79,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   },
   "role-crashes": {
     weight: 3,
+    weightWithTransactions: 20,
     needs: ["crashes", "replicas", "openLoad"],
     description: "crashes of all servers of one role at once, while requests are under way",
   },
