@@ -6,6 +6,7 @@
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import type { Scenario } from "../worlds/scenario.ts";
+import { asBrokenSetUp } from "./broken-set-up.ts";
 import type { Campaign } from "./campaign.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import type { ShrinkProgress, Tally } from "./executors/executor.ts";
@@ -146,7 +147,7 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
     cutShortOf,
     timing,
   });
-  return options.shard === undefined ? campaign : asShard(campaign, options.shard);
+  return options.shard === undefined || totals.unjudged?.isBrokenSetUp === true ? campaign : asShard(campaign, options.shard);
 }
 
 /** Whether runs are missing from a campaign that no run has ended early. */
@@ -241,10 +242,12 @@ function* runBatches(
     const { from } = batch;
     const result = (yield* wait(batch.result)) ?? [];
     if (Array.isArray(result)) {
-      for (const [i, run] of result.entries()) {
+      for (const [i, made] of result.entries()) {
+        const isBroken = made.brokenSetUp !== undefined && totals.runs + resumed === 0;
+        const run = isBroken ? asBrokenSetUp(made) : made;
         totals.add(run);
         onRun?.(run);
-        if (isFruitlessEnd(run) || isLastRun(scenario, run, bail) || isEnough()) end = from + i + 1;
+        if (isBroken || isFruitlessEnd(run) || isLastRun(scenario, run, bail) || isEnough()) end = from + i + 1;
         writer?.add(from + i, run, end !== undefined);
         if (end !== undefined) break;
       }

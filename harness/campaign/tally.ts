@@ -19,7 +19,7 @@ export const largestBatch = 50;
 
 /** Whether no later run counts. A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out. */
 export function isLastRun(scenario: Scenario, run: Run, bail: boolean): boolean {
-  return (bail && run.verdict === "invalid") || run.isDryRun === true || isUnfinished(run) || endsEnumeration(scenario, run);
+  return (bail && run.verdict === "invalid") || isUnfinished(run) || endsEnumeration(scenario, run);
 }
 
 /** Makes the runs of a task of any length, batch by batch. Undefined when the executor was cut short. */

@@ -33,8 +33,8 @@ export interface FailureGroup {
 }
 
 interface Unjudged {
-  /** See `Run`. */
-  readonly isDryRun?: true;
+  /** See `Run.brokenSetUp`. */
+  readonly isBrokenSetUp?: true;
   readonly seed: number;
   readonly sentence: string;
   /** Absent in journals of the first release. */
@@ -157,7 +157,7 @@ export class CampaignTotals {
     this.addDigest(digestAt(run.seed, run.digest));
     if (run.verdict === "unknown") {
       const sentence = [run.unknown, ...(run.setUpEvidence ?? [])].join("\n");
-      this.noteUnjudged({ seed: run.seed, sentence, code: run.unknownCode, ...(run.isDryRun && { isDryRun: true }) });
+      this.noteUnjudged({ seed: run.seed, sentence, code: run.unknownCode, ...(run.brokenSetUp && { isBrokenSetUp: true }) });
     }
     if (run.exceeded !== undefined) this.addExceeded({ runs: 1, seed: run.seed, sentence: run.exceeded });
     for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });

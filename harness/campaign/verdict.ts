@@ -164,12 +164,12 @@ function verdictOf(
     const reason = `${first.violation!.check} is violated, as expected: found at seed ${first.seed}, after ${after}`;
     return { verdict: "as expected", code: "found-as-expected", reason };
   }
-  if (unjudged?.isDryRun === true)
+  if (unjudged?.isBrokenSetUp === true && runs === 1)
     return {
       verdict: "unknown",
       code: "not-judged",
       cause: unjudged.code,
-      reason: `stopped after the first boot: ${unjudged.sentence}`,
+      reason: `stopped after the first run: ${unjudged.sentence}`,
     };
   if (interrupted) {
     const reason = `interrupted after ${asked === undefined ? countOf(runs, "run") : `${runs} of ${asked} runs`}, without a violation until then`;

@@ -8,8 +8,6 @@ import { keptOnDisk } from "./on-disk.ts";
 import { withEachCommandOnce } from "./planner/commands.ts";
 import { isBootWorthSharing } from "./planner/shared-boots.ts";
 import type { Prepared } from "./prepared.ts";
-import type { Run } from "./run.ts";
-import { setUpFailure } from "./set-up.ts";
 import { record } from "./simulate.ts";
 import { Census, type Profile } from "./strategies/profile.ts";
 
@@ -51,8 +49,8 @@ export interface SingleDryRun {
   readonly profile: Profile;
   /** False if its executables each had only one thread. */
   readonly hasThreads: boolean;
-  /** The run itself, if it has shown that the set-up does not work. */
-  readonly failure?: Run | undefined;
+  /** See `Recording`. */
+  readonly brokenSetUp?: readonly string[];
 }
 
 /** Carries a failed dry run past the cache, since the next command must see whether it has been corrected. */
@@ -79,8 +77,8 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
       hasThreads: recording.activity?.hasThreads !== false,
       ...(recording.commands && { commandsUs: durationsOfCommands(recording) }),
     };
-    const failure = setUpFailure(prepared, measuredSeed, plan, recording);
-    if (failure !== undefined) throw new Unsaved({ ...result, failure });
+    const { brokenSetUp } = recording;
+    if (brokenSetUp !== undefined) throw new Unsaved({ ...result, brokenSetUp });
     return result;
   };
   try {

@@ -118,7 +118,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
       scenario.explicit?.plan ??
       found(seed) ??
       timed(maintained(aimed(prepared, reaimed(plans.plan(seed), seed), seed), seed), seed),
-    failedDryRun: () => [shared, ...(shared.bySize?.values() ?? [])].find(({ single }) => single?.failure)?.single?.failure,
+    brokenSetUp: (seed) => (shared.bySize?.get(sizeOf(scenarioOfSeed(scenario, seed))) ?? shared).single?.brokenSetUp,
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   if (scenario.fewest !== undefined)
@@ -189,6 +189,10 @@ function afterStartUp(prepared: Prepared, site: Site, startUp: StartUp, plan: Pl
   return startUp.sharesBoot === true ? withSharedBoot(prepared, later, seed) : later;
 }
 
+function sizeOf({ servers, clients }: Scenario): string {
+  return [...servers.map(({ id }) => id), ...clients].join();
+}
+
 /** Faults are generated for a cluster, so each size has plans of its own. */
 function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared["plan"] {
   shared.bySize ??= new Map();
@@ -196,7 +200,7 @@ function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns):
   const prepared = new Map<string, Prepared>();
   return (seed) => {
     const generated = scenarioOfSeed(scenario, seed);
-    const size = [...generated.servers.map(({ id }) => id), ...generated.clients].join();
+    const size = sizeOf(generated);
     if (!bySize.has(size)) bySize.set(size, {});
     if (!prepared.has(size)) prepared.set(size, prepareSharing(generated, catalogue, bySize.get(size)!));
     return prepared.get(size)!.plan(seed);

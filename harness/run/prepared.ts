@@ -6,7 +6,7 @@ import type { Recording } from "../check/checkers/recording.ts";
 import { promiseName } from "../check/invariants/promise.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { Setup, World } from "../worlds/world.ts";
-import type { Run, Violation } from "./run.ts";
+import type { Violation } from "./run.ts";
 
 /** Made by `prepare`, once for many runs. */
 export interface Prepared extends Setup {
@@ -21,8 +21,8 @@ export interface Prepared extends Setup {
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
   /** The plan of a seed: generated, or the explicit one. */
   plan(seed: number): Plan;
-  /** The dry run that `plan` has made, if it has shown that the set-up does not work. */
-  failedDryRun?(): Run | undefined;
+  /** `Recording.brokenSetUp` of the dry run that `plan` has made for this seed. */
+  brokenSetUp?(seed: number): readonly string[] | undefined;
   /** How much of all schedules these runs are, where the strategy knows. */
   covered(baseSeed: number, runs: number): string | undefined;
 }

@@ -35,8 +35,8 @@ export interface Run {
   readonly unknownCode?: Code;
   /** If the set-up did not work: what the clients have received and the servers have printed. */
   readonly setUpEvidence?: readonly string[];
-  /** It is a failed dry run, which takes the place of the campaign's first seed. */
-  readonly isDryRun?: true;
+  /** If the dry run served nothing either: its `Recording.brokenSetUp`. */
+  readonly brokenSetUp?: readonly string[];
   /** That more durable state was destroyed than the protocol bears, in a sentence without a stop. */
   readonly exceeded?: string;
   /** Only beside a violation: the servers whose durable state a fault has wiped, set back or damaged. */

@@ -32,6 +32,7 @@ import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import { markBrokenSetUp } from "../broken-set-up.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { endsEnumeration } from "../verdict.ts";
 import { interned } from "./interned.ts";
@@ -332,19 +333,15 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
   for (let i = 0; i < task.count; i++) {
     outside.begins?.(i);
     const plan = prepared.plan(task.firstSeed + i);
-    const failedDryRun = prepared.failedDryRun?.();
-    if (failedDryRun !== undefined) {
-      runs.push({ ...failedDryRun, seed: task.firstSeed + i });
-      return;
-    }
     const startMs = nowMs();
-    const run = runOnce(prepared, task.firstSeed + i, { plan, reuses: "boot" });
+    const run = markBrokenSetUp(prepared, runOnce(prepared, task.firstSeed + i, { plan, reuses: "boot" }));
     const tookMs = nowMs() - startMs;
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);
     // A run that does not repeat has kept its trace.
     const isSlow = run.verdict === "invalid" && tookMs >= minSlowMs && prepared.world.repeats;
     runs.push(isSlow ? { ...run, slow: { tookMs, plan } } : run);
-    if (run.verdict === "invalid") outside.found?.(run);
+    if (run.brokenSetUp !== undefined && task.opens === true && i === 0) return;
+    if (run.verdict === "invalid" && run.brokenSetUp === undefined) outside.found?.(run);
     if (task.twice) repeat(i);
     if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;
     if (endsEnumeration(task.scenario, run)) break;

@@ -30,6 +30,7 @@ const ready = "ready: ({ servers }) => Promise.any(servers.map((host) => ask(hos
 const clients = {
   given: "operate: (op, { server, signal }) => ask(server, op, signal)",
   connected: "connect: (host) => ({ host }), operate: (op, { connection, signal }) => ask(connection.host, op, signal)",
+  split: 'operate: (op, { server, servers, signal }) => ask(op.f === "read" ? server : servers[0], op, signal)',
   first: "operate: (op, { servers, signal }) => ask(servers[0], op, signal)",
 };
 for (const [name, fields] of Object.entries(clients))
@@ -129,4 +130,10 @@ describe("a live run", () => {
     const { said } = await run(scenario("connected", kill, "env: { AFTER_RESTART: stale }"), ...live);
     expect(said).toContain("read returned null on api2");
   });
+});
+
+it("probes each server of an app that sends only its reads there", async () => {
+  const { violation } = await simulate(scenario("split", kill, "env: { AFTER_RESTART: hang }"));
+  expect(violation?.sentence).toContain("api2 did not respond");
+  expect((await simulate(scenario("split", kill))).violation).toBeUndefined();
 });

@@ -202,6 +202,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
       const program = checksEnd || setup.workload.runsToEnd ? app?.ends?.resultOf(plan, recording.firstEffectsUs) : undefined;
       const diagnosis = hasServers && app?.waits === true && program === undefined ? app.readiness.diagnosis : undefined;
       const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask);
+      if (brokenSetUp !== undefined) printing.onStage(brokenSetUp[0]!);
       return {
         ...recording,
         ...(brokenSetUp && { brokenSetUp }),

@@ -7,6 +7,9 @@ import { maxDataBytes } from "./limits.ts";
 import { OpenFile, type Status } from "./open-file.ts";
 
 export class LineOutput extends OpenFile {
+  /** During `onLine`: whether that line began in the same write that ended the line before it. */
+  isContinuation = false;
+  private isPartialContinuation = false;
   private readonly decoder = new StringDecoder();
   private readonly onLine: (line: string) => void;
   private partial = "";
@@ -34,7 +37,12 @@ export class LineOutput extends OpenFile {
     const lines = this.decoder.write(bytes).split("\n");
     lines[0] = this.partial + lines[0];
     this.partial = lines.pop()!;
-    for (const line of lines) this.onLine(line);
+    for (const [i, line] of lines.entries()) {
+      this.isContinuation = i > 0 || this.isPartialContinuation;
+      this.onLine(line);
+    }
+    this.isContinuation = false;
+    if (lines.length > 0) this.isPartialContinuation = this.partial !== "";
     if (this.partial.length > maxDataBytes) this.flush();
     return bytes.length;
   }

@@ -11,6 +11,8 @@ import type { ClientOperation, Operations } from "./operations.ts";
  * a server of its own, except for one operation in so many.
  */
 const strayEvery = 10;
+/** An app that chooses between two servers itself meets the given one in half of its operations. */
+const minFollowedShare = 2 / 3;
 
 export interface RecordedRoute {
   readonly server: NodeId;
@@ -47,7 +49,18 @@ export class Routes {
     // This is read after every probe, also in the runs of protocols, which have no routes.
     if (this.recorded.size === 0) return false;
     const used = this.deps.operations.all.filter((operation) => this.of(operation)?.isUsed === true);
-    return used.length > 0 && !used.some((operation) => operation.outcome === "ok" && this.wentElsewhere(operation));
+    const successes = used.filter(({ outcome }) => outcome === "ok");
+    if (!successes.some((operation) => this.wentElsewhere(operation))) return used.length > 0;
+    // An app may send its writes to the primary, and only its reads to `server`.
+    const kindOf = ({ op }: ClientOperation): unknown => Object(op).f;
+    const kinds = [...new Set(successes.map(kindOf))];
+    return kinds.some((kind) => this.followRoutes(successes.filter((operation) => kindOf(operation) === kind)));
+  }
+
+  /** Whether most of them reached their own servers, and not only because those were all the same. */
+  private followRoutes(operations: readonly ClientOperation[]): boolean {
+    const reached = operations.filter((one) => !this.wentElsewhere(one)).map((one) => this.of(one)!.server);
+    return reached.length >= minFollowedShare * operations.length && new Set(reached).size > 1;
   }
 
   private wentElsewhere(operation: ClientOperation): boolean {

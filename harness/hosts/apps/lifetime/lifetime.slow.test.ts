@@ -89,6 +89,7 @@ mode = os.environ["MODE"] if socket.gethostname() == "ids2" else ""
 listener = socket.create_server(("", 7000))
 listener.settimeout(0.05)
 def tick():
+    if mode == "two-lines": raise RuntimeError("corrupt\\nexpected 3")
     try:
         socket.create_connection(("ids3", 7000), 0.05).recv(1)
     except OSError:
@@ -105,7 +106,8 @@ while True:
   const role = { executable: "sh", args: ["-c", "/usr/bin/python3 -S server.py; exit $?"], files: ["server.py"] };
 
   it.each([
-    ["mistake", killPeer, 1, /died of an uncaught KeyError in tick.*server\.py:9/],
+    ["mistake", killPeer, 1, /died of an uncaught KeyError in tick.*server\.py:10/],
+    ["two-lines", pause, 1, /died of an uncaught RuntimeError in tick/],
     ["raises", killPeer, 0, /uncaught ConnectionRefusedError in tick after a connection to ids failed/],
     ["raises", "{ pause: ids3, at: 100ms, for: 200ms }", 0, /uncaught TimeoutError in tick after a connection/],
     ["logs", killPeer, 0, /ids exited with code 1 after a connection/],

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { idProject } from "../../executables/testing/id-servers.ts";
 
-const { define, write, read, run } = idProject();
+const { define, write, read, run, replay } = idProject();
 const campaign = (...args: string[]) => run("ids.yaml", "--runs", "6", "--workers", "1", ...args);
 
 write(
@@ -22,9 +22,7 @@ function defineServer(files: string[], ...lines: string[]): void {
 it("stops at a wrong option after a few starts, and shows the output with --verbose", { tags: "gate" }, async () => {
   define({ nodes: 2, executable: "sh", args: ["-c", "echo unknown option >&2; echo see the manual; exit 2"] });
   const { said, status } = await campaign("--verbose");
-  expect(said).toMatch(
-    /stopped after the first boot: the app never got ready.*ids1, ids2 printed: unknown option see the manual/,
-  );
+  expect(said).toMatch(/stopped after the first run: the app never got ready.*ids1, ids2 printed: unknown option see the manual/);
   expect(said).toContain("first run: 0 of 2 servers are up");
   expect(said).toContain("; 1 run;");
   expect([5, 6]).toContain(said.split("ids1 | unknown option").length - 1);
@@ -55,4 +53,10 @@ it("still reports a crash at the start as a violation", async () => {
   expect(said).toContain("SIGSEGV");
   expect(said).toContain("; 3 runs;");
   expect(status).toBe(1);
+});
+
+it("explains it in a shard too, and its seed replays", async () => {
+  define({ executable: "sh", args: ["-c", "echo unknown option; exit 2"] });
+  expect(await campaign("--shard", "1/2")).toEqual({ status: 3, said: expect.stringContaining("ids printed: unknown option") });
+  expect(await replay("ids.yaml", "--seed", "1")).toEqual({ status: 1, said: expect.stringContaining("exited with code 2") });
 });

@@ -29,7 +29,7 @@ export class Diagnosis {
   explain(recording: Recording, isReady: boolean, mask: Masker = (text) => text): string[] | undefined {
     const problem = problemOf(recording, isReady);
     if (problem === undefined) return undefined;
-    return [problem, ...this.clientLines(recording, mask), ...this.serverLines(mask)];
+    return [mask(problem), ...this.clientLines(recording, mask), ...this.serverLines(mask)];
   }
 
   private clientLines({ history }: Recording, mask: Masker): string[] {

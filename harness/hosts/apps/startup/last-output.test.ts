@@ -39,3 +39,9 @@ it("quotes the text within a binary response, and both ends of a long one", () =
   response.onReceived("db", data(`400 ${"x".repeat(5_000)} no length`, 0, -2));
   expect(response.describe(mask)).toMatch(/^from db: 400 x{96} \.\.\. x{230} no length$/);
 });
+
+it("keeps an indented cause, but no frames", () => {
+  expect(selected("cannot load", "  at main", "", "Caused by:", "    missing field").join(" ")).toMatch(
+    /^cannot load Caused by: +missing field$/,
+  );
+});

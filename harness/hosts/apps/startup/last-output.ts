@@ -22,8 +22,8 @@ export class LastLines {
 
   /** Its last distinct errors. Without any, the first and the last of its distinct lines, because a usage text follows its reason. */
   select(mask: Masker): string[] {
-    // Indented lines are the frames of a stack, or the entries of a list.
-    const outer = this.lines.filter((line) => /^\S/.test(line));
+    // Indented lines are the frames of a stack, or the entries of a list. The first one below a heading may be the reason.
+    const outer = this.lines.filter((line, i) => /^\S/.test(line) || (line !== "" && this.lines[i - 1]?.endsWith(":")));
     const parsed = (outer.length > 0 ? outer : this.lines).map((line) => parseLogLine(mask(line)));
     const distinct = [...new Map(parsed.map((line) => [patternOf(line), line])).values()];
     const errors = distinct.filter(({ level }) => level === "error").slice(-shown.errors);

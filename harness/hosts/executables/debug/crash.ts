@@ -67,12 +67,17 @@ export class Crashes {
   /** The latest child to end, if that may be a server whose exit code its start script passes on. */
   private lastChild: { readonly code: number; readonly crash: Crash } | undefined;
 
+  /** How many lines each process has printed last in one piece. */
+  private readonly linesOfLastText = new WeakMap<LinuxProcess, number>();
+
   constructor(kernel: Kernel) {
     this.kernel = kernel;
   }
 
   /** Follows what a thread prints, since the runtimes of Rust, Java and Python report the death of a thread in no other way. */
-  onLine(thread: Thread, line: string): void {
+  onLine(thread: Thread, line: string, isContinuation = false): void {
+    const { process } = thread;
+    this.linesOfLastText.set(process, isContinuation ? (this.linesOfLastText.get(process) ?? 0) + 1 : 1);
     this.rememberPlace(line);
     this.rememberLine(thread, line);
     const panic = this.panics.get(thread);
@@ -98,7 +103,7 @@ export class Crashes {
     const hasListened = this.kernel.listeners.has(process);
     let crash: Crash | undefined;
     if (signal === SIGPIPE) crash = { message: "SIGPIPE", sourceLine: stackOf(thread).find((one) => !one.isLibrary)?.line };
-    else if (code !== 0 || hasListened) crash = uncaughtIn(this.lastWordsOf(process), code);
+    else if (code !== 0 || hasListened) crash = uncaughtIn(this.lastWordsOf(process), code, this.linesOfLastText.get(process));
     if (crash !== undefined && signal === 0) this.callsOfCrashes.set(crash, this.callsAtLastLine.get(process)!);
     if (isFirst) return crash ?? (this.lastChild?.code === code ? this.lastChild.crash : undefined);
     // Scripts run commands that fail in these ways all the time, so they count only if they end a server.

@@ -27,12 +27,13 @@ function exception(text: string, functionName: string | undefined, sourceLine: s
 }
 
 /** A handled exception has a trace too, but that begins in the function that has caught it. */
-function fromPython(lines: readonly string[]): Crash | undefined {
+function fromPython(lines: readonly string[], linesOfLastText: number): Crash | undefined {
   const start = lines.lastIndexOf("Traceback (most recent call last):");
   const end = lines.findIndex((line, i) => i > start && /^\S/.test(line));
   if (start < 0 || end < 0) return undefined;
-  // A program that prints something after the trace of an ordinary error has caught it.
-  if (end < lines.length - 1 && !mistakes.test(lines[end]!) && !lines[end]!.startsWith("AssertionError")) return undefined;
+  // A program that prints something after the trace of an ordinary error has caught it. A message of several lines is printed in one piece.
+  if (end < lines.length - linesOfLastText && !mistakes.test(lines[end]!) && !lines[end]!.startsWith("AssertionError"))
+    return undefined;
   const frames = framesIn(lines.slice(start, end), /^ {2}File "(?<file>.*)", line (?<number>\d+), in (?<name>.*)/);
   if (!["<module>", "_run_module_as_main", "_bootstrap_inner", "_bootstrap"].includes(frames[0]?.["name"] ?? ""))
     return undefined;
@@ -59,9 +60,9 @@ function fromNode(lines: readonly string[]): Crash | undefined {
 }
 
 /** `lines`: what a process has printed just before it exited with `code`. Undefined if it has not ended by an exception. */
-export function uncaughtIn(lines: readonly string[], code: number): Crash | undefined {
+export function uncaughtIn(lines: readonly string[], code: number, linesOfLastText = 1): Crash | undefined {
   if (code === 2) return panicIn(lines, []);
   // The code is 0 if the thread was the last one, but not the main one.
   if (code === 0 && !lines.some((line) => line.startsWith("Exception in thread "))) return undefined;
-  return code <= 1 ? (fromPython(lines) ?? fromJava(lines) ?? fromNode(lines)) : undefined;
+  return code <= 1 ? (fromPython(lines, linesOfLastText) ?? fromJava(lines) ?? fromNode(lines)) : undefined;
 }

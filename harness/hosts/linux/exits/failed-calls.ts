@@ -20,6 +20,11 @@ type Loss = Omit<PeerError, "isLastEvent"> & { readonly atMs: number };
 /** A thread that is giving up may wait so long for a lock. After a longer wait it has taken up other work. */
 const maxLockWaitMs = 10;
 
+/** FUTEX_WAIT or FUTEX_WAIT_BITSET, with any flags. */
+function isFutexWait(name: string, args: Readonly<Arguments>): boolean {
+  return name === "futex" && [0, 9].includes(args[1] & 0x7f);
+}
+
 /** A part of the kernel. */
 export class FailedCalls {
   private readonly kernel: Kernel;
@@ -59,7 +64,7 @@ export class FailedCalls {
       this.disk.onSuccess(nowMs);
       this.diskByProcess.get(task.process)?.onSuccess(nowMs);
     } else if (typeof result !== "number") return;
-    else if (name === "futex" && nowMs > (this.unhandled.get(task)?.atMs ?? nowMs) + maxLockWaitMs) this.onWait(task);
+    else if (isFutexWait(name, args) && nowMs > (this.unhandled.get(task)?.atMs ?? nowMs) + maxLockWaitMs) this.onWait(task);
     else if (socketCalls.has(name)) this.onSocketCall(task, name, args[0], result);
     // Runtimes implement the timeout of a socket by polling it alone.
     else if (name === "poll" && result === 0 && args[1] === 1 && args[2] > 0)
