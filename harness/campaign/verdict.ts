@@ -15,6 +15,7 @@ import { isAssertionCode } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
 import { warning } from "../text/notes.ts";
+import { Secrets } from "../text/secrets.ts";
 import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
 import { checkersOf } from "../workloads/checkers.ts";
@@ -232,6 +233,12 @@ function responsesWithoutExtras({ require }: Scenario, { withoutExtras, withoutA
   return isEnough(withoutAddedFaults) || (withoutExtras.runs >= fewestWithoutExtras && isEnough(withoutExtras));
 }
 
+/** The message of an assertion is counted with its secrets masked, and those may be common words such as "postgres". */
+function missedGoals({ scenario, world }: Prepared, { goals }: CampaignTotals): string[] {
+  const secrets = new Secrets(world.secrets ?? []);
+  return scenario.reach.filter((goal) => !goals.get(goal) && !goals.get(secrets.mask(goal)));
+}
+
 /** Why runs without a violation prove too little: too few responses, a goal that was not reached, a fault without effect. */
 function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
   const { scenario } = prepared;
@@ -248,7 +255,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
     const reason = `only ${exercised} of ${countOf(of, "write operation")} were exercised, not counting sign-up and log-in, and the scenario requires ${formatShare(exercisedPpm)}`;
     return { code: "not-exercised", reason };
   }
-  const missed = scenario.reach.filter((goal) => (totals.goals.get(goal) ?? 0) === 0);
+  const missed = missedGoals(prepared, totals);
   if (missed.length > 0) {
     const runs = countOf(totals.runs, "run");
     const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;

@@ -38,7 +38,10 @@ export function measureStartUp(prepared: Prepared): StartUp {
 /** Starts the app once, to see which test commands it has and how it gets ready. */
 export function makeCommandCatalog(prepared: Prepared): CommandCatalog {
   const options = { plan: { operations: [], faults: [], healAtUs: 0 }, untilReady: true };
-  const make = (): CommandCatalog => record({ ...prepared, commandCatalog: undefined }, measuredSeed, options).commands!.catalog;
+  // Where seeds have clusters of several sizes, the catalog needs all nodes.
+  const { fewest: _, ...scenario } = prepared.scenario;
+  const make = (): CommandCatalog =>
+    record({ ...prepared, scenario, commandCatalog: undefined }, measuredSeed, options).commands!.catalog;
   return keptOnDisk(prepared, "commands", make, true);
 }
 

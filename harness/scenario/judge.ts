@@ -100,8 +100,8 @@ export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Rep
   const checkName = (path: Path, goal: string, at?: "key"): void => {
     // The functions of a program that was not built are not known.
     if (world.codeMaps !== undefined && maps === undefined && goal.includes(".")) return;
-    // Only runs show the messages of assertions, so all that can be refused here is a misspelling of another goal.
-    if (world.hasCompleteServers === true && closest(goal, known) === undefined) return;
+    // Only runs show the messages of assertions, so all that can be refused here is a misspelt name of one word.
+    if (world.hasCompleteServers === true && (goal.includes(" ") || closest(goal, known) === undefined)) return;
     if (known.length === 0) report(path, "unknown-name", `${protocol.name} has no goals; remove "${goal}"`, at);
     else if (!known.includes(goal))
       report(path, "unknown-name", `${protocol.name} has no goal "${goal}"; ${didYouMean(goal, known)}`, at);

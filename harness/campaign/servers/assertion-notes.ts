@@ -24,6 +24,9 @@ export function assertionNotes({ outOfReach = {} }: Scenario, metrics: Campaign[
   const wanted = missed.filter((message) => !Object.hasOwn(outOfReach, message)).map((message) => `"${message}"`);
   if (wanted.length > 0) notes.push(notTested(`assertions that were never reached, or never true: ${listOf(wanted)}`));
   const incomplete = withZero(commands);
-  if (incomplete.length > 0) notes.push(notTested(`commands that never ran to their end: ${listOf(incomplete)}`));
+  if (incomplete.length > 0)
+    notes.push(
+      notTested(`commands that never ran to their end: ${listOf(incomplete)}; they may need more runs, or a longer \`within\``),
+    );
   return notes;
 }

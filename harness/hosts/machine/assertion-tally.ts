@@ -13,12 +13,12 @@ export interface TalliedAssertion {
 
 export class AssertionTally {
   isSetupComplete = false;
+  /** How often an assertion could have failed. An `unreachable` that holds never runs, so it counts whenever another runs. */
+  checks = 0;
   /** By message: 1 if it has held, and otherwise 0. */
   private readonly held = new Map<string, number>();
   private readonly declared = new Set<string>();
   private lacksCatalog = false;
-  private hasEvaluatedAlways = false;
-  private hasEvaluatedAny = false;
   private hasUnreachable = false;
 
   add({ message, kind, isGoal, holds }: TalliedAssertion): void {
@@ -26,17 +26,11 @@ export class AssertionTally {
       this.declared.add(message);
       this.hasUnreachable ||= kind === "unreachable";
     } else {
-      this.hasEvaluatedAny = true;
-      this.hasEvaluatedAlways ||= kind === "always";
+      if (kind === "always" || this.hasUnreachable) this.checks++;
       this.lacksCatalog ||= !this.declared.has(message);
     }
     if (holds === true) this.held.set(message, 1);
     else if (isGoal && !this.held.has(message)) this.held.set(message, 0);
-  }
-
-  /** Whether an assertion could have failed. An `unreachable` that holds never runs, so it counts once any other has run. */
-  get hasChecked(): boolean {
-    return this.hasEvaluatedAlways || (this.hasUnreachable && this.hasEvaluatedAny);
   }
 
   result(): Pick<ServerActivity, "assertions" | "lacksCatalog"> {

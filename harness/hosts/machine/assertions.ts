@@ -17,13 +17,15 @@ const maxDetailsLength = 1_000;
 /** A failed `always` or a reached `unreachable` ends the run with a violation, unless a crash comes before the call that reports it. */
 export function reportAssertion(host: ProcessHost, assertion: ReportedAssertion): void {
   const { kind, holds, details, sourceLine } = assertion;
-  const message = assertion.message.replace(/\p{Cc}+/gu, " ");
+  // Messages become keys and details are shortened, after which no secret in them would be found.
+  const mask = (text: string): string => host.mask?.(text) ?? text;
+  const message = mask(assertion.message).replace(/\p{Cc}+/gu, " ");
   if (holds !== false || kind === "sometimes") {
     count(host, (tally) => tally.add({ ...assertion, message }));
     return;
   }
   const json = JSON.stringify(details ?? {});
-  const shown = json === "{}" ? "" : `, with ${shortened(json, maxDetailsLength)}`;
+  const shown = json === "{}" ? "" : `, with ${shortened(mask(json), maxDetailsLength)}`;
   const what = kind === "always" ? `the assertion "${message}" failed` : `the unreachable code "${message}" was reached`;
   host.ctx.breach({
     invariant: assertionsCheck,

@@ -246,6 +246,9 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   draw(): number {
     return Math.floor(this.ctx.random.real() * 4_294_967_296);
   }
+  mask(text: string): string {
+    return this.options.mask?.(text) ?? text;
+  }
   log(message: string): void {
     this.ctx.log(message);
   }

@@ -126,6 +126,8 @@ export interface ProcessHost {
   names(): string[];
   /** Whether the node runs an executable, whose TLS is real. False if `name` is among the `hosts` of a role, since a stand-in has no TLS. */
   hasRealTls(id: NodeId, name?: string): boolean;
+  /** Hides the app's secrets in a text. */
+  mask?(text: string): string;
   /** Adds a line to the run's log. */
   log(message: string): void;
   /** Logs a line that the program has printed, and records the facts in it. */

@@ -5,11 +5,10 @@
 
 import { atBegin } from "../../faults/crash.ts";
 import { isCrash, type PlannedFault } from "../../faults/fault.ts";
-import type { NodeId } from "../../protocol.ts";
 import { isDriver, isPlanned, type TestCommand } from "../../sim/model/commands.ts";
 import type { CommandOperation, CommandSettings } from "../../workloads/servers/commands.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
-import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Plan } from "../../worlds/scenario.ts";
 import { Chance } from "../strategies/chance.ts";
 import { withFaults } from "../strategies/groups.ts";
 import type { Site } from "../strategies/strategy.ts";
@@ -78,13 +77,9 @@ function chooseCommands({ scenario, commands }: CommandSite, seed: number, chanc
   return chosen;
 }
 
-function nodesOf({ servers }: Scenario, commands: readonly TestCommand[]): NodeId[] {
-  return servers.filter(({ role, spare }) => spare !== true && commands.some((one) => one.role === role)).map(({ id }) => id);
-}
-
 /** The crashes of `tolerated` that would kill drivers. The faults that the scenario lists itself stay as they are. */
 function crashesOfHosts({ scenario, traits }: CommandSite, plan: Plan, drivers: readonly TestCommand[]): PlannedFault[] {
-  const hosts = nodesOf(scenario, drivers);
+  const hosts = drivers.map(({ node }) => node);
   const listed = new Set(withoutTolerated(scenario, plan).faults);
   const strikesHost = ({ params: { nodes } }: PlannedFault): boolean =>
     Array.isArray(nodes) && nodes.some((node) => hosts.includes(node));
@@ -130,15 +125,13 @@ function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[],
     const startUs = target === undefined ? chance.between(0, latestUs) : startNear(site, target, busyUs, chance);
     const spreadUs = chance.pick([0, durationUs]);
     for (const [i, command] of burst.entries()) {
-      const holders = nodesOf(
-        scenario,
-        commands.filter(({ name }) => name === command.name),
-      );
       const op: CommandOperation = { f: "run", command: command.name, random: `r${chance.between(0, 999_999_999)}` };
-      if (holders.length > 1) op.node = chance.pick(holders);
+      if (commands.filter(({ name }) => name === command.name).length > 1) op.node = command.node;
       const atUs = startUs + (i === 0 ? 0 : chance.between(0, spreadUs));
       const lastUs = i === 0 ? latestUs : Math.max(0, plan.healAtUs - 1);
-      operations.push({ client: clients[operations.length % clients.length]!, atUs: Math.min(Math.max(0, atUs), lastUs), op });
+      // An `anytime` command may never end, so all of them share one client.
+      const client = isDriver(command) || !isDriver(chosen[0]!) ? clients[operations.length % clients.length]! : clients.at(-1)!;
+      operations.push({ client, atUs: Math.min(Math.max(0, atUs), lastUs), op });
       // A singleton may keep its client busy for the whole run.
       if (isSingleton(command) && clients.length > 1) clients = clients.slice(1);
     }

@@ -18,8 +18,8 @@ export interface TestCommand {
   readonly name: string;
   readonly template: string;
   readonly kind: CommandKind;
-  /** The role whose nodes hold it, and its path there. */
-  readonly role: string;
+  /** The node that holds it, and its path there. Other nodes may hold a command of the same name. */
+  readonly node: string;
   readonly path: string;
 }
 

@@ -21,6 +21,9 @@ import type { Process } from "../../machine/process.ts";
 import { giveUp, type JobEnd, type JobRequest, Jobs } from "./jobs.ts";
 import { CommandStart, type StartOptions } from "./start.ts";
 
+/** The least work that commands may do after the heal before they are killed, as an estimate of CPU time in µs. */
+const minGraceWorkUs = 2_000_000;
+
 const noCatalog: CommandCatalog = {
   commands: [],
   reportsSetup: false,
@@ -38,6 +41,9 @@ export class CommandRun {
   private catalog: CommandCatalog;
   private template: readonly TestCommand[] = [];
   private seed = 0;
+  /** How many assertions were checked before the first command, and until its end. */
+  private checksOfServices = 0;
+  private checksOfStart = 0;
   /** The commands that have started and ended. */
   private readonly ended: { readonly command: TestCommand; readonly isComplete: boolean }[] = [];
 
@@ -71,16 +77,18 @@ export class CommandRun {
     for (const { name } of this.catalog.commands) this.activity.commands.set(name, 0);
     for (const warning of this.catalog.warnings) remark("warning", warning);
     this.startUp.awaitReady(this.catalog);
+    this.checksOfServices = this.activity.assertions.checks;
     const first = this.choose(
       "first",
       this.template.filter(({ kind }) => kind === "first"),
     );
     if (first !== undefined) {
-      const node = this.runAlone("first", first);
-      this.refuseOpenJobs();
+      this.runAlone("first", first);
+      this.refuseOpen(() => true);
       // The other commands take its files for granted.
-      cluster.syncDisk(node);
+      cluster.syncDisk(first.node);
     }
+    this.checksOfStart = this.activity.assertions.checks;
     readiness.isHeld = false;
     return cluster.stop === undefined ? cluster.nowUs : undefined;
   }
@@ -88,43 +96,37 @@ export class CommandRun {
   /** Performs the operation of a client. */
   request({ command: name, node: wanted, random = "" }: CommandOperation, onEnd: JobRequest["onEnd"]): void {
     const { cluster } = this.options;
-    const holders = this.template
-      .filter((one) => one.name === name)
-      .flatMap((command) => this.nodesOf(command).map((node) => ({ command, node })));
-    const holder = holders.find(({ node }) => node === (wanted ?? node));
-    if (holder === undefined) {
+    const command = this.template.find((one) => one.name === name && one.node === (wanted ?? one.node));
+    if (command === undefined) {
       const known = (this.template.length > 0 ? this.template : this.catalog.commands).map((one) => one.name);
       giveUp(cluster, `the plan runs ${name}, which ${wanted ?? "the template"} does not have; ${didYouMean(name, known)}`);
       return;
     }
     const record = (end: JobEnd): void => {
       const isComplete = end.kind === "completed";
-      if (end.kind !== "not-started") this.ended.push({ command: holder.command, isComplete });
+      if (end.kind !== "not-started") this.ended.push({ command, isComplete });
       if (isComplete) this.activity.commands.set(name, this.activity.commands.get(name)! + 1);
       onEnd(end);
     };
-    this.jobs.add({ ...holder, randomKey: `${name} ${random}`, onEnd: record });
+    this.jobs.add({ command, randomKey: `${name} ${random}`, onEnd: record });
   }
 
   /** After the heal: lets the commands end, and runs a final one. `awaitServers` runs until the servers listen again. */
   finish(awaitServers: () => void): void {
     const { cluster } = this.options;
-    const fallback = this.choose(
-      "eventually",
-      this.template.filter(({ kind }) => kind === "eventually"),
-    );
-    const wanted = this.choose("final", this.template.filter(isFinalCheck));
+    const finals = this.template.filter((one) => isFinalCheck(one) && !cluster.isGone(one.node));
+    const eventuals = finals.filter(({ kind }) => kind === "eventually");
+    const fallback = this.choose("eventually", eventuals);
+    const wanted = this.choose("final", finals);
     const settledUs = cluster.nowUs + (cluster.firstEffectsUs.size > 0 ? this.setup.scenario.settleUs : 0);
-    if (wanted?.kind === "eventually") this.jobs.cancel(isDriver);
+    this.jobs.dropQueued();
     // A server that does not come back is the cause of any command that waits for it.
     awaitServers();
-    this.awaitJobs();
-    if (fallback === undefined) this.refuseOpenJobs();
-    if (cluster.stop !== undefined) return;
-    for (const { command } of this.jobs.open) remark("warning", `${this.describeTimeout(command.name)}, and was killed`);
-    this.jobs.cancel(() => true);
-    this.awaitJobs();
-    if (wanted === undefined || !this.hasDriven) return;
+    if (wanted?.kind !== "eventually")
+      cluster.runWhile(this.deadlineUs, () => this.jobs.open.some(({ command }) => isDriver(command)));
+    if (fallback === undefined) this.refuseOpen(isDriver);
+    this.endJobs();
+    if (cluster.stop !== undefined || wanted === undefined || !this.hasDriven) return;
     const isWhole = this.ended.every(({ command, isComplete }) => isComplete || !isDriver(command));
     const last = wanted.kind === "finally" && !isWhole ? fallback : wanted;
     if (last === undefined) {
@@ -135,15 +137,31 @@ export class CommandRun {
       return;
     }
     cluster.runWhile(settledUs, () => true);
-    const node = this.runAlone("final", last);
+    this.runAlone("final", last);
     if (this.jobs.open.length === 0) return;
-    const sentence = this.describeTimeout(`${last.name} on ${node}`);
-    cluster.halt({ check: assertionsCheck, code: "command-timeout", sentence, data: { node, cause: last.name } }, "invariant");
+    const sentence = this.describeTimeout(last);
+    cluster.halt(
+      { check: assertionsCheck, code: "command-timeout", sentence, data: { node: last.node, cause: last.name } },
+      "invariant",
+    );
   }
 
   results(): CommandResults {
     const hasFinalCheck = this.ended.some(({ command, isComplete }) => isComplete && isFinalCheck(command));
-    return { catalog: this.catalog, hasChecked: this.hasDriven && (hasFinalCheck || this.activity.assertions.hasChecked) };
+    const isCheckedSinceStart = this.activity.assertions.checks > this.checksOfStart;
+    // An SDK reports only the first pass of an assertion, so a service may have gone on checking. That cannot replace a final command.
+    const isCheckedByServices = this.checksOfServices > 0 && !this.template.some(isFinalCheck);
+    return { catalog: this.catalog, hasChecked: this.hasDriven && (hasFinalCheck || isCheckedSinceStart || isCheckedByServices) };
+  }
+
+  /** A command may check its results only at its end, or may never end. So it may do as much work again as the run has taken. */
+  private endJobs(): void {
+    const { cluster } = this.options;
+    const workUs = (): number => this.activity.workUsAfter(cluster.events);
+    const maxWorkUs = workUs() + Math.max(minGraceWorkUs, workUs());
+    cluster.runWhile(this.deadlineUs, () => this.jobs.open.length > 0 && workUs() < maxWorkUs);
+    this.jobs.cancelAll();
+    this.awaitJobs();
   }
 
   /** Whether the work that a final command checks has begun. Without drivers, the services do that work. */
@@ -152,14 +170,11 @@ export class CommandRun {
   }
 
   private templateOf({ operations }: Plan): TestCommand[] {
-    const { commands } = this.catalog;
+    // Shrinking may have removed nodes.
+    const commands = this.catalog.commands.filter(({ node }) => this.options.cluster.servers.includes(node));
     const planned = commands.find(({ name }) => operations.some(({ op }) => op["command"] === name));
     const member = commands.some(isPlanned) ? planned : this.choose("template", commands);
     return commands.filter(({ template }) => template === member?.template);
-  }
-
-  private nodesOf(command: TestCommand): NodeId[] {
-    return this.setup.scenario.servers.flatMap(({ id, role, spare }) => (role === command.role && spare !== true ? id : []));
   }
 
   private randomFor(purpose: string): number {
@@ -170,21 +185,15 @@ export class CommandRun {
     return choices[this.randomFor(purpose) % choices.length];
   }
 
-  /** Runs a command that is not in the plan, for the timeout at most, and returns its node. Like a probe, it is part of the history. */
-  private runAlone(purpose: string, command: TestCommand): NodeId {
+  /** Runs a command that is not in the plan, for the timeout at most. Like a probe, it is part of the history. */
+  private runAlone(purpose: string, command: TestCommand): void {
     const { cluster } = this.options;
-    const nodes = this.nodesOf(command);
-    const node =
-      this.choose(
-        `${purpose} node`,
-        nodes.filter((one) => !cluster.isGone(one)),
-      ) ?? nodes[0]!;
+    const { node } = command;
     const op: CommandOperation = { f: "run", command: command.name, node, random: `r${this.randomFor(command.name)}` };
     cluster.offer(cluster.nowUs, this.setup.scenario.clients[0]!, `probe-${purpose}`, op);
     const isWaiting = (): boolean => !cluster.operations.some(({ id }) => id === `probe-${purpose}`);
     cluster.runWhile(this.deadlineUs, isWaiting);
     this.awaitJobs();
-    return node;
   }
 
   private get deadlineUs(): number {
@@ -195,15 +204,15 @@ export class CommandRun {
     this.options.cluster.runWhile(this.deadlineUs, () => this.jobs.open.length > 0);
   }
 
-  private describeTimeout(command: string): string {
-    return `the command ${command} has not ended after ${this.options.settings.timeout} without faults`;
+  private describeTimeout({ name, node }: TestCommand): string {
+    return `the command ${name} on ${node} has not ended after ${this.options.settings.timeout} without faults`;
   }
 
   /** Nothing tells a command that hangs from one that is meant to take longer. */
-  private refuseOpenJobs(): void {
-    const [job] = this.jobs.open;
+  private refuseOpen(isMeant: (command: TestCommand) => boolean): void {
+    const job = this.jobs.open.find(({ command }) => isMeant(command));
     if (job === undefined) return;
     const advice = "either it hangs, or the workload needs a longer `timeout`";
-    giveUp(this.options.cluster, `${this.describeTimeout(`${job.command.name} on ${job.node}`)}; ${advice}`);
+    giveUp(this.options.cluster, `${this.describeTimeout(job.command)}; ${advice}`);
   }
 }

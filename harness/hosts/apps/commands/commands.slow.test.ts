@@ -1,7 +1,10 @@
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { shellFiles, writeArchive } from "../../images/testing/build.ts";
+import { templatesFolder } from "./catalog.ts";
 import { commandProject, reporting } from "./testing/project.ts";
 
-const { writeCommands, check, build, read, replay, counterexampleIn } = commandProject();
+const { folder, writeCommands, check, write, build, read, replay, counterexampleIn } = commandProject();
 const tester = { commands: "./tests" };
 const crashes = { supports: ["persistence"], faults: ["tolerated"] };
 const holds = reporting("it holds", { condition: true });
@@ -38,6 +41,7 @@ describe("the verdict", { tags: "gate" }, () => {
 
   it("is inconclusive if a fault keeps the only check from running", async () => {
     writeCommands({
+      first_a: holds,
       singleton_driver_a: `${reporting("a goal", { assert_type: "reachability" })}; sleep 2`,
       finally_b: "exit 1",
     });
@@ -65,10 +69,25 @@ describe("the rules", () => {
 
   it("kill the drivers before an eventually command", async () => {
     writeCommands({
-      parallel_driver_endless: "while :; do : >/data/alive; sleep 0.3; done",
-      eventually_quiet: "rm /data/alive; sleep 1; [ ! -e /data/alive ]",
+      parallel_driver_endless: "while :; do : >/data/alive; sleep 5; done",
+      eventually_quiet: "rm /data/alive; sleep 10; [ ! -e /data/alive ]",
     });
     await expectResult(check({ tester }), 0, "commands that never ran to their end: tests/parallel_driver_endless");
+  });
+
+  it("let a driver that outlasts the faults reach its own check", async () => {
+    writeCommands({ singleton_driver_a: "sleep 30; exit 1", eventually_b: "true" });
+    await expectResult(check({ tester }), 1, "singleton_driver_a on tester exits");
+  });
+
+  it("wait neither for a queue of drivers nor for an endless anytime command", async () => {
+    writeCommands({ serial_driver_a: "sleep 200", anytime_b: "sleep infinity", finally_c: "true" });
+    await expectResult(check({ tester }, { commands: { operations: 12 } }), 0);
+  });
+
+  it("name the commands that can never run", async () => {
+    writeCommands({ "a/parallel_driver_a": holds, "a/checks/eventually_b": "", "a/paralel_driver": "", "b/finally_c": "" });
+    await expectResult(check({ tester }), 0, "eventually_b never runs", "paralel_driver never runs", "finally_c never runs");
   });
 
   it("wait for setup_complete if a program reports it", async () => {
@@ -129,6 +148,11 @@ describe("a command", () => {
     await expectResult(check({ tester }), 0);
   });
 
+  it("that checks is not excused by `expectedExits`", async () => {
+    writeCommands({ parallel_driver_a: "exit 1", eventually_b: "exit 1" });
+    await expectResult(check({ tester: { ...tester, expectedExits: [1] } }), 1, "eventually_b on tester exits");
+  });
+
   it("that cannot run is named", async () => {
     writeCommands({ parallel_driver_a: "#!/no/such/shell" });
     await expectResult(check({ tester }), 3, "tests/parallel_driver_a on tester cannot be executed: there is no /no/such/shell");
@@ -138,6 +162,19 @@ describe("a command", () => {
     await expectResult(check({ tester }), 3, "tests/parallel_driver_a of tester is not executable");
     await expectResult(check({ tester: { commands: "./none" } }), 2, "under `commands`, and there is no such");
   });
+});
+
+it("a template may be spread over the services of one role", async () => {
+  writeCommands({ "one/eventually_b": "exit 1", "two/parallel_driver_a": holds });
+  await writeArchive(join(folder, "images.tar"), [{ name: "shell:1", layers: [shellFiles()] }]);
+  const client = (name: string) => ({
+    image: "shell:1",
+    command: "sleep 9999",
+    volumes: [`./tests/${name}:${templatesFolder}/main`],
+  });
+  write("compose.yaml", JSON.stringify({ services: { client1: client("one"), client2: client("two") } }));
+  const scenario = { app: undefined, compose: "./compose.yaml", images: ["./images.tar"] };
+  await expectResult(check({}, scenario), 1, "main/eventually_b on client1 exits");
 });
 
 describe("assertions", () => {
@@ -151,6 +188,14 @@ describe("assertions", () => {
     await expectResult(check(roles, { reach: ["a read succeeds"] }), 3, 'never reached the goal "a read succeeds"');
   });
 
+  it("keep secrets out of reports, and are still reached", async () => {
+    write(".env", "TOKEN=hidden-token-1", "PGUSER=postgres");
+    const missed = reporting("login with '$TOKEN'", { assert_type: "sometimes", condition: false });
+    const role = { ...service(missed, reporting("postgres is up", { condition: true })).service, envFile: "./.env" };
+    const said = await expectResult(check({ role }, { reach: ["postgres is up"] }), 0, "login with $TOKEN");
+    expect(said + read("reports/summary.json")).not.toContain("hidden-token-1");
+  });
+
   it("each have an entry in a baseline", async () => {
     const gate = (message: string, ...args: string[]) =>
       check(service(reporting(message, { condition: false })), {}, "--baseline", "known.json", ...args);
@@ -161,5 +206,7 @@ describe("assertions", () => {
 
   it("leave no verdict if one is malformed", async () => {
     await expectResult(check(service(holds, reporting("a", { condition: "false" }))), 3, "antithesis_assert.condition");
+    const cutShort = `printf '{"antithesis_assert":{' >$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`;
+    await expectResult(check(service(holds, cutShort)), 3, "malformed record");
   });
 });

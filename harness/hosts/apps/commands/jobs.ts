@@ -27,7 +27,6 @@ export type JobEnd = { readonly kind: "completed" } | { readonly kind: "interrup
 
 export interface JobRequest {
   readonly command: TestCommand;
-  readonly node: NodeId;
   readonly randomKey: string;
   /** Not called for a command that fails, since that ends the run. */
   onEnd(end: JobEnd): void;
@@ -70,14 +69,22 @@ export class Jobs {
     else this.poll();
   }
 
-  /** Kills these commands, or keeps them from starting. */
-  cancel(isMeant: (command: TestCommand) => boolean): void {
-    for (const job of this.jobs) {
-      if (!isMeant(job.command)) continue;
-      job.isCancelled = true;
-      if (job.spawned === undefined) this.end(job, { kind: "not-started", why: "the run ended before its turn" });
-      else this.onNode(job.node, () => job.spawned!.kill());
-    }
+  /** Drops the commands that wait for another, so that the end of a run does not wait for a whole queue. */
+  dropQueued(): void {
+    const jobs = [...this.jobs];
+    for (const [i, job] of jobs.entries())
+      if (jobs.slice(0, i).some((other) => !mayOverlap(job.command, other.command))) this.cancel(job);
+  }
+
+  /** Kills all commands, or keeps them from starting. */
+  cancelAll(): void {
+    for (const job of this.jobs) this.cancel(job);
+  }
+
+  private cancel(job: Job): void {
+    job.isCancelled = true;
+    if (job.spawned === undefined) this.end(job, { kind: "not-started", why: "the run ended before its turn" });
+    else this.onNode(job.command.node, () => job.spawned!.kill());
   }
 
   private poll(): void {
@@ -90,12 +97,12 @@ export class Jobs {
   private update(): void {
     const earlier: Job[] = [];
     for (const job of this.jobs) {
-      const machine = this.machines.get(job.node)!;
-      if (job.owner !== undefined && (job.owner !== machine.process || !this.cluster.isUp(job.node))) {
+      const machine = this.machines.get(job.command.node)!;
+      if (job.owner !== undefined && (job.owner !== machine.process || !this.cluster.isUp(job.command.node))) {
         if (job.spawned === undefined) delete job.owner;
-        else this.end(job, { kind: "interrupted", why: `it was killed together with ${job.node}` });
-      } else if (job.owner === undefined && (machine.isFinished || this.cluster.isGone(job.node)))
-        this.end(job, { kind: "not-started", why: `${job.node} no longer runs` });
+        else this.end(job, { kind: "interrupted", why: `it was killed together with ${job.command.node}` });
+      } else if (job.owner === undefined && (machine.isFinished || this.cluster.isGone(job.command.node)))
+        this.end(job, { kind: "not-started", why: `${job.command.node} no longer runs` });
       if (!this.jobs.has(job)) continue;
       if (job.owner === undefined && earlier.every((other) => mayOverlap(job.command, other.command))) this.admit(job, machine);
       earlier.push(job);
@@ -104,13 +111,13 @@ export class Jobs {
 
   private admit(job: Job, machine: Machine): void {
     const { process, ctx } = machine;
-    if (!(process instanceof ExecutableProcess) || !this.cluster.isUp(job.node) || machine.isTerminating) return;
+    if (!(process instanceof ExecutableProcess) || !this.cluster.isUp(job.command.node) || machine.isTerminating) return;
     // A command may rely on the server beside it, since no fault stops only one of the two.
     const isServer = this.listeningRoles.includes(ctx.role);
     if (isServer && machine.port === undefined && !this.cluster.healed && !ctx.isCalm) return;
     if (!isServer && machine.port === undefined && machine.life?.hasServed !== true) machine.hasOnlyTestPorts = true;
     job.owner = process;
-    this.onNode(job.node, () => {
+    this.onNode(job.command.node, () => {
       if (!this.jobs.has(job) || machine.process !== process) return;
       const isUnderFaults = !this.cluster.healed;
       const onExit = (exit: SpawnedExit): void =>
@@ -135,18 +142,17 @@ export class Jobs {
         this.update();
       });
     machine.log(`${name} ${describeExit(exit)}`);
-    const verdict = judgeCommandExit(exit, {
-      expectedExits: executable?.expectedExits ?? [],
-      isDamaged: ctx.isDamaged,
-      isTerminating,
-    });
+    // What a server may exit with says nothing about the commands beside it, and no check may fail.
+    const mayStop = isDriver(job.command) && !this.listeningRoles.includes(ctx.role);
+    const expectedExits = mayStop ? (executable?.expectedExits ?? []) : [];
+    const verdict = judgeCommandExit(exit, { expectedExits, isDamaged: ctx.isDamaged, isTerminating });
     if (exit.code === 0) finish({ kind: "completed" });
     else if (job.isCancelled === true) finish({ kind: "interrupted", why: "it was killed at the end of the run" });
     else if (verdict.kind === "legitimate") {
       remark("exit", `the command ${name} exited with code ${exit.code} ${verdict.why}`);
       finish({ kind: "interrupted", why: `it exited with code ${exit.code} ${verdict.why}` });
     } else if (exit.limit === undefined) reportFailure(job, machine, exit);
-    else ctx.whenApplied(() => giveUp(this.cluster, `the command ${name} on ${job.node} ${exit.limit}`));
+    else ctx.whenApplied(() => giveUp(this.cluster, `the command ${name} on ${job.command.node} ${exit.limit}`));
   }
 
   private end(job: Job, end: JobEnd): void {
@@ -154,7 +160,7 @@ export class Jobs {
   }
 }
 
-function reportFailure({ command, node }: Job, { ctx }: Machine, exit: SpawnedExit): void {
+function reportFailure({ command }: Job, { ctx, id: node }: Machine, exit: SpawnedExit): void {
   const { crash, peerError } = exit;
   const printed = crash === undefined ? exit.lastLine : crash.printed;
   const quote = printed === undefined ? "" : `: ${printed}`;

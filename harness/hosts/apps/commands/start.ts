@@ -29,8 +29,7 @@ export interface StartOptions {
 export class CommandStart {
   private readonly options: StartOptions;
   private readonly timeoutUs: number;
-  /** By role. */
-  private readonly files = new Map<string, TemplateFile[]>();
+  private readonly files = new Map<NodeId, TemplateFile[]>();
 
   constructor(options: StartOptions) {
     this.options = options;
@@ -44,7 +43,7 @@ export class CommandStart {
 
   /** Performs the trial start. */
   makeCatalog(): CommandCatalog {
-    const { cluster, settings, folders } = this.options;
+    const { cluster, settings, folders, readiness } = this.options;
     this.awaitServices(settings.ready === "setup-complete");
     const failure = cluster.stop && `the trial start, which looks for test commands, has failed: ${cluster.stop.sentence}`;
     const isWaiting = (): boolean => !isSetupComplete();
@@ -59,15 +58,16 @@ export class CommandStart {
     cluster.runUntil(cluster.nowUs);
     const roles = [...new Set(this.members.map(({ ctx }) => ctx.role))];
     const nodesOf = (role: string): Machine[] => this.members.filter(({ ctx }) => ctx.role === role);
-    const files = roles.flatMap((role) => this.files.get(role) ?? []);
+    const files = this.members.flatMap(({ id }) => this.files.get(id) ?? []);
     // A job may use the same image as the service in which the commands are meant to run.
-    const usable = files.filter(({ role }) => !nodesOf(role).every(({ isFinished }) => isFinished));
+    const usable = files.filter(({ node }) => !readiness.machines.get(node)!.isFinished);
     const lost = commandsAmong(files, settings.template, []).commands.find(
       ({ name }) => !usable.some((one) => one.name === name),
     );
     const ended =
-      lost && `${lost.role} holds the test command ${lost.name}, but has exited; keep it running, as with \`sleep infinity\``;
-    const found = commandsAmong(usable, settings.template, [...folders.keys()]);
+      lost && `${lost.node} holds the test command ${lost.name}, but has exited; keep it running, as with \`sleep infinity\``;
+    const declaring = this.members.flatMap(({ id, ctx }) => (folders.has(ctx.role) ? id : []));
+    const found = commandsAmong(usable, settings.template, declaring);
     return {
       ...found,
       reportsSetup: isSetupComplete(),
@@ -96,8 +96,8 @@ export class CommandStart {
     const role = this.options.cluster.role(node);
     const root = this.options.folders.get(role) ?? templatesFolder;
     this.files.set(
-      role,
-      listTemplateFiles(role, root, (folder) => process.list(folder)),
+      node,
+      listTemplateFiles(node, root, (folder) => process.list(folder)),
     );
   }
 

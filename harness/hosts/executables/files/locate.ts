@@ -104,7 +104,7 @@ function dependenciesOf(file: string): { readonly programs: readonly string[]; r
     const elf = Elf.read(contents);
     const folders = (elf?.libraryFolders ?? []).map((folder) => folder.replace(/^\$\{?ORIGIN\}?/, dirname(realpathSync(file))));
     const [, interpreter = elf?.interpreter, argument] =
-      /^#![ \t]*(\S+)(?:[ \t]+(\S+))?/.exec(contents.readAt(0, 256).toString()) ?? [];
+      /^#![ \t]*(\S+)(?:[ \t]+-S)?(?:[ \t]+(\S+))?/.exec(contents.readAt(0, 256).toString()) ?? [];
     const program =
       interpreter !== undefined && basename(interpreter) === "env" && argument ? findExecutable(argument, "/") : interpreter;
     return {

@@ -53,9 +53,9 @@ export class AssertionSink extends OpenFile {
     return bytes.length;
   }
 
-  /** A process that is killed may leave part of a line, which is no error. */
   override close(): void {
-    if (this.splitter.rest.endsWith("\n")) this.onRecord(this.splitter.rest.trim());
+    const rest = this.splitter.rest.trim();
+    if (rest !== "") this.onRecord(rest);
   }
 
   private onRecord(text: string): void {
@@ -69,7 +69,7 @@ export class AssertionSink extends OpenFile {
 
   /** The record may be a failed assertion, so the run has no verdict. */
   private refuse(text: string, problem: string): void {
-    const found = shortened(text.replace(/\s+/g, " "), 200);
+    const found = shortened((this.host.mask?.(text) ?? text).replace(/\s+/g, " "), 200);
     const example = '{"antithesis_assert": {"message": "the log is whole", "condition": true}}';
     const sentence = `${this.host.id} wrote a malformed record to sdk.jsonl (${problem}): ${found}; write one such as ${example}`;
     this.host.escaped(new CannotHostError(sentence));
