@@ -71,11 +71,6 @@ class ActivityCounter {
     return this.blocks.get(program)!;
   }
 
-  /** See `workUs` of ServerActivity. */
-  workUsAfter(events: number): number {
-    return this.workUs + events * costUs.event;
-  }
-
   result(events: number): ServerActivity {
     const reached = [...this.blocks].map(([program, bits]) => [program, bits.toString("base64")] as const);
     return {
@@ -86,7 +81,7 @@ class ActivityCounter {
       ...(this.commands.size > 0 && { commands: Object.fromEntries(this.commands) }),
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
-      workUs: this.workUsAfter(events),
+      workUs: this.workUs + events * costUs.event,
     };
   }
 }

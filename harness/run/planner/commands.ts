@@ -10,7 +10,7 @@ import type { CommandOperation, CommandSettings } from "../../workloads/servers/
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Chance } from "../strategies/chance.ts";
-import { withFaults } from "../strategies/groups.ts";
+import { itemOf, withFaults } from "../strategies/groups.ts";
 import type { Site } from "../strategies/strategy.ts";
 import { withoutTolerated } from "./draft.ts";
 import { turnOf } from "./rotation.ts";
@@ -111,11 +111,13 @@ function lastCrash(
 function schedule(site: CommandSite, plan: Plan, chosen: readonly TestCommand[], chance: Chance): Omit<PlannedOperation, "id">[] {
   const { scenario, commands } = site;
   const operations: Omit<PlannedOperation, "id">[] = [];
+  // A strategy also adds faults that only vary the latency.
+  const stated = plan.faults.filter(({ id }) => scenario.faults.some((item) => item.id === itemOf(id)));
   let targets: PlannedFault[] = [];
   let { clients } = scenario;
   while (operations.length < chosen.length) {
     const burst = chosen.slice(operations.length, operations.length + chance.between(1, 2 * clients.length));
-    if (targets.length === 0) targets = chance.shuffled(plan.faults);
+    if (targets.length === 0) targets = chance.shuffled(stated);
     const durationUs = durationOf(site, burst[0]!.name, chance);
     // Some bursts are left alone, so that there is finished work for a fault to destroy.
     const target = operations.length === 0 || chance.odds(75) ? targets.pop() : undefined;

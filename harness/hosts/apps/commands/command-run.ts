@@ -21,8 +21,8 @@ import type { Process } from "../../machine/process.ts";
 import { giveUp, type JobEnd, type JobRequest, Jobs } from "./jobs.ts";
 import { CommandStart, type StartOptions } from "./start.ts";
 
-/** The least work that commands may do after the heal before they are killed, as an estimate of CPU time in µs. */
-const minGraceWorkUs = 2_000_000;
+/** How many events commands may cause after the heal at least, before they are killed. */
+const minGraceEvents = 2_000;
 
 const noCatalog: CommandCatalog = {
   commands: [],
@@ -122,10 +122,11 @@ export class CommandRun {
     this.jobs.dropQueued();
     // A server that does not come back is the cause of any command that waits for it.
     awaitServers();
+    const { deadlineUs } = this;
     if (wanted?.kind !== "eventually")
-      cluster.runWhile(this.deadlineUs, () => this.jobs.open.some(({ command }) => isDriver(command)));
+      cluster.runWhile(deadlineUs, () => this.jobs.open.some(({ command }) => isDriver(command)));
     if (fallback === undefined) this.refuseOpen(isDriver);
-    this.endJobs();
+    this.endJobs(deadlineUs);
     if (cluster.stop !== undefined || wanted === undefined || !this.hasDriven) return;
     const isWhole = this.ended.every(({ command, isComplete }) => isComplete || !isDriver(command));
     const last = wanted.kind === "finally" && !isWhole ? fallback : wanted;
@@ -154,12 +155,13 @@ export class CommandRun {
     return { catalog: this.catalog, hasChecked: this.hasDriven && (hasFinalCheck || isCheckedSinceStart || isCheckedByServices) };
   }
 
-  /** A command may check its results only at its end, or may never end. So it may do as much work again as the run has taken. */
-  private endJobs(): void {
+  /** A command may check its results only at its end, or may never end. So it may cause as many events again as the run has had. */
+  private endJobs(deadlineUs: number): void {
     const { cluster } = this.options;
-    const workUs = (): number => this.activity.workUsAfter(cluster.events);
-    const maxWorkUs = workUs() + Math.max(minGraceWorkUs, workUs());
-    cluster.runWhile(this.deadlineUs, () => this.jobs.open.length > 0 && workUs() < maxWorkUs);
+    const maxEvents = cluster.events + Math.max(minGraceEvents, cluster.events);
+    cluster.runWhile(deadlineUs, () => this.jobs.open.length > 0 && cluster.events < maxEvents);
+    const overdue = cluster.nowUs < deadlineUs ? [] : this.jobs.open;
+    for (const { command } of overdue) remark("warning", `${this.describeTimeout(command)}, and was killed`);
     this.jobs.cancelAll();
     this.awaitJobs();
   }

@@ -69,10 +69,15 @@ describe("the rules", () => {
 
   it("kill the drivers before an eventually command", async () => {
     writeCommands({
-      parallel_driver_endless: "while :; do : >/data/alive; sleep 5; done",
-      eventually_quiet: "rm /data/alive; sleep 10; [ ! -e /data/alive ]",
+      parallel_driver_endless: "while :; do : >/data/alive; sleep 50; done",
+      eventually_quiet: "rm /data/alive; sleep 100; [ ! -e /data/alive ]",
     });
-    await expectResult(check({ tester }), 0, "commands that never ran to their end: tests/parallel_driver_endless");
+    await expectResult(
+      check({ tester }),
+      0,
+      "commands that never ran to their end: tests/parallel_driver_endless",
+      "and was killed",
+    );
   });
 
   it("let a driver that outlasts the faults reach its own check", async () => {
