@@ -53,8 +53,8 @@ export const idleProgram = { executable: "sleep", args: ["infinity"] } as const;
 /** The size of Linux's usual CPU set. */
 const maxCpus = 1_024;
 
-/** Whether a live run starts this role as an executable with `ports`, which no guard inside the process controls. */
-export const isExecutable = (role: App["roles"][string]): role is CommandRole | GoRole | ExecutableRole =>
+/** Whether a live run starts this role as a native program (a command, a Go package or an executable), which no guard inside the process controls. */
+export const runsNatively = (role: App["roles"][string]): role is CommandRole | GoRole | ExecutableRole =>
   "command" in role || isNative(role);
 
 export const isNative = (role: App["roles"][string]): role is GoRole | ExecutableRole => "go" in role || "executable" in role;

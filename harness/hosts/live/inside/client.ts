@@ -9,7 +9,7 @@ import { operateApi } from "../../common/api-client/operate.ts";
 import { Permits } from "../../common/api-client/permits.ts";
 import { causes, explain } from "../../common/client-errors.ts";
 import type { App, Asked, Operation } from "../../common/define.ts";
-import { isExecutable } from "../../common/native-roles.ts";
+import { runsNatively } from "../../common/native-roles.ts";
 import { AppClient } from "../../common/operate.ts";
 import type { ClientResponse, Question, RunSpec } from "../orders.ts";
 import { blamingStubs } from "../stubs.ts";
@@ -80,7 +80,7 @@ async function prepare(isFirst: boolean, first: unknown): Promise<unknown> {
 /** The first port of a role with `command` or `go`, or the one on which a program under Node listens. */
 function portOf(app: App, host: string): number | undefined {
   const role = app.roles[servers.find(({ id }) => id === host)?.role ?? ""];
-  if (role !== undefined && isExecutable(role)) return Object.values(role.ports ?? {})[0];
+  if (role !== undefined && runsNatively(role)) return Object.values(role.ports ?? {})[0];
   return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
 }
 

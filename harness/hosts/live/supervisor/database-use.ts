@@ -11,7 +11,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Permit, WriteNews } from "../../common/api-client/permits.ts";
 import type { App } from "../../common/define.ts";
-import { isExecutable } from "../../common/native-roles.ts";
+import { runsNatively } from "../../common/native-roles.ts";
 import type { DatabaseGate } from "../gate/gate.ts";
 import { dial, serve } from "../inside/guard.ts";
 import type { AppFiles, RunSpec } from "../orders.ts";
@@ -81,7 +81,7 @@ export class DatabaseUse {
     this.others = new Set([...all, ...clients]);
     const hasSetupCommand = (role: object): boolean => "options" in role && "command" in Object(Object(role.options).setup);
     this.isIsolated = isolation !== undefined;
-    this.hasCommandRole = all.length > 0 && Object.values(roles).some(isExecutable);
+    this.hasCommandRole = all.length > 0 && Object.values(roles).some(runsNatively);
     this.guardsWrites = this.hasCommandRole && !this.isIsolated;
     this.scans = !this.isIsolated && (this.hasCommandRole || Object.values(roles).some(hasSetupCommand));
     const hash = createHash("sha256").update(JSON.stringify([bundle, from, env, old !== undefined]));

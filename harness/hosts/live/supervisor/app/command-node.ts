@@ -2,14 +2,14 @@
 
 import { didYouMean } from "../../../../text/suggest.ts";
 import type { AppNode, CommandNode } from "../../../common/define.ts";
-import { isExecutable } from "../../../common/native-roles.ts";
+import { runsNatively } from "../../../common/native-roles.ts";
 import { nodesOf, type Ports, type RunContext } from "./context.ts";
 import type { AppNetwork } from "./network.ts";
 
 /** The number under which a server's role lists a port. Default: the first. @throws if it has no such port */
 function numberOf({ app, spec }: RunContext, id: string, port?: string | number): number {
   const role = app.roles[spec.servers.find((server) => server.id === id)?.role ?? ""];
-  const named = (role !== undefined && isExecutable(role) ? role.ports : undefined) ?? {};
+  const named = (role !== undefined && runsNatively(role) ? role.ports : undefined) ?? {};
   const found = typeof port === "number" ? port : port === undefined ? Object.values(named)[0] : named[port];
   if (found !== undefined) return found;
   const hint =

@@ -4,7 +4,7 @@ import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { PostgresOptions } from "../../../common/define.ts";
-import { isExecutable } from "../../../common/native-roles.ts";
+import { runsNatively } from "../../../common/native-roles.ts";
 import { serve } from "../../inside/guard.ts";
 import { IsolatedNetwork, serviceNodesOf } from "../../isolation/network.ts";
 import { diallerAmong } from "../family.ts";
@@ -36,7 +36,7 @@ export class AppNetwork {
   async open(onListening: (member: Member, port: number, real: number) => void): Promise<void> {
     const { servers, clients } = this.run.spec;
     const { roles, client } = this.run.app;
-    const needs = (role: Role): number => (isExecutable(role) ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
+    const needs = (role: Role): number => (runsNatively(role) ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
     const underNode = [
       ...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id),
       ...(client === undefined ? clients : []),
