@@ -33,7 +33,7 @@ it("leads from an empty folder to a lost write, a regression, the fix and a pass
   const found = outputs.find((output) => output.includes("is violated"))!;
   const story = found.slice(found.lastIndexOf("    linearizable is violated (seed"));
   const shown = /^[\s\S]*? ms +linearizable is violated$/m.exec(story)![0];
-  expect(shown).toMatch(/loses power[\s\S]*renamed \/data\/next to copy/);
+  expect(shown).toMatch(/loses power[\s\S]*renamed \/data\/state\.tmp to\s+state\.json/);
   for (const page of [tutorial, "README.md"]) expectShown(page, "transcript", shown.replace(/^ {4}/gm, ""));
   expect(outputs.at(-1)).toMatch(/^✓ .*store +10 runs/m);
 }, 2_400_000);
