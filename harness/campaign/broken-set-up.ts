@@ -18,13 +18,13 @@ export function markBrokenSetUp(prepared: Prepared, run: Run): Run {
 
 /** What the campaign counts for a marked run: no verdict, and so nothing to shrink. */
 export function asBrokenSetUp({ violation: _, ...run }: Run): Run {
-  const [problem, ...setUpEvidence] = run.brokenSetUp!;
+  const [problem, ...evidence] = run.brokenSetUp!;
   return {
     ...run,
     verdict: "unknown",
     unknown: problem!,
     unknownCode: run.unknownCode ?? "cannot-host",
-    setUpEvidence,
+    setUpEvidence: [...evidence, `\`seedquake replay\` with --seed ${run.seed} shows the whole run`],
     // The evidence has the exits.
     remarks: (run.remarks ?? []).filter(({ kind }) => kind !== "exit"),
   };

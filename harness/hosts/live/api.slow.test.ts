@@ -49,12 +49,13 @@ describe.skipIf(python === undefined)("the workload api on real processes", () =
     expect(leftOver()).toEqual([]);
   });
 
-  it.each(["deadlock redis-quota", "mutex"])("passes the twin with %s", { tags: "gate" }, async (variant) => {
-    const { status, said } = await run(scenario(variant, twinSearch));
-    expect(said).toContain("outgoing calls are not compared");
-    expect(said).not.toContain("started again for each try");
-    expect({ status, said }).toMatchObject({ status: 0 });
-  });
+  for (const variant of ["deadlock redis-quota", "mutex"])
+    it(`passes the twin with ${variant}`, { tags: variant === "mutex" ? [] : ["gate"] }, async () => {
+      const { status, said } = await run(scenario(variant, twinSearch));
+      expect(said).toContain("outgoing calls are not compared");
+      expect(said).not.toContain("started again for each try");
+      expect({ status, said }).toMatchObject({ status: 0 });
+    });
 
   it("holds the statements that follow a response", async () => {
     const { status, said } = await run(scenario("row-lock after-response", fullSearch), "--bail");

@@ -88,7 +88,9 @@ it.skipIf(!canRun("java", "javac"))(
     );
     build("javac Ids.java");
     define({ executable: "java", args: ["-Xint", "-cp", ".", "Ids"], files: ["Ids.class"] });
-    const { said } = await search(1, "--shrink", "none");
+    // It serves nothing, so a campaign stops at its set-up.
+    expect((await search(1)).said).toMatch(/no operation succeeded.*NumberFormatException.*replay` with --seed 1/);
+    const { said } = await replay("ids.yaml", "--seed", "1");
     expect(said).toMatch(
       /Exception in thread "worker-1" java.lang.NumberFormatException.*? at Ids.lambda\$main\$0\(Ids.java:4\)/,
     );
