@@ -157,7 +157,7 @@ const campaign = z.looseObject({
     unavailable: quantiles,
     traffic: z
       .looseObject({ serverMessages: count, operations: count, stableLatency: quantiles })
-      .describe("For a program: messages among nodes and services, operations, and Maelstrom's stable latencies")
+      .describe("For Maelstrom nodes: messages among nodes and services, operations, and Maelstrom's stable latencies")
       .optional(),
     delaySites: z
       .looseObject({
@@ -165,7 +165,7 @@ const campaign = z.looseObject({
         delayed: count,
         listed: z.array(z.string()).describe("The entries of the faults' `lines` at which a goroutine was delayed").optional(),
       })
-      .describe("For Go programs and executables: how many delay points ran, and at how many of them something was ever delayed")
+      .describe("For Go code and executables: how many delay points ran, and at how many of them something was ever delayed")
       .optional(),
     facts: record(count).describe("For Linux servers: how often each declared fact occurred").optional(),
     search: z
