@@ -196,13 +196,28 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
     others.length === 0 ? `the last request was ${last}` : `${open.length} operations were open, the first being ${last}`;
   const tried = lastError(run, clients, sinceUs);
   const before = tried === undefined ? "" : `; the last error was: ${tried}`;
-  const waited = formatRoughDuration(run.violation!.atUs - sinceUs);
+  const waited = formatRoughDuration(run.violation!.atUs - waitingSince(run, clients, sinceUs));
   const missing = tried === undefined ? "no response" : "no successful response";
   const advice = run.violation!.data?.["advice"];
   return {
     sentence: `${clients.join(", ")} got ${missing} for ${waited}, although ${calm}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
     operations: open,
   };
+}
+
+/** Clients may be idle for a large part of the time since `sinceUs`, as they are before the last reads. They wait only after that. */
+function waitingSince({ history, violation }: TracedRun, clients: readonly string[], sinceUs: number): number {
+  const minIdleUs = (violation!.atUs - sinceUs) / 10;
+  let [startUs, busyUntilUs] = [sinceUs, sinceUs];
+  let hasAsked = false;
+  const own = history.filter(({ client }) => clients.includes(client)).sort((a, b) => a.invokedAtUs - b.invokedAtUs);
+  for (const { invokedAtUs, infoAtUs, returnedAtUs } of own) {
+    // A later pause is the wait before a retry.
+    if (!hasAsked && invokedAtUs - busyUntilUs > minIdleUs) startUs = invokedAtUs;
+    hasAsked ||= invokedAtUs >= sinceUs;
+    busyUntilUs = Math.max(busyUntilUs, infoAtUs ?? returnedAtUs);
+  }
+  return startUs;
 }
 
 const longestError = 120;

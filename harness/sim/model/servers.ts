@@ -37,6 +37,8 @@ export interface PathLoss {
   readonly bytes?: number;
   /** How many of those bytes have survived. If a torn write has none, the file has kept only its new size. */
   readonly keptBytes?: number;
+  /** How many other unsynced writes to the file have survived whole. Absent if none has. */
+  readonly keptWrites?: number;
   /** The numbers of the trace records that were lost: those writes, or the last change of the name. */
   readonly records?: readonly number[];
 }

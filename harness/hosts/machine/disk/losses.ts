@@ -33,7 +33,9 @@ export function findLosses(before: DiskContents, after: DiskContents, image: Ima
       const loss = lostWrites(changes, after.log(is.id) as Change[]);
       if (loss === undefined) return [];
       const records = loss.writes!.flatMap((index) => recordsOfChanges.get(changes[index]) ?? []);
-      return [{ path, record: is.id, ...loss, records }];
+      const lost = new Set(loss.writes);
+      const keptWrites = changes.filter((change, i) => isWrite(change) && recordsOfChanges.has(change) && !lost.has(i)).length;
+      return [{ path, record: is.id, ...loss, records, ...(keptWrites > 0 && { keptWrites }) }];
     });
   }
   return lossesBelow("/", "/");

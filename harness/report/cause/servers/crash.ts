@@ -50,6 +50,18 @@ function changeText(trace: Trace, record: TraceRecord): string | undefined {
   return text;
 }
 
+/** A crash soon after a rename may fall between the files of one update. */
+function earlierRename(trace: Trace, last: TraceRecord): string[] {
+  for (const record of before(trace, last)) {
+    if (record.atUs < last.atUs - recentUs || record.kind === "crash") break;
+    if (record.kind !== "write" || record.change?.call !== "rename") continue;
+    // A rename between directories has two records.
+    if (last.kind === "write" && last.change?.from === record.change.from) continue;
+    return [`it had renamed ${changedPaths(record.change)} at ${ms(record.atUs)} ms`];
+  }
+  return [];
+}
+
 /** Where the program was, if that is known. */
 function placeLines(trace: Trace, crash: Crash, losses: readonly Loss[]): string[] {
   const place = stackText(crash.stack, max.frames);
@@ -62,7 +74,7 @@ function placeLines(trace: Trace, crash: Crash, losses: readonly Loss[]): string
     if (change === undefined) continue;
     const callers = stackText(record.stack);
     const when = record.atUs === crash.atUs ? "" : `, at ${ms(record.atUs)} ms`;
-    return [`after ${change}${callers === "" ? "" : ` in ${callers}`}${when}`, ...lines];
+    return [`after ${change}${callers === "" ? "" : ` in ${callers}`}${when}`, ...earlierRename(trace, record), ...lines];
   }
   return lines;
 }

@@ -13,7 +13,7 @@ import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
 import { type Clue, stepAt } from "./clue.ts";
 import { describeServerCrash } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
-import { hasGraveLoss } from "./losses.ts";
+import { changedPaths, hasGraveLoss } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
 export interface FaultClue extends Clue {
@@ -30,6 +30,24 @@ interface Candidate extends Omit<FaultClue, "isRelevant"> {
   readonly endUs: number;
 }
 
+/** A rename this long after a failed call is no longer a part of the same work. */
+const sequelUs = 20_000;
+
+/** How the program went on after a call that a disk has failed: with a rename, or with another sync of that file. */
+function sequelOf({ trace, violation }: TracedRun, failure: TraceRecord): string[] {
+  if (failure.kind !== "disk" || (failure.isRefusal ?? failure.failedSyncOf) === undefined) return [];
+  for (let i = failure.n; i < trace.length && trace[i]!.atUs <= violation!.atUs; i++) {
+    const record = trace[i]!;
+    if (record.node !== failure.node) continue;
+    if (record.kind === "crash") break;
+    if (record.kind === "sync" && record.of !== undefined && record.of === failure.failedSyncOf)
+      return [`another sync of it succeeds at ${ms(record.atUs)} ms`];
+    if (record.kind === "write" && record.change?.call === "rename" && record.atUs <= failure.atUs + sequelUs)
+      return [`it then renames ${changedPaths(record.change)}, at ${ms(record.atUs)} ms`];
+  }
+  return [];
+}
+
 function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: TraceRecord, words: OperationWords): Candidate {
   const endUs = endOfStop(run.trace, record)?.atUs ?? record.atUs;
   const common = { word: begin?.fault ?? record.kind, source: id, nodes: [record.node], endUs };
@@ -40,7 +58,8 @@ function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: Tr
   const { text } = eventWords(withoutFaultIds(run, record), words);
   const callers = stackText(record.stack);
   const step = stepAt(record, `${text}${durationText(run.trace, record)}${callers === "" ? "" : `, in ${callers}`}`);
-  if (record.kind === "disk" || record.kind === "wipe") return { ...common, kind: "damage", step };
+  if (record.kind === "disk" || record.kind === "wipe")
+    return { ...common, kind: "damage", step: { ...step, details: sequelOf(run, record) } };
   // A clock stays wrong until its fault ends.
   return { ...common, kind: "outage", step, endUs: record.kind === "clock" ? run.violation!.atUs : endUs };
 }

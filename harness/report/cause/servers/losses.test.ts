@@ -95,9 +95,12 @@ function checkSentence(sentence: string, { calls, last }: Life, after: State): s
   if (verb === "wrote") {
     const path = action.split(" ").at(-1)!;
     const [was, is] = [last!.get(path)!, after.get(path)!];
-    const lost = /\d+/.exec(result)?.[0] ?? first.replaceAll(",", "");
+    const lost = /\d+(?= of them)/.exec(result)?.[0] ?? first.replaceAll(",", "");
     expect([call?.id, Number(lost)], sentence).toEqual([was.id, onesIn(was.bytes) - onesIn(is.bytes)]);
     expect(syncedLater, sentence).not.toContain(was.id);
+    const own = calls.filter(({ id }) => id === was.id);
+    const unsynced = own.length - 1 - own.findLastIndex(({ text }) => text === "synced");
+    expect(Number(/\d+(?= other)/.exec(result)?.[0] ?? 0), sentence).toBeLessThan(unsynced);
     if (result.includes("grew")) expect(is.bytes.length, sentence).toBeGreaterThan(was.bytes.length - Number(lost));
     return [path];
   }
@@ -142,7 +145,16 @@ it.each(["strict", "ext4"] as const)("says of syncs, renames and losses what a %
       sentences.push(...own);
     }
   }
-  for (const result of [/; lost/, /of them are lost/, /it is gone/, /it is back/, /undone$/m, /undone, and/, /earlier file is/])
+  for (const result of [
+    /; lost/,
+    /to it survived/,
+    /of them are lost/,
+    /it is gone/,
+    /it is back/,
+    /undone$/m,
+    /undone, and/,
+    /earlier file is/,
+  ])
     expect(sentences.join("\n")).toMatch(result);
 });
 

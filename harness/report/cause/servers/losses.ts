@@ -99,8 +99,9 @@ export function lossText(trace: Trace, crash: Crash, loss: Loss, hasCallers: boo
     .slice(0, max.callers)
     .map(({ name }) => visible(name));
   const where = hasCallers && callers.length > 1 ? ` (${first === last ? "" : "last "}in ${callers.join(" < ")})` : "";
+  const kept = loss.keptWrites === undefined ? "" : `; ${count(loss.keptWrites, "other unsynced write")} to it survived`;
   const when = first === undefined ? "" : ` ${first.atUs === last!.atUs ? "at" : "since"} ${ms(first.atUs)} ms`;
-  return `${who} ${actionText(loss)}${when}, ${syncText(trace, crash, loss)}; ${resultText(crash, loss)}${where}`;
+  return `${who} ${actionText(loss)}${when}, ${syncText(trace, crash, loss)}; ${resultText(crash, loss)}${where}${kept}`;
 }
 
 function shortText(loss: Loss): string {

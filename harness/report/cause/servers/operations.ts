@@ -9,6 +9,7 @@ import { type Clue, stepAt } from "./clue.ts";
 import { endOf, type Focus, nearness, numbersIn } from "./focus.ts";
 import { responseTo, servedText } from "./responses.ts";
 
+const maxPreceding = 3;
 const longest = 95;
 
 /** One step: at its response if it has one before the violation, and otherwise at its request. */
@@ -80,6 +81,17 @@ export function rankOtherOperations(run: TracedRun, words: OperationWords, focus
   return run.history
     .filter((one) => planned.has(one.id) && !named.includes(one))
     .sort((a, b) => scoreOf(b) - scoreOf(a))
+    .flatMap((one) => clueOf(run, words, one));
+}
+
+/** What a wrong response should have reflected: the operations of other kinds on its key that began before it, the latest first. */
+export function rankPrecedingOperations(run: TracedRun, words: OperationWords, wrong: RecordedOperation): Clue[] {
+  const { f, key } = wrong.input;
+  return run.history
+    .filter(({ input, outcome }) => input.f !== f && input["key"] === key && outcome !== "fail")
+    .filter(({ invokedAtUs }) => invokedAtUs < wrong.returnedAtUs)
+    .slice(-maxPreceding)
+    .reverse()
     .flatMap((one) => clueOf(run, words, one));
 }
 

@@ -375,3 +375,33 @@ it("blames the server of the last failed operation, even if the client only conn
   const text = storyText(records, [], { violation: { check: "liveness", atUs: 50_000, sentence: "" } });
   expect(text.replace(/\s+/g, " ")).toContain("kv3 has sent no data to c1.");
 });
+
+it("does not count the time in which a client asked nothing as its wait", () => {
+  const records = [{ kind: "heal", node: "" }, ...many(4, () => [log("idle")]), invoke("o1", "get")];
+  const text = storyText(records, [], { violation: { check: "liveness", atUs: 80_000, sentence: "" } });
+  expect(text).toContain("c1 got no response for 30 ms");
+});
+
+it("says what followed a failed call, and which rename preceded a kill", () => {
+  const failure = { kind: "disk", node: "kv1", by: "error", says: "fails", failedSyncOf: "/data/a" };
+  const lines = story([
+    failure,
+    { kind: "sync", node: "kv1", of: "/data/a" },
+    failure,
+    names({ call: "rename", from: "/data/a", path: "/data/b" }),
+    { ...names({ call: "create", path: "/data/c" }), stack: [] },
+    ...crash("kill", { how: "kill" }),
+  ]);
+  expect(lines.filter((line) => / at /.test(line))).toEqual([
+    "another sync of it succeeds at 10.000 ms",
+    "it then renames /data/a to b, at 30.000 ms",
+    "after creating /data/c, at 40.000 ms",
+    "it had renamed /data/a to b at 30.000 ms",
+  ]);
+});
+
+it("shows the last writes before a read that is wrong by itself", () => {
+  const records = [...many(20, (i) => operation(`o${i}`, "add", i)), ...operation("r", "read", 0)];
+  const text = storyText(records, [], { judgements: [{ check: "watches", evidence: { core: [20] } }] });
+  expect(text.match(/add -> \d+/g)).toEqual(["add -> 17", "add -> 18", "add -> 19"]);
+});

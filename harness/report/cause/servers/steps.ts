@@ -15,7 +15,13 @@ import { rankDelays } from "./delays.ts";
 import { type FaultClue, rankFaults } from "./faults.ts";
 import { type Finding, focusOf } from "./focus.ts";
 import { rankLogLines } from "./logs.ts";
-import { rankMaintenance, rankOtherOperations, rankStallOperations, requestSteps } from "./operations.ts";
+import {
+  rankMaintenance,
+  rankOtherOperations,
+  rankPrecedingOperations,
+  rankStallOperations,
+  requestSteps,
+} from "./operations.ts";
 
 export interface ServerOptions extends Finding {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -47,6 +53,7 @@ const turns = [
   ["fullCrashes", 1],
   ["logs", 3],
   ["facts", 2],
+  ["preceding", all],
   ["maintenance", 2],
   ["crashes", 3],
   ["outages", 1],
@@ -104,6 +111,12 @@ function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], sho
   return [{ n, atUs, who: "", text, changes: [], weight: "fault" }];
 }
 
+/** Only where the finding itself does not name the operation that gives the right response. */
+function precedingSteps(run: TracedRun, words: OperationWords, { named, wrong }: Finding): CauseStep[] {
+  const isUnexplained = named.length === 1 || run.violation!.family === "linearizable";
+  return wrong !== undefined && isUnexplained ? stepsOf(rankPrecedingOperations(run, words, wrong)) : [];
+}
+
 /** `given`: the steps of the operations and the facts that the finding uses, the most important first. The result is unsorted. */
 export function serverSteps(
   run: TracedRun,
@@ -135,6 +148,7 @@ export function serverSteps(
       given.filter(({ weight }) => weight !== "operation"),
       ({ who, text }) => `${who} ${text}`,
     ),
+    preceding: precedingSteps(run, words, options),
     stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
     requests: requestSteps(run, words, focus, stepsOf([...ofKind("crash"), ...relevantDelays.slice(0, 1)])),
     others: run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
