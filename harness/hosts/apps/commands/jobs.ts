@@ -16,7 +16,7 @@ import { judgeCommandExit } from "../lifetime/rule.ts";
 export const commandTimer = "commands";
 
 /** Nothing reports that a node has crashed or is back, so that is polled while there are jobs, in µs. */
-const pollUs = { underFaults: 5_000, afterHeal: 100_000 } as const;
+const pollUs = { underFaults: 5_000, afterHeal: 1_000_000 } as const;
 
 /** Ends the run without a verdict. */
 export function giveUp(cluster: Cluster, sentence: string): void {

@@ -13,10 +13,10 @@ beforeAll(() => cpSync(join(import.meta.dirname, "testing/sdks"), folder, { recu
 const failure = 'the assertion "the stock is never negative" failed on shop, with {"stock":-1}';
 
 /** Returns the output of the pass. */
-async function expectVerdicts(shop: object, sourceLine: string): Promise<string> {
+async function expectVerdicts(shop: object, sourceLine?: string): Promise<string> {
   const failed = await check({ shop }, { env: { STOCK: "-1" }, strategy: "random" });
   expect(failed.said).toContain(failure);
-  expect(failed.said).toContain(sourceLine);
+  if (sourceLine !== undefined) expect(failed.said).toContain(sourceLine);
   expect(failed.status).toBe(1);
   const passed = await check({ shop }, { env: { STOCK: "1" }, strategy: "random" });
   expect(passed.said).toContain('never true: "the stock runs out"');
@@ -68,5 +68,5 @@ it("Java", { timeout: 600_000 }, async () => {
   const dependencies = `<dependencies><dependency>${coordinates("com.antithesis", "1.4.4")}</dependency></dependencies>`;
   write("pom.xml", `<project><modelVersion>4.0.0</modelVersion>${coordinates("test", "1")}${dependencies}</project>`);
   build("mvn -q -B dependency:copy-dependencies -DoutputDirectory=lib && javac -cp 'lib/*' -d lib Stock.java");
-  await expectVerdicts({ executable: "java", args: ["-cp", "lib:lib/*", "Stock"], readable: ["./lib"] }, "");
+  await expectVerdicts({ executable: "java", args: ["-cp", "lib:lib/*", "Stock"], readable: ["./lib"] });
 });

@@ -35,6 +35,7 @@ it.each([
     { details: ["NaN", "NaN", "18446744073709551615", 0.12345678901234568] },
   ],
   ['"condition": true, "location": {"file": "a.go", "begin_line": 7}', { sourceLine: "a.go:7" }],
+  ['"condition": true, "location": {"file": "file", "begin_line": 0}', { sourceLine: undefined }],
 ])("reads %s", (fields, assertion) => {
   expect(parseRecord(`{"antithesis_assert": {"message": "m", ${fields}}}`)).toMatchObject({ assertion });
 });

@@ -16,8 +16,9 @@ const assertionSchema = z.object({
   hit: z.boolean().default(true),
   must_hit: z.boolean().default(true),
   details: z.unknown().optional(),
+  // Without its instrumentor, the Java SDK names line 0 of a file called "file".
   location: z
-    .object({ file: z.string().min(1), begin_line: z.number().optional() })
+    .object({ file: z.string().min(1), begin_line: z.number().positive().optional() })
     .optional()
     .catch(undefined),
 });
