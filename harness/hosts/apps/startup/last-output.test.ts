@@ -45,3 +45,7 @@ it("keeps an indented cause, but no frames", () => {
     /^cannot load Caused by: +missing field$/,
   );
 });
+
+it("keeps the details that follow an error", () => {
+  expect(selected("[ERROR] bad file", "sync allways", "expected always or never")).toHaveLength(3);
+});

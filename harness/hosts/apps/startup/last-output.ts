@@ -30,7 +30,7 @@ export class LastLines {
     const unusual = distinct.filter(({ level }) => level === undefined || level === "warning");
     const chosen =
       errors.length > 0
-        ? [...errors, ...unusual.slice(-1)]
+        ? [...errors, ...unusual.slice(-shown.lastLines)]
         : [...unusual.slice(0, shown.firstLines), ...unusual.slice(-shown.lastLines), ...distinct.slice(-1)];
     return distinct.filter((line) => chosen.includes(line)).map(({ text }) => shortened(text, shown.lineLength));
   }
