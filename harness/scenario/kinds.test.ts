@@ -1102,7 +1102,7 @@ describe("every workload", () => {
   const wrong = ["{ within: 0s, operations: 5 }", "{ within: 5 }", "{ within: 5s, operatoins: 5 }", "many"];
   const given = { ...catalogue, workloads, protocols: [{ ...all, workloads: workloads.map(({ name }) => name) }] };
   // A program that ends has no operations, and needs an app.
-  test.each(workloads.flatMap(({ name, runsToEnd }) => (runsToEnd ? [] : name)))("%s", (name) => {
+  test.each(workloads.flatMap(({ name, runsToEnd, runsCommands }) => (runsToEnd || runsCommands ? [] : name)))("%s", (name) => {
     const count = { bank: "transfers", api: "groups" }[name] ?? "operations";
     expect(complaints(lines(`workload: { ${name}: { ${count}: 5, within: 5s } }`), given)).toContain("loaded: ");
     for (const settings of wrong) {
