@@ -1,6 +1,8 @@
 /** Chooses the folder for a command's reports, so that they replace none of the user's files. */
 
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { reportFolders } from "../hosts/common/paths.ts";
 import { chooseFolder, type FileGroup } from "../report/own-files.ts";
 import { complain } from "./terminal.ts";
 
@@ -14,7 +16,9 @@ export function folderToWrite(wanted: string, groups: readonly FileGroup[] = ["r
 
 /** The flags with the reports folder that `folderToWrite` chooses. */
 export function withReportsFolder<Flags extends { readonly out: string }>(flags: Flags): Flags {
-  return { ...flags, out: folderToWrite(flags.out) };
+  const out = folderToWrite(flags.out);
+  reportFolders.add(resolve(out));
+  return { ...flags, out };
 }
 
 /** Where an earlier command that was given this folder has left its reports. */

@@ -41,3 +41,10 @@ describe("secrets", () => {
     expect(() => secrets.resolve("{{secret:GONE}}", missing)).toThrow("GONE");
   });
 });
+
+it("masks a very long value, and resolves a reference to the whole of it", () => {
+  const value = Array.from({ length: 10_000 }, (_, i) => i).join();
+  const secrets = new Secrets([{ TOKEN: value }]);
+  expect(secrets.mask(value)).toMatch(/^(?:\$TOKEN)+$/);
+  for (const text of [secrets.refer(value), "{{secret:TOKEN}}"]) expect(secrets.resolve(text, expect.unreachable)).toBe(value);
+});

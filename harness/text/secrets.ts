@@ -61,10 +61,12 @@ export class Secrets {
     for (const [name, value] of files.flatMap((file) => Object.entries(file))) {
       const count = (counts.get(name) ?? 0) + 1;
       counts.set(name, count);
-      for (const [part, secret] of partsOf(name, value).flatMap(inPieces)) {
+      for (const [part, secret] of partsOf(name, value).flatMap(withPieces)) {
         for (const [suffix, encode] of Object.entries(encodings)) {
           const [text, id] = [encode(secret), `${name}${count > 1 ? `.${count}` : ""}${part}${suffix}`];
           this.texts.set(id, text);
+          // A long value is found by its pieces, but released files refer to the whole.
+          if (secret.length > longestWhole) continue;
           if (!isPublic(secret) && !this.spellings.has(text)) this.spellings.set(text, { name, id });
         }
       }
@@ -101,9 +103,10 @@ export class Secrets {
 }
 
 /** A regular expression cannot hold a text of any length. The last piece takes the rest, so that none is short. */
-function inPieces([part, secret]: readonly [string, string]): (readonly [string, string])[] {
+function withPieces([part, secret]: readonly [string, string]): (readonly [string, string])[] {
   if (secret.length <= longestWhole) return [[part, secret]];
-  return [...secret.matchAll(/.{1,1999}$|.{1000}/gsu)].map(([piece], i) => [`${part}.piece${i + 1}`, piece]);
+  const pieces = [...secret.matchAll(/.{1,1999}$|.{1000}/gsu)].map(([piece], i) => [`${part}.piece${i + 1}`, piece] as const);
+  return [[part, secret], ...pieces];
 }
 
 /** The value itself, the password in a URL, and the lines of a PEM key, each with a suffix for its id. */

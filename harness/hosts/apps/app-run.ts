@@ -41,6 +41,13 @@ export interface AppRunOptions {
   readonly probe: ProbeHooks | undefined;
 }
 
+function testsDisks({ scenario, faults }: Setup): boolean {
+  return [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].some(({ fault }) => {
+    const { failsCalls, destroysState, stallsSyncs } = faults.get(fault)?.traits ?? {};
+    return fault === "power-cut" || (failsCalls ?? destroysState ?? stallsSyncs) !== undefined;
+  });
+}
+
 export class AppRun {
   readonly ends: ProgramEnds;
   readonly readiness: Readiness;
@@ -66,6 +73,7 @@ export class AppRun {
     this.info = runInfoOf(setup, cluster);
     this.ends = new ProgramEnds(setup, cluster);
     this.containers = new ContainerRun({
+      testsDisks: testsDisks(setup),
       isFirstStart: startOf(setup, options.seed) === "first",
       nowUs: () => cluster.nowUs,
       hasPower: (node) => cluster.isUp(node),

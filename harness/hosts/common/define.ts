@@ -212,7 +212,7 @@ export interface ComposeOptions {
   readonly profiles?: readonly string[] | undefined;
   /** Runs only these services, and those that they depend on. */
   readonly services?: readonly string[] | undefined;
-  /** Services that only a fault with their name strikes, besides jobs. Default: those with test commands. */
+  /** Services that only a fault with their name strikes, besides jobs and, unless the list is empty, those with test commands. */
   readonly unharmed?: readonly string[] | undefined;
   /** Files and folders outside the project that bind mounts may copy. */
   readonly readable?: readonly string[] | undefined;

@@ -35,3 +35,6 @@ export function isTooWide(folder: string): boolean {
   ];
   return wide.some((one) => isWithin(one, folder) || isWithin(realPathOf(one) ?? one, folder));
 }
+
+/** The folders to which this process writes reports. They are no part of the project. */
+export const reportFolders = new Set<string>();

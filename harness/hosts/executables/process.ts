@@ -231,6 +231,9 @@ export class ExecutableProcess implements Process {
       return work();
     } catch (error) {
       this.kill();
+      // A container cannot follow that advice.
+      if (error instanceof CannotHostError && this.kernel.container !== undefined)
+        throw new CannotHostError(error.message.replace(/(?:,? or|;) run the app with --live/, ""));
       throw error instanceof StubError ? new CannotHostError(`${this.host.id} ${reasons.stub(error.message)}`) : error;
     }
   }

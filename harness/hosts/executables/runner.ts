@@ -37,6 +37,11 @@ const stepNs = 997;
 const maxSlowdown = 100;
 /** After so many readings of the clock, or locks of a mutex, another thread may run. */
 const clockReadingsPerTurn = 100;
+/**
+ * The entropy source of Go's FIPS mode, which images turn on, fails if 41 intervals in a row are equal. So the first turns of a thread that
+ * only reads the clock are short, and each has another step.
+ */
+const jitter = { turns: 256, readingsPerTurn: 32 };
 const spinsPerTurn = 2_000;
 /** As on Linux, a wait lasts at least this long unless something ends it. */
 const timerSlackMs = 0.05;
@@ -134,8 +139,9 @@ export class Runner {
   /** The limits stay as they are while the thread is stopped and resumed for reasons that depend on the real clock. */
   private nextTurn(thread: Thread): Turn {
     const { monotonicNs: nowNs, epochSeconds, wallAheadNs } = this.kernel.clock;
-    const step = stepNs * Math.min(maxSlowdown, 1 + (thread.clockCalls >> 3));
-    this.limitNs = nowNs + clockReadingsPerTurn * step;
+    const jitterNs = this.kernel.container !== undefined && thread.clockCalls < jitter.turns ? thread.clockCalls : 0;
+    const step = stepNs * Math.min(maxSlowdown, 1 + (thread.clockCalls >> 3)) + jitterNs;
+    this.limitNs = nowNs + (jitterNs > 0 ? jitter.readingsPerTurn : clockReadingsPerTurn) * step;
     return { tid: thread.tid, nowNs, limitNs: this.limitNs, stepNs: step, epochSeconds, wallAheadNs, spins: spinsPerTurn };
   }
 

@@ -58,5 +58,7 @@ export interface Container {
   readonly mounts: readonly ContainerMount[];
   /** The file locks of the other running containers. Undefined if it shares no volume. */
   readonly otherLocks?: (() => readonly Locks[]) | undefined;
+  /** Whether the path is in a volume or a bind mount, which programs expect on another device than the root. */
+  isMounted(path: string): boolean;
   isReadOnly(path: string): boolean;
 }

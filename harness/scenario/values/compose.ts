@@ -17,7 +17,7 @@ const settingsSchema = z.strictObject({
   services: doc(names, "Runs only these services, and those that they depend on.").optional(),
   unharmed: doc(
     names,
-    "Services that only a fault with their name strikes, besides jobs (default: those with test commands).",
+    "Services that only a fault with their name strikes, besides jobs and, unless the list is empty, those with test commands.",
   ).optional(),
   readable: doc(names, "Files and folders outside the project that bind mounts may copy.").optional(),
   ignore: doc(names, "Unsupported keys, and sources of bind mounts, that the test does without.").optional(),

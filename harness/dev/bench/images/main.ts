@@ -9,7 +9,7 @@ import { row } from "../common.ts";
 import { timePassingRun } from "../timed-command.ts";
 
 const runs = 21;
-const rounds = 3;
+const rounds = 5;
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-bench-")));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -49,7 +49,7 @@ const seconds = (name: string, count: number): number =>
   timePassingRun(folder, [`${name}.yaml`, "--runs", String(count)]).cpuSeconds;
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1]!;
 
-const layers = [installedFiles(["redis-server"]), ...Array.from({ length: 10 }, (_, i) => fillerLayer(i))];
+const layers = [installedFiles(["redis-server", "/etc/ld.so.cache"]), ...Array.from({ length: 10 }, (_, i) => fillerLayer(i))];
 await writeArchive(join(folder, "layout"), [{ name: "large", layers }]);
 writeFileSync(join(folder, "package.json"), "{}");
 writeScenario("executable", { executable: "redis-server" });

@@ -131,6 +131,22 @@ describe("a container", () => {
     expect((await seedquake()).said).toMatch(/is violated.*the set-up is whole/);
   });
 
+  it("gives Go's FIPS mode the jitter that it takes its entropy from", async () => {
+    write("fips.go", 'package main; import "crypto/rand"; func main() { rand.Read(make([]byte, 8)) }');
+    execFileSync("go", ["build", "fips.go"], { cwd: folder, env: { ...process.env, CGO_ENABLED: "0" } });
+    await passes({ services: { a: script("GODEBUG=fips140=on /fips", { volumes: ["./fips:/fips"] }) } });
+  });
+
+  it("stays unharmed by its label if others are listed, but not if none are", async () => {
+    const services = {
+      a: script("true"),
+      b: script("true", { labels: { "com.antithesis.exclude_from_faults": "kill" } }),
+      c: script("true"),
+    };
+    expect(await passes({ services }, { compose: { file: "./compose.yaml", unharmed: ["c"] } })).toContain("unharmed: b, c");
+    expect(await passes({ services }, { compose: { file: "./compose.yaml", unharmed: [] } })).not.toContain("unharmed");
+  });
+
   it("runs again after a success only with restart: always", async () => {
     const volumes = ["data:/v"];
     const a = script("sleep 2; is $(wc -l < /v/once) 1; [ $(wc -l < /v/again) -gt 1 ]", { volumes });
@@ -174,8 +190,9 @@ describe("a shared volume", () => {
       volumes: ["data:/v"],
       depends_on: ["perm"],
     });
-    own.describe({ services: { a, perm }, volumes });
+    own.describe({ services: { a, perm }, volumes }, strike("power-cut", "a"));
     expect((await seedquake()).said).toMatch(/could not be judged.*because perm may write to it too/);
+    await passes({ services: { a, perm }, volumes }, { faults: [{ pause: "a", at: "500ms", for: "600ms" }] });
   });
 
   it("has locks between several writers, which a power cut releases", async () => {
@@ -200,7 +217,7 @@ describe("the user's files", () => {
     symlinkSync(join(outside.folder, "package.json"), join(folder, "conf/link"));
     const b = script("echo nested > /out/c", { volumes: ["./conf/inner:/out"] });
     const a = script(
-      `echo theirs > /conf/a; rm /conf/b; touch /new/x; is "$(cat /conf/a /conf/inner/c | xargs)" "theirs nested"; [ ! -e /conf/link ]
+      `[ $(stat -c %d /) != $(stat -c %d /new) ]; echo theirs > /conf/a; rm /conf/b; touch /new/x; is "$(cat /conf/a /conf/inner/c | xargs)" "theirs nested"; [ ! -e /conf/link ]
       is "$(touch /x || echo x > /single || cat /single)" mine`,
       { volumes: ["./conf:/conf", "./conf/b:/single:ro", "./absent:/new"], read_only: true, depends_on: completed("b") },
     );
@@ -225,7 +242,7 @@ describe("the user's files", () => {
     write("creds", "USER=bob", "PASSWORD=hidden-in-line");
     write("large", randomBytes(40_000).toString("base64"));
     write("earlier/summary.json", '{ "schemaVersion": 1, "campaigns": [] }');
-    const command = ["sh", "-c", ". /app/creds; test -e /app/earlier || echo $INCLUDED $$PASSWORD; exit 1"];
+    const command = ["sh", "-c", ". /app/creds; test -e /app/earlier -o -e /app/fresh || echo $INCLUDED $$PASSWORD; exit 1"];
     write(
       "sub/c.yaml",
       JSON.stringify({ services: { a: { image: "shell", command, volumes: ["..:/app"], secrets: ["creds", "large"] } } }),
@@ -234,8 +251,10 @@ describe("the user's files", () => {
       include: [{ path: "sub/c.yaml", env_file: "sub/values" }],
       secrets: { creds: { file: "creds" }, large: { file: "large" } },
     });
-    expect((await seedquake()).said).toContain("a exits with code 1: $INCLUDED $PASSWORD");
-    expect(read("reports/s-1/counterexample.yaml")).not.toContain("creds");
+    expect((await seedquake("run s.yaml --workers 1 --shrink none --out fresh")).said).toContain(
+      "a exits with code 1: $INCLUDED $PASSWORD",
+    );
+    expect(read("fresh/s-1/counterexample.yaml")).not.toContain("creds");
   });
 
   it("keep their secrets out of reports and caches", async () => {

@@ -142,10 +142,13 @@ export class Composition {
   }
 }
 
-/** `listed`: the services that the user has chosen, which replace those with test commands or the label. */
+/** `listed`: the services that the user adds to those with test commands or the label. An empty list spares only jobs. */
 function unharmedAmong(specs: readonly ContainerSpec[], listed: readonly string[] | undefined): NodeId[] {
+  const hasDefaults = listed?.length !== 0;
   const isExempt = ({ awaitedAs, service, name }: ContainerSpec): boolean =>
-    awaitedAs.includes("service_completed_successfully") || (listed?.includes(name) ?? Boolean(service.labels[unharmedLabel]));
-  const sparesTesters = listed === undefined && specs.some((spec) => !isExempt(spec) && !spec.hasCommands);
+    awaitedAs.includes("service_completed_successfully") ||
+    listed?.includes(name) === true ||
+    (hasDefaults && Boolean(service.labels[unharmedLabel]));
+  const sparesTesters = hasDefaults && specs.some((spec) => !isExempt(spec) && !spec.hasCommands);
   return specs.filter((spec) => isExempt(spec) || (sparesTesters && spec.hasCommands)).map(({ node }) => node);
 }

@@ -45,6 +45,8 @@ interface NodeState extends Store {
 export interface RunView {
   /** Whether the run tests a first start, of which nothing may then be skipped. */
   readonly isFirstStart: boolean;
+  /** Whether the scenario has a fault that concerns disks. */
+  readonly testsDisks: boolean;
   nowUs(): number;
   hasPower(node: NodeId): boolean;
   /** Whether the app says by itself when it is ready, so that the start need not wait for this node to listen or end. */
@@ -158,6 +160,7 @@ export class ContainerRun {
 
   /** A server writes to a volume that no fault reaches. That is an error if the other writers have turned out to be jobs. */
   private reportUntested(host: ProcessHost, { target, rivals = [] }: Mount): void {
+    if (!this.view.testsDisks) return;
     const states = rivals.map((node) => this.nodes.get(node));
     const names = [...new Set(states.map((state, i) => state?.spec.name ?? rivals[i]))].join(", ");
     const problem = `${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`;

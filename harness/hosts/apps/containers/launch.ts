@@ -46,6 +46,7 @@ export function containerOf(spec: ContainerSpec, host: ProcessHost, shared: read
   return {
     ...spec.startup,
     mounts: [...foreign, ...inner],
+    isMounted: (path) => spec.mounts.some(({ target }) => isWithin(path, target)),
     isReadOnly: (path) =>
       deepestFirst.find(({ target }) => isWithin(path, target))?.isReadOnly ?? spec.service.read_only === true,
   };

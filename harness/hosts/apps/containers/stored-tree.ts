@@ -34,6 +34,7 @@ function checkUnchanged(path: string, { size, source }: TreeNode): void {
 function realFile(path: string, node: TreeNode): StoredFile {
   const { size = 0, ms, source } = node;
   let bytes: Buffer | undefined;
+  let isChecked = false;
   return {
     size,
     ms,
@@ -42,7 +43,8 @@ function realFile(path: string, node: TreeNode): StoredFile {
       return source === undefined || size > maxKeptBytes || isElf(this) ? path : undefined;
     },
     readAt(offset, length) {
-      if (bytes === undefined) checkUnchanged(path, node);
+      if (!isChecked) checkUnchanged(path, node);
+      isChecked = source === undefined || size <= maxKeptBytes;
       if (size > maxKeptBytes) return readRange(path, offset, Math.max(0, Math.min(length, size - offset)));
       bytes ??= readFileSync(path);
       return bytes.subarray(offset, offset + length);
@@ -94,7 +96,7 @@ export class StoredTree implements StoredFiles {
 
   /** Undefined unless it is a file of the user's. The hash of a secret would let someone test guesses. */
   hashOfMounted(id: string): string | undefined {
-    return this.tree.get(id)?.source?.isSecret === false ? hashOfContents(this.file(id)!) : undefined;
+    return this.mounts.length > 0 && this.tree.get(id)?.source?.isSecret === false ? hashOfContents(this.file(id)!) : undefined;
   }
 
   private open(node: TreeNode): StoredFile {

@@ -5,7 +5,7 @@ import { dirname, join, relative } from "node:path";
 import type { Variables } from "../../../text/secrets.ts";
 import { ourCacheFolder } from "../../common/cache.ts";
 import { isEnvFile, readEnvFile } from "../../common/env-files.ts";
-import { ancestorsOf, isTooWide, isWithin, realPathOf } from "../../common/paths.ts";
+import { ancestorsOf, isTooWide, isWithin, realPathOf, reportFolders } from "../../common/paths.ts";
 import { ImageError } from "../error.ts";
 import { type FileTree, plainDirectory, type TreeNode } from "../file-tree.ts";
 import { Budget } from "../tar.ts";
@@ -97,11 +97,12 @@ export class BindMounts {
     const nodes: [string, TreeNode][] = [];
     const what = `the bind mount ${relative(process.cwd(), real) || "."}`;
     const budget = new Budget(maxBytes, maxEntries);
-    const cache = realPathOf(ourCacheFolder());
+    const ours = [ourCacheFolder(), ...reportFolders].map(realPathOf);
     const add = (path: string, to: string): void => {
       const node = this.nodeOf(path);
       if (node === undefined) return;
-      if (node.kind === "directory" && path !== real && (path === cache || path.endsWith("/.git") || hasReports(path))) return;
+      if (node.kind === "directory" && path !== real && (ours.includes(path) || path.endsWith("/.git") || hasReports(path)))
+        return;
       budget.spend(what, node.size ?? 0, 1);
       nodes.push([to, node]);
       if (node.kind === "directory") for (const name of readdirSync(path).sort()) add(join(path, name), join(to, name));

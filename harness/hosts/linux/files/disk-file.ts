@@ -33,7 +33,7 @@ import { keptFlags } from "./open-flags.ts";
 /** A volume that programs can change. */
 export interface Disk {
   readonly fileSystem: FileSystem;
-  readonly device: number;
+  deviceAt(path: string): number;
   /** The same for all machines that share it, and for no others. */
   readonly name: string;
   readonly isVolatile: boolean;
@@ -47,8 +47,8 @@ const entryTypes = { file: S_IFREG, directory: S_IFDIR, link: S_IFLNK } as const
 /** The entry of a socket or a FIFO is that of an empty file, with its type in the mode. */
 export const typeOfEntry = ({ kind, mode }: Pick<Entry, "kind" | "mode">): number => mode & S_IFMT || entryTypes[kind];
 
-export function statusOnDisk({ device }: Disk, status: FileStatus): Status {
-  return { ...status, device, mode: typeOfEntry(status) | status.mode };
+export function statusOnDisk(disk: Disk, path: string, status: FileStatus): Status {
+  return { ...status, device: disk.deviceAt(path), mode: typeOfEntry(status) | status.mode };
 }
 
 export class DiskFile extends OpenFile implements Inode {
@@ -204,8 +204,12 @@ export class DiskFile extends OpenFile implements Inode {
   status(): Status {
     const { path, disk } = this;
     if (path === undefined)
-      return statusOnDisk(disk, { ...disk.fileSystem.statusOf(this.entry), mode: this.modeWithoutName, links: 0 });
+      return statusOnDisk(disk, this.handle.path, {
+        ...disk.fileSystem.statusOf(this.entry),
+        mode: this.modeWithoutName,
+        links: 0,
+      });
     // The mode is kept with the name.
-    return statusOnDisk(disk, disk.fileSystem.statusOf(this.files.must(path, false)));
+    return statusOnDisk(disk, path, disk.fileSystem.statusOf(this.files.must(path, false)));
   }
 }

@@ -52,12 +52,16 @@ export class DiskVolume implements Volume, Disk {
     return this.isVolatile ? TMPFS_MAGIC : EXT4_SUPER_MAGIC;
   }
 
+  deviceAt(path: string): number {
+    return this.device === devices.disk && this.kernel.container?.isMounted(path) === true ? devices.mounted : this.device;
+  }
+
   lookup(_task: Task, path: string): Node | undefined {
     const { files } = this.fileSystem;
     const entry = files.find(files.split(path), false);
     if (entry === undefined) return undefined;
     const type = typeOfEntry(entry);
-    const status = () => statusOnDisk(this, this.fileSystem.statusOf(entry));
+    const status = () => statusOnDisk(this, path, this.fileSystem.statusOf(entry));
     return {
       type,
       target: entry.to,

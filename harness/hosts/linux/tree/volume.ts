@@ -35,7 +35,7 @@ export interface Volume {
 }
 
 /** The numbers that `stat` reports as the device. */
-export const devices = { disk: 1, real: 2, system: 3, memory: 4, firstMount: 16 } as const;
+export const devices = { disk: 1, real: 2, system: 3, memory: 4, mounted: 15, firstMount: 16 } as const;
 
 /** A 32-bit hash (FNV-1a with a final mix), for inode numbers and the order of directories. */
 export function hashOfName(name: string, seed = 0): number {

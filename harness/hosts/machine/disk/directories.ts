@@ -69,6 +69,7 @@ export class Directories {
 
   private stored(id: string): Names | Revision {
     const original = this.image.stored?.names(id);
+    if (original !== undefined && this.image.divergence?.hasDirectory(id) === false) return original;
     // As for an executable, a read error does not hide the directories with the program and its libraries.
     const disk = original === undefined ? this.disk : (this.disk.direct ?? this.disk);
     return disk.read<Names | Revision>(recordOf({ id })) ?? this.image.names.get(id) ?? original ?? {};
