@@ -21,6 +21,7 @@ import type { BundledApp, Environment } from "./bundled-app.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
 import { CommandClient } from "./commands/client.ts";
 import { CommandRun } from "./commands/command-run.ts";
+import { onClientExit } from "./containers/client-problems.ts";
 import { ContainerRun } from "./containers/container-run.ts";
 import { visibleFilesOf } from "./executables/visible.ts";
 import { NativeClientMachine } from "./native/client.ts";
@@ -124,6 +125,7 @@ export class AppRun {
       program: app.programOf(app.hosted.client),
       // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
       env: () => (app.hasExecutables ? { ...(env as Environment) } : {}),
+      ...(app.hasContainers && { onExit: onClientExit }),
       image: app.emptyDisk,
       facts: app.definition.facts,
     };

@@ -50,6 +50,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
   const world = worldOfApp({
     root: app.root,
     mask: app.machineOptions.mask,
+    hasContainers: app.hasContainers,
     hasNativePrograms: app.nativePrograms.length > 0,
     createMonitor: (ctx, monitored) => app.discovery.createMonitor(ctx, monitored),
     begin,

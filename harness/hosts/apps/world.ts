@@ -26,6 +26,7 @@ import { directedStartsOf } from "../nodejs/directed-starts.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
 import type { CommandRun } from "./commands/command-run.ts";
+import { warnOfFailures } from "./containers/client-problems.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { endSharedBoot, listThreads } from "./executables/launch.ts";
@@ -89,6 +90,7 @@ export interface Hosting {
   readonly mask?: Mask | undefined;
   /** Whether it has Go programs or executables, whose start-up varies by seconds. */
   readonly hasNativePrograms?: boolean;
+  readonly hasContainers?: boolean;
   readonly createMonitor?: CreateMonitor;
 }
 
@@ -198,6 +200,7 @@ function unconfirmedWorld(hosting: Hosting | undefined): World {
         );
       // The race finder compares an app with itself, so a call that is refused in every ordering cannot cause a finding.
       const recording = withInputs(hosting?.root, () => (setup.workload.usesInstruments === true ? run() : withHostLimit(run)));
+      if (hosting?.hasContainers === true) warnOfFailures(recording);
       for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
       const program = checksEnd || setup.workload.runsToEnd ? app?.ends?.resultOf(plan, recording.firstEffectsUs) : undefined;
       const diagnosis = hasServers && app?.waits === true && program === undefined ? app.readiness.diagnosis : undefined;

@@ -134,6 +134,13 @@ describe("an image", () => {
     await expect(find("db", "b.tar").then(treeOf)).rejects.toThrow("which is no file of the image");
   });
 
+  it("may have a layer without padding, as `umoci insert` writes it", async () => {
+    await writeArchive(at("layout"), [layered]);
+    fs.writeFileSync(at("added"), "short");
+    execFileSync("umoci", ["insert", "--rootless", "--image", `${at("layout")}:db:1`, at("added"), "/added"]);
+    expect(listOurs(await find("db:1", "layout"))).toContainEqual(expect.stringMatching(/^\/added file .* short/));
+  });
+
   it("is refused for another processor, and named if it is missing", async () => {
     await writeArchive(at("a.tar"), [{ ...layered, architecture: "arm64" }]);
     await expect(find("db:1", "a.tar")).rejects.toThrow('the image db:1 of the service db is for "linux/arm64"');

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { join, resolve } from "node:path";
 import { cached, ourCacheFolder } from "../common/cache.ts";
 import { type Archive, type ListedImage, missingMember, visitMembers } from "./archive.ts";
-import { ImageError } from "./error.ts";
+import { ImageError, quoted } from "./error.ts";
 import { FileTree, type TreeNode } from "./file-tree.ts";
 import { type LayerEntry, stackLayers, unpackLayer } from "./layers.ts";
 import { Budget } from "./tar.ts";
@@ -79,7 +79,7 @@ export async function unpack(archive: Archive, images: readonly ListedImage[], b
     const digest = wanted.find(({ member }) => member === name)?.digest;
     if (digest === undefined || hasLayer(digest)) return;
     await withDraft(async (draft) => {
-      const what = `${archive.name}: the layer ${digest.slice(0, 19)}`;
+      const what = `${archive.name}: the layer ${quoted(name)}`;
       const entries = await unpackLayer(open(), draft, { what, budget, digest });
       fs.writeFileSync(join(draft, entriesFile), JSON.stringify(entries));
       publish(draft, digest);

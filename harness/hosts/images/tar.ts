@@ -66,6 +66,8 @@ async function* decompressed(chunks: Chunks): Chunks {
   else yield* whole();
 }
 
+const blockBytes = 512;
+
 export interface TarOptions {
   /** Names the stream in messages. */
   readonly what: string;
@@ -82,11 +84,15 @@ export async function readTar(
 ): Promise<void> {
   const hash = createHash("sha256");
   async function* counted(): Chunks {
+    let length = 0;
     for await (const chunk of decompressed(chunks)) {
       budget.spend(what, chunk.length, 0);
       if (digest !== undefined) hash.update(chunk);
+      length += chunk.length;
       if (chunk.length > 0) yield chunk;
     }
+    // Some tools do not pad the last file of a layer. The digest tells whether anything is missing.
+    if (digest !== undefined && length % blockBytes > 0) yield Buffer.alloc(blockBytes - (length % blockBytes));
   }
   const entries = extract();
   const source = Readable.from(counted(), { highWaterMark: 2 });

@@ -335,6 +335,18 @@ describe("a register in a file", () => {
     );
   });
 
+  it("has no verdict if its client crashes, and a warning if operations fail without faults", async () => {
+    const text = app({ roles: { db: { image: "db:1", entrypoint: ["sh", "-c"], args: [server] } } });
+    const scenario = { app: "./a.app.ts", workload, clients: 1 };
+    write("a.app.ts", text.replace("const [data]", 'setTimeout(() => { throw new Error("my own"); }); const [data]'));
+    own.describe({}, scenario);
+    const { status, said } = await seedquake();
+    expect(said).toContain("the client c1 died of an uncaught error: my own");
+    expect(status).not.toBe(1);
+    write("a.app.ts", `let n = 0; ${text.replace("const [data]", 'if (n++ % 2) throw new Error("busy"); const [data]')}`);
+    expect(await passes({}, scenario)).toContain("failed without any fault, the last with: busy");
+  });
+
   it("is not used before a job that nothing waits for has ended", async () => {
     const db = script(`mkdir /data; echo 77 > /data/1here; nc -l -p 81 -e rm /data/1here & ${server}`, { image: "db:1" });
     write("a.app.ts", app({ compose: "./compose.yaml" }));

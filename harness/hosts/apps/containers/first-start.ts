@@ -20,11 +20,14 @@ import { type Entry, type Image, makeImage } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import { Divergence } from "../../machine/disk/stored.ts";
 import { Machine, type MachineOptions } from "../../machine/machine.ts";
+import { printing } from "../../machine/printing.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { clusterAround } from "../executables/setup.ts";
 
 /** A shorter start is repeated in each run, where its random choices follow the seed. */
 const minCalls = 5_000;
+/** After so many calls with an open port, a child of the script is taken for the server itself. */
+const maxServingCalls = 10_000;
 const longestUs = 30_000_000;
 
 /** Plain data. */
@@ -77,6 +80,7 @@ class Rehearsal {
   readonly read = new Set<string>();
   readonly unsupported = new Set<string>();
   private calls = 0;
+  private servingCalls = 0;
   private first: { readonly process: LinuxProcess; readonly streams: readonly (OpenFile | undefined)[] } | undefined;
   private argv: readonly string[] | undefined;
 
@@ -84,6 +88,7 @@ class Rehearsal {
     const { process, kernel } = thread;
     const { descriptors } = process;
     this.calls++;
+    if (kernel.host.tcp.ports.length > 0 && ++this.servingCalls > maxServingCalls) this.isOver = true;
     // Assertions must reach the run.
     if (typeof result === "number" && descriptors.find(result) instanceof AssertionSink) this.isOver = true;
     this.first ??= { process, streams: descriptors.numbers.map((fd) => descriptors.find(fd)) };
@@ -111,6 +116,7 @@ class Rehearsal {
 /** A start that fails here has nothing to skip, and fails again in the run. */
 export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
   const { id, image } = options;
+  printing.onStage(`running the entry point of ${id}`);
   const rehearsal = new Rehearsal();
   let process: ExecutableProcess | undefined;
   function end(): void {

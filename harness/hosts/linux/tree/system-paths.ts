@@ -260,7 +260,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   ...absent("As in a kernel without IPv6.", "/proc/net/if_inet6 /proc/PID/net/if_inet6 /proc/sys/net/ipv6"),
   ...absent(
     "As in a kernel without these options.",
-    "/sys/fs/selinux /proc/sys/crypto /proc/pressure /proc/PID/attr /proc/PID/io /proc/PID/smaps /proc/PID/smaps_rollup /proc/PID/coredump_filter /proc/PID/loginuid /proc/version_signature",
+    "/sys/fs/selinux /proc/sys/crypto /proc/sys/fs/pipe-max-size /proc/pressure /proc/PID/attr /proc/PID/io /proc/PID/smaps /proc/PID/smaps_rollup /proc/PID/coredump_filter /proc/PID/loginuid /proc/version_signature",
   ),
   ...absent(
     "As in a virtual machine that describes no hardware.",
