@@ -1,6 +1,7 @@
 /** The executor with worker threads: it assigns jobs in order, and a watchdog stops a worker that hangs or uses too much memory. */
 
 import { getHeapStatistics } from "node:v8";
+import { threadData } from "../../hosts/common/thread-data.ts";
 import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -254,7 +255,7 @@ export class Pool implements Executor {
     const thread = takeThread();
     const { worker } = thread;
     const { registry, own, reportsWarnings } = this.options;
-    worker.postMessage({ registry, own, reportsWarnings } satisfies WorkerSetting);
+    worker.postMessage({ registry, own, reportsWarnings, shared: threadData } satisfies WorkerSetting);
     const slot: WorkerSlot = {
       ...thread,
       pool: this,

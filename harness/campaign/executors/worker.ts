@@ -2,6 +2,7 @@
 
 import { writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
+import { threadData } from "../../hosts/common/thread-data.ts";
 import { shareTapeMemory } from "../../hosts/executables/tape/limits.ts";
 import { printing } from "../../hosts/machine/printing.ts";
 import type { Run } from "../../run/run.ts";
@@ -23,6 +24,8 @@ export interface WorkerSetting {
   readonly registry: string;
   /** What scenarios name by path: the same bundle in every worker. */
   readonly own: OwnFiles | undefined;
+  /** The `threadData` of the main thread. */
+  readonly shared: ReadonlyMap<string, unknown>;
   /** See `PoolOptions`. */
   readonly reportsWarnings: boolean | undefined;
 }
@@ -74,7 +77,8 @@ function keepWarning(text: string): void {
   if (warnings.size < maxRemarks) warnings.add(text);
 }
 
-async function load({ registry, own, reportsWarnings }: WorkerSetting): Promise<ThisThread> {
+async function load({ registry, own, reportsWarnings, shared }: WorkerSetting): Promise<ThisThread> {
+  for (const [key, value] of shared) threadData.set(key, value);
   if (reportsWarnings === true) printing.onWarning = keepWarning;
   // The host of apps keeps the real clock and timers, so it comes before the traps.
   if (own !== undefined) await import("../../hosts/apps/host.ts");

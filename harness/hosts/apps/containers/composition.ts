@@ -2,11 +2,11 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { dirname, posix, relative, resolve } from "node:path";
-import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import type { NodeId } from "../../../protocol.ts";
 import type { ComposeSettings } from "../../../scenario/values/compose.ts";
 import { warning } from "../../../text/notes.ts";
 import type { Variables } from "../../../text/secrets.ts";
+import { threadData } from "../../common/thread-data.ts";
 import { parseVariables } from "../../common/variables.ts";
 import type { ListedImage } from "../../images/archive.ts";
 import { BindMounts, type Listings, type Owner } from "../../images/compose/bind-mounts.ts";
@@ -25,12 +25,12 @@ const unharmedLabel = "com.antithesis.exclude_from_faults";
 
 type SharedFile = ComposeFile & { readonly listings: Listings };
 
-/** Threads that start later inherit the result in memory. `isFresh`: reads the files in any case. @throws ImageError */
+/** Workers get the result from the main thread. `isFresh`: reads the files in any case. @throws ImageError */
 export function composeFileOf(settings: ComposeSettings, isFresh = false): SharedFile {
   const request = { ...settings, files: settings.file.map((file) => resolve(file)) };
   const key = `seedquake compose ${JSON.stringify(request)}`;
-  if (isFresh || getEnvironmentData(key) === undefined) setEnvironmentData(key, { ...readCompose(request), listings: new Map() });
-  return getEnvironmentData(key) as SharedFile;
+  if (isFresh || !threadData.has(key)) threadData.set(key, { ...readCompose(request), listings: new Map() });
+  return threadData.get(key) as SharedFile;
 }
 
 export class Composition {
