@@ -79,7 +79,7 @@ interface Seeds {
 }
 
 const unlimited = Number.MAX_SAFE_INTEGER;
-/** Of complete servers, at most one in this many seeds is run again to check that runs repeat. */
+/** Of Linux servers, at most one in this many seeds is run again to check that runs repeat. */
 const seedsPerRepetition = 20;
 /** With a time, shrinking may take as long again as the runs, and at least this long. */
 const minShrinkMs = 30_000;

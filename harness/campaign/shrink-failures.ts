@@ -23,7 +23,7 @@ export function isTooLongToRepeat({ slow, activity }: Run): boolean {
   return Math.min(slow?.tookMs ?? 0, (activity?.workUs ?? Number.POSITIVE_INFINITY) / 1_000) >= maxRepeatedMs;
 }
 
-/** Several failures of complete servers share the work for shrinking, but each gets at least the share that one of so many would. */
+/** Several failures of Linux servers share the work for shrinking, but each gets at least the share that one of so many would. */
 const maxSharing = 3;
 
 export interface ShrinkOptions {
@@ -39,7 +39,7 @@ export interface ShrinkOptions {
   readonly interrupted?: () => boolean;
   /** Called when all runs are done. Shrinking their failures follows, which seldom needs more than one worker. */
   readonly onRan?: () => void;
-  /** Gets each unexpected failure of complete servers as it was found, because shrinking it takes minutes. */
+  /** Gets each unexpected failure of Linux servers as it was found, because shrinking it takes minutes. */
   readonly onUnshrunk?: ((failure: Failure) => void) | undefined;
 }
 

@@ -107,7 +107,7 @@ describe("a campaign", () => {
   });
 });
 
-it("warns of complete servers whose responses nothing judges", () => {
+it("warns of Linux servers whose responses nothing judges", () => {
   const register = protocols.find(({ name }) => name === "abd-register")!;
   const world = { ...simulated, hasCompleteServers: true as const };
   const servers = { ...catalogue, protocols: [{ ...register, invariants: [], workloads: ["register", "requests"], world }] };

@@ -312,7 +312,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   return undefined;
 }
 
-/** A complete server that serves a smaller share of its operations is hardly tested. `require.answered` replaces this limit. */
+/** A Linux server that serves a smaller share of its operations is hardly tested. `require.answered` replaces this limit. */
 const minSuccessPpm = 50_000;
 /** The same for all planned operations, since a server that hangs gets few of them. */
 const minPlannedSuccessPpm = 20_000;
@@ -357,7 +357,7 @@ const noChecks = (workload: string): string =>
 /** A warning that nothing judges the responses. The scenario of a protocol will end as `nothing-checked`, while that of an app can pass. */
 export function uncheckedWarning({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
   const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;
-  // All complete servers get the check of the exit status, in case they are programs that end.
+  // All Linux servers get the check of the exit status, in case they are programs that end.
   const chosen = checkers.filter((checker) => checker !== exitStatusChecker || workload.runsToEnd === true);
   // The invariants that come with a hosted system, such as `starts`, judge no response.
   const judging = invariants.filter((invariant) => world.runs === "protocol" || !protocol.invariants.includes(invariant));

@@ -62,7 +62,7 @@ const lastFormatWith = {
 
   /** The final probes of an app do not ask each server. */
   undirectedProbes: 5,
-  /** A failed probe of complete servers is always retried at once. */
+  /** A failed probe of Linux servers is always retried at once. */
   immediateRetries: 5,
 
   /** Only the first process of a Linux server is judged, by `appSupervisor`, and a server need not listen again after the heal. */
@@ -76,7 +76,7 @@ const lastFormatWith = {
 
   /** A disk has no steps, a program no moment before its sync, and a power cut does not prefer torn states. */
   unaimedDisk: 5,
-  /** The remainders of a seed decide how a run of complete servers starts and ends, and a long outage does not extend `settle`. */
+  /** The remainders of a seed decide how a run of Linux servers starts and ends, and a long outage does not extend `settle`. */
   periodicSeeds: 5,
 
   /** A Linux program has no file for its assertions, and no variables that name it. */

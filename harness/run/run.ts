@@ -25,7 +25,7 @@ export interface Run {
   readonly seed: number;
   /** 16 hex digits over everything that happened, in order. */
   readonly digest: string;
-  /** For complete servers, and for apps with replicas under `tolerated`: its profile, and how far its faults went. */
+  /** For Linux servers, and for apps with replicas under `tolerated`: its profile, and how far its faults went. */
   readonly search?: SearchFigures;
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly violation?: Violation;
@@ -58,7 +58,7 @@ export interface Run {
   readonly membership?: ChangeCounts;
   /** Only for Go programs. */
   readonly delaySites?: DelaySitesData;
-  /** Only for complete servers. */
+  /** Only for Linux servers. */
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */
   readonly remarks?: readonly Remark[];
@@ -118,7 +118,7 @@ export interface TracedRun extends Run {
   readonly failsAlone?: readonly ("old" | "new")[];
   /** Set if the failure seems to need the strict disk model: how often its plan was run under ext4, and never failed in this way. */
   readonly passesOnExt4?: number;
-  /** For the report of complete servers: what the passing runs of the campaign logged. */
+  /** For the report of Linux servers: what the passing runs of the campaign logged. */
   readonly usualLogs?: UsualLogs;
   /** Its plan never failed in this way after a warm start. */
   readonly needsFirstStart?: true;

@@ -1,5 +1,5 @@
 /**
- * Whether a run of complete servers begins at their first start. Most begin as a cluster that has been up for a while. Otherwise a file
+ * Whether a run of Linux servers begins at their first start. Most begin as a cluster that has been up for a while. Otherwise a file
  * that a server writes once and never syncs would fail most runs with a power cut, and hide every other bug.
  */
 
@@ -11,7 +11,7 @@ import type { Setup, System } from "./world.ts";
 /** One run in so many is a first start. */
 const seedsPerFirstStart = 7;
 
-/** True for one seed in `count`. For complete servers the choice is random, so that it does not fall on the seeds of certain profiles. */
+/** True for one seed in `count`. For Linux servers the choice is random, so that it does not fall on the seeds of certain profiles. */
 export function isOneIn(
   count: number,
   { protocol, format = latestFormat }: Pick<Setup, "protocol" | "format">,

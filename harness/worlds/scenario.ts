@@ -94,7 +94,7 @@ export type StrategyName =
   | "exhaustive"
   | ProfileName;
 
-/** The kinds of run of complete servers. */
+/** The kinds of run of Linux servers. */
 export type ProfileName =
   | "busy"
   | "damaged-files"
@@ -191,7 +191,7 @@ export interface Scenario {
   readonly streamTimeoutUs?: number;
   /** The disk model of all machines. Absent: each has its default. */
   readonly disk?: DiskModelName;
-  /** warm: what the servers wrote before they were ready is durable. Absent: the seed decides, for complete servers. */
+  /** warm: what the servers wrote before they were ready is durable. Absent: the seed decides, for Linux servers. */
   readonly start?: "first" | "warm";
   /** The key `date`, and what machines add to their clocks so that a run begins then. */
   readonly date?: { readonly written: string; readonly epochMs: number };

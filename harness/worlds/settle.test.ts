@@ -170,7 +170,7 @@ faults: [{ slow-lane: all, clients: keep, share: 100%, extra: 4s, at: 0s, for: 2
   expect(violated(lines)).toEqual([]);
 });
 
-describe("the failed probes of complete servers", () => {
+describe("the failed probes of Linux servers", () => {
   function run(format: 5 | 6, writesFromMs: number) {
     const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [invariants]\nsettle: 20s", {
       writesFromMs,

@@ -48,7 +48,7 @@ export interface World {
    */
   readonly runCost?: "high" | "highest";
   /**
-   * Its nodes are complete servers, such as etcd. A run takes about a second, so a campaign makes fewer dry runs and repeats fewer seeds.
+   * Its nodes are Linux servers, such as etcd. A run takes about a second, so a campaign makes fewer dry runs and repeats fewer seeds.
    * And they recover slowly, so a run has fewer kinds of fault.
    */
   readonly hasCompleteServers?: true;

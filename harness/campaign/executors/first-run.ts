@@ -1,4 +1,4 @@
-/** Passes on the progress and the output of the first run that a worker makes of complete servers, which may take minutes. */
+/** Passes on the progress and the output of the first run that a worker makes of Linux servers, which may take minutes. */
 
 import type { NodeId } from "../../protocol.ts";
 import type { Prepared } from "../../run/prepared.ts";

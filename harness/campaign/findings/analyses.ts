@@ -8,7 +8,7 @@ import { unlessHung } from "../unfinished-runs.ts";
 export async function withAnalyses(executor: Executor, campaign: Campaign, futures: number | undefined): Promise<Campaign> {
   const failures = campaign.failures.map(async (failure) => {
     if (failure.shrinkRuns === 0) return failure;
-    // The trace may be large, and the analysis of complete servers does not read it.
+    // The trace may be large, and the analysis of Linux servers does not read it.
     const { trace: _trace, nearest: _nearest, ...untraced } = failure.run;
     const run = untraced.activity === undefined ? undefined : untraced;
     return { ...failure, ...(await unlessHung(executor.submit({ kind: "why", scenario: failure.scenario, futures, run }))) };

@@ -47,7 +47,7 @@ export interface Writer {
 export interface JournalHead extends Asked {
   readonly journal: typeof format;
   readonly shard?: Shard | undefined;
-  /** The shard was begun by a version that divided the runs of complete servers like all others, and keeps its seeds. */
+  /** The shard was begun by a version that divided the runs of Linux servers like all others, and keeps its seeds. */
   readonly hasLongSlices?: true;
   readonly writer: Writer;
 }

@@ -86,7 +86,7 @@ export const longSlices: SliceSizes = [
   [50_000, 5_000],
 ];
 
-/** For complete servers, whose campaigns have few runs that each take long. */
+/** For Linux servers, whose campaigns have few runs that each take long. */
 export const shortSlices: SliceSizes = [
   [0, 1],
   [500, 10],

@@ -1,5 +1,5 @@
 /**
- * Shrinks the failure of complete servers on all workers. Cuts are run ahead, but their results are taken in order, and those behind one that
+ * Shrinks the failure of Linux servers on all workers. Cuts are run ahead, but their results are taken in order, and those behind one that
  * keeps the failure are discarded. The budget is counted in the work of the others. So neither the number of workers nor the load changes the
  * result.
  */

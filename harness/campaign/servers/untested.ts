@@ -1,4 +1,4 @@
-/** What the passing runs of complete servers did not test, from what happened in them. */
+/** What the passing runs of Linux servers did not test, from what happened in them. */
 
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";

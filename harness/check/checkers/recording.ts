@@ -195,7 +195,7 @@ export interface Recording {
   readonly cutsFirstStart?: true;
   /** Only if a server is a Go program. */
   readonly delayCoverage?: DelayCoverage | undefined;
-  /** Only for complete servers. */
+  /** Only for Linux servers. */
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */
   readonly remarks?: readonly Remark[];
@@ -225,7 +225,7 @@ export interface Recording {
   readonly overloaded?: string | undefined;
   /** A limit of the simulation that a hosted program has reached. A violation may be due to it, and so is not reported as one. */
   readonly hostLimit?: string;
-  /** If complete servers never got ready or served nothing, although no fault had an effect: that sentence, and lines of evidence. */
+  /** If Linux servers never got ready or served nothing, although no fault had an effect: that sentence, and lines of evidence. */
   readonly brokenSetUp?: readonly string[];
   /** Only for a workload that uses instruments, in a world that has them. */
   readonly observations?: Observations;

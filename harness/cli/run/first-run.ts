@@ -1,4 +1,4 @@
-/** Shows how the first run of complete servers is getting on, and with --verbose what they print. */
+/** Shows how the first run of Linux servers is getting on, and with --verbose what they print. */
 
 import type { PoolOptions } from "../../campaign/executors/pool.ts";
 import { visible } from "../../text/data.ts";

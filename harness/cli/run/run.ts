@@ -311,7 +311,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       finished = done.length;
       // Several workers that were interrupted leave gaps between their seeds.
       if (shard === undefined && !(stopped() && (flags.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
-      // The stories, analyses and pages of complete servers can take minutes.
+      // The stories, analyses and pages of Linux servers can take minutes.
       for (const failure of done.at(-1)!.failures)
         if (failure.run.activity !== undefined)
           writeCounterexample(flags.out, reportedFailures(done).get(failure)!, settle(done));

@@ -1,4 +1,4 @@
-/** Rewords the faults in the trace of complete servers, whose options are written for scenarios and the search. */
+/** Rewords the faults in the trace of Linux servers, whose options are written for scenarios and the search. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 

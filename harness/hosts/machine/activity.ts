@@ -1,4 +1,4 @@
-/** Counts what the machines of a run do: their remarks and, for complete servers, their facts, log patterns, covered code and work. */
+/** Counts what the machines of a run do: their remarks and, for Linux servers, their facts, log patterns, covered code and work. */
 
 import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
@@ -86,7 +86,7 @@ class ActivityCounter {
   }
 }
 
-/** The counter of the current run; undefined unless its world has complete servers. */
+/** The counter of the current run; undefined unless its world has Linux servers. */
 export let activity: ActivityCounter | undefined;
 
 /** Begins or ends the counting for a run. */

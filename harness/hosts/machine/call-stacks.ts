@@ -1,4 +1,4 @@
-/** Adds to the trace of complete servers where their programs were: at each change of a file, and at the call that a crash interrupted. */
+/** Adds to the trace of Linux servers where their programs were: at each change of a file, and at the call that a crash interrupted. */
 
 import { findStacksWith } from "../../sim/contract/sites.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
@@ -33,7 +33,7 @@ class StackRecorder {
   }
 }
 
-/** Undefined unless the current run has complete servers, and is traced for a report. */
+/** Undefined unless the current run has Linux servers, and is traced for a report. */
 export let stackRecorder: StackRecorder | undefined;
 
 /** Begins or ends the recording for a run. */

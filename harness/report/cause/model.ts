@@ -16,6 +16,6 @@ export interface Cause extends Advice {
   readonly race?: readonly [string, string];
   /** A few sentences after the steps, above all on how the most similar passing run differs from this one. */
   readonly nearest?: string;
-  /** Only for complete servers: as much of the last output of the nodes that failed as the story has room for. */
+  /** Only for Linux servers: as much of the last output of the nodes that failed as the story has room for. */
   readonly output?: readonly string[];
 }

@@ -17,7 +17,7 @@ const maxStuckNodes = 5;
  */
 export function lastLinesOf(run: TracedRun): string[] {
   const failed = failedNodes(run);
-  // The story of complete servers chooses their log lines by evidence, and they have too many connections to list.
+  // The story of Linux servers chooses their log lines by evidence, and they have too many connections to list.
   if (!isStuck(run) || run.activity !== undefined) {
     const traces = stackTracesOf(run, failed);
     const stacks = [...traces].flatMap(([node, lines]) => ["", `stack trace of ${node}:`, ...lines]);

@@ -56,7 +56,7 @@ export function tracesIn(lines: readonly string[], ends: ReadonlyMap<number, boo
   return first.slice(1).join() === last.slice(1).join() ? first : [...first, ...last];
 }
 
-/** By node, those of `first` first. Empty unless the run has complete servers. */
+/** By node, those of `first` first. Empty unless the run has Linux servers. */
 export function stackTracesOf({ trace, activity, violation }: TracedRun, first: readonly string[]): Map<string, string[]> {
   if (activity === undefined || violation === undefined) return new Map();
   const printed = new Map(first.map((node) => [node, { lines: [] as string[], ends: new Map<number, boolean>() }]));

@@ -44,7 +44,7 @@ export interface RunPage {
   readonly endUs: number;
   readonly faults: readonly FaultBand[];
   readonly diagram?: Diagram;
-  /** For complete servers: what all nodes logged, in order. */
+  /** For Linux servers: what all nodes logged, in order. */
   readonly logs?: PageLogs;
   readonly history?: PageHistory;
   readonly metrics?: RunMetrics;

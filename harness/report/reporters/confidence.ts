@@ -65,7 +65,7 @@ export interface Confidence {
   readonly protocol: string;
   /** It ran on real processes. */
   readonly isLive?: true;
-  /** Its nodes are complete servers, in which no mutant can be planted. */
+  /** Its nodes are Linux servers, in which no mutant can be planted. */
   readonly hasServers?: true;
   readonly runs: number;
   readonly virtualUs: number;

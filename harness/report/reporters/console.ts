@@ -102,7 +102,7 @@ export function campaignLine(
   return `${head}  ${visible(fullName(scenario)).padEnd(nameWidth)}  ${figures.join(", ")}  ${paint("dim", wallSeconds(timing.wallMs))}`;
 }
 
-/** What a pass of complete servers rests on: "48% of operations succeeded", "leader 37 times". */
+/** What a pass of Linux servers rests on: "48% of operations succeeded", "leader 37 times". */
 function serverFigures({ operations: { asked, ok, fail, info }, metrics: { facts } }: Campaign): string[] {
   if (facts === undefined) return [];
   const invoked = ok + fail + info;

@@ -1,6 +1,6 @@
 /** Shortens the bytes of writes and segments before they are escaped, which for megabytes takes longer than their run. */
 
-/** The most bytes of one write or TCP segment of a complete server that a report keeps. */
+/** The most bytes of one write or TCP segment of a Linux server that a report keeps. */
 export const maxTracedBytes = 256;
 
 /** `value` with the beginning of its `bytes`, and their whole `length`. */

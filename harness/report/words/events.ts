@@ -241,7 +241,7 @@ export function crashText(
     cut === undefined
       ? ""
       : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, "effect")}${next}`;
-  // A complete server has no handlers.
+  // A Linux server has no handlers.
   const inServer = site === undefined ? "" : ` at ${shortSite(site)}`;
   const place = losses === undefined ? inHandler : inServer;
   const share = unsynced > lost + torn ? `${lost} of ${unsynced} unsynced writes` : count(lost, "unsynced write");

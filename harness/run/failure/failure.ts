@@ -86,7 +86,7 @@ export interface FailureTask extends ServerShrinking {
   readonly shared?: Map<string, unknown>;
 }
 
-/** The work for the analysis of a failure of complete servers, in µs. */
+/** The work for the analysis of a failure of Linux servers, in µs. */
 const analysisUs = 15_000_000;
 
 export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;
@@ -101,7 +101,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
-    // Few seeds of complete servers are repeated, so a trace with another digest calls for that check. It takes two new runs, since the
+    // Few seeds of Linux servers are repeated, so a trace with another digest calls for that check. It takes two new runs, since the
     // first may come from a journal.
     if (prepared.world.hasCompleteServers === true && violation.check !== "determinism" && found.digest !== run.digest) {
       const checked = checkRepetition(prepared, runOnce(prepared, run.seed), runOnce(prepared, run.seed));
@@ -181,7 +181,7 @@ export function why(
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
   const usual = prepared.world.runCost !== undefined ? futuresOfApps : fewFutures;
-  // The analysis of complete servers ends after a fixed amount of work, unless the user has asked for a number of futures.
+  // The analysis of Linux servers ends after a fixed amount of work, unless the user has asked for a number of futures.
   const maxRuns =
     run.activity === undefined || futures !== undefined ? Number.POSITIVE_INFINITY : analysisUs / run.activity.workUs;
   let runs = 0;

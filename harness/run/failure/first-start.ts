@@ -5,7 +5,7 @@ import type { TracedRun } from "../run.ts";
 import { runOnce } from "../simulate.ts";
 import { sameKind } from "./shrink/search.ts";
 
-/** What a power cut leaves is random, and a run of complete servers is slow. */
+/** What a power cut leaves is random, and a run of Linux servers is slow. */
 const tries = 4;
 
 /** Runs the plan of a failure after a warm start, with other outcomes of its power cuts each time. Sets `needsFirstStart` if none fails. */

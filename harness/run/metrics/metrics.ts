@@ -46,9 +46,9 @@ export interface CampaignMetrics {
   readonly delaySites?: DelaySiteCounts;
   /** See `search` of Run. */
   readonly search?: SearchFigures;
-  /** Present for complete servers, and only for them: how often each declared fact occurred. */
+  /** Present for Linux servers, and only for them: how often each declared fact occurred. */
   readonly facts?: ServerActivity["facts"];
-  /** How often each maintenance operation of complete servers was sent and did not succeed. Absent if none failed. */
+  /** How often each maintenance operation of Linux servers was sent and did not succeed. Absent if none failed. */
   readonly failedMaintenance?: ServerActivity["facts"];
   /** See `ServerActivity` for these three. */
   readonly assertions?: ServerActivity["facts"];
@@ -180,7 +180,7 @@ export class MetricsTotals {
   private readonly stableLatency = new Histogram();
   private membership: ChangeTotals | undefined;
   private delaySites: DelaySiteTotals | undefined;
-  /** Only for complete servers. */
+  /** Only for Linux servers. */
   servers: ServerTotals | undefined;
   search: SearchFigures | undefined;
 

@@ -1,4 +1,4 @@
-/** Adds up what complete servers did in the runs of a campaign: their facts, the code that ran, and which log lines the passing runs printed. */
+/** Adds up what Linux servers did in the runs of a campaign: their facts, the code that ran, and which log lines the passing runs printed. */
 
 import { hashText } from "../../sim/core/chance.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";

@@ -124,7 +124,7 @@ test("races between requests or threads get more operations and no outage", () =
   }
 });
 
-describe("the operations of complete servers", () => {
+describe("the operations of Linux servers", () => {
   const plansOf = (settings: string, count: number) => {
     const text = `protocol: complete\nworkload: { register: { operations: 60, within: 1s } }\n${settings}`;
     const prepared = prepare(loadScenario(text, "x.yaml", catalogue), catalogue);

@@ -1,4 +1,4 @@
-/** Plans the runs of complete servers: each seed gets one of the profiles that apply to the app. */
+/** Plans the runs of Linux servers: each seed gets one of the profiles that apply to the app. */
 
 import { profileNames, profiles } from "../../scenario/plan/profiles.ts";
 import type { ProfileName } from "../../worlds/scenario.ts";

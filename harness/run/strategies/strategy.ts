@@ -35,7 +35,7 @@ export interface Site {
   readonly hasCompleteServers?: boolean;
   /** See `Workload`. */
   readonly needsOverlap?: boolean;
-  /** For complete servers: whether any has had several threads or processes in the dry run. */
+  /** For Linux servers: whether any has had several threads or processes in the dry run. */
   hasThreads?(): boolean;
   /** How long the system takes until it is ready, in µs. */
   startUpUs(): number;

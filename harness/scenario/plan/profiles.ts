@@ -1,4 +1,4 @@
-/** The profiles among which the runs of complete servers are divided. Each is built by the file of its name in run/planner/profiles/. */
+/** The profiles among which the runs of Linux servers are divided. Each is built by the file of its name in run/planner/profiles/. */
 
 import type { ProfileName } from "../../worlds/scenario.ts";
 

@@ -240,7 +240,7 @@ export function faultKinds(
       hasCompleteServers && supports.includes("persistence"),
       ...onAnyOwn("slow-sync", "slow-sync", { extra: percent(1, 5), ...outage }),
     ),
-    // The note about what is not tested mentions it only to complete servers whose members change.
+    // The note about what is not tested mentions it only to Linux servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];
 }

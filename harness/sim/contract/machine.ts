@@ -49,7 +49,7 @@ export interface DiskContents {
   log(name: string): readonly unknown[];
 }
 
-/** What the trace of a complete server says about a crash. */
+/** What the trace of a Linux server says about a crash. */
 export interface CrashWitness {
   /** The site of the file call in which the process waits, if it does. */
   waitingSite(): string | undefined;

@@ -35,5 +35,5 @@ export const likelyLeader: Selector = {
   },
 };
 
-/** The name of the selector by which complete servers have it. */
+/** The name of the selector by which Linux servers have it. */
 export const likelyLeaderName = "likely-leader";

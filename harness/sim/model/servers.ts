@@ -1,4 +1,4 @@
-/** What a run records of complete servers, beyond its trace. */
+/** What a run records of Linux servers, beyond its trace. */
 
 /** One function on the stack of a program. */
 export interface StackFrame {

@@ -17,7 +17,7 @@ export interface RecordBase {
    * the line of the next effect.
    */
   readonly site?: string;
-  /** Only for complete servers: where the program was, at a change of a file or at a crash. */
+  /** Only for Linux servers: where the program was, at a change of a file or at a crash. */
   readonly stack?: CallStack;
   /** Only for apps: the delivery that set this work going, if the process has waited since. */
   readonly follows?: number;
@@ -138,7 +138,7 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown; readonly path?: string }
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
     /**
-     * `of`: the record or log, if it covered only that. For complete servers, `covers` has the numbers of the records that it made durable,
+     * `of`: the record or log, if it covered only that. For Linux servers, `covers` has the numbers of the records that it made durable,
      * and `isPretended` says that a fault made it lie.
      */
     | { readonly kind: "sync"; readonly of?: string; readonly covers?: readonly number[]; readonly isPretended?: true }
@@ -146,7 +146,7 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }
-    /** `more`: the lines that directly follow it, where a complete server floods its log with lines of the same patterns. */
+    /** `more`: the lines that directly follow it, where a Linux server floods its log with lines of the same patterns. */
     | { readonly kind: "log"; readonly message: string; readonly data?: unknown; readonly more?: readonly string[] }
     /**
      * `cut`: the place, if the crash fell between two effects. `lost`: writes that did not survive. `torn`: appends that were torn. `by`:
@@ -160,7 +160,7 @@ export type TraceRecord = RecordBase &
         readonly torn: number;
         /** The records, logs or files whose writes were lost or torn. */
         readonly damaged?: readonly string[];
-        /** Present for complete servers, and only for them: what became of each path that changed. */
+        /** Present for Linux servers, and only for them: what became of each path that changed. */
         readonly losses?: readonly PathLoss[];
         readonly cut?: { readonly handler: string; readonly after: number; readonly of: number };
         readonly by: string;

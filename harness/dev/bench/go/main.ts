@@ -1,6 +1,6 @@
 /**
  * npm run bench -- go: what a run of Go code costs in the simulation and with --live. `server` measures etcd itself, on one core, and
- * `library` etcd's raft as a Maelstrom program. All figures are of whole commands with one worker and a warm build cache.
+ * `library` etcd's raft as a Maelstrom node. All figures are of whole commands with one worker and a warm build cache.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

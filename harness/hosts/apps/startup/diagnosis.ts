@@ -1,4 +1,4 @@
-/** Explains a run of complete servers that never got ready, or in which no operation succeeded, although no fault had an effect. */
+/** Explains a run of Linux servers that never got ready, or in which no operation succeeded, although no fault had an effect. */
 
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";

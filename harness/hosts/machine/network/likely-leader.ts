@@ -1,4 +1,4 @@
-/** The selector `likely-leader` of complete servers, which needs no facts. */
+/** The selector `likely-leader` of Linux servers, which needs no facts. */
 
 import type { NodeId, Selector } from "../../../protocol.ts";
 import { likelyLeader } from "../../../sim/membership/likely-leader.ts";

@@ -11,7 +11,7 @@ import { observe } from "./observations.ts";
 
 /**
  * `root`: the project's folder. `from`: the folder of the app's file, to which the role's paths are relative. `role` is undefined for a
- * Maelstrom program, which lists no files.
+ * Maelstrom node, which lists no files.
  */
 export function warnOfMissed(role: string | undefined, root: string, from: string): AppProcess["missed"] {
   const exists = (path: string): boolean => {

@@ -38,7 +38,7 @@ interface AppOptions {
   readonly isMinimal: boolean;
 }
 
-/** The steps are unsorted, and lack that of the violation. For complete servers, they are only those of the finding. */
+/** The steps are unsorted, and lack that of the violation. For Linux servers, they are only those of the finding. */
 export function appStory(run: TracedRun, words: Words, { named, culprit, isMinimal }: AppOptions): AppStory {
   const operations = operationWords(run, words);
   const endUs = run.violation!.atUs;

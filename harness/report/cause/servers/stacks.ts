@@ -1,4 +1,4 @@
-/** Formats the stacks of complete servers. */
+/** Formats the stacks of Linux servers. */
 
 import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { shortSite } from "../../words/events.ts";

@@ -1,5 +1,5 @@
 /**
- * The steps that explain the failure of complete servers. Their trace has no statements and no state, so the evidence is in their faults,
+ * The steps that explain the failure of Linux servers. Their trace has no statements and no state, so the evidence is in their faults,
  * their maintenance and their logs. Each kind is ranked by itself, and the kinds take turns until the story is full.
  */
 

@@ -62,7 +62,7 @@ export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]
     title: `Repeated from ${ms(activity.calmUs)} ms, when no fault was left, to the end`,
     lines: repeatLines(repeats),
   };
-  // A complete server shows no state, and its segments say nothing to a reader.
+  // A Linux server shows no state, and its segments say nothing to a reader.
   const details = run.activity === undefined ? [...sections, exchanges] : [];
   if (progress !== undefined) details.unshift({ title: progress.title, lines: progress.lines });
   return {

@@ -33,7 +33,7 @@ export function findSuspect(
   return node === undefined ? undefined : { node, finding: lacksUpdates ? "is behind" : "has diverged" };
 }
 
-/** The data of complete servers is opaque, so it is not known which of it needs a response, unless a client waits for that. */
+/** The data of Linux servers is opaque, so it is not known which of it needs a response, unless a client waits for that. */
 function askedServer({ run: { trace, history }, down }: Activity, [open]: readonly RecordedOperation[]): Suspect | undefined {
   const sends = trace.filter((record) => record.kind === "send");
   const data = sends.filter(({ tcp = "data" }) => tcp === "data");

@@ -1,4 +1,4 @@
-/** The parts of shrinking complete servers that any worker can do: preparing the plan, and trying one cut. */
+/** The parts of shrinking Linux servers that any worker can do: preparing the plan, and trying one cut. */
 
 import type { Catalogue } from "../../../scenario/index.ts";
 import type { ServerActivity } from "../../../sim/model/servers.ts";

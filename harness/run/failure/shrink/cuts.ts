@@ -1,5 +1,5 @@
 /**
- * Chooses the large cuts with which the shrinking of complete servers begins. Their runs take seconds, and any change alters the timing of all
+ * Chooses the large cuts with which the shrinking of Linux servers begins. Their runs take seconds, and any change alters the timing of all
  * that follows, so a cut often passes by chance. Each fault therefore has a probability of being needed, which grows whenever a plan without it
  * passes, and a cut removes the set with the largest expected gain (Wang et al., "Probabilistic Delta Debugging", 2021).
  *

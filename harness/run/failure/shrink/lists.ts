@@ -32,7 +32,7 @@ const bisections = 6;
 
 /**
  * Bisects for the earliest time at which the plan can end. Up to that time such a candidate is the same run, so it keeps damage that
- * was done early and noticed late. Any other removal changes the timing of a complete server, and often loses the failure by chance.
+ * was done early and noticed late. Any other removal changes the timing of a Linux server, and often loses the failure by chance.
  */
 export function endEarlier(search: Search): void {
   const { operations, faults, healAtUs } = search.best.plan;

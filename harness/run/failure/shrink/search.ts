@@ -76,7 +76,7 @@ export class Search implements Best {
   /** The candidate from which the search began. */
   readonly original: Candidate;
   runs = 0;
-  /** What the runs have cost: their events, or for complete servers their `workUs`. */
+  /** What the runs have cost: their events, or for Linux servers their `workUs`. */
   work = 0;
   private candidate: Candidate;
   private found: Run | undefined;
@@ -89,7 +89,7 @@ export class Search implements Best {
   private readonly tried = new Set<string>();
   /** Changes rejected since the last `forgetRejected`, keyed by the change and not by the resulting candidate. */
   private readonly rejected = new Set<string>();
-  /** The last trace of complete servers, whose runs are too slow to repeat for each step that reads it. */
+  /** The last trace of Linux servers, whose runs are too slow to repeat for each step that reads it. */
   private traced: { readonly candidate: Candidate; readonly trace: readonly TraceRecord[] } | undefined;
   private patient = false;
   private smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
@@ -100,7 +100,7 @@ export class Search implements Best {
    */
   private right: Prepared | undefined;
 
-  /** `maxWorkUs`: for complete servers, the budget that replaces that of events. */
+  /** `maxWorkUs`: for Linux servers, the budget that replaces that of events. */
   constructor(
     prepared: Prepared,
     catalogue: Catalogue,

@@ -68,7 +68,7 @@ export function sizes(scenario: Scenario, plan: Plan, run: Run): Sizes {
   };
 }
 
-/** How complete servers are shrunk: see campaign/servers/cut-down.ts. */
+/** How Linux servers are shrunk: see campaign/servers/cut-down.ts. */
 export interface ServerShrinking {
   /** The result of the large cuts, and how many runs they took. */
   readonly from?: { readonly best: ShrinkCheckpoint; readonly runs: number } | undefined;
@@ -76,7 +76,7 @@ export interface ServerShrinking {
   readonly maxWorkUs?: number | undefined;
 }
 
-/** The work for shrinking the failures of complete servers, which is about three minutes of one core. */
+/** The work for shrinking the failures of Linux servers, which is about three minutes of one core. */
 export const serverShrinkUs = 180_000_000;
 
 /**

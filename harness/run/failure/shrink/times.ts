@@ -74,7 +74,7 @@ export function pinTimes(search: Search): void {
     ({ id, moment }) =>
       moment !== undefined && moment.what !== "step" && (moment.nth > 1 || moment.delayUs !== undefined) && began.has(id),
   );
-  // Complete servers cannot spare runs for each fault.
+  // Linux servers cannot spare runs for each fault.
   const groups = search.prepared.world.hasCompleteServers && waiting.length > 0 ? [waiting] : waiting.map((fault) => [fault]);
   for (const group of groups) {
     const pinned = (laterUs: number): PlannedFault[] =>
