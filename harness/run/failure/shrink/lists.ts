@@ -1,8 +1,8 @@
 /** Removes operations and faults: all at once, in ever smaller chunks, singly, and finally in pairs. */
 
-import { plannedUs } from "../../../worlds/postponed.ts";
 import type { PlannedFault } from "../../../faults/fault.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
+import { plannedUs } from "../../../worlds/postponed.ts";
 import type { Candidate, Search } from "./search.ts";
 
 export type List = "faults" | "operations";
