@@ -94,6 +94,6 @@ it("counts the same with several workers, and with shards", () => {
 });
 
 it("still prints a warning in a replay", () => {
-  const { err } = seedquake("replay scenarios/twice.yaml --seed 1 --out replayed");
-  expect(err.match(/warning: .*no host/g)).toHaveLength(1);
+  const { out, err } = seedquake("replay scenarios/twice.yaml --seed 1 --out replayed");
+  expect(`${out}${err}`.match(/warning: .*no host/g)).toHaveLength(1);
 });

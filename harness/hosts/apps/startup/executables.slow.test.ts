@@ -107,9 +107,11 @@ describe.skipIf(unsupportedPlatform() !== undefined)("an executable", () => {
   });
 
   it("accepts that certificate on the advised date, and is blamed once it has expired", async () => {
-    const on = (date: string): string => scenarioOf(`${usual}, ${plainly}`, "env: { CERTIFICATE: server.pem }", `date: ${date}`);
+    const on = (date: string, ...lines: string[]): string =>
+      scenarioOf(`${usual}, ${plainly}`, "env: { CERTIFICATE: server.pem }", `date: ${date}`, ...lines);
     expect(await expectRun(on("2030-06-02"), 0, "1 as expected")).not.toContain("warning");
-    await expectRun(on("2041-01-01"), 1, "contract is violated");
+    await expectRun(on("2041-01-01"), 3, /never got ready.*certificate has expired/);
+    await expectRun(on("2041-01-01", "strategy: random"), 1, "contract is violated");
     expect(read("reports/ids-1/counterexample.yaml")).toMatch(/^date: "?2041-01-01/m);
   });
 
