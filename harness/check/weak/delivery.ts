@@ -77,6 +77,17 @@ function messagesOf(by: Placed): readonly Message[] {
   });
 }
 
+/** Two messages of a process follow each other if their operations have the same entry here. */
+function stretchesOf(operations: readonly Placed[], isData: (one: Placed) => boolean): Map<Placed, string> {
+  const stretch = new Map<Placed, string>();
+  const breaks = new Map<number, number>();
+  for (const one of operations) {
+    if (!isData(one) || one.input["offsets"] !== undefined) breaks.set(one.process, one.place);
+    stretch.set(one, `${one.process} ${breaks.get(one.process)}`);
+  }
+  return stretch;
+}
+
 /**
  * Logs by key: one message an offset and one offset a message; sends and polls of a process go forward, and polls skip nothing. A
  * process may poll from anywhere after `assign`, `subscribe` or an operation that did not succeed, and in a poll that names `offsets`.
@@ -92,13 +103,7 @@ export function checkKafka(history: History): ConsistencyResult {
     ),
     ({ step }) => fingerprint([String(step[1]), step[2]]),
   );
-  // Two messages of a process follow each other if they have the same number here.
-  const stretch = new Map<Placed, string>();
-  const breaks = new Map<number, number>();
-  for (const one of operations) {
-    if (!isData(one) || one.input["offsets"] !== undefined) breaks.set(one.process, one.place);
-    stretch.set(one, `${one.process} ${breaks.get(one.process)}`);
-  }
+  const stretch = stretchesOf(operations, isData);
   const report = (name: string, a: Message, b: Message, what: string): void => {
     const did = ({ isPolled, value, offset }: Message): string =>
       `${isPolled ? "polled" : "sent"} ${show(value)} at offset ${offset}`;

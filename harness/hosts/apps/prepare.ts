@@ -161,24 +161,14 @@ export async function prepareApp(
       entry,
       files: disk.name,
       ...envFilesOf(name, role, fields, { root, from }),
-      ...(first && {
-        setup: {
-          program: first.name,
-          entry: toSimulatedPath(first.entry, root),
-          argv: (typeof fields.setup === "object" && fields.setup.args) || [],
-          fingerprint: upgrade ? fingerprintOfSetup({ program: first, disk, entry }, Object(fields.setup).args) : "",
-        },
-      }),
+      ...(first && { setup: setupOf({ program: first, disk, entry }, fields, root, upgrade !== undefined) }),
     });
   }
   const order = [...listed.map(([role]) => role), ...containers.roles.map((role) => role.name)];
   const placeOf = (role: { readonly name: string }): number => order.indexOf(role.name);
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
-  if (definition.client !== undefined)
-    notes.push(
-      ...warnOfOthers(name, "the client", definition.client, "go" in definition.client ? goClientFields : executableClientFields),
-    );
+  notes.push(...warnOfClientFields(name, definition));
   const hosted: HostedApp = {
     name,
     description: definition.description ?? "",
@@ -195,6 +185,20 @@ export async function prepareApp(
     root: relative(process.cwd(), root),
   };
   return { module: moduleOf(hosted, { notes, unavailable }), programs: [...programs.values()] };
+}
+
+function setupOf(bundled: BundledRole, { setup }: AppRole, root: string, isUpgrade: boolean): NonNullable<HostedRole["setup"]> {
+  return {
+    program: bundled.program.name,
+    entry: toSimulatedPath(bundled.program.entry, root),
+    argv: (typeof setup === "object" && setup.args) || [],
+    fingerprint: isUpgrade ? fingerprintOfSetup(bundled, Object(setup).args) : "",
+  };
+}
+
+function warnOfClientFields(name: string, { client }: App): string[] {
+  if (client === undefined) return [];
+  return warnOfOthers(name, "the client", client, "go" in client ? goClientFields : executableClientFields);
 }
 
 function moduleOf(hosted: HostedApp, more: Pick<System, "notes" | "unavailable">): string {

@@ -54,7 +54,7 @@ export function Holders({
         ))}
         <Times endUs={endUs} x={x} y={tall - 5} />
       </svg>
-      <AsTable>
+      <AsTable isEmpty={held.length === 0}>
         <thead>
           <tr>
             <th scope="col">from</th>

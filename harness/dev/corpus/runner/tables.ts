@@ -46,8 +46,8 @@ function latest(results: readonly Result[], bug: Bug, label: string, release = "
   return results.findLast((one) => one.bug === bug.name && one.label === label && one.release === release);
 }
 
-/** A row for each bug that has a result with this label. */
-export function searchTable(bugs: readonly Bug[], results: readonly Result[], label: string): string {
+/** A row for each bug that has a result with this label. `isBrief` leaves out the rate and the effective faults. */
+export function searchTable(bugs: readonly Bug[], results: readonly Result[], label: string, isBrief = false): string {
   const rows: string[][] = [];
   for (const bug of bugs) {
     const faulty = latest(results, bug, label);
@@ -56,7 +56,9 @@ export function searchTable(bugs: readonly Bug[], results: readonly Result[], la
     const cells = faulty && [describeFirst(faulty), describeCounts(faulty), rateOf(faulty), effectiveShare([faulty])];
     rows.push([nameOf(bug), ...(cells ?? ["not run", "", "", ""]), corrected ? describeCounts(corrected) : "not run"]);
   }
-  return table(["bug", "first found", "failing runs", "per minute", "effective faults", "corrected release"], rows);
+  const heads = ["bug", "first found", "failing runs", "per minute", "effective faults", "corrected release"];
+  const shown = (cells: string[]): string[] => (isBrief ? cells.toSpliced(heads.indexOf("per minute"), 2) : cells);
+  return table(shown(heads), rows.map(shown));
 }
 
 /** The ratio of failing runs per CPU minute. It is 1 if neither search found the bug; otherwise a count of zero stands as a half. */
@@ -129,7 +131,7 @@ export function withTables(page: string, bugs: readonly Bug[], results: readonly
   const quick = bugs.filter(({ tier }) => tier === "quick");
   const parts: string[] = [];
   if (labels.length > 1) parts.push(comparisonTable(quick, results, [labels[0]!, labels.at(-1)!]));
-  if (labels.length > 0) parts.push(`With ${labels.at(-1)}:`, searchTable(bugs, results, labels.at(-1)!));
+  if (labels.length > 0) parts.push(`With ${labels.at(-1)}:`, searchTable(bugs, results, labels.at(-1)!, true));
   const text = parts.join("\n\n") || "No results are recorded.";
   return page.replace(/(?<=<!-- results: begin -->\n).*(?=<!-- results: end -->)/s, () => `${text}\n`);
 }

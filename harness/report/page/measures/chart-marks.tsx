@@ -57,7 +57,13 @@ export function Times({
 }
 
 /** What was drawn, in figures. */
-export function AsTable({ children, isEmpty }: { readonly children: ComponentChildren; readonly isEmpty: boolean }): JSX.Element | null {
+export function AsTable({
+  children,
+  isEmpty,
+}: {
+  readonly children: ComponentChildren;
+  readonly isEmpty: boolean;
+}): JSX.Element | null {
   if (isEmpty) return null;
   return (
     <details>

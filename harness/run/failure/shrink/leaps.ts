@@ -4,8 +4,8 @@
  * more attempts than a small one, and a shorter run makes all later attempts cheaper.
  */
 
-import { plannedUs, retimed } from "../../../worlds/postponed.ts";
 import type { PlannedFault } from "../../../faults/fault.ts";
+import { plannedUs, retimed } from "../../../worlds/postponed.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import { Chance } from "../../strategies/chance.ts";
 import { itemOf } from "../../strategies/groups.ts";
