@@ -187,7 +187,12 @@ export async function prepareApp(
   return { module: moduleOf(hosted, { notes, unavailable }), programs: [...programs.values()] };
 }
 
-function setupOf(bundled: BundledRole, { setup }: AppRole, root: string, isUpgrade: boolean): NonNullable<HostedRole["setup"]> {
+function setupOf(
+  bundled: BundledRole & { readonly program: ProgramBundle },
+  { setup }: AppRole,
+  root: string,
+  isUpgrade: boolean,
+): NonNullable<HostedRole["setup"]> {
   return {
     program: bundled.program.name,
     entry: toSimulatedPath(bundled.program.entry, root),

@@ -95,6 +95,6 @@ describe("results", () => {
   it("are what the manual shows", () => {
     const page = readPage("docs/internals/corpus.md");
     expect(withTables(page, bugs, readResults(join(corpusFolder, "results.jsonl")))).toBe(page);
-    expect(withTables(page, bugs, [resultOf("torn-commit", "new", 8)])).toContain("| run 1, 5 s | 8 of 100, 60 s | 8.0 |");
+    expect(withTables(page, bugs, [resultOf("torn-commit", "new", 8)])).toContain("| run 1, 5 s | 8 of 100, 60 s | not run |");
   });
 });
