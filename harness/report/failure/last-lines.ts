@@ -62,10 +62,17 @@ function printedLines({ violation, trace }: TracedRun, node: string, shown: read
     if (runs.at(-1)?.line === line) runs.at(-1)!.times++;
     else runs.push({ line, times: 1 });
   }
-  const last = runs
-    .slice(-maxLines)
-    .map(({ line, times }) => `  ${visible(cut(line, longest))}${times > 1 ? ` (${times} times)` : ""}`);
+  const last = lastWithHeading(runs).map(
+    ({ line, times }) => `  ${visible(cut(line, longest))}${times > 1 ? ` (${times} times)` : ""}`,
+  );
   return last.length === 0 ? [] : ["", `${node} printed last:`, ...last];
+}
+
+/** The last lines. If they begin among the frames of a stack, the line above those comes first, since it has the error. */
+export function lastWithHeading<Entry extends { readonly line: string }>(entries: readonly Entry[]): Entry[] {
+  const start = Math.max(0, entries.length - maxLines);
+  const heading = entries.findLastIndex(({ line }, i) => i <= start && /^\S/.test(line));
+  return entries.filter((_, i) => i === heading || i >= start);
 }
 
 function failedNodes({ violation, states }: TracedRun): readonly string[] {
