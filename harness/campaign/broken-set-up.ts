@@ -8,8 +8,9 @@ import type { Run } from "../run/run.ts";
 
 /** Sets `Run.brokenSetUp`, and leaves the verdict as it is, so that the seed replays. */
 export function markBrokenSetUp(prepared: Prepared, run: Run): Run {
+  if (run.verdict === "valid" || run.operations.ok > 0) return run;
   const brokenSetUp = prepared.brokenSetUp?.(run.seed);
-  if (brokenSetUp === undefined || run.verdict === "valid" || run.operations.ok > 0) return run;
+  if (brokenSetUp === undefined) return run;
   // A crash, a failed assertion, a broken invariant and an expected violation keep their own reports.
   const { violation } = run;
   const isFinding = violation !== undefined && violation.check !== "liveness" && violation.code !== "error-exit";

@@ -18,6 +18,15 @@ function runWith(mode: string, fault: string, role: object = { executable: "./mo
 
 const tagsOf = (mode: string): string[] => (["locked", "hangs", "child", "slow", "fail-stop"].includes(mode) ? ["gate"] : []);
 
+function testModes(title: string, expectedStatus: number, modes: readonly (readonly [string, string, RegExp])[]): void {
+  for (const [mode, fault, expected] of modes)
+    it(`${title}: ${mode}`, { tags: tagsOf(mode) }, async () => {
+      const { said, status } = await runWith(mode, fault);
+      expect(said).toMatch(expected);
+      expect(status).toBe(expectedStatus);
+    });
+}
+
 describe("an executable", () => {
   const failing = [
     ["locked", kill, /ids2 cannot be restarted: it exited \d+ times in a row, last with code 3: the folder is locked/],
@@ -32,12 +41,7 @@ describe("an executable", () => {
     ["careless", failSync, /ids2 died of SIGSEGV/],
     ["aborts-later", killPeer, /ids2 died of SIGABRT/],
   ] as const;
-  for (const [mode, fault, expected] of failing)
-    it(`fails: ${mode}`, { tags: tagsOf(mode) }, async () => {
-      const { said, status } = await runWith(mode, fault);
-      expect(said).toMatch(expected);
-      expect(status).toBe(1);
-    });
+  testModes("fails", 1, failing);
 
   const passing = [
     ["slow", kill, /1 as expected/],
@@ -45,12 +49,7 @@ describe("an executable", () => {
     ["needs-peer", killPeer, /ids died of SIGABRT in tick after a connection to ids failed/],
     ["fences", pause, /ids exited with code 3 for no reason.*the lease has expired/],
   ] as const;
-  for (const [mode, fault, expected] of passing)
-    it(`passes: ${mode}`, { tags: tagsOf(mode) }, async () => {
-      const { said, status } = await runWith(mode, fault);
-      expect(said).toMatch(expected);
-      expect(status).toBe(0);
-    });
+  testModes("passes", 0, passing);
 
   it("may abort only if its role expects that", async () => {
     expect((await runWith("aborts", pause, { executable: "./mortal", expectedExits: [3] })).status).toBe(1);

@@ -3,8 +3,10 @@
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { shortened } from "../../../text/data.ts";
+import type { Mask } from "../../../text/secrets.ts";
 import type { Machine } from "../../machine/machine.ts";
-import { LastLines, LastResponse, type Masker } from "./last-output.ts";
+import { nothingSucceeded } from "../../nodejs/diagnostics/limits.ts";
+import { LastLines, LastResponse } from "./last-output.ts";
 
 const maxErrorLength = 400;
 
@@ -26,13 +28,13 @@ export class Diagnosis {
   }
 
   /** See `Recording.brokenSetUp`. `isReady`: whether the clients were able to begin. */
-  explain(recording: Recording, isReady: boolean, mask: Masker = (text) => text): string[] | undefined {
+  explain(recording: Recording, isReady: boolean, mask: Mask = (text) => text): string[] | undefined {
     const problem = problemOf(recording, isReady);
     if (problem === undefined) return undefined;
     return [mask(problem), ...this.clientLines(recording, mask), ...this.serverLines(mask)];
   }
 
-  private clientLines({ history }: Recording, mask: Masker): string[] {
+  private clientLines({ history }: Recording, mask: Mask): string[] {
     const lines: string[] = [];
     const last = history.findLast(({ reason }) => reason !== undefined);
     if (last !== undefined) lines.push(`the last error of ${last.client}: ${shortened(mask(last.reason!), maxErrorLength)}`);
@@ -43,7 +45,7 @@ export class Diagnosis {
   }
 
   /** Servers with the same output share their lines. */
-  private serverLines(mask: Masker): string[] {
+  private serverLines(mask: Mask): string[] {
     const byOutput = new Map<string, NodeId[]>();
     for (const [id, { machine, output }] of this.servers) {
       if (machine.ctx.spares.includes(id)) continue;
@@ -57,9 +59,9 @@ export class Diagnosis {
   }
 }
 
-function problemOf({ history, stop, hostLimit, firstEffectsUs, deadlock }: Recording, isReady: boolean): string | undefined {
-  if ((firstEffectsUs?.size ?? 0) > 0 || deadlock !== undefined || history.some(({ outcome }) => outcome === "ok"))
-    return undefined;
+function problemOf(recording: Recording, isReady: boolean): string | undefined {
+  const { history, stop, hostLimit, firstEffectsUs, deadlock } = recording;
+  if ((firstEffectsUs?.size ?? 0) > 0 || deadlock !== undefined || !nothingSucceeded(recording)) return undefined;
   if (stop === undefined) return history.length === 0 ? undefined : (hostLimit ?? "no operation succeeded, even without faults");
   if (stop.check === "cannot-host") return stop.sentence;
   return isReady ? undefined : (hostLimit ?? `the app never got ready: ${stop.sentence}`);

@@ -1,12 +1,10 @@
-/** Keeps what a node has printed or received last, to explain a set-up that does not work. */
+/** Keeps what a node has printed or received last, to explain a set-up that does not work. Texts are masked before they are shortened. */
 
 import type { NodeId } from "../../../protocol.ts";
 import { shortened } from "../../../text/data.ts";
 import { parseLogLine, patternOf } from "../../../text/log-lines.ts";
+import type { Mask } from "../../../text/secrets.ts";
 import type { Segment } from "../../machine/network/segment.ts";
-
-/** Removes secrets from a text. It must see the whole text, since half of a secret is not recognized. */
-export type Masker = (text: string) => string;
 
 /** An error may be followed by a usage text or by a long shutdown. */
 const keptLines = 1_000;
@@ -21,7 +19,7 @@ export class LastLines {
   }
 
   /** Its last distinct errors. Without any, the first and the last of its distinct lines, because a usage text follows its reason. */
-  select(mask: Masker): string[] {
+  select(mask: Mask): string[] {
     // Indented lines are the frames of a stack, or the entries of a list. The first one below a heading may be the reason.
     const outer = this.lines.filter((line, i) => /^\S/.test(line) || (line !== "" && this.lines[i - 1]?.endsWith(":")));
     const parsed = (outer.length > 0 ? outer : this.lines).map((line) => parseLogLine(mask(line)));
@@ -62,7 +60,7 @@ export class LastResponse {
   }
 
   /** Such as "from db1: -NOAUTH Authentication required". Undefined if nothing was received. */
-  describe(mask: Masker): string | undefined {
+  describe(mask: Mask): string | undefined {
     if (this.from === undefined) return undefined;
     const ordered = [...this.parts].sort(([a], [b]) => a - b);
     const bytes = Buffer.from(ordered.map(([, part]) => part).join(""), "latin1");
