@@ -454,7 +454,7 @@ export interface Invariant {
   monitor(cluster: ClusterView, fail: ReportViolation): Monitor;
 }
 
-/** The values in a violation's sentence, by what they mean: `{ node: "n3", term: 4 }`. */
+/** The values in a violation's sentence, by what they mean: `{ node: "n3", term: 4 }`. The story shows the events that have them. */
 export type ViolationData = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
 /**

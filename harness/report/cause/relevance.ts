@@ -1,17 +1,38 @@
 /** Decides which facts of a run a violation is about. The causes of protocols and apps both choose their facts here. */
 
-import type { Violation } from "../../run/run.ts";
+import type { TracedRun } from "../../run/run.ts";
 import type { RecordOf } from "../words/events.ts";
-import { formatData, valuesOf, wordsOf } from "../words/text.ts";
+import { formatData, valuesOf } from "../words/text.ts";
 
 /** A statement counts as a fact about the node that sent it. */
 export type Fact = RecordOf<"fact" | "statement">;
 
 const maxKeyFacts = 3;
 
-/** The names and values in a violation's data. A user's invariant may give no data; then its own message is the only source. */
-export function mentionedValues(violation: Violation | undefined): ReadonlySet<string> {
-  if (violation?.family === "invariant" && violation.data === undefined) return wordsOf(violation.sentence);
+type FailedRun = Pick<TracedRun, "violation" | "trace">;
+
+/** The nodes of the run whose ids are in the violation's message, in the order of that message. */
+function namedNodes({ violation, trace }: FailedRun): string[] {
+  const positionOf = (node: string): number =>
+    violation!.sentence.search(new RegExp(`(?<![\\w-])${node.replace(/\W/g, "\\$&")}(?![\\w-])`));
+  const nodes = new Set(trace.filter(({ kind }) => kind === "start").map(({ node }) => node));
+  return [...nodes].filter((node) => positionOf(node) >= 0).sort((a, b) => positionOf(a) - positionOf(b));
+}
+
+/** The values of the fact at which an invariant has failed. A check at the end of a run has none. */
+function triggeringValues({ trace }: FailedRun): unknown[] {
+  const own = trace.find((record) => record.kind === "violation");
+  if (own === undefined || own.overdue === true) return [];
+  const fact = trace[own.cause - 1];
+  if (fact?.kind !== "fact" || fact.atUs !== own.atUs) return [];
+  return typeof fact.data === "object" ? Object.values(fact.data ?? {}) : [fact.data];
+}
+
+/** The names and values in a violation's data. A user's invariant may give no data; then they come from the trace. */
+export function mentionedValues(run: FailedRun): ReadonlySet<string> {
+  const { violation } = run;
+  if (violation?.family === "invariant" && violation.data === undefined)
+    return valuesOf([...namedNodes(run), ...triggeringValues(run)]);
   const data = violation?.data ?? {};
   // The rest of a declared invariant's data only locates its facts.
   return valuesOf(data["factAtMs"] === undefined ? Object.values(data) : [data["node"], data["other"]]);

@@ -112,9 +112,10 @@ function chooseRacingActs(acts: readonly Act[], id: string): Act[] {
 }
 
 /** For an invariant: its key facts, and the last fact of each other name at the nodes that it mentions. */
-function findMentionedActs({ violation }: TracedRun, acts: readonly Act[]): Act[] {
+function findMentionedActs(run: TracedRun, acts: readonly Act[]): Act[] {
+  const { violation } = run;
   if (violation?.family !== "invariant") return [];
-  const values = mentionedValues(violation);
+  const values = mentionedValues(run);
   const facts = acts.filter(({ kind }) => kind === "stated").map(({ record }) => record);
   const quoted = violatingFacts(violation, facts);
   const key = [...quoted, ...findKeyFacts(facts, values)];

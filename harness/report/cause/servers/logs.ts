@@ -111,6 +111,8 @@ export interface RankedLogs {
   readonly facts: readonly CauseStep[];
   /** From 0 to 1: how much the lines of a node say when it has come back from this crash. */
   complaintAfter(crash: TraceRecord): number;
+  /** If this crash has lost data: the first warning or error of the restart that is not routine. Later ones tend to be its consequences. */
+  firstProblemAfter(crash: TraceRecord): CauseStep | undefined;
 }
 
 /** `output`: lines that the story has anyway. */
@@ -141,6 +143,12 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
     facts: rankFacts(facts.length > 0 ? facts : takeoverLines(byPattern), focus).map((line) => stepOf(line)),
     complaintAfter: (crash) =>
       namesLoss(printed, crash) ? 1 : Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
+    firstProblemAfter(crash) {
+      if (crash.kind !== "crash" || !crash.losses?.length) return undefined;
+      const problems = all.filter((line) => line.crash === crash && (line.level === "error" || line.level === "warning"));
+      const first = problems.find((line) => weightOf(line) !== undefined);
+      return first === undefined || printed.includes(visible(first.record.message)) ? undefined : stepOf(first);
+    },
   };
 }
 

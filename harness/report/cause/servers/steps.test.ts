@@ -36,7 +36,7 @@ const many = (count: number, make: (i: number) => readonly Fields[]): Fields[] =
   Array.from({ length: count }, (_, i) => make(i)).flat();
 
 /** The story.txt of a run with these records, one every 10 ms. The finding names every operation but maintenance. Each passing run has printed `usual`. */
-function storyText(records: readonly Fields[], usual: readonly string[] = [], fields: Fields = {}): string {
+function storyText(records: readonly Fields[], usual: readonly string[] = [], fields: Fields = {}, failure?: Fields): string {
   const trace = records.map((record, i): Fields & { atUs: number } => {
     const cause = record["kind"] === "deliver" ? records.slice(0, i).findLastIndex(({ kind }) => kind === "send") + 1 : 0;
     return { n: i + 1, atUs: 10_000 * i, cause, ...record };
@@ -73,10 +73,14 @@ function storyText(records: readonly Fields[], usual: readonly string[] = [], fi
     ...fields,
   };
   const describe = ({ f }: Op, result: unknown): string => (result === undefined ? f : `${f} -> ${result}`);
-  return storyFile.render(reportedRun(scenario, run as unknown as TracedRun), {
-    ...setting,
-    words: () => ({ ...words, describe }),
-  })!;
+  const reported = reportedRun(scenario, run as unknown as TracedRun);
+  return storyFile.render(
+    { ...reported, ...(failure && { failure: { ...failure, run } as never }) },
+    {
+      ...setting,
+      words: () => ({ ...words, describe }),
+    },
+  )!;
 }
 
 /** The steps and their details, without times and nodes. */
@@ -404,4 +408,22 @@ it("shows the last writes before a read that is wrong by itself", () => {
   const records = [...many(20, (i) => operation(`o${i}`, "add", i)), ...operation("r", "read", 0)];
   const text = storyText(records, [], { judgements: [{ check: "watches", evidence: { core: [20] } }] });
   expect(text.match(/add -> \d+/g)).toEqual(["add -> 17", "add -> 18", "add -> 19"]);
+});
+
+it("shows every fault that shrinking has left, and still has room for the logs", () => {
+  const records = [...many(45, (i) => crash(`cut-${i}`)), ...operation("o1", "put"), log("[ERR] no index")];
+  const size = { nodes: 1, clients: 1, operations: 1, faults: 45 };
+  const text = storyText(records, [], {}, { shrinkRuns: 9, minimal: false, before: size, after: size });
+  expect(text.match(/loses power/g)).toHaveLength(45);
+  expect(text).toContain("no index");
+  expect(storyText(records)).toContain("more faults from here on");
+});
+
+it("shows the first problem of a restart after a loss, even if the story is full", () => {
+  const lose = crash("cut", { losses: [{ path: "/data/a", what: "lost", record: "/data/a", bytes: 9 }] });
+  const restart = ["[WRN] no config", "[WRN] snapshot too short", "[ERR] no stream"].map((line) => log(line));
+  const judgements = [{ check: "watches", evidence: { core: [...Array(40).keys()], anomalies: [{ cycle: [] }] } }];
+  const records = [...lose, ...restart, ...many(40, (i) => operation(`o${i}`, "txn"))];
+  const text = storyText(records, [restartPattern, "[WRN] no config"], { judgements });
+  expect(text.match(/(?:warns|logs).*/g)).toEqual(["warns: snapshot too short"]);
 });

@@ -35,11 +35,13 @@ export interface ServerOptions extends Finding {
 
 /** With no more faults than this, each is shown, whatever it did. */
 const fewFaults = 5;
-/** If shrinking has left more than this, it has ended before it could tell which are needed. */
+/** If shrinking has left more than this, it has ended before it could tell which are needed. They then do not take the room of other steps. */
 const maxShrunkFaults = 16;
 /** A plan with no more operations than this has been shrunk, so most of them are needed. */
 const fewOperations = 15;
 const requiredOperations = 3;
+/** If this many log lines find no room, the story is extended by what the servers reported after losing data. */
+const minLogs = 2;
 const all = Number.POSITIVE_INFINITY;
 
 /** Each turn tries the best steps of one kind, up to this many. `needed` has the further effects of the faults of a small plan. */
@@ -126,7 +128,7 @@ export function serverSteps(
 ): CauseStep[] {
   const focus = focusOf(run, options);
   const isSmall = options.isMinimal || faultCount(run.plan) <= (options.isShrunk ? maxShrunkFaults : fewFaults);
-  const { logs, facts, complaintAfter } = rankLogLines(run, focus, options.output);
+  const { logs, facts, complaintAfter, firstProblemAfter } = rankLogLines(run, focus, options.output);
   const faults = rankFaults(run, words, focus, complaintAfter);
   const delays = rankDelays(run, words, focus, isSmall);
   const maintenance = rankMaintenance(run, words, focus);
@@ -170,17 +172,32 @@ export function serverSteps(
     ...omittedSteps([...faults, ...delays], maintenanceInFocus, steps),
     ...steps.values(),
   ];
+  const ofEachFault = [faults, delays].flatMap((clues) => stepsOf(firstOfEach<Clue>(clues, ({ source }) => source)));
   // These are shown even if the story then is too long.
   const required = [
     ...ranked.operations.slice(0, evidenceOf(run.violation!, run).isCycle ? all : requiredOperations),
-    ...(isSmall ? [faults, delays].flatMap((clues) => stepsOf(firstOfEach<Clue>(clues, ({ source }) => source))) : []),
+    ...(isSmall ? ofEachFault : []),
   ];
+  const shown = takeTurns(required, ranked, (steps) => options.fits(withOmitted(steps)));
+  const areLogsCrowdedOut = ranked.logs.slice(0, minLogs).some(({ n }) => !shown.has(n));
+  const problems = ranked.crashes.filter(({ n }) => shown.has(n)).flatMap(({ n }) => firstProblemAfter(run.trace[n - 1]!) ?? []);
+  const beyondRoom = [...(options.isShrunk ? ofEachFault : []), ...(areLogsCrowdedOut ? problems.slice(0, minLogs) : [])];
+  for (const step of beyondRoom) if (!shown.has(step.n)) shown.set(step.n, step);
+  return withOmitted(shown);
+}
+
+/** The required steps and as many others as fit, by their numbers in the trace. */
+function takeTurns(
+  required: readonly CauseStep[],
+  ranked: Record<Kind, readonly CauseStep[]>,
+  fits: (steps: ReadonlyMap<number, CauseStep>) => boolean,
+): Map<number, CauseStep> {
   let shown = new Map(required.map((step) => [step.n, step]));
   for (const [kind, max] of turns)
     for (const step of ranked[kind].slice(0, max)) {
       if (shown.has(step.n) && kind !== "fullCrashes") continue;
       const more = new Map(shown).set(step.n, step);
-      if (options.fits(withOmitted(more))) shown = more;
+      if (fits(more)) shown = more;
     }
-  return withOmitted(shown);
+  return shown;
 }

@@ -43,7 +43,7 @@ function writesOf(effects: readonly TraceRecord[]): string[] {
 export function describerOf(run: TracedRun, operations: OperationWords): (event: Event) => CauseStep | undefined {
   const { trace, history } = run;
   const causes = causesIn(trace);
-  const mentioned = mentionedValues(run.violation);
+  const mentioned = mentionedValues(run);
   const drops = new Map(trace.flatMap((record) => (record.kind === "drop" ? [[record.cause, record] as const] : [])));
   const byId = new Map(history.map((operation) => [operation.id, operation]));
 

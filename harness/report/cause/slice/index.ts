@@ -42,7 +42,7 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
     const restart = events.of(endOfStop(trace, trace[step.n - 1]!)?.n ?? 0);
     if (restart === undefined) return step;
     restarts.add(restart);
-    return { ...step, changes: describeChanges(restart.changes, mentionedValues(run.violation)) };
+    return { ...step, changes: describeChanges(restart.changes, mentionedValues(run)) };
   });
 
   const describe = describerOf(run, words);

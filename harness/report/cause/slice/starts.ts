@@ -53,7 +53,7 @@ export function startsOfViolation(run: TracedRun, events: Events, { operations, 
   const own = trace.find(({ kind }) => kind === "violation");
   // A check at the end of a run has nothing to do with the last event.
   const isViolatedByEvent = stall === undefined && trace[(own?.cause ?? 0) - 1]?.atUs === violation!.atUs;
-  const mentioned = mentionedValues(violation);
+  const mentioned = mentionedValues(run);
   const facts = events.all.flatMap(({ effects, updates }) =>
     effects
       .filter((effect) => effect.kind === "fact")

@@ -62,8 +62,8 @@ function agree({ run: { history } }: Activity, operations: readonly RecordedOper
 }
 
 /** The server that an overdue invariant names first. */
-function namedServer({ run: { violation }, servers }: Activity): string | undefined {
-  return [...valuesOf([violation!.data?.["node"]]), ...mentionedValues(violation)].find((word) => servers.includes(word));
+function namedServer({ run, servers }: Activity): string | undefined {
+  return [...valuesOf([run.violation!.data?.["node"]]), ...mentionedValues(run)].find((word) => servers.includes(word));
 }
 
 /** Of the replicas whose last reads the violation names, the one that returned the least. */
