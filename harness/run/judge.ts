@@ -11,6 +11,7 @@ import { liveness } from "../check/checkers/liveness.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
+import { withAdvice } from "../sim/model/remarks.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
@@ -101,7 +102,7 @@ export function judgeRun(
     ...(alerts && { alerts }),
     goals: [...new Set([...goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),
     ...(notes.length > 0 && { notes }),
-    ...(remarks.length > 0 && { remarks }),
+    ...(remarks.length > 0 && { remarks: remarks.map((remark) => withAdvice(remark, finding.verdict === "valid")) }),
     ...(coverage && { coverage }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },

@@ -23,5 +23,5 @@ export function unaskedNotes(requests: ServerRequests = {}): string[] {
     servers.length === 0 ? [] : [notTested(`${servers.join(", ")} got ${what}; ${advice}`)];
   const probed = unasked.filter((server) => requests[server]!.final > 0);
   const others = unasked.filter((server) => !probed.includes(server));
-  return [...note(others, "no request from any client"), ...note(probed, "requests only after the faults had ended")];
+  return [...note(others, "no request from any client"), ...note(probed, "no request of the workload, only the final probes")];
 }

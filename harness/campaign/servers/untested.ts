@@ -20,7 +20,9 @@ export function untestedNotes(
   // A delay may end with a kill or a power cut.
   const tested = new Set(effective.flatMap(({ fault, item }) => [fault, Object(item).inside]));
   // `tolerated` duplicates datagrams in case there are any. TCP hides duplicates from a program.
-  const applicable = faults.filter(({ fault, isOptional }) => fault !== "duplicate" || isOptional !== true);
+  const applicable = faults.filter(
+    ({ fault, isOptional }) => fault !== "duplicate" || isOptional !== true || metrics.usesUdp === true,
+  );
   const listed = new Set(applicable.map(({ fault }) => fault));
   const ineffective = [...listed].filter((word) => !tested.has(word));
   // `tolerated` has a note of its own on the faults that it leaves out.

@@ -109,7 +109,8 @@ function enterRun(app: BundledApp): () => void {
   learnUsualHeaders();
   dropNotices();
   app.discovery.clear();
-  const restoreGlobals = leadGlobals();
+  // Without a Node role, only clients run JavaScript, and nothing under test can keep its state there.
+  const restoreGlobals = leadGlobals({ warns: app.hosted.roles.some((role) => "entry" in role) });
   return () => {
     restoreGlobals();
     printNotices(fileURLToPath(new URL(".", app.folder)), app.machineOptions.mask);

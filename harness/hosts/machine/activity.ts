@@ -2,7 +2,7 @@
 
 import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
-import { maxRemarks, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
+import { maxRemarks, type Remark, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
 
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
@@ -17,6 +17,7 @@ const flood = { lines: 5_000, times: 100, maxLength: 2_000 } as const;
 
 class ActivityCounter {
   hasThreads = false;
+  usesUdp = false;
   readonly assertions = new AssertionTally();
   /** How often each test command has completed. */
   readonly commands = new Map<string, number>();
@@ -81,6 +82,7 @@ class ActivityCounter {
       ...(this.commands.size > 0 && { commands: Object.fromEntries(this.commands) }),
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
+      ...(this.usesUdp && { usesUdp: true }),
       workUs: this.workUs + events * costUs.event,
     };
   }
@@ -95,14 +97,14 @@ export function countActivity(isOn: boolean): ActivityCounter | undefined {
   return activity;
 }
 
-/** How often each text was remarked in the current run. */
-let remarked: Record<RemarkKind, Map<string, number>> | undefined;
+/** The remarks of the current run, by their texts. */
+let remarked: Record<RemarkKind, Map<string, Remark>> | undefined;
 
 /** Records a `Remark` for the reports, in a run of any simulated app. It has no effect on the run, and none outside a run. */
-export function remark(kind: RemarkKind, text: string, times = 1): void {
-  const counts = remarked?.[kind];
-  if (counts === undefined) return;
-  if (counts.has(text) || counts.size < maxRemarks) counts.set(text, (counts.get(text) ?? 0) + times);
+export function remark(kind: RemarkKind, text: string, times = 1, advice?: string): void {
+  const known = remarked?.[kind];
+  if (known === undefined || (!known.has(text) && known.size >= maxRemarks)) return;
+  known.set(text, { kind, text, times: (known.get(text)?.times ?? 0) + times, ...(advice !== undefined && { advice }) });
 }
 
 /** True inside `withoutActivity`. */
@@ -124,11 +126,11 @@ export function withoutActivity<T>(work: () => T, { keepsRemarks = false } = {})
 /** Performs a run, and adds its remarks to the recording. */
 export function withRemarks(run: () => Recording): Recording {
   const outer = remarked;
-  const own = { warning: new Map<string, number>(), exit: new Map<string, number>() };
+  const own = { warning: new Map<string, Remark>(), exit: new Map<string, Remark>() };
   remarked = own;
   try {
     const recording = run();
-    const remarks = remarkKinds.flatMap((kind) => [...own[kind]].map(([text, times]) => ({ kind, text, times })));
+    const remarks = remarkKinds.flatMap((kind) => [...own[kind].values()]);
     return remarks.length === 0 ? recording : { ...recording, remarks: [...(recording.remarks ?? []), ...remarks] };
   } finally {
     remarked = outer;

@@ -257,10 +257,17 @@ export function lineOfAssignment(key: string | symbol): { readonly text: string;
   const places = [...loaded].flatMap(([file, { code }]) =>
     code.split("\n").flatMap((text, i) => {
       const column = text.startsWith("//") ? -1 : text.search(pattern);
-      return column < 0 ? [] : (sourceOf(file, i + 1, column + 1) ?? []);
+      const place = column < 0 ? undefined : sourceOf(file, i + 1, column + 1);
+      return place === undefined || (!place.isPackage && isInString(text, column)) ? [] : place;
     }),
   );
   return places.find(({ isPackage }) => !isPackage) ?? places[0];
+}
+
+/** Whether this is inside a quoted text, such as a script for a database. The name in `shared["name"] = 1` is not. */
+function isInString(line: string, column: number): boolean {
+  const strings = [...line.matchAll(/(["'`])(?:\\.|(?!\1)[^\\])*\1/g)];
+  return strings.some(({ 0: text, index }) => index < column && column < index + text.length && text.includes("="));
 }
 
 /** The first of the user's own lines in an error's stack. */

@@ -180,6 +180,7 @@ const campaign = z.looseObject({
       .describe("For Linux servers and replicated apps: how far the search went")
       .optional(),
     assertions: record(count).describe("In how many runs each of the programs' own assertions held").optional(),
+    usesUdp: z.literal(true).describe("For Linux servers: set if one machine sent a datagram to another").optional(),
     lacksCatalog: z.literal(true).describe("Set if there may be further assertions, which never ran").optional(),
     commands: record(count).describe("How often each test command completed").optional(),
     failedMaintenance: record(count).describe("For Linux servers: how often each maintenance operation failed").optional(),

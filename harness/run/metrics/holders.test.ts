@@ -49,6 +49,13 @@ describe("holders", () => {
     ]);
   });
 
+  it("include a likely leader only if its role has other servers", () => {
+    const system = { selectors: { "likely-leader": leader } };
+    const trace = [record(1, 0, "n1", { kind: "fact", name: "leads", data: {} })];
+    expect(holders(system, scenario, trace, 900)).toHaveLength(1);
+    expect(holders(system, { ...scenario, servers: [servers[0]!, { id: "db", role: "db" }] }, trace, 900)).toEqual([]);
+  });
+
   it("are none where a protocol has no selectors", () => {
     expect(holders({}, scenario, [record(1, 0, "n1", { kind: "start" })], 900)).toEqual([]);
   });

@@ -2,7 +2,7 @@
 
 import type { NodeId, Protocol, Selector } from "../../protocol.ts";
 import { Monitors } from "../../sim/index.ts";
-import { likelyLeader } from "../../sim/membership/likely-leader.ts";
+import { likelyLeader, likelyLeaderName } from "../../sim/membership/likely-leader.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 
@@ -23,7 +23,9 @@ export function holders(
 ): readonly HolderPeriod[] {
   // With membership changes, the operator and the faults infer the leader of a system that does not name it.
   const selectors = membership === undefined || "leader" in own ? own : { ...own, "likely leader": likelyLeader };
-  const names = Object.keys(selectors);
+  // The only server of its role leads nobody, although a fault may select it by that name.
+  const hasPeers = servers.filter(({ role }) => role === servers[0]!.role).length > 1;
+  const names = Object.keys(selectors).filter((name) => hasPeers || name !== likelyLeaderName);
   if (names.length === 0) return [];
   const monitors = makeMonitors(selectors, servers);
   const isClient = new Set(clients);

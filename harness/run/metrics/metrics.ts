@@ -53,6 +53,8 @@ export interface CampaignMetrics {
   /** See `ServerActivity` for these three. */
   readonly assertions?: ServerActivity["facts"];
   readonly lacksCatalog?: true;
+  /** Set if one machine has sent a datagram to another. */
+  readonly usesUdp?: true;
   readonly commands?: ServerActivity["facts"];
 }
 

@@ -11,7 +11,10 @@ export interface UsualLogs {
   readonly counts: readonly (readonly [number, number])[];
 }
 
-export type ServerCounts = Pick<ServerActivity, "facts" | "failedMaintenance" | "assertions" | "lacksCatalog" | "commands">;
+export type ServerCounts = Pick<
+  ServerActivity,
+  "facts" | "failedMaintenance" | "assertions" | "lacksCatalog" | "commands" | "usesUdp"
+>;
 
 export interface ServerTotalsData extends ServerCounts {
   readonly logs: UsualLogs;
@@ -45,6 +48,7 @@ export class ServerTotals {
   private readonly assertions = new Map<string, number>();
   private readonly commands = new Map<string, number>();
   private lacksCatalog = false;
+  private usesUdp = false;
   private patterns = new Map<number, number>();
   private passingRuns = 0;
   readonly blocks = new BlockCounts();
@@ -61,6 +65,7 @@ export class ServerTotals {
     assertions = {},
     commands = {},
     lacksCatalog,
+    usesUdp,
     logs,
     blocks = {},
   }: ServerTotalsData): void {
@@ -70,6 +75,7 @@ export class ServerTotals {
     addCounts(this.assertions, assertions);
     addCounts(this.commands, commands);
     this.lacksCatalog ||= lacksCatalog === true;
+    this.usesUdp ||= usesUdp === true;
     this.passingRuns += logs.runs;
     for (const [hash, runs] of logs.counts) this.patterns.set(hash, (this.patterns.get(hash) ?? 0) + runs);
     if (this.patterns.size > 2 * maxPatterns) this.patterns = new Map(this.usualLogs().counts);
@@ -81,6 +87,7 @@ export class ServerTotals {
       ...(this.failedMaintenance.size > 0 && { failedMaintenance: sortedByName(this.failedMaintenance) }),
       ...(this.assertions.size > 0 && { assertions: sortedByName(this.assertions) }),
       ...(this.lacksCatalog && { lacksCatalog: true }),
+      ...(this.usesUdp && { usesUdp: true }),
       ...(this.commands.size > 0 && { commands: sortedByName(this.commands) }),
     };
   }

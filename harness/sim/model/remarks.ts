@@ -11,6 +11,8 @@ export interface Remark {
   readonly text: string;
   /** How often it occurred. Default: 1. It is 0 for a warning from a dry run or a search, which a campaign does not count. */
   readonly times?: number;
+  /** How to declare that it is intended. `withAdvice` turns it into a part of the text. */
+  readonly advice?: string;
 }
 
 /** A remark in the runs of a campaign. */
@@ -23,3 +25,8 @@ export interface CountedRemark extends Remark {
 
 /** The number of different texts of each kind that a run or a campaign keeps. */
 export const maxRemarks = 200;
+
+/** A run that has not passed gets no advice, because what was remarked may be the cause of its failure. */
+export function withAdvice({ advice, ...remark }: Remark, hasPassed: boolean): Remark {
+  return advice !== undefined && hasPassed ? { ...remark, text: `${remark.text}; ${advice}` } : remark;
+}

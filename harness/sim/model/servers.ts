@@ -55,6 +55,8 @@ export interface ServerActivity {
   readonly assertions?: Readonly<Record<string, number>>;
   /** Set if an assertion ran that no catalog had declared, so that there may be others which never ran. */
   readonly lacksCatalog?: true;
+  /** Set if one machine has sent a datagram to another. */
+  readonly usesUdp?: true;
   /** How often each test command has completed. */
   readonly commands?: Readonly<Record<string, number>>;
   /** The hashes of the patterns of all lines that were logged. */

@@ -83,7 +83,7 @@ export class ProbeRound {
       if (verdict === "wrong") return this.blame(progress);
       if (verdict === "normal") continue;
       const what = progress.lastFailure!.timedOut ? "did not respond to its probes" : "responded to its probes with errors";
-      const text = `${progress.server} ${what} after the faults had ended; that is correct only for a follower or a standby`;
+      const text = `${progress.server} ${what} at the end of the run; that is correct only for a follower or a standby`;
       remarks.push({ kind: "warning", text });
     }
     return { unanswered: [], ...(remarks.length > 0 && { remarks }) };

@@ -195,6 +195,6 @@ function count(who: string, { code, crash, lastLine }: Exit, verdict: ExitVerdic
   else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
   else {
     const advice = "if that is intended, add it to the role's `expectedExits`";
-    remark("exit", `${who} ${how} for no reason that its system calls show${quote}; ${advice}`);
+    remark("exit", `${who} ${how} for no reason that its system calls show${quote}`, 1, advice);
   }
 }

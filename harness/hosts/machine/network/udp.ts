@@ -1,6 +1,7 @@
 /** UDP between simulated machines. Each datagram is one message of the simulator, so it may be lost, duplicated or overtaken. */
 
 import type { NodeId } from "../../../protocol.ts";
+import { activity } from "../activity.ts";
 import { type Datagram, datagramType } from "./segment.ts";
 import { ephemeralPortCount } from "./tcp.ts";
 
@@ -106,6 +107,7 @@ export class UdpStack {
     const isLoopback = isLoopbackAddress(address) || address === anyAddress;
     const to = isLoopback ? network.id : (this.senders.get(address) ?? network.resolve(address));
     if (to === undefined) return isBroadcastOrMulticast(address) ? "unsupported" : undefined;
+    if (activity !== undefined && to !== network.id) activity.usesUdp = true;
     const ends = { port, local: socket.local.port, ...(isLoopback && { isLoopback }), ...(wantsRefusal && { wantsRefusal }) };
     network.send(to, { kind: "datagram", type: datagramType, c: 0, n: network.draw(), ...ends, bytes: bytes.toString("latin1") });
     return undefined;

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { ServerTotals } from "../../run/metrics/servers.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
+import type { Campaign } from "../campaign.ts";
+import { unaskedNotes } from "./requests.ts";
+import { untestedNotes } from "./untested.ts";
+
+it("lists the duplicates of `tolerated` as untested only if some run has used UDP", () => {
+  const scenario = { servers: [], faults: [{ id: "d", fault: "duplicate", isOptional: true }] } as unknown as Scenario;
+  const totals = new ServerTotals();
+  const notes = () => untestedNotes(scenario, [], { effects: {}, valid: 1, metrics: totals.counts() as Campaign["metrics"] });
+  const run = { facts: {}, logPatterns: [], workUs: 0 };
+  totals.add(run, true);
+  expect(notes()).toEqual([]);
+  totals.add({ ...run, usesUdp: true }, true);
+  totals.add(run, true);
+  expect(notes()).toEqual(["not tested: faults that had no effect in any run: duplicate"]);
+});
+
+it("does not assume that there were faults when a server got only probes", () => {
+  const notes = unaskedNotes({ db1: { workload: 0, final: 2 }, db2: { workload: 1, final: 2 } });
+  expect(notes).toEqual([expect.stringContaining("db1 got no request of the workload, only the final probes;")]);
+});
