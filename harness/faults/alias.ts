@@ -43,7 +43,7 @@ export function aliasFault<I, P extends Params>(
         .check(toOriginalItem(item), cluster)
         .map((problem) => ({ ...problem, path: problem.path.map((step) => (step === fault.word ? word : step)) })),
     draw: (item, cluster) => fault.draw(toOriginalItem(item), cluster),
-    explicit: (params) => renameKey(fault.explicit(params), fault.word, word),
+    explicit: (params, cluster) => renameKey(fault.explicit(params, cluster), fault.word, word),
     simpler: (params, cluster) =>
       fault.simpler(params, cluster).map((variant) => (variant.fault === fault.word ? { ...variant, fault: word } : variant)),
     ...(usualForUs === undefined ? {} : { usualForUs: (item: Item) => usualForUs.call(fault, toOriginalItem(item)) }),

@@ -110,6 +110,16 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
     });
   });
 
+  test("reads the same from what it wrote for an app, whose defaults differ", () => {
+    const app = { ...cluster, usesTcp: true, hasSignals: true };
+    for (const item of itemsOf(fault).filter((one) => fault.check(one, app).length === 0)) {
+      const params = sample(fault.draw(item, app), 1, 1)[0]!;
+      const simpler = fault.simpler(params, app).filter((one) => one.fault === word);
+      for (const one of [params, ...simpler.map((less) => less.params)])
+        expect(sample(fault.draw(fault.explicit(one, app), app), 1, 3)).toStrictEqual([one]);
+    }
+  });
+
   test("lasts as long as its items say, or until the heal", () => {
     const usual = fault.usualForUs?.({ [word]: "any" });
     if (usual === undefined) return;

@@ -177,8 +177,11 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   draw(item: Item, cluster: Cluster): fc.Arbitrary<P>;
   /** Generated parameters with each amount at the nearer end of the range that the item states. */
   extreme?(item: Item, params: P): P;
-  /** The plan's parameters written back in the scenario's language, so that a counterexample is a scenario. draw(explicit(p)) gives p again. */
-  explicit(params: P): Item;
+  /**
+   * The plan's parameters written back in the scenario's language, so that a counterexample is a scenario. draw(explicit(p)) gives p again.
+   * An item that will be read again needs `cluster`, because defaults may depend on it.
+   */
+  explicit(params: P, cluster?: Cluster): Item;
   /** Simpler variants to try when shrinking, simplest first: fewer targets, smaller numbers, a hold instead. May be empty. */
   simpler(params: P, cluster: Cluster): readonly { readonly fault: string; readonly params: Params }[];
   /** Parameters without these nodes (the shrinker takes nodes away), or undefined when nothing is left to do. */

@@ -72,13 +72,17 @@ export const partition: Fault<Item, Partition> = {
     return fc.tuple(sides, placement).map(([generated, clientSides]) => buildPartition(generated, way, clientSides));
   },
 
-  explicit(params) {
+  explicit(params, cluster) {
     if ("links" in params) return { partition: oneOrList(params.links) };
     const way = params.direction === "both" ? {} : { direction: params.direction };
     if ("groups" in params) return { partition: params.groups.map((group) => [...group]), ...way };
+    // An app's clients are cut off from the target unless the item keeps them, which it cannot if there is nobody else.
+    const canKeep = cluster?.usesTcp === true && (cluster.servers.length > 1 || cluster.monitor !== undefined);
+    const keepsClients = canKeep && params.with.length + params.against.length === 0;
     return {
       partition: params.select,
       ...way,
+      ...(keepsClients && { clients: "keep" as const }),
       ...(params.with.length > 0 && { with: oneOrList(params.with) }),
       ...(params.against.length > 0 && { against: oneOrList(params.against) }),
     };

@@ -72,7 +72,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
     const fault = faultOf(item.fault, catalogue);
     const [params, ...others] = sampleCount(fault.draw(item.item, cluster));
     if (others.length > 0) {
-      const one = flow(fault.explicit(params!));
+      const one = flow(fault.explicit(params!, cluster));
       report(
         ["faults", i],
         "explicit",
@@ -135,13 +135,14 @@ function sampleCount(params: fc.Arbitrary<Params>): readonly Params[] {
 
 /** The explicit scenario of one plan and one seed: a single run in which nothing is generated. */
 export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalogue: Catalogue): Scenario {
+  const cluster = clusterOf(scenario, catalogue);
   const faults = plan.faults.map(({ id, fault, atUs, moment, forUs, params }): FaultItem => {
     const lasting = forUs === undefined ? {} : { for: { minUs: forUs, maxUs: forUs } };
     const { explicit, schema } = faultOf(fault, catalogue);
     return {
       id,
       fault,
-      item: schema.parse(explicit(params)),
+      item: schema.parse(explicit(params, cluster)),
       when:
         moment === undefined
           ? { at: { minUs: atUs, maxUs: atUs } }

@@ -96,7 +96,7 @@ function nameFaultByPath(fault: Fault, name: string): Fault {
         .check(own(item), cluster)
         .map((problem) => ({ ...problem, path: problem.path.map((step) => (step === word ? name : step)) })),
     draw: (item, cluster) => fault.draw(own(item), cluster),
-    explicit: (params: Params) => swapped(fault.explicit(params), word, name),
+    explicit: (params: Params, cluster) => swapped(fault.explicit(params, cluster), word, name),
     simpler: (params, cluster) =>
       fault.simpler(params, cluster).map((variant) => (variant.fault === word ? { ...variant, fault: name } : variant)),
     ...(fault.usualForUs === undefined ? {} : { usualForUs: (item) => fault.usualForUs!(own(item)) }),

@@ -2,8 +2,11 @@
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { faults } from "../../faults/index.ts";
 import { flow } from "../../text/flow.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { System } from "../../worlds/world.ts";
+import { worldOf } from "../catalogue.ts";
 import { asExplicit } from "../explicit.ts";
 import { loadScenario } from "../load.ts";
 import { planArbitrary } from "../plan/plan.ts";
@@ -211,4 +214,14 @@ test("plain data is quoted only where it must be", () => {
     "[]",
     "{}",
   ]);
+});
+
+test("a partition that spares the clients of an app still spares them when it is read again", () => {
+  const protocol = catalogue.protocols[0]!;
+  const machines: System = { ...protocol, world: { ...worldOf(protocol), nodeKind: "machines" } };
+  const ofApp = { ...catalogue, protocols: [machines], faults };
+  const params = { select: "leader", direction: "both", with: [], against: [] };
+  const plan = { ...story, faults: [{ id: "cut", fault: "partition", atUs: 1_000, forUs: 1_000, params }] };
+  const text = writeExplicit(asExplicit({ ...scenario, faults: [] }, 408, plan, ofApp), ofApp);
+  expect(loadScenario(text, "scenarios/good.yaml", ofApp).explicit?.plan.faults).toEqual(plan.faults);
 });

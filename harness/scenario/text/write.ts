@@ -5,7 +5,7 @@ import type { RunInputs } from "../../sim/model/inputs.ts";
 import { flow } from "../../text/flow.ts";
 import { formatShare, formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
+import { type Catalogue, clusterOf, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import { formatOf } from "../format.ts";
 import { replacePathsWithNames } from "../user-modules.ts";
@@ -79,10 +79,7 @@ export function writeExplicit(
   add("seed", seed);
   if (plan.bootSeed !== undefined) add("boot-seed", plan.bootSeed);
   add("heal", formatUs(plan.healAtUs));
-  list(
-    "faults",
-    plan.faults.map((planned) => explicitFault(planned, catalogue)),
-  );
+  list("faults", explicitFaults(plan, scenario, catalogue));
   list("plan", plan.operations.map(explicitOperation));
   if (scenario.inputs !== undefined) lines.push(...inputLines(scenario.inputs));
   return `${lines.join("\n")}\n`;
@@ -133,10 +130,13 @@ function explicitClients({ clients, policy }: Scenario): unknown {
   };
 }
 
-function explicitFault({ id, fault, atUs, moment, forUs, params }: Explicit["faults"][number], catalogue: Catalogue): unknown {
-  const item = faultOf(fault, catalogue).explicit(params) as object;
-  const when = moment === undefined ? { at: formatUs(atUs) } : explicitMoment(moment);
-  return { name: id, ...item, ...when, for: forUs === undefined ? undefined : formatUs(forUs) };
+function explicitFaults(plan: Explicit, scenario: Scenario, catalogue: Catalogue): unknown[] {
+  const cluster = clusterOf(scenario, catalogue);
+  return plan.faults.map(({ id, fault, atUs, moment, forUs, params }) => {
+    const item = faultOf(fault, catalogue).explicit(params, cluster) as object;
+    const when = moment === undefined ? { at: formatUs(atUs) } : explicitMoment(moment);
+    return { name: id, ...item, ...when, for: forUs === undefined ? undefined : formatUs(forUs) };
+  });
 }
 
 function explicitOperation(planned: Explicit["operations"][number]): unknown {
