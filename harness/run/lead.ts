@@ -25,14 +25,19 @@ export interface StartUp {
   readonly ends: boolean;
   /** See planner/shared-boots.ts. */
   readonly sharesBoot?: boolean;
+  /** See `Recording`. */
+  readonly brokenSetUp?: readonly string[] | undefined;
 }
+
+/** A failed dry run is not saved, since the next command must see whether the set-up has been corrected. */
+const works = ({ brokenSetUp }: StartUp): boolean => brokenSetUp === undefined;
 
 export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.workload.runsToEnd === true) return { leadUs: 0, ends: true };
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { plan, untilReady: true }));
-  return keptOnDisk(prepared, "start", measure, prepared.world.runCost === "highest");
+  return keptOnDisk(prepared, "start", measure, prepared.world.runCost === "highest", works);
 }
 
 /** Starts the app once, to see which test commands it has and how it gets ready. */
@@ -52,17 +57,6 @@ export interface SingleDryRun {
   readonly profile: Profile;
   /** False if its executables each had only one thread. */
   readonly hasThreads: boolean;
-  /** See `Recording`. */
-  readonly brokenSetUp?: readonly string[];
-}
-
-/** Carries a failed dry run past the cache, since the next command must see whether it has been corrected. */
-class Unsaved {
-  readonly result: SingleDryRun;
-
-  constructor(result: SingleDryRun) {
-    this.result = result;
-  }
 }
 
 /** One run for both the start-up time and the profile, in a world that postpones a plan by itself until the system is ready. */
@@ -74,22 +68,14 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const plan = prepared.workload.runsCommands === true ? withEachCommandOnce(whole) : whole;
     const recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
-    const result = {
-      startUp,
+    return {
+      startUp: { ...startUp, brokenSetUp: recording.brokenSetUp },
       profile: census.profile(),
       hasThreads: recording.activity?.hasThreads !== false,
       ...(recording.commands && { commandsUs: durationsOfCommands(recording) }),
     };
-    const { brokenSetUp } = recording;
-    if (brokenSetUp !== undefined) throw new Unsaved({ ...result, brokenSetUp });
-    return result;
   };
-  try {
-    return keptOnDisk(prepared, "dry run", measure, true);
-  } catch (error) {
-    if (error instanceof Unsaved) return error.result;
-    throw error;
-  }
+  return keptOnDisk(prepared, "dry run", measure, true, ({ startUp }) => works(startUp));
 }
 
 function durationsOfCommands({ history, endUs }: Recording): Record<string, number> {
@@ -102,7 +88,7 @@ function durationsOfCommands({ history, endUs }: Recording): Record<string, numb
 }
 
 function startUpOf(recording: Recording): StartUp {
-  const { readyAtUs = 0, program } = recording;
+  const { readyAtUs = 0, program, brokenSetUp } = recording;
   const leadUs = readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
-  return { leadUs, ends: program !== undefined, sharesBoot: isBootWorthSharing(recording) };
+  return { leadUs, ends: program !== undefined, sharesBoot: isBootWorthSharing(recording), brokenSetUp };
 }

@@ -19,23 +19,31 @@ const turns: Turns = {
  * What `compute` returns, or has returned in an earlier command for the same system, scenario and `name`. It must be plain data, and must not depend
  * on the scenario's explicit plan. `isLong`: other workers that need it wait for the first, instead of computing it too.
  */
-export function keptOnDisk<Value>(prepared: Prepared, name: string, compute: () => Value, isLong = false): Value {
+export function keptOnDisk<Value>(
+  prepared: Prepared,
+  name: string,
+  compute: () => Value,
+  isLong = false,
+  shouldSave?: (value: Value) => boolean,
+): Value {
   const cache = cacheOf(prepared);
   if (cache === undefined) return compute();
   const key = JSON.stringify([name, inputsOf(prepared)]);
-  if (!isLong) return cache(key, compute);
+  if (!isLong) return cache(key, compute, undefined, shouldSave);
   const withProgress = (show: () => void): Value =>
     watchingRuns({ begins: show, beat: (event) => void (event % eventsPerSign === 0 && show()) }, compute);
-  return cache(key, withProgress, turns);
+  return cache(key, withProgress, turns, shouldSave);
 }
 
 /** Like `keptOnDisk`, but a new value is saved only during a search with a time limit. Other searches save their whole result. */
 export function keptSegment<Value>(prepared: Prepared, name: string, compute: () => Value): Value {
   // Replaying segments makes no runs, and the watchdog must see that the thread is alive.
   for (const watcher of runWatchers()) watcher.beat?.(0, 0, 0);
-  const isReadOnly = runWatchers().every(({ isOutOfTime }) => isOutOfTime === undefined);
+  const hasTimeLimit = runWatchers().some(({ isOutOfTime }) => isOutOfTime !== undefined);
   const cache = cacheOf(prepared);
-  return cache === undefined ? compute() : cache(JSON.stringify([name, inputsOf(prepared)]), compute, undefined, isReadOnly);
+  return cache === undefined
+    ? compute()
+    : cache(JSON.stringify([name, inputsOf(prepared)]), compute, undefined, () => hasTimeLimit);
 }
 
 /** Undefined where nothing may be saved. */

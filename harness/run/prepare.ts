@@ -44,6 +44,7 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
 /** What dry runs have shown: of the scenario, or of each cluster that it generates. */
 export interface DryRuns {
   profile?: Profile;
+  startUp?: StartUp;
   single?: SingleDryRun;
   catalog?: CommandCatalog;
   bySize?: Map<string, DryRuns>;
@@ -70,15 +71,14 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     commandCatalog === undefined || !hasSingleDryRun || replacesFaults(strategyOf(scenario))
       ? plan
       : withCommands(plan, seed, singleDryRun().commandsUs);
-  // Strategies plan as if the system were ready at time 0.
-  let measured: StartUp | undefined;
   // Without the planted bug, so that runs with and without it have the same plans and can be compared.
   const forDryRuns = (): Prepared => withoutPlantedBug(withoutLemmas(prepared));
   // The strategy "random" needs no profile, so for it the start alone is cheaper.
   const hasSingleDryRun = (world.hasCompleteServers === true || world.runCost === "highest") && strategyOf(scenario) !== "random";
   const singleDryRun = (): SingleDryRun =>
     (shared.single ??= makeSingleDryRun(forDryRuns(), (seed) => maintained(withoutTolerated(scenario, planOfSeed(seed)), seed)));
-  const startUp = (): StartUp => (measured ??= hasSingleDryRun ? singleDryRun().startUp : measureStartUp(forDryRuns()));
+  const startUp = (): StartUp => (shared.startUp ??= hasSingleDryRun ? singleDryRun().startUp : measureStartUp(forDryRuns()));
+  // Strategies plan as if the system were ready at time 0.
   const leadUs = (): number => startUp().leadUs;
   const timed = (plan: Plan, seed: number): Plan => afterStartUp(prepared, site, startUp(), plan, seed);
   const found = (seed: number): Plan | undefined => {
@@ -118,7 +118,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
       scenario.explicit?.plan ??
       found(seed) ??
       timed(maintained(aimed(prepared, reaimed(plans.plan(seed), seed), seed), seed), seed),
-    brokenSetUp: (seed) => (shared.bySize?.get(sizeOf(scenarioOfSeed(scenario, seed))) ?? shared).single?.brokenSetUp,
+    brokenSetUp: (seed) => (shared.bySize?.get(sizeOf(scenarioOfSeed(scenario, seed))) ?? shared).startUp?.brokenSetUp,
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   if (scenario.fewest !== undefined)

@@ -98,13 +98,13 @@ export interface World {
 /**
  * Returns what `compute` returned for this key before, or else calls it. The value must be plain data, which may include maps. With `turns`,
  * threads and processes that need the same result wait for the first, as long as it calls `showProgress` every few seconds.
- * With `isReadOnly`, a new value is not saved.
+ * A new value is saved unless `shouldSave` returns false for it.
  */
 export type ResultCache = <Value>(
   key: string,
   compute: (showProgress: () => void) => Value,
   turns?: Turns,
-  isReadOnly?: boolean,
+  shouldSave?: (value: Value) => boolean,
 ) => Value;
 
 export interface Turns {

@@ -28,7 +28,12 @@ const checksumBytes = 32;
 const checksumOf = (name: string, bytes: Uint8Array): Buffer => createHash("sha256").update(name).update(bytes).digest();
 
 export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultCache {
-  return <Value>(key: string, compute: (showProgress: () => void) => Value, turns?: Turns, isReadOnly = false): Value => {
+  return <Value>(
+    key: string,
+    compute: (showProgress: () => void) => Value,
+    turns?: Turns,
+    shouldSave?: (value: Value) => boolean,
+  ): Value => {
     const name = createHash("sha256").update(`${inputs.hash}${key}`).digest("hex");
     const file = join(folder, name);
     const read = (): { readonly value: Value } | undefined => {
@@ -37,7 +42,6 @@ export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultC
     };
     const known = read();
     if (known !== undefined) return known.value;
-    if (isReadOnly) return compute(() => {});
     ifPossible(() => mkdirSync(folder, { recursive: true }));
     const lock = `${file}.lock`;
     const isLocked = turns !== undefined && acquire(lock, turns);
@@ -46,6 +50,7 @@ export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultC
       const stored = turns && read();
       if (stored !== undefined) return stored.value;
       const value = compute(() => isLocked && ifPossible(() => appendFileSync(lock, " ")));
+      if (shouldSave?.(value) === false) return value;
       ifPossible(() => {
         const bytes = serialize({ late: inputs.late(), value });
         // Readers see an entry whole or not at all.

@@ -30,6 +30,13 @@ it("stops at a wrong option after a few starts, and shows the output with --verb
   expect(status).toBe(3);
 });
 
+it("stops under a strategy whose dry run is only the start", async () => {
+  define({ executable: "sh", args: ["-c", "echo unknown option; exit 2"] });
+  const { said, status } = await campaign("--strategy", "random");
+  expect(said).toMatch(/stopped after the first run: the app never got ready.*unknown option/);
+  expect(status).toBe(3);
+});
+
 it("stops if no operation succeeds without faults, until that is corrected", async () => {
   defineServer([], "faults: [tolerated]");
   const { said, status } = await campaign();
