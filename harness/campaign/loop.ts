@@ -127,7 +127,8 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
   const usualShrinkMs = live ? liveShrinkMs[expect.kind] : prepared.world.shrinkMs;
   const shrinkMs = timeMs === undefined ? usualShrinkMs : Math.max(timeMs, minShrinkMs);
   const untilMs = shrinkMs === undefined ? undefined : performance.timeOrigin + performance.now() + shrinkMs;
-  const failures = yield* shrinkFailures(dispatch, prepared, totals, options, untilMs);
+  const isLocal = recorded.length === 0 && dispatch.tally === undefined;
+  const failures = yield* shrinkFailures(dispatch, prepared, totals, options, { untilMs, isLocal });
   // After an interrupt, runs before the one that ended the campaign may be missing.
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : totals.runs >= end;
   const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);

@@ -8,7 +8,8 @@ import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import { compareFailures, distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
-import { canCutDown, cutDown } from "./servers/cut-down.ts";
+import { cutDown } from "./servers/cut-down.ts";
+import { canCutDown, isTracedAsFound } from "./servers/failure-handling.ts";
 import type { CampaignTotals, FailureGroup } from "./totals.ts";
 import { isExpected } from "./verdict.ts";
 
@@ -48,7 +49,7 @@ export function* shrinkFailures(
   prepared: Prepared,
   totals: CampaignTotals,
   { shrink = "first", shrinkRuns, futures, analyses, interrupted, onRan, onUnshrunk }: ShrinkOptions,
-  untilMs?: number,
+  common: Pick<FailureTask, "untilMs" | "isLocal">,
 ): Steps<Failure[]> {
   const { scenario } = prepared;
   const budgetOf = (run: Run): number => {
@@ -74,7 +75,7 @@ export function* shrinkFailures(
       budget: budgetOf(run),
       futures,
       analyses,
-      untilMs,
+      ...common,
       isUntraced: shrink === "none" && isTooLongToRepeat(run),
     }),
   );
@@ -83,12 +84,12 @@ export function* shrinkFailures(
   if (totals.metrics.servers !== undefined) usual.merge(totals.metrics.servers.data());
   const withUsualLogs = (found: FoundFailure): FoundFailure =>
     found.run.activity === undefined ? found : { ...found, run: { ...found.run, usualLogs: usual.usualLogs() } };
-  const long = tasks.filter((task) => canCutDown(prepared, task));
-  const announced = onUnshrunk === undefined ? [] : long.filter(({ run }) => !isExpected(scenario, run.violation!));
+  const long = tasks.filter(({ run, budget }) => budget > 0 && canCutDown(prepared, run));
+  const announced = long.filter(({ run }) => isTracedAsFound(prepared, run));
   const previews = new Map<FailureTask, FoundFailure>();
   for (const [task, preview] of announced.map((one) => [one, dispatch.failure({ ...one, budget: 0 }, true)] as const)) {
     previews.set(task, yield* wait(preview));
-    onUnshrunk!({ ...withUsualLogs(previews.get(task)!), otherSeeds: [] });
+    onUnshrunk?.({ ...withUsualLogs(previews.get(task)!), otherSeeds: [] });
   }
   const pending: Pending<FoundFailure>[] = [];
   for (const task of tasks) {

@@ -3,6 +3,7 @@
  * machines.
  */
 
+import { isUnfinished } from "../run/failure/unfinished.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import type { RunInputs } from "../sim/model/inputs.ts";
@@ -11,7 +12,7 @@ import type { Executor, Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
 import { mergeInputs } from "./journal/inputs.ts";
 import { emptyTotals } from "./totals.ts";
-import { isUnfinished, runBatch } from "./unfinished-runs.ts";
+import { runBatch } from "./unfinished-runs.ts";
 import { endsEnumeration } from "./verdict.ts";
 
 /** A batch repeats its first seed, so this is also how often determinism is checked. */

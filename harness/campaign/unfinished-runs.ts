@@ -4,23 +4,13 @@
  */
 
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
-import { emptyRun, untracedFailure } from "../run/failure/unfinished.ts";
+import { emptyRun, isUnfinished, untracedFailure } from "../run/failure/unfinished.ts";
 import type { Run } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";
 import { formatUs } from "../text/units.ts";
 import { type Executor, TaskDroppedError, UnfinishedRunError } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
-
-/** The check of a handler that never returns. */
-export const endless = "endless";
-
-/** Each is the check and the code of its violation. */
-const checks: readonly string[] = [endless, "out-of-memory", "code-threw"];
-
-export function isUnfinished({ violation }: Run): boolean {
-  return violation?.family === "contract" && checks.includes(violation.check);
-}
 
 /** The runs of a batch. They end with the first that is unfinished; undefined when the batch was dropped. */
 export async function runBatch(executor: Executor, task: BatchTask, isRetry = false): Promise<Run[] | undefined> {
@@ -56,7 +46,7 @@ function unfinishedRun({ scenario, firstSeed }: BatchTask, { code, how, at }: Un
         ? `your code outside the handlers ${how} in seed ${seed}: a constructor, a workload, a monitor or a model`
         : `${node} did not return from a handler: ${where} ${how}`;
   const data = {
-    ...((event > 0 && code !== "code-threw") || code === endless ? { node: event > 0 ? node : "a node" } : {}),
+    ...((event > 0 && code !== "code-threw") || code === "endless" ? { node: event > 0 ? node : "a node" } : {}),
     event,
     seed,
     ...(at.seed === undefined ? {} : { runSeed: at.seed }),

@@ -34,6 +34,7 @@ import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { markBrokenSetUp } from "../broken-set-up.ts";
 import { fruitlessEnd } from "../fruitless.ts";
+import { isTracedAsFound } from "../servers/failure-handling.ts";
 import { endsEnumeration } from "../verdict.ts";
 import { interned } from "./interned.ts";
 
@@ -347,6 +348,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     if (endsEnumeration(task.scenario, run)) break;
   }
   outside.begins?.(0);
+  if (task.opens === true && runs.length === 1 && isTracedAsFound(prepared, runs[0]!)) return;
   if (task.defersRepetition === true && !(task.bail === true && runs.at(-1)?.verdict === "invalid")) return;
   // The first seed once more at the end of the batch: state that leaks from one run into the next shows here.
   if (!task.twice && !task.once && runs.length > 0 && !isFirstTooLong && !isLate(task, outside)) repeat(0);

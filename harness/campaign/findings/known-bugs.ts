@@ -12,6 +12,7 @@ import type { NearbySearch } from "../../run/failure/nearby.ts";
 import { sameKind } from "../../run/failure/shrink/search.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
 import { shapeIn } from "../../run/failure/signature.ts";
+import { isUnfinished } from "../../run/failure/unfinished.ts";
 import { exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
 import type { Run } from "../../run/run.ts";
 import { asExplicit, type Catalogue, loadScenario, type Scenario, ScenarioError, writeExplicit } from "../../scenario/index.ts";
@@ -20,7 +21,7 @@ import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures } from "../failure-groups.ts";
 import { hasFailureRates } from "../failure-rates.ts";
-import { isUnfinished, runBatch, shrinkFailure, unlessHung } from "../unfinished-runs.ts";
+import { runBatch, shrinkFailure, unlessHung } from "../unfinished-runs.ts";
 import { isExpected } from "../verdict.ts";
 import type { Evidence, Example, Match } from "./evidence.ts";
 

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { faults } from "../../faults/index.ts";
 import type { Protocol } from "../../protocol.ts";
 import { prepare } from "../../run/prepare.ts";
@@ -49,9 +49,16 @@ strategy: random
 workload: { echo: { operations: 60, within: 3s } }
 faults: [{ crash: any, every: 200ms..400ms, for: 10ms }, { pause: any, every: 100ms..200ms, for: 20ms }]`;
 
+const world = { ...simulated, hasCompleteServers: true as const };
+
 /** Shrinks the first failures, each with 80 runs. `onCut` hears of each cut that is submitted. */
-function shrunk(count: number, workers = 1, options: Partial<CampaignOptions> = {}, onCut = () => {}): Failure[] {
-  const protocol = { ...chaotic, world: { ...simulated, hasCompleteServers: true as const } };
+function shrunk(
+  count: number,
+  workers = 1,
+  options: Partial<CampaignOptions> & { onStart?: () => void } = {},
+  onCut = () => {},
+): Failure[] {
+  const protocol = { ...chaotic, world };
   const catalogue = { protocols: [protocol], workloads, faults };
   const prepared = prepare(loadScenario(text, "x.yaml", catalogue), catalogue);
   const runner = new TaskRunner(catalogue);
@@ -67,6 +74,7 @@ function shrunk(count: number, workers = 1, options: Partial<CampaignOptions> = 
   const seeds = Array.from({ length: 60 }, (_, i) => i + 1).filter((seed) => runOnce(prepared, seed).verdict === "invalid");
   expect(seeds.length).toBeGreaterThanOrEqual(count);
   return seeds.slice(0, count).map((baseSeed) => {
+    options.onStart?.();
     const loop = campaignLoop(dispatch, prepared, { baseSeed, runs: 1, shrinkRuns: 80, analyses: false, ...options });
     let step = loop.next();
     while (!step.done) step = loop.next(step.value());
@@ -106,16 +114,24 @@ test("traces the failure of a server that was slow only because the machine was 
   expect([runOf(60_000, 5e6), runOf(60_000, 50e6), runOf(60_000)].map(isTooLongToRepeat)).toEqual([false, true, true]);
 });
 
-test("runs the whole failing plan only for its story, and once more to begin shrinking", () => {
+test("repeats the whole failing plan only for its story, and once more to begin shrinking", () => {
   const plans: string[] = [];
-  const onUnshrunk = (): void => void plans.splice(0, plans.length - 1);
-  watchingRuns({ begins: (_prepared, _seed, plan) => void plans.push(JSON.stringify(plan)) }, () => shrunk(1, 1, { onUnshrunk }));
-  expect(plans.filter((plan) => plan === plans[0])).toHaveLength(2);
+  const onStart = (): void => void plans.splice(0);
+  watchingRuns({ begins: (_prepared, _seed, plan) => void plans.push(JSON.stringify(plan)) }, () => shrunk(1, 1, { onStart }));
+  expect(plans.filter((plan) => plan === plans[0])).toHaveLength(3);
+});
+
+test.each(["first", "none"] as const)("notices that the first failing run does not repeat, with --shrink %s", (shrink) => {
+  const onStart = (): void => {
+    const run = simulated.run.bind(simulated);
+    vi.spyOn(world, "run").mockImplementationOnce((...args) => ({ ...run(...args), digest: "0" }));
+  };
+  expect(shrunk(1, 1, { shrink, onStart })[0]!.violation.check).toBe("determinism");
 });
 
 test("does not blame the code for a digest from another computer", () => {
   const catalogue = {
-    protocols: [{ ...chaotic, world: { ...simulated, hasCompleteServers: true as const } }],
+    protocols: [{ ...chaotic, world }],
     workloads,
     faults,
   };

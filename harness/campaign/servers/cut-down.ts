@@ -4,7 +4,6 @@
  * result.
  */
 
-import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import type { FailureTask } from "../../run/failure/failure.ts";
 import type { CutResult } from "../../run/failure/shrink/cut-tasks.ts";
 import { afterSuccess, type Belief, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
@@ -13,16 +12,9 @@ import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { ServerTotals } from "../../run/metrics/servers.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "../dispatch.ts";
-import { isUnfinished } from "../unfinished-runs.ts";
 
 /** Shares of the budget: for writing the times into the plan, for that together with the cuts, and at most for the last steps, which gain little. */
 const [pinShare, cutShare, lastShare] = [0.25, 0.8, 0.35] as const;
-
-/** Whether `cutDown` applies. The other failures of servers are either not shrunk, or in a way of their own. */
-export function canCutDown({ world, workload }: Prepared, { run, budget }: FailureTask): boolean {
-  if (world.hasCompleteServers !== true || !world.repeats || workload.script !== undefined || budget === 0) return false;
-  return !isUnfinished(run) && !["determinism", "async", alertsCheck].includes(run.violation!.check);
-}
 
 export interface CutOptions {
   readonly maxWorkUs: number;

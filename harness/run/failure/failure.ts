@@ -76,6 +76,8 @@ export interface FailureTask extends ServerShrinking {
   readonly budget: number;
   /** Report the failure without running it again. Only for a run that has kept its plan: see `Run.slow`. */
   readonly isUntraced?: boolean;
+  /** This command has made the run on this computer, so it must repeat exactly. One from a journal or a queue may have had other programs. */
+  readonly isLocal?: boolean;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
   readonly futures?: number | undefined;
   /** False leaves out `necessity` and `noReturn`, which the caller then asks for separately. */
@@ -101,10 +103,10 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
-    // Few seeds of Linux servers are repeated, so a trace with another digest calls for that check. It takes two new runs, since the
-    // first may come from a journal.
+    // Few seeds of Linux servers are repeated, so a trace with another digest calls for that check.
     if (prepared.world.hasCompleteServers === true && violation.check !== "determinism" && found.digest !== run.digest) {
-      const checked = checkRepetition(prepared, runOnce(prepared, run.seed), runOnce(prepared, run.seed));
+      const first = task.isLocal === true ? run : runOnce(prepared, run.seed);
+      const checked = checkRepetition(prepared, first, runOnce(prepared, run.seed));
       if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     }
     const traced = stoppable(watch.interrupted, () => withFirstStart(prepared, found)) ?? found;

@@ -15,6 +15,13 @@ export interface UnfinishedTask {
   readonly run: Run;
 }
 
+/** Each is the check and the code of its violation. */
+const checks: readonly string[] = ["endless", "out-of-memory", "code-threw"];
+
+export function isUnfinished({ violation }: Run): boolean {
+  return violation?.family === "contract" && checks.includes(violation.check);
+}
+
 interface Begun {
   readonly prepared: Prepared;
   readonly seed: number;
