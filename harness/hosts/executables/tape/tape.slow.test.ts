@@ -87,6 +87,14 @@ it.each(["forks", "computes", "spins", "shares", "maps", "remaps"])("continues a
   if (what !== "remaps") expect(work).toHaveBeenCalledTimes(4);
 });
 
+it("records nothing of a process once it has mapped a file of the simulated disk", () => {
+  const { run, tape } = recorder();
+  run([program, "maps"], 30);
+  const append = vi.spyOn(tape, "append");
+  run([program, "maps"]);
+  expect(append).not.toHaveBeenCalled();
+});
+
 it("needs no process for a run that it has recorded", () => {
   const { run } = recorder();
   const expected = run([program, "computes"]);
