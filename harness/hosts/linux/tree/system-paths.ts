@@ -98,14 +98,14 @@ function describeProcessor(cpu: number, { cpus }: Kernel): string[] {
 function describeProcess(process: ProcessState, { tid, name, state }: ThreadState): string {
   const { parentPid, groupId, sessionId, startedNs } = process;
   const fields = new Array<string | number>(52).fill(0);
-  const known = { 1: tid, 2: `(${name})`, 3: state, 4: parentPid, 5: groupId, 6: sessionId, 8: -1, 18: 20 };
-  const sizes = {
-    20: threadCountOf(process),
-    22: Math.floor(startedNs / tickNs),
-    23: virtualPages * PAGE_SIZE,
-    24: residentPages,
-  };
-  for (const [position, text] of Object.entries({ ...known, ...sizes })) fields[Number(position) - 1] = text;
+  // The manual counts the fields from 1.
+  const set = (position: number, ...values: (string | number)[]): void =>
+    void fields.splice(position - 1, values.length, ...values);
+  set(1, tid, `(${name})`, state, parentPid, groupId, sessionId);
+  set(8, -1);
+  set(18, 20);
+  set(20, threadCountOf(process));
+  set(22, Math.floor(startedNs / tickNs), virtualPages * PAGE_SIZE, residentPages);
   return fields.join(" ");
 }
 
