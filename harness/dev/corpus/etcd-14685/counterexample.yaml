@@ -1,0 +1,1085 @@
+# agree change.what per revision is violated: c2 recorded "change" { revision: 122, what: "1 to 425" } at 6178 ms, and then c1 recorded "change" { revision: 122, what: "1 to 340" } at 6224 ms.
+format: 6
+description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
+app: "./etcd.app.ts"
+program-hash: "sha256:f9ba96bbb97deaef"
+nodes: [etcd1, etcd2, etcd3]
+clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
+workload:
+  lin-kv: { operations: 250, within: 5s, mix: { read: 5, write: 3, cas: 2 }, values: unique, keys: 2 }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: warm
+settle: 20s
+check: [linearizable, invariants]
+invariants:
+  - { agree: change.what, per: revision }
+  - { only-grows: seen.revision }
+  - { never: key-outlives-lease }
+expect: valid
+seed: 35
+heal: 7.88s
+faults:
+  - { name: tolerated-kill.2, kill: etcd2, between: handlers, before: { step: rare, by: etcd2, nth: 1, from: 4.230247s }, for: 3.198ms }
+  - { name: tolerated-power-cut-mid-write.1, power-cut: etcd2, clients: reset, between: handlers, before: { step: rare, by: etcd2, nth: 1, from: 3.955442s }, for: 4.231ms }
+  - { name: tolerated-power-cut.3, power-cut: etcd2, clients: reset, between: handlers, before: { step: rare, by: etcd2, nth: 1, from: 5.810686s }, for: 7.171ms }
+plan:
+  - { id: o1, client: c1, at: 2.886651s, f: read, key: "y" }
+  - { id: o2, client: c3, at: 2.888125s, f: cas, key: x, from: 0, to: 2 }
+  - { id: o3, client: c2, at: 2.88945s, f: cas, key: x, from: 0, to: 3 }
+  - { id: o4, client: c3, at: 2.895293s, f: write, key: "y", value: 4 }
+  - { id: o5, client: c2, at: 2.896696s, f: read, key: x }
+  - { id: o6, client: c2, at: 2.900463s, f: read, key: x }
+  - { id: o7, client: c1, at: 2.903186s, f: read, key: x }
+  - { id: m1, client: c1, at: 2.903186s, f: defragment, maintenance: true }
+  - { id: m2, client: c3, at: 2.903186s, f: defragment, maintenance: true }
+  - { id: o8, client: c1, at: 2.905098s, f: read, key: x }
+  - { id: o9, client: c1, at: 2.919282s, f: write, key: x, value: 9 }
+  - { id: o10, client: c2, at: 2.929505s, f: write, key: x, value: 10 }
+  - { id: o11, client: c1, at: 2.93482s, f: read, key: "y" }
+  - { id: m3, client: c2, at: 2.93482s, f: defragment, maintenance: true }
+  - { id: o12, client: c2, at: 2.938529s, f: read, key: "y" }
+  - { id: o13, client: c2, at: 2.941272s, f: read, key: x }
+  - { id: o14, client: c3, at: 2.943944s, f: write, key: "y", value: 14 }
+  - { id: o15, client: c2, at: 2.952418s, f: cas, key: "y", from: 4, to: 15 }
+  - { id: o16, client: c2, at: 2.952705s, f: write, key: x, value: 16 }
+  - { id: m4, client: c3, at: 2.952705s, f: defragment, maintenance: true }
+  - { id: o17, client: c3, at: 2.957776s, f: write, key: x, value: 17 }
+  - { id: o18, client: c2, at: 2.96467s, f: write, key: "y", value: 18 }
+  - { id: o19, client: c2, at: 2.970032s, f: write, key: "y", value: 19 }
+  - { id: o20, client: c1, at: 2.976511s, f: cas, key: x, from: 10, to: 20 }
+  - { id: o21, client: c2, at: 2.979472s, f: read, key: "y" }
+  - { id: o22, client: c2, at: 2.982966s, f: write, key: "y", value: 22 }
+  - { id: o23, client: c3, at: 2.98326s, f: read, key: x }
+  - { id: o24, client: c1, at: 2.98587s, f: read, key: "y" }
+  - { id: o25, client: c2, at: 2.987626s, f: read, key: "y" }
+  - { id: o26, client: c2, at: 2.988147s, f: read, key: "y" }
+  - { id: o27, client: c2, at: 2.989546s, f: write, key: x, value: 27 }
+  - { id: o28, client: c3, at: 2.996362s, f: read, key: x }
+  - { id: o29, client: c2, at: 3.006589s, f: read, key: "y" }
+  - { id: o30, client: c1, at: 3.011518s, f: write, key: x, value: 30 }
+  - { id: o31, client: c2, at: 3.012528s, f: write, key: "y", value: 31 }
+  - { id: o32, client: c1, at: 3.021176s, f: read, key: x }
+  - { id: o33, client: c2, at: 3.021433s, f: read, key: x }
+  - { id: o34, client: c1, at: 3.023332s, f: read, key: "y" }
+  - { id: o35, client: c2, at: 3.03338s, f: read, key: x }
+  - { id: o36, client: c1, at: 3.03843s, f: cas, key: x, from: 30, to: 36 }
+  - { id: o37, client: c3, at: 3.040137s, f: read, key: x }
+  - { id: o38, client: c2, at: 3.045951s, f: write, key: x, value: 38 }
+  - { id: o39, client: c2, at: 3.049616s, f: read, key: x }
+  - { id: o40, client: c1, at: 3.056225s, f: write, key: "y", value: 40 }
+  - { id: o41, client: c3, at: 3.06327s, f: read, key: x }
+  - { id: o42, client: c3, at: 3.067433s, f: write, key: "y", value: 42 }
+  - { id: o43, client: c3, at: 3.076465s, f: read, key: "y" }
+  - { id: o44, client: c1, at: 3.077024s, f: write, key: "y", value: 44 }
+  - { id: o45, client: c3, at: 3.081923s, f: read, key: "y" }
+  - { id: o46, client: c1, at: 3.082288s, f: cas, key: x, from: 16, to: 46 }
+  - { id: o47, client: c1, at: 3.088278s, f: read, key: x }
+  - { id: o48, client: c1, at: 3.09314s, f: read, key: x }
+  - { id: o49, client: c3, at: 3.105375s, f: write, key: x, value: 49 }
+  - { id: o50, client: c3, at: 3.109774s, f: read, key: x }
+  - { id: o51, client: c2, at: 3.12586s, f: read, key: x }
+  - { id: o52, client: c1, at: 3.129733s, f: cas, key: "y", from: 18, to: 52 }
+  - { id: o53, client: c3, at: 3.13764s, f: cas, key: "y", from: 14, to: 53 }
+  - { id: o54, client: c1, at: 3.142717s, f: read, key: "y" }
+  - { id: o55, client: c1, at: 3.144556s, f: read, key: "y" }
+  - { id: o56, client: c3, at: 3.150958s, f: write, key: x, value: 56 }
+  - { id: o57, client: c3, at: 3.160184s, f: write, key: x, value: 57 }
+  - { id: o58, client: c1, at: 3.168564s, f: read, key: x }
+  - { id: o59, client: c3, at: 3.176739s, f: write, key: x, value: 59 }
+  - { id: o60, client: c3, at: 3.184535s, f: write, key: "y", value: 60 }
+  - { id: o61, client: c1, at: 3.186671s, f: cas, key: x, from: 10, to: 61 }
+  - { id: o62, client: c2, at: 3.191454s, f: read, key: x }
+  - { id: o63, client: c3, at: 3.192105s, f: write, key: "y", value: 63 }
+  - { id: o64, client: c2, at: 3.194764s, f: cas, key: "y", from: 0, to: 64 }
+  - { id: m5, client: c1, at: 3.194764s, f: defragment, maintenance: true }
+  - { id: o65, client: c3, at: 3.195476s, f: read, key: x }
+  - { id: m6, client: c1, at: 3.195476s, f: defragment, maintenance: true }
+  - { id: o66, client: c3, at: 3.201463s, f: read, key: x }
+  - { id: o67, client: c1, at: 3.212257s, f: read, key: x }
+  - { id: o68, client: c2, at: 3.215334s, f: read, key: "y" }
+  - { id: o69, client: c3, at: 3.215429s, f: write, key: "y", value: 69 }
+  - { id: o70, client: c1, at: 3.217693s, f: cas, key: x, from: 57, to: 70 }
+  - { id: o71, client: c3, at: 3.217766s, f: read, key: "y" }
+  - { id: o72, client: c1, at: 3.218035s, f: cas, key: "y", from: 18, to: 72 }
+  - { id: o73, client: c2, at: 3.220547s, f: read, key: "y" }
+  - { id: m7, client: c1, at: 3.220547s, f: defragment, maintenance: true }
+  - { id: o74, client: c2, at: 3.222796s, f: write, key: x, value: 74 }
+  - { id: o75, client: c2, at: 3.223861s, f: read, key: x }
+  - { id: o76, client: c3, at: 3.228948s, f: read, key: x }
+  - { id: m8, client: c2, at: 3.228948s, f: defragment, maintenance: true }
+  - { id: o77, client: c1, at: 3.23799s, f: read, key: "y" }
+  - { id: o78, client: c1, at: 3.24135s, f: cas, key: "y", from: 53, to: 78 }
+  - { id: o79, client: c3, at: 3.243809s, f: write, key: "y", value: 79 }
+  - { id: o80, client: c2, at: 3.245191s, f: read, key: "y" }
+  - { id: o81, client: c2, at: 3.248636s, f: write, key: x, value: 81 }
+  - { id: o82, client: c2, at: 3.25151s, f: read, key: x }
+  - { id: o83, client: c2, at: 3.253142s, f: read, key: x }
+  - { id: o84, client: c2, at: 3.267894s, f: read, key: x }
+  - { id: m9, client: c2, at: 3.267894s, f: defragment, maintenance: true }
+  - { id: o85, client: c1, at: 3.273845s, f: cas, key: x, from: 81, to: 85 }
+  - { id: o86, client: c3, at: 3.280048s, f: read, key: "y" }
+  - { id: o87, client: c3, at: 3.283505s, f: write, key: "y", value: 87 }
+  - { id: o88, client: c2, at: 3.288874s, f: write, key: "y", value: 88 }
+  - { id: m10, client: c1, at: 3.288874s, f: defragment, maintenance: true }
+  - { id: o89, client: c1, at: 3.291395s, f: cas, key: x, from: 85, to: 89 }
+  - { id: o90, client: c1, at: 3.298119s, f: write, key: x, value: 90 }
+  - { id: o91, client: c1, at: 3.300828s, f: read, key: "y" }
+  - { id: o92, client: c2, at: 3.309255s, f: read, key: x }
+  - { id: o93, client: c2, at: 3.317711s, f: write, key: "y", value: 93 }
+  - { id: o94, client: c1, at: 3.320146s, f: cas, key: "y", from: 0, to: 94 }
+  - { id: o95, client: c3, at: 3.322928s, f: read, key: x }
+  - { id: o96, client: c2, at: 3.323675s, f: read, key: "y" }
+  - { id: o97, client: c2, at: 3.328904s, f: read, key: x }
+  - { id: o98, client: c3, at: 3.343109s, f: write, key: x, value: 98 }
+  - { id: o99, client: c3, at: 3.345488s, f: read, key: "y" }
+  - { id: o100, client: c1, at: 3.349618s, f: read, key: x }
+  - { id: o101, client: c1, at: 3.352121s, f: cas, key: "y", from: 60, to: 101 }
+  - { id: o102, client: c1, at: 3.362803s, f: read, key: x }
+  - { id: o103, client: c3, at: 3.375283s, f: read, key: "y" }
+  - { id: o104, client: c1, at: 3.390297s, f: read, key: x }
+  - { id: o105, client: c3, at: 3.390531s, f: cas, key: "y", from: 93, to: 105 }
+  - { id: o106, client: c3, at: 3.392305s, f: write, key: x, value: 106 }
+  - { id: o107, client: c2, at: 3.394537s, f: cas, key: "y", from: 105, to: 107 }
+  - { id: o108, client: c2, at: 3.395868s, f: read, key: x }
+  - { id: o109, client: c3, at: 3.399426s, f: cas, key: x, from: 20, to: 109 }
+  - { id: o110, client: c3, at: 3.407351s, f: read, key: "y" }
+  - { id: o111, client: c2, at: 3.416799s, f: read, key: "y" }
+  - { id: o112, client: c1, at: 3.423558s, f: write, key: "y", value: 112 }
+  - { id: o113, client: c3, at: 3.424643s, f: write, key: "y", value: 113 }
+  - { id: o114, client: c1, at: 3.428097s, f: read, key: x }
+  - { id: o115, client: c1, at: 3.431598s, f: write, key: x, value: 115 }
+  - { id: o116, client: c1, at: 3.437183s, f: read, key: "y" }
+  - { id: o117, client: c2, at: 3.438358s, f: cas, key: "y", from: 113, to: 117 }
+  - { id: o118, client: c1, at: 3.440157s, f: read, key: x }
+  - { id: o119, client: c1, at: 3.440438s, f: cas, key: "y", from: 117, to: 119 }
+  - { id: o120, client: c2, at: 3.452292s, f: read, key: "y" }
+  - { id: o121, client: c1, at: 3.452326s, f: read, key: "y" }
+  - { id: o122, client: c1, at: 3.457565s, f: read, key: x }
+  - { id: o123, client: c2, at: 3.463706s, f: write, key: "y", value: 123 }
+  - { id: m11, client: c1, at: 3.463706s, f: snapshot, maintenance: true }
+  - { id: o124, client: c2, at: 3.468656s, f: read, key: "y" }
+  - { id: o125, client: c2, at: 3.468672s, f: read, key: "y" }
+  - { id: o126, client: c3, at: 3.472077s, f: read, key: "y" }
+  - { id: o127, client: c2, at: 3.479181s, f: cas, key: x, from: 98, to: 127 }
+  - { id: o128, client: c3, at: 3.496675s, f: cas, key: x, from: 115, to: 128 }
+  - { id: o129, client: c3, at: 3.498523s, f: cas, key: x, from: 128, to: 129 }
+  - { id: o130, client: c2, at: 3.501075s, f: write, key: x, value: 130 }
+  - { id: o131, client: c2, at: 3.504569s, f: write, key: "y", value: 131 }
+  - { id: o132, client: c2, at: 3.506413s, f: cas, key: "y", from: 131, to: 132 }
+  - { id: o133, client: c1, at: 3.515336s, f: read, key: "y" }
+  - { id: o134, client: c1, at: 3.516323s, f: cas, key: x, from: 10, to: 134 }
+  - { id: o135, client: c1, at: 3.527424s, f: read, key: "y" }
+  - { id: o136, client: c2, at: 3.544503s, f: read, key: "y" }
+  - { id: o137, client: c1, at: 3.545685s, f: read, key: "y" }
+  - { id: o138, client: c2, at: 3.553081s, f: read, key: "y" }
+  - { id: o139, client: c1, at: 3.554764s, f: write, key: "y", value: 139 }
+  - { id: o140, client: c1, at: 3.563218s, f: read, key: "y" }
+  - { id: m12, client: c3, at: 3.563218s, f: defragment, maintenance: true }
+  - { id: o141, client: c2, at: 3.57633s, f: read, key: x }
+  - { id: o142, client: c3, at: 3.578777s, f: read, key: x }
+  - { id: o143, client: c1, at: 3.582548s, f: read, key: "y" }
+  - { id: m13, client: c2, at: 3.582548s, f: snapshot, maintenance: true }
+  - { id: o144, client: c1, at: 3.59518s, f: read, key: "y" }
+  - { id: o145, client: c2, at: 3.597789s, f: read, key: x }
+  - { id: o146, client: c2, at: 3.615815s, f: read, key: x }
+  - { id: o147, client: c3, at: 3.617566s, f: read, key: x }
+  - { id: o148, client: c1, at: 3.625175s, f: read, key: "y" }
+  - { id: o149, client: c2, at: 3.636095s, f: read, key: "y" }
+  - { id: o150, client: c2, at: 3.637604s, f: read, key: "y" }
+  - { id: o151, client: c2, at: 3.645787s, f: write, key: "y", value: 151 }
+  - { id: o152, client: c2, at: 3.652989s, f: read, key: x }
+  - { id: o153, client: c1, at: 3.657981s, f: write, key: x, value: 153 }
+  - { id: o154, client: c3, at: 3.658754s, f: write, key: x, value: 154 }
+  - { id: o155, client: c1, at: 3.671299s, f: read, key: "y" }
+  - { id: o156, client: c1, at: 3.672009s, f: read, key: x }
+  - { id: o157, client: c2, at: 3.676711s, f: write, key: x, value: 157 }
+  - { id: o158, client: c3, at: 3.680384s, f: cas, key: "y", from: 151, to: 158 }
+  - { id: o159, client: c3, at: 3.692919s, f: write, key: x, value: 159 }
+  - { id: o160, client: c2, at: 3.69319s, f: read, key: "y" }
+  - { id: o161, client: c1, at: 3.699455s, f: write, key: "y", value: 161 }
+  - { id: o162, client: c2, at: 3.702242s, f: read, key: x }
+  - { id: o163, client: c1, at: 3.70302s, f: read, key: x }
+  - { id: o164, client: c3, at: 3.72604s, f: read, key: "y" }
+  - { id: o165, client: c1, at: 3.736982s, f: read, key: x }
+  - { id: o166, client: c2, at: 3.738547s, f: read, key: x }
+  - { id: o167, client: c1, at: 3.73967s, f: write, key: "y", value: 167 }
+  - { id: o168, client: c2, at: 3.739702s, f: write, key: "y", value: 168 }
+  - { id: o169, client: c1, at: 3.750691s, f: read, key: x }
+  - { id: m14, client: c3, at: 3.750691s, f: defragment, maintenance: true }
+  - { id: o170, client: c2, at: 3.752361s, f: cas, key: x, from: 159, to: 170 }
+  - { id: o171, client: c3, at: 3.757202s, f: cas, key: "y", from: 168, to: 171 }
+  - { id: o172, client: c1, at: 3.760099s, f: read, key: "y" }
+  - { id: o173, client: c3, at: 3.768552s, f: write, key: x, value: 173 }
+  - { id: o174, client: c3, at: 3.78241s, f: write, key: "y", value: 174 }
+  - { id: o175, client: c3, at: 3.784023s, f: write, key: "y", value: 175 }
+  - { id: o176, client: c2, at: 3.785297s, f: write, key: x, value: 176 }
+  - { id: o177, client: c1, at: 3.79024s, f: write, key: "y", value: 177 }
+  - { id: o178, client: c3, at: 3.805488s, f: read, key: "y" }
+  - { id: o179, client: c2, at: 3.808018s, f: cas, key: x, from: 176, to: 179 }
+  - { id: m15, client: c1, at: 3.808018s, f: defragment, maintenance: true }
+  - { id: o180, client: c3, at: 3.810865s, f: write, key: x, value: 180 }
+  - { id: o181, client: c3, at: 3.813984s, f: cas, key: "y", from: 87, to: 181 }
+  - { id: o182, client: c1, at: 3.815352s, f: read, key: x }
+  - { id: o183, client: c3, at: 3.816798s, f: read, key: "y" }
+  - { id: o184, client: c1, at: 3.819774s, f: write, key: "y", value: 184 }
+  - { id: o185, client: c3, at: 3.825228s, f: write, key: "y", value: 185 }
+  - { id: o186, client: c1, at: 3.831406s, f: write, key: "y", value: 186 }
+  - { id: o187, client: c1, at: 3.831524s, f: read, key: x }
+  - { id: m16, client: c1, at: 3.831524s, f: defragment, maintenance: true }
+  - { id: o188, client: c1, at: 3.833699s, f: write, key: "y", value: 188 }
+  - { id: o189, client: c2, at: 3.834828s, f: write, key: "y", value: 189 }
+  - { id: o190, client: c3, at: 3.838586s, f: cas, key: "y", from: 189, to: 190 }
+  - { id: m17, client: c3, at: 3.838586s, f: defragment, maintenance: true }
+  - { id: m18, client: c1, at: 3.838586s, f: defragment, maintenance: true }
+  - { id: o191, client: c2, at: 3.838937s, f: read, key: "y" }
+  - { id: o192, client: c3, at: 3.84507s, f: read, key: "y" }
+  - { id: o193, client: c1, at: 3.845425s, f: read, key: "y" }
+  - { id: o194, client: c2, at: 3.847019s, f: write, key: x, value: 194 }
+  - { id: o195, client: c2, at: 3.848168s, f: cas, key: x, from: 128, to: 195 }
+  - { id: o196, client: c3, at: 3.853605s, f: cas, key: "y", from: 60, to: 196 }
+  - { id: o197, client: c3, at: 3.859373s, f: read, key: x }
+  - { id: o198, client: c2, at: 3.864104s, f: write, key: x, value: 198 }
+  - { id: o199, client: c1, at: 3.864372s, f: write, key: x, value: 199 }
+  - { id: o200, client: c3, at: 3.870634s, f: write, key: "y", value: 200 }
+  - { id: o201, client: c2, at: 3.87187s, f: read, key: x }
+  - { id: o202, client: c3, at: 3.875884s, f: read, key: "y" }
+  - { id: o203, client: c3, at: 3.877965s, f: cas, key: x, from: 199, to: 203 }
+  - { id: o204, client: c2, at: 3.880031s, f: read, key: "y" }
+  - { id: o205, client: c1, at: 3.882353s, f: read, key: x }
+  - { id: o206, client: c3, at: 3.884475s, f: read, key: x }
+  - { id: o207, client: c2, at: 3.885326s, f: write, key: x, value: 207 }
+  - { id: o208, client: c2, at: 3.898861s, f: read, key: "y" }
+  - { id: o209, client: c2, at: 3.900099s, f: read, key: x }
+  - { id: o210, client: c2, at: 3.911096s, f: write, key: "y", value: 210 }
+  - { id: o211, client: c2, at: 3.919282s, f: read, key: "y" }
+  - { id: o212, client: c1, at: 3.919394s, f: write, key: x, value: 212 }
+  - { id: o213, client: c2, at: 3.926312s, f: cas, key: "y", from: 210, to: 213 }
+  - { id: o214, client: c3, at: 3.931781s, f: read, key: "y" }
+  - { id: o215, client: c1, at: 3.933404s, f: cas, key: "y", from: 31, to: 215 }
+  - { id: o216, client: c2, at: 3.972886s, f: write, key: x, value: 216 }
+  - { id: o217, client: c1, at: 3.98332s, f: read, key: "y" }
+  - { id: o218, client: c3, at: 3.98823s, f: write, key: "y", value: 218 }
+  - { id: o219, client: c1, at: 3.989069s, f: read, key: x }
+  - { id: o220, client: c3, at: 4.000999s, f: read, key: "y" }
+  - { id: m19, client: c3, at: 4.000999s, f: defragment, maintenance: true }
+  - { id: o221, client: c2, at: 4.007467s, f: cas, key: x, from: 159, to: 221 }
+  - { id: o222, client: c1, at: 4.012135s, f: cas, key: x, from: 129, to: 222 }
+  - { id: o223, client: c2, at: 4.017812s, f: read, key: "y" }
+  - { id: o224, client: c2, at: 4.022474s, f: write, key: "y", value: 224 }
+  - { id: o225, client: c2, at: 4.025869s, f: cas, key: x, from: 216, to: 225 }
+  - { id: o226, client: c2, at: 4.033185s, f: write, key: x, value: 226 }
+  - { id: o227, client: c3, at: 4.035476s, f: read, key: x }
+  - { id: o228, client: c3, at: 4.035659s, f: read, key: x }
+  - { id: o229, client: c2, at: 4.037455s, f: read, key: "y" }
+  - { id: o230, client: c1, at: 4.042201s, f: read, key: "y" }
+  - { id: o231, client: c2, at: 4.043785s, f: write, key: x, value: 231 }
+  - { id: o232, client: c2, at: 4.043834s, f: read, key: x }
+  - { id: o233, client: c2, at: 4.04446s, f: read, key: x }
+  - { id: o234, client: c3, at: 4.048811s, f: read, key: x }
+  - { id: o235, client: c2, at: 4.053656s, f: write, key: x, value: 235 }
+  - { id: o236, client: c2, at: 4.071458s, f: write, key: "y", value: 236 }
+  - { id: o237, client: c1, at: 4.073088s, f: read, key: x }
+  - { id: m20, client: c1, at: 4.073088s, f: defragment, maintenance: true }
+  - { id: o238, client: c2, at: 4.080927s, f: cas, key: x, from: 235, to: 238 }
+  - { id: o239, client: c1, at: 4.083758s, f: read, key: x }
+  - { id: o240, client: c3, at: 4.087301s, f: write, key: "y", value: 240 }
+  - { id: o241, client: c2, at: 4.094542s, f: read, key: x }
+  - { id: o242, client: c1, at: 4.100408s, f: read, key: "y" }
+  - { id: o243, client: c1, at: 4.1017s, f: read, key: "y" }
+  - { id: m21, client: c2, at: 4.1017s, f: defragment, maintenance: true }
+  - { id: o244, client: c2, at: 4.105472s, f: write, key: "y", value: 244 }
+  - { id: o245, client: c2, at: 4.109572s, f: write, key: "y", value: 245 }
+  - { id: o246, client: c3, at: 4.115214s, f: cas, key: x, from: 238, to: 246 }
+  - { id: o247, client: c1, at: 4.11602s, f: write, key: "y", value: 247 }
+  - { id: m22, client: c1, at: 4.11602s, f: defragment, maintenance: true }
+  - { id: o248, client: c1, at: 4.116362s, f: cas, key: "y", from: 151, to: 248 }
+  - { id: o249, client: c3, at: 4.123668s, f: write, key: "y", value: 249 }
+  - { id: o250, client: c1, at: 4.127169s, f: write, key: x, value: 250 }
+  - { id: o251, client: c1, at: 4.130027s, f: read, key: x }
+  - { id: o252, client: c3, at: 4.131954s, f: read, key: x }
+  - { id: o253, client: c1, at: 4.143854s, f: read, key: "y" }
+  - { id: o254, client: c2, at: 4.145807s, f: write, key: x, value: 254 }
+  - { id: o255, client: c3, at: 4.150412s, f: read, key: "y" }
+  - { id: o256, client: c3, at: 4.152591s, f: cas, key: x, from: 231, to: 256 }
+  - { id: o257, client: c1, at: 4.156791s, f: read, key: "y" }
+  - { id: o258, client: c3, at: 4.164973s, f: cas, key: "y", from: 0, to: 258 }
+  - { id: o259, client: c1, at: 4.169161s, f: cas, key: x, from: 0, to: 259 }
+  - { id: o260, client: c2, at: 4.173391s, f: write, key: "y", value: 260 }
+  - { id: o261, client: c1, at: 4.176156s, f: read, key: "y" }
+  - { id: o262, client: c2, at: 4.18573s, f: read, key: "y" }
+  - { id: o263, client: c3, at: 4.187243s, f: read, key: "y" }
+  - { id: o264, client: c2, at: 4.190126s, f: cas, key: "y", from: 260, to: 264 }
+  - { id: o265, client: c2, at: 4.191565s, f: cas, key: x, from: 30, to: 265 }
+  - { id: o266, client: c3, at: 4.19513s, f: read, key: x }
+  - { id: o267, client: c3, at: 4.196743s, f: read, key: "y" }
+  - { id: o268, client: c3, at: 4.202012s, f: write, key: x, value: 268 }
+  - { id: o269, client: c3, at: 4.205144s, f: write, key: x, value: 269 }
+  - { id: o270, client: c3, at: 4.218788s, f: cas, key: x, from: 269, to: 270 }
+  - { id: m23, client: c2, at: 4.218788s, f: defragment, maintenance: true }
+  - { id: o271, client: c3, at: 4.223035s, f: cas, key: "y", from: 264, to: 271 }
+  - { id: o272, client: c3, at: 4.225565s, f: read, key: "y" }
+  - { id: o273, client: c3, at: 4.225819s, f: cas, key: x, from: 270, to: 273 }
+  - { id: o274, client: c3, at: 4.231137s, f: read, key: x }
+  - { id: o275, client: c2, at: 4.232092s, f: read, key: "y" }
+  - { id: o276, client: c2, at: 4.234816s, f: cas, key: "y", from: 271, to: 276 }
+  - { id: o277, client: c2, at: 4.236202s, f: read, key: x }
+  - { id: o278, client: c3, at: 4.24208s, f: read, key: "y" }
+  - { id: o279, client: c1, at: 4.243557s, f: read, key: "y" }
+  - { id: o280, client: c1, at: 4.25741s, f: read, key: x }
+  - { id: o281, client: c3, at: 4.264623s, f: read, key: "y" }
+  - { id: o282, client: c3, at: 4.26533s, f: write, key: x, value: 282 }
+  - { id: o283, client: c1, at: 4.281883s, f: read, key: x }
+  - { id: o284, client: c2, at: 4.282578s, f: write, key: "y", value: 284 }
+  - { id: o285, client: c2, at: 4.289596s, f: cas, key: x, from: 282, to: 285 }
+  - { id: o286, client: c1, at: 4.290442s, f: write, key: "y", value: 286 }
+  - { id: o287, client: c3, at: 4.291284s, f: read, key: "y" }
+  - { id: o288, client: c2, at: 4.29215s, f: read, key: x }
+  - { id: o289, client: c1, at: 4.294043s, f: cas, key: x, from: 285, to: 289 }
+  - { id: m24, client: c1, at: 4.294043s, f: defragment, maintenance: true }
+  - { id: o290, client: c2, at: 4.295701s, f: write, key: x, value: 290 }
+  - { id: o291, client: c1, at: 4.30625s, f: write, key: "y", value: 291 }
+  - { id: o292, client: c2, at: 4.313748s, f: read, key: x }
+  - { id: o293, client: c1, at: 4.315119s, f: read, key: x }
+  - { id: o294, client: c2, at: 4.322895s, f: read, key: x }
+  - { id: o295, client: c3, at: 4.33233s, f: cas, key: "y", from: 44, to: 295 }
+  - { id: o296, client: c3, at: 4.334438s, f: read, key: "y" }
+  - { id: o297, client: c3, at: 4.336096s, f: write, key: "y", value: 297 }
+  - { id: o298, client: c2, at: 4.340202s, f: write, key: x, value: 298 }
+  - { id: o299, client: c1, at: 4.342685s, f: write, key: "y", value: 299 }
+  - { id: m25, client: c2, at: 4.342685s, f: defragment, maintenance: true }
+  - { id: o300, client: c1, at: 4.350031s, f: read, key: x }
+  - { id: o301, client: c2, at: 4.362646s, f: read, key: "y" }
+  - { id: o302, client: c2, at: 4.366665s, f: cas, key: x, from: 106, to: 302 }
+  - { id: o303, client: c2, at: 4.368427s, f: cas, key: x, from: 221, to: 303 }
+  - { id: o304, client: c3, at: 4.373413s, f: write, key: "y", value: 304 }
+  - { id: o305, client: c1, at: 4.379459s, f: cas, key: "y", from: 304, to: 305 }
+  - { id: o306, client: c1, at: 4.380263s, f: read, key: x }
+  - { id: o307, client: c3, at: 4.39135s, f: read, key: "y" }
+  - { id: o308, client: c1, at: 4.391631s, f: cas, key: x, from: 30, to: 308 }
+  - { id: o309, client: c2, at: 4.393338s, f: read, key: "y" }
+  - { id: o310, client: c2, at: 4.404014s, f: read, key: x }
+  - { id: o311, client: c1, at: 4.406026s, f: cas, key: "y", from: 305, to: 311 }
+  - { id: o312, client: c2, at: 4.407666s, f: cas, key: "y", from: 94, to: 312 }
+  - { id: o313, client: c1, at: 4.413636s, f: cas, key: "y", from: 311, to: 313 }
+  - { id: o314, client: c3, at: 4.421438s, f: read, key: x }
+  - { id: o315, client: c2, at: 4.428408s, f: read, key: "y" }
+  - { id: o316, client: c1, at: 4.430694s, f: write, key: x, value: 316 }
+  - { id: o317, client: c3, at: 4.438777s, f: cas, key: x, from: 289, to: 317 }
+  - { id: o318, client: c1, at: 4.449663s, f: write, key: "y", value: 318 }
+  - { id: o319, client: c1, at: 4.471795s, f: write, key: x, value: 319 }
+  - { id: m26, client: c2, at: 4.471795s, f: defragment, maintenance: true }
+  - { id: o320, client: c1, at: 4.477957s, f: read, key: x }
+  - { id: o321, client: c3, at: 4.487351s, f: write, key: x, value: 321 }
+  - { id: o322, client: c3, at: 4.487518s, f: write, key: "y", value: 322 }
+  - { id: o323, client: c3, at: 4.491892s, f: read, key: x }
+  - { id: o324, client: c2, at: 4.494744s, f: read, key: x }
+  - { id: o325, client: c2, at: 4.496987s, f: read, key: x }
+  - { id: o326, client: c2, at: 4.511528s, f: cas, key: "y", from: 94, to: 326 }
+  - { id: o327, client: c1, at: 4.511985s, f: read, key: x }
+  - { id: o328, client: c3, at: 4.524006s, f: read, key: x }
+  - { id: o329, client: c2, at: 4.526165s, f: write, key: x, value: 329 }
+  - { id: o330, client: c1, at: 4.529692s, f: read, key: x }
+  - { id: o331, client: c2, at: 4.530309s, f: write, key: x, value: 331 }
+  - { id: o332, client: c2, at: 4.530334s, f: write, key: "y", value: 332 }
+  - { id: o333, client: c2, at: 4.535868s, f: read, key: "y" }
+  - { id: o334, client: c3, at: 4.539216s, f: read, key: "y" }
+  - { id: o335, client: c1, at: 4.540943s, f: read, key: "y" }
+  - { id: o336, client: c1, at: 4.541358s, f: write, key: "y", value: 336 }
+  - { id: o337, client: c2, at: 4.547801s, f: read, key: x }
+  - { id: o338, client: c2, at: 4.548297s, f: read, key: x }
+  - { id: o339, client: c2, at: 4.549086s, f: cas, key: x, from: 331, to: 339 }
+  - { id: o340, client: c1, at: 4.553948s, f: write, key: x, value: 340 }
+  - { id: o341, client: c3, at: 4.558475s, f: cas, key: x, from: 340, to: 341 }
+  - { id: o342, client: c3, at: 4.562186s, f: read, key: "y" }
+  - { id: m27, client: c2, at: 4.562186s, f: defragment, maintenance: true }
+  - { id: o343, client: c2, at: 4.564664s, f: write, key: "y", value: 343 }
+  - { id: o344, client: c1, at: 4.570412s, f: read, key: x }
+  - { id: o345, client: c1, at: 4.580766s, f: read, key: "y" }
+  - { id: o346, client: c3, at: 4.587171s, f: write, key: "y", value: 346 }
+  - { id: o347, client: c2, at: 4.591676s, f: read, key: "y" }
+  - { id: o348, client: c2, at: 4.594877s, f: read, key: "y" }
+  - { id: o349, client: c1, at: 4.598647s, f: read, key: "y" }
+  - { id: o350, client: c2, at: 4.599354s, f: read, key: "y" }
+  - { id: o351, client: c1, at: 4.613714s, f: read, key: "y" }
+  - { id: o352, client: c1, at: 4.617369s, f: write, key: x, value: 352 }
+  - { id: m28, client: c2, at: 4.617369s, f: defragment, maintenance: true }
+  - { id: o353, client: c2, at: 4.61823s, f: write, key: x, value: 353 }
+  - { id: o354, client: c2, at: 4.618751s, f: read, key: x }
+  - { id: o355, client: c3, at: 4.633023s, f: read, key: x }
+  - { id: o356, client: c1, at: 4.636273s, f: read, key: x }
+  - { id: o357, client: c1, at: 4.643943s, f: read, key: x }
+  - { id: o358, client: c2, at: 4.654479s, f: write, key: "y", value: 358 }
+  - { id: o359, client: c2, at: 4.654489s, f: cas, key: x, from: 353, to: 359 }
+  - { id: o360, client: c2, at: 4.656691s, f: read, key: "y" }
+  - { id: o361, client: c3, at: 4.659891s, f: read, key: x }
+  - { id: o362, client: c3, at: 4.675966s, f: cas, key: "y", from: 358, to: 362 }
+  - { id: o363, client: c3, at: 4.679847s, f: write, key: x, value: 363 }
+  - { id: o364, client: c2, at: 4.680849s, f: read, key: x }
+  - { id: o365, client: c1, at: 4.682978s, f: cas, key: "y", from: 362, to: 365 }
+  - { id: o366, client: c2, at: 4.687366s, f: write, key: "y", value: 366 }
+  - { id: o367, client: c3, at: 4.689954s, f: read, key: "y" }
+  - { id: o368, client: c3, at: 4.713242s, f: write, key: x, value: 368 }
+  - { id: o369, client: c2, at: 4.717236s, f: read, key: x }
+  - { id: o370, client: c2, at: 4.719321s, f: read, key: "y" }
+  - { id: o371, client: c1, at: 4.727284s, f: cas, key: x, from: 368, to: 371 }
+  - { id: o372, client: c3, at: 4.731672s, f: write, key: "y", value: 372 }
+  - { id: o373, client: c2, at: 4.741786s, f: read, key: "y" }
+  - { id: o374, client: c1, at: 4.7513s, f: read, key: x }
+  - { id: o375, client: c2, at: 4.754628s, f: write, key: "y", value: 375 }
+  - { id: o376, client: c3, at: 4.756811s, f: read, key: "y" }
+  - { id: o377, client: c2, at: 4.764517s, f: read, key: "y" }
+  - { id: o378, client: c3, at: 4.775224s, f: read, key: x }
+  - { id: o379, client: c3, at: 4.776254s, f: write, key: "y", value: 379 }
+  - { id: o380, client: c3, at: 4.776363s, f: cas, key: "y", from: 343, to: 380 }
+  - { id: o381, client: c3, at: 4.778529s, f: cas, key: "y", from: 379, to: 381 }
+  - { id: o382, client: c2, at: 4.783885s, f: read, key: x }
+  - { id: o383, client: c1, at: 4.784386s, f: read, key: "y" }
+  - { id: o384, client: c3, at: 4.785645s, f: cas, key: x, from: 371, to: 384 }
+  - { id: o385, client: c1, at: 4.790629s, f: write, key: "y", value: 385 }
+  - { id: o386, client: c3, at: 4.793653s, f: read, key: x }
+  - { id: m29, client: c3, at: 4.793653s, f: defragment, maintenance: true }
+  - { id: o387, client: c3, at: 4.796081s, f: read, key: x }
+  - { id: o388, client: c2, at: 4.797514s, f: read, key: "y" }
+  - { id: o389, client: c1, at: 4.799317s, f: cas, key: "y", from: 4, to: 389 }
+  - { id: o390, client: c1, at: 4.811367s, f: write, key: x, value: 390 }
+  - { id: o391, client: c3, at: 4.81587s, f: write, key: x, value: 391 }
+  - { id: o392, client: c2, at: 4.819793s, f: cas, key: x, from: 391, to: 392 }
+  - { id: m30, client: c3, at: 4.819793s, f: snapshot, maintenance: true }
+  - { id: o393, client: c2, at: 4.821505s, f: read, key: "y" }
+  - { id: o394, client: c1, at: 4.821696s, f: read, key: "y" }
+  - { id: o395, client: c3, at: 4.827016s, f: cas, key: "y", from: 385, to: 395 }
+  - { id: o396, client: c1, at: 4.829672s, f: read, key: "y" }
+  - { id: o397, client: c1, at: 4.830616s, f: read, key: x }
+  - { id: o398, client: c1, at: 4.833743s, f: write, key: x, value: 398 }
+  - { id: o399, client: c1, at: 4.835992s, f: read, key: "y" }
+  - { id: o400, client: c3, at: 4.850005s, f: write, key: "y", value: 400 }
+  - { id: o401, client: c3, at: 4.852175s, f: read, key: "y" }
+  - { id: o402, client: c1, at: 4.874082s, f: write, key: x, value: 402 }
+  - { id: o403, client: c1, at: 4.886421s, f: read, key: x }
+  - { id: o404, client: c1, at: 4.886566s, f: read, key: x }
+  - { id: o405, client: c3, at: 4.891104s, f: read, key: x }
+  - { id: o406, client: c2, at: 4.903682s, f: write, key: "y", value: 406 }
+  - { id: o407, client: c1, at: 4.905165s, f: read, key: "y" }
+  - { id: o408, client: c1, at: 4.906018s, f: read, key: x }
+  - { id: o409, client: c1, at: 4.909054s, f: read, key: x }
+  - { id: o410, client: c1, at: 4.912655s, f: cas, key: "y", from: 175, to: 410 }
+  - { id: o411, client: c2, at: 4.918213s, f: cas, key: x, from: 303, to: 411 }
+  - { id: o412, client: c1, at: 4.924718s, f: write, key: "y", value: 412 }
+  - { id: o413, client: c1, at: 4.928814s, f: read, key: x }
+  - { id: o414, client: c3, at: 4.934194s, f: write, key: "y", value: 414 }
+  - { id: o415, client: c3, at: 4.936469s, f: cas, key: x, from: 308, to: 415 }
+  - { id: o416, client: c2, at: 4.937466s, f: read, key: "y" }
+  - { id: o417, client: c2, at: 4.941926s, f: read, key: x }
+  - { id: o418, client: c2, at: 4.946959s, f: write, key: x, value: 418 }
+  - { id: o419, client: c3, at: 4.951691s, f: read, key: x }
+  - { id: o420, client: c1, at: 4.983507s, f: read, key: x }
+  - { id: o421, client: c3, at: 4.984715s, f: write, key: x, value: 421 }
+  - { id: o422, client: c3, at: 4.989716s, f: read, key: x }
+  - { id: o423, client: c2, at: 4.999336s, f: read, key: x }
+  - { id: o424, client: c2, at: 5.015032s, f: read, key: "y" }
+  - { id: o425, client: c3, at: 5.022895s, f: write, key: x, value: 425 }
+  - { id: o426, client: c2, at: 5.029184s, f: write, key: "y", value: 426 }
+  - { id: o427, client: c3, at: 5.036367s, f: write, key: "y", value: 427 }
+  - { id: o428, client: c1, at: 5.036719s, f: write, key: "y", value: 428 }
+  - { id: o429, client: c1, at: 5.039941s, f: read, key: "y" }
+  - { id: o430, client: c2, at: 5.042496s, f: read, key: x }
+  - { id: o431, client: c2, at: 5.046666s, f: cas, key: x, from: 425, to: 431 }
+  - { id: o432, client: c2, at: 5.057019s, f: cas, key: x, from: 431, to: 432 }
+  - { id: o433, client: c3, at: 5.061181s, f: read, key: x }
+  - { id: o434, client: c3, at: 5.061862s, f: read, key: "y" }
+  - { id: o435, client: c2, at: 5.066575s, f: write, key: x, value: 435 }
+  - { id: o436, client: c2, at: 5.06961s, f: write, key: x, value: 436 }
+  - { id: o437, client: c2, at: 5.069929s, f: read, key: x }
+  - { id: o438, client: c3, at: 5.0744s, f: cas, key: "y", from: 4, to: 438 }
+  - { id: o439, client: c2, at: 5.080022s, f: write, key: x, value: 439 }
+  - { id: o440, client: c2, at: 5.084748s, f: write, key: "y", value: 440 }
+  - { id: o441, client: c2, at: 5.096914s, f: cas, key: "y", from: 247, to: 441 }
+  - { id: o442, client: c2, at: 5.102488s, f: cas, key: x, from: 270, to: 442 }
+  - { id: o443, client: c1, at: 5.105012s, f: write, key: x, value: 443 }
+  - { id: o444, client: c3, at: 5.119048s, f: read, key: x }
+  - { id: o445, client: c2, at: 5.12363s, f: read, key: "y" }
+  - { id: o446, client: c3, at: 5.1251s, f: write, key: "y", value: 446 }
+  - { id: o447, client: c1, at: 5.127952s, f: write, key: "y", value: 447 }
+  - { id: m31, client: c2, at: 5.127952s, f: defragment, maintenance: true }
+  - { id: o448, client: c2, at: 5.129161s, f: read, key: x }
+  - { id: o449, client: c3, at: 5.13565s, f: cas, key: "y", from: 447, to: 449 }
+  - { id: o450, client: c1, at: 5.142866s, f: write, key: "y", value: 450 }
+  - { id: m32, client: c2, at: 5.142866s, f: defragment, maintenance: true }
+  - { id: o451, client: c1, at: 5.143004s, f: cas, key: x, from: 16, to: 451 }
+  - { id: o452, client: c1, at: 5.161483s, f: cas, key: "y", from: 107, to: 452 }
+  - { id: o453, client: c1, at: 5.161526s, f: read, key: x }
+  - { id: o454, client: c2, at: 5.164849s, f: read, key: "y" }
+  - { id: o455, client: c3, at: 5.165198s, f: write, key: x, value: 455 }
+  - { id: o456, client: c2, at: 5.174058s, f: read, key: x }
+  - { id: o457, client: c3, at: 5.179309s, f: cas, key: x, from: 455, to: 457 }
+  - { id: o458, client: c2, at: 5.200093s, f: write, key: x, value: 458 }
+  - { id: o459, client: c2, at: 5.200487s, f: write, key: "y", value: 459 }
+  - { id: o460, client: c2, at: 5.202073s, f: read, key: x }
+  - { id: o461, client: c3, at: 5.20372s, f: write, key: x, value: 461 }
+  - { id: o462, client: c1, at: 5.207958s, f: read, key: x }
+  - { id: o463, client: c3, at: 5.217689s, f: read, key: x }
+  - { id: o464, client: c2, at: 5.222983s, f: write, key: x, value: 464 }
+  - { id: o465, client: c3, at: 5.224349s, f: read, key: "y" }
+  - { id: o466, client: c1, at: 5.229905s, f: write, key: x, value: 466 }
+  - { id: o467, client: c2, at: 5.231331s, f: read, key: "y" }
+  - { id: m33, client: c1, at: 5.231331s, f: defragment, maintenance: true }
+  - { id: o468, client: c1, at: 5.241638s, f: write, key: "y", value: 468 }
+  - { id: o469, client: c2, at: 5.24211s, f: read, key: "y" }
+  - { id: o470, client: c1, at: 5.249704s, f: cas, key: x, from: 466, to: 470 }
+  - { id: o471, client: c3, at: 5.250582s, f: read, key: x }
+  - { id: o472, client: c3, at: 5.250982s, f: read, key: x }
+  - { id: o473, client: c3, at: 5.257838s, f: read, key: x }
+  - { id: o474, client: c2, at: 5.263234s, f: read, key: "y" }
+  - { id: o475, client: c1, at: 5.271447s, f: write, key: x, value: 475 }
+  - { id: o476, client: c3, at: 5.274399s, f: read, key: "y" }
+  - { id: o477, client: c2, at: 5.27685s, f: write, key: "y", value: 477 }
+  - { id: o478, client: c2, at: 5.277481s, f: read, key: "y" }
+  - { id: o479, client: c2, at: 5.279857s, f: cas, key: x, from: 475, to: 479 }
+  - { id: o480, client: c2, at: 5.28458s, f: read, key: "y" }
+  - { id: o481, client: c1, at: 5.288366s, f: write, key: x, value: 481 }
+  - { id: o482, client: c3, at: 5.288877s, f: write, key: "y", value: 482 }
+  - { id: o483, client: c3, at: 5.290233s, f: cas, key: x, from: 481, to: 483 }
+  - { id: o484, client: c2, at: 5.290272s, f: read, key: "y" }
+  - { id: o485, client: c1, at: 5.294272s, f: read, key: x }
+  - { id: o486, client: c3, at: 5.302821s, f: cas, key: x, from: 298, to: 486 }
+  - { id: o487, client: c2, at: 5.305885s, f: cas, key: "y", from: 400, to: 487 }
+  - { id: o488, client: c1, at: 5.317173s, f: cas, key: "y", from: 69, to: 488 }
+  - { id: o489, client: c2, at: 5.32419s, f: read, key: x }
+  - { id: o490, client: c3, at: 5.329496s, f: read, key: "y" }
+  - { id: o491, client: c2, at: 5.336012s, f: read, key: x }
+  - { id: o492, client: c2, at: 5.33606s, f: read, key: "y" }
+  - { id: o493, client: c2, at: 5.337196s, f: read, key: x }
+  - { id: o494, client: c3, at: 5.348504s, f: read, key: x }
+  - { id: o495, client: c1, at: 5.358111s, f: cas, key: "y", from: 482, to: 495 }
+  - { id: o496, client: c3, at: 5.360855s, f: write, key: "y", value: 496 }
+  - { id: o497, client: c3, at: 5.362085s, f: read, key: "y" }
+  - { id: o498, client: c2, at: 5.362214s, f: write, key: "y", value: 498 }
+  - { id: o499, client: c3, at: 5.365712s, f: read, key: "y" }
+  - { id: o500, client: c3, at: 5.369178s, f: read, key: "y" }
+  - { id: o501, client: c3, at: 5.371407s, f: write, key: "y", value: 501 }
+  - { id: m34, client: c1, at: 5.371407s, f: defragment, maintenance: true }
+  - { id: o502, client: c3, at: 5.372677s, f: read, key: "y" }
+  - { id: o503, client: c1, at: 5.37314s, f: write, key: x, value: 503 }
+  - { id: m35, client: c2, at: 5.37314s, f: snapshot, maintenance: true }
+  - { id: o504, client: c3, at: 5.374561s, f: read, key: "y" }
+  - { id: o505, client: c2, at: 5.379856s, f: cas, key: x, from: 503, to: 505 }
+  - { id: o506, client: c1, at: 5.38038s, f: cas, key: x, from: 505, to: 506 }
+  - { id: o507, client: c3, at: 5.383845s, f: write, key: x, value: 507 }
+  - { id: o508, client: c1, at: 5.38827s, f: write, key: x, value: 508 }
+  - { id: o509, client: c3, at: 5.388484s, f: cas, key: "y", from: 501, to: 509 }
+  - { id: o510, client: c2, at: 5.39883s, f: read, key: "y" }
+  - { id: o511, client: c3, at: 5.401014s, f: write, key: x, value: 511 }
+  - { id: o512, client: c3, at: 5.401675s, f: cas, key: x, from: 511, to: 512 }
+  - { id: o513, client: c3, at: 5.403675s, f: write, key: "y", value: 513 }
+  - { id: o514, client: c1, at: 5.416733s, f: read, key: "y" }
+  - { id: o515, client: c2, at: 5.42521s, f: read, key: "y" }
+  - { id: o516, client: c3, at: 5.429901s, f: read, key: "y" }
+  - { id: o517, client: c1, at: 5.434407s, f: read, key: "y" }
+  - { id: o518, client: c1, at: 5.435748s, f: cas, key: "y", from: 513, to: 518 }
+  - { id: o519, client: c1, at: 5.436855s, f: read, key: "y" }
+  - { id: o520, client: c3, at: 5.438963s, f: read, key: "y" }
+  - { id: o521, client: c1, at: 5.44367s, f: write, key: x, value: 521 }
+  - { id: o522, client: c1, at: 5.451695s, f: read, key: "y" }
+  - { id: o523, client: c1, at: 5.472676s, f: cas, key: "y", from: 518, to: 523 }
+  - { id: o524, client: c2, at: 5.476696s, f: cas, key: x, from: 10, to: 524 }
+  - { id: o525, client: c1, at: 5.47952s, f: write, key: "y", value: 525 }
+  - { id: o526, client: c1, at: 5.48742s, f: write, key: "y", value: 526 }
+  - { id: o527, client: c3, at: 5.489195s, f: read, key: "y" }
+  - { id: o528, client: c1, at: 5.495629s, f: read, key: x }
+  - { id: o529, client: c3, at: 5.525598s, f: read, key: "y" }
+  - { id: o530, client: c2, at: 5.536859s, f: read, key: "y" }
+  - { id: o531, client: c1, at: 5.541501s, f: read, key: "y" }
+  - { id: o532, client: c1, at: 5.541706s, f: read, key: "y" }
+  - { id: o533, client: c3, at: 5.541956s, f: read, key: "y" }
+  - { id: o534, client: c1, at: 5.543533s, f: write, key: x, value: 534 }
+  - { id: o535, client: c2, at: 5.582092s, f: write, key: "y", value: 535 }
+  - { id: o536, client: c3, at: 5.5823s, f: write, key: "y", value: 536 }
+  - { id: o537, client: c3, at: 5.588616s, f: read, key: x }
+  - { id: o538, client: c2, at: 5.595806s, f: read, key: "y" }
+  - { id: o539, client: c2, at: 5.602478s, f: read, key: "y" }
+  - { id: o540, client: c1, at: 5.602655s, f: write, key: x, value: 540 }
+  - { id: o541, client: c1, at: 5.607341s, f: cas, key: x, from: 226, to: 541 }
+  - { id: o542, client: c1, at: 5.609376s, f: cas, key: "y", from: 389, to: 542 }
+  - { id: o543, client: c1, at: 5.612393s, f: write, key: x, value: 543 }
+  - { id: o544, client: c2, at: 5.620947s, f: read, key: x }
+  - { id: o545, client: c2, at: 5.622678s, f: read, key: x }
+  - { id: o546, client: c2, at: 5.630115s, f: write, key: x, value: 546 }
+  - { id: o547, client: c2, at: 5.639819s, f: write, key: x, value: 547 }
+  - { id: o548, client: c3, at: 5.641079s, f: write, key: x, value: 548 }
+  - { id: o549, client: c3, at: 5.64309s, f: cas, key: x, from: 231, to: 549 }
+  - { id: o550, client: c1, at: 5.649114s, f: write, key: "y", value: 550 }
+  - { id: o551, client: c2, at: 5.652837s, f: cas, key: x, from: 317, to: 551 }
+  - { id: o552, client: c2, at: 5.656284s, f: read, key: x }
+  - { id: o553, client: c2, at: 5.656527s, f: read, key: "y" }
+  - { id: o554, client: c1, at: 5.656548s, f: read, key: x }
+  - { id: o555, client: c3, at: 5.681571s, f: cas, key: x, from: 270, to: 555 }
+  - { id: o556, client: c3, at: 5.681913s, f: read, key: "y" }
+  - { id: o557, client: c1, at: 5.681974s, f: cas, key: x, from: 548, to: 557 }
+  - { id: o558, client: c3, at: 5.684235s, f: write, key: "y", value: 558 }
+  - { id: o559, client: c1, at: 5.692388s, f: write, key: x, value: 559 }
+  - { id: o560, client: c3, at: 5.698546s, f: write, key: "y", value: 560 }
+  - { id: o561, client: c1, at: 5.699358s, f: cas, key: x, from: 559, to: 561 }
+  - { id: o562, client: c3, at: 5.705502s, f: read, key: "y" }
+  - { id: o563, client: c3, at: 5.705633s, f: read, key: "y" }
+  - { id: o564, client: c1, at: 5.708837s, f: write, key: x, value: 564 }
+  - { id: o565, client: c3, at: 5.713119s, f: write, key: "y", value: 565 }
+  - { id: o566, client: c1, at: 5.715048s, f: cas, key: x, from: 564, to: 566 }
+  - { id: o567, client: c2, at: 5.727216s, f: write, key: "y", value: 567 }
+  - { id: o568, client: c1, at: 5.735224s, f: read, key: "y" }
+  - { id: o569, client: c1, at: 5.744312s, f: read, key: x }
+  - { id: o570, client: c3, at: 5.749322s, f: read, key: "y" }
+  - { id: o571, client: c2, at: 5.758507s, f: read, key: "y" }
+  - { id: o572, client: c3, at: 5.75901s, f: read, key: x }
+  - { id: o573, client: c1, at: 5.760837s, f: read, key: x }
+  - { id: o574, client: c3, at: 5.761277s, f: write, key: x, value: 574 }
+  - { id: o575, client: c2, at: 5.763225s, f: read, key: x }
+  - { id: o576, client: c1, at: 5.765412s, f: write, key: x, value: 576 }
+  - { id: o577, client: c2, at: 5.77526s, f: read, key: "y" }
+  - { id: o578, client: c3, at: 5.77692s, f: read, key: "y" }
+  - { id: o579, client: c2, at: 5.784584s, f: cas, key: "y", from: 438, to: 579 }
+  - { id: m36, client: c1, at: 5.784584s, f: defragment, maintenance: true }
+  - { id: o580, client: c3, at: 5.795308s, f: cas, key: "y", from: 567, to: 580 }
+  - { id: o581, client: c3, at: 5.798992s, f: write, key: x, value: 581 }
+  - { id: o582, client: c1, at: 5.803912s, f: read, key: "y" }
+  - { id: o583, client: c2, at: 5.811801s, f: read, key: x }
+  - { id: o584, client: c2, at: 5.818386s, f: cas, key: x, from: 289, to: 584 }
+  - { id: o585, client: c2, at: 5.839151s, f: cas, key: x, from: 269, to: 585 }
+  - { id: o586, client: c3, at: 5.84238s, f: read, key: "y" }
+  - { id: o587, client: c1, at: 5.851855s, f: read, key: x }
+  - { id: o588, client: c1, at: 5.871766s, f: write, key: x, value: 588 }
+  - { id: o589, client: c1, at: 5.881492s, f: cas, key: x, from: 170, to: 589 }
+  - { id: o590, client: c1, at: 5.884076s, f: read, key: x }
+  - { id: o591, client: c3, at: 5.886495s, f: cas, key: x, from: 588, to: 591 }
+  - { id: o592, client: c1, at: 5.891464s, f: read, key: x }
+  - { id: m37, client: c1, at: 5.891464s, f: defragment, maintenance: true }
+  - { id: o593, client: c2, at: 5.901571s, f: read, key: x }
+  - { id: o594, client: c3, at: 5.902888s, f: read, key: "y" }
+  - { id: o595, client: c3, at: 5.917037s, f: read, key: "y" }
+  - { id: o596, client: c2, at: 5.91895s, f: read, key: "y" }
+  - { id: m38, client: c3, at: 5.91895s, f: snapshot, maintenance: true }
+  - { id: o597, client: c1, at: 5.921565s, f: write, key: x, value: 597 }
+  - { id: o598, client: c3, at: 5.92687s, f: write, key: "y", value: 598 }
+  - { id: o599, client: c2, at: 5.935208s, f: read, key: "y" }
+  - { id: o600, client: c1, at: 5.953668s, f: write, key: x, value: 600 }
+  - { id: o601, client: c3, at: 5.955359s, f: write, key: "y", value: 601 }
+  - { id: o602, client: c3, at: 5.958116s, f: read, key: x }
+  - { id: o603, client: c3, at: 5.965429s, f: cas, key: "y", from: 601, to: 603 }
+  - { id: o604, client: c2, at: 5.967815s, f: write, key: x, value: 604 }
+  - { id: o605, client: c1, at: 5.969149s, f: read, key: "y" }
+  - { id: o606, client: c3, at: 5.974167s, f: write, key: "y", value: 606 }
+  - { id: o607, client: c2, at: 5.980144s, f: read, key: "y" }
+  - { id: o608, client: c3, at: 5.98858s, f: read, key: "y" }
+  - { id: m39, client: c2, at: 5.98858s, f: defragment, maintenance: true }
+  - { id: o609, client: c3, at: 5.989231s, f: write, key: x, value: 609 }
+  - { id: o610, client: c1, at: 5.999638s, f: write, key: x, value: 610 }
+  - { id: o611, client: c2, at: 6.001304s, f: read, key: x }
+  - { id: o612, client: c2, at: 6.005634s, f: write, key: x, value: 612 }
+  - { id: o613, client: c1, at: 6.01s, f: read, key: "y" }
+  - { id: o614, client: c3, at: 6.013289s, f: write, key: x, value: 614 }
+  - { id: o615, client: c3, at: 6.014817s, f: cas, key: x, from: 566, to: 615 }
+  - { id: o616, client: c2, at: 6.023854s, f: write, key: x, value: 616 }
+  - { id: o617, client: c1, at: 6.026051s, f: read, key: x }
+  - { id: o618, client: c2, at: 6.032555s, f: read, key: x }
+  - { id: o619, client: c1, at: 6.032898s, f: write, key: x, value: 619 }
+  - { id: o620, client: c2, at: 6.033637s, f: read, key: "y" }
+  - { id: o621, client: c3, at: 6.041841s, f: write, key: x, value: 621 }
+  - { id: o622, client: c3, at: 6.042448s, f: write, key: x, value: 622 }
+  - { id: o623, client: c1, at: 6.043824s, f: write, key: "y", value: 623 }
+  - { id: o624, client: c2, at: 6.062617s, f: read, key: x }
+  - { id: o625, client: c3, at: 6.072873s, f: write, key: "y", value: 625 }
+  - { id: o626, client: c2, at: 6.08343s, f: read, key: x }
+  - { id: o627, client: c2, at: 6.086858s, f: write, key: x, value: 627 }
+  - { id: o628, client: c2, at: 6.090247s, f: read, key: x }
+  - { id: o629, client: c1, at: 6.093471s, f: cas, key: x, from: 317, to: 629 }
+  - { id: o630, client: c1, at: 6.095388s, f: cas, key: x, from: 129, to: 630 }
+  - { id: o631, client: c2, at: 6.097069s, f: cas, key: "y", from: 64, to: 631 }
+  - { id: o632, client: c1, at: 6.106838s, f: write, key: x, value: 632 }
+  - { id: o633, client: c3, at: 6.10878s, f: read, key: x }
+  - { id: o634, client: c2, at: 6.114449s, f: read, key: "y" }
+  - { id: o635, client: c2, at: 6.116832s, f: write, key: x, value: 635 }
+  - { id: o636, client: c1, at: 6.116835s, f: read, key: x }
+  - { id: o637, client: c3, at: 6.126167s, f: read, key: "y" }
+  - { id: o638, client: c1, at: 6.12632s, f: read, key: "y" }
+  - { id: o639, client: c3, at: 6.12919s, f: write, key: "y", value: 639 }
+  - { id: o640, client: c3, at: 6.134046s, f: read, key: "y" }
+  - { id: o641, client: c2, at: 6.136835s, f: read, key: "y" }
+  - { id: o642, client: c1, at: 6.138888s, f: cas, key: "y", from: 639, to: 642 }
+  - { id: o643, client: c1, at: 6.139493s, f: write, key: "y", value: 643 }
+  - { id: o644, client: c1, at: 6.150109s, f: read, key: "y" }
+  - { id: o645, client: c3, at: 6.152811s, f: write, key: "y", value: 645 }
+  - { id: o646, client: c3, at: 6.153732s, f: write, key: "y", value: 646 }
+  - { id: o647, client: c3, at: 6.153972s, f: read, key: x }
+  - { id: o648, client: c3, at: 6.155335s, f: write, key: x, value: 648 }
+  - { id: o649, client: c3, at: 6.156592s, f: write, key: "y", value: 649 }
+  - { id: o650, client: c1, at: 6.169969s, f: read, key: x }
+  - { id: o651, client: c3, at: 6.170764s, f: write, key: "y", value: 651 }
+  - { id: o652, client: c1, at: 6.171204s, f: write, key: "y", value: 652 }
+  - { id: o653, client: c2, at: 6.187105s, f: write, key: "y", value: 653 }
+  - { id: o654, client: c2, at: 6.208138s, f: write, key: x, value: 654 }
+  - { id: o655, client: c3, at: 6.231872s, f: read, key: "y" }
+  - { id: o656, client: c1, at: 6.236833s, f: read, key: x }
+  - { id: o657, client: c3, at: 6.238171s, f: read, key: x }
+  - { id: o658, client: c1, at: 6.239626s, f: write, key: "y", value: 658 }
+  - { id: o659, client: c2, at: 6.245478s, f: read, key: x }
+  - { id: o660, client: c3, at: 6.260487s, f: read, key: "y" }
+  - { id: o661, client: c3, at: 6.262806s, f: read, key: x }
+  - { id: o662, client: c3, at: 6.268337s, f: read, key: "y" }
+  - { id: o663, client: c2, at: 6.269531s, f: cas, key: x, from: 654, to: 663 }
+  - { id: o664, client: c2, at: 6.274035s, f: cas, key: "y", from: 658, to: 664 }
+  - { id: o665, client: c3, at: 6.274723s, f: read, key: "y" }
+  - { id: o666, client: c1, at: 6.283044s, f: write, key: "y", value: 666 }
+  - { id: o667, client: c1, at: 6.283721s, f: write, key: "y", value: 667 }
+  - { id: o668, client: c3, at: 6.290093s, f: write, key: "y", value: 668 }
+  - { id: o669, client: c2, at: 6.293868s, f: read, key: "y" }
+  - { id: o670, client: c1, at: 6.293935s, f: read, key: "y" }
+  - { id: o671, client: c1, at: 6.294483s, f: write, key: x, value: 671 }
+  - { id: o672, client: c2, at: 6.295025s, f: read, key: "y" }
+  - { id: o673, client: c1, at: 6.297419s, f: write, key: "y", value: 673 }
+  - { id: o674, client: c1, at: 6.308619s, f: write, key: x, value: 674 }
+  - { id: o675, client: c3, at: 6.310197s, f: read, key: x }
+  - { id: o676, client: c3, at: 6.314223s, f: write, key: "y", value: 676 }
+  - { id: o677, client: c3, at: 6.315475s, f: read, key: "y" }
+  - { id: o678, client: c1, at: 6.323235s, f: write, key: "y", value: 678 }
+  - { id: o679, client: c1, at: 6.327151s, f: write, key: "y", value: 679 }
+  - { id: o680, client: c1, at: 6.329007s, f: cas, key: x, from: 674, to: 680 }
+  - { id: o681, client: c1, at: 6.332523s, f: write, key: "y", value: 681 }
+  - { id: o682, client: c2, at: 6.333614s, f: write, key: "y", value: 682 }
+  - { id: o683, client: c1, at: 6.340686s, f: read, key: "y" }
+  - { id: o684, client: c1, at: 6.341045s, f: read, key: "y" }
+  - { id: o685, client: c2, at: 6.342323s, f: read, key: x }
+  - { id: o686, client: c2, at: 6.346676s, f: write, key: "y", value: 686 }
+  - { id: o687, client: c1, at: 6.351713s, f: write, key: x, value: 687 }
+  - { id: o688, client: c1, at: 6.353774s, f: cas, key: "y", from: 389, to: 688 }
+  - { id: o689, client: c1, at: 6.364126s, f: cas, key: x, from: 418, to: 689 }
+  - { id: o690, client: c1, at: 6.364579s, f: write, key: "y", value: 690 }
+  - { id: o691, client: c3, at: 6.369285s, f: read, key: "y" }
+  - { id: o692, client: c1, at: 6.374288s, f: write, key: x, value: 692 }
+  - { id: o693, client: c3, at: 6.374417s, f: write, key: x, value: 693 }
+  - { id: o694, client: c3, at: 6.375133s, f: read, key: x }
+  - { id: o695, client: c2, at: 6.37984s, f: write, key: x, value: 695 }
+  - { id: o696, client: c3, at: 6.383223s, f: write, key: "y", value: 696 }
+  - { id: o697, client: c2, at: 6.395842s, f: write, key: "y", value: 697 }
+  - { id: o698, client: c2, at: 6.39847s, f: write, key: "y", value: 698 }
+  - { id: o699, client: c2, at: 6.410977s, f: read, key: "y" }
+  - { id: o700, client: c2, at: 6.411663s, f: write, key: x, value: 700 }
+  - { id: o701, client: c3, at: 6.413263s, f: write, key: "y", value: 701 }
+  - { id: o702, client: c3, at: 6.417207s, f: read, key: "y" }
+  - { id: o703, client: c1, at: 6.419718s, f: write, key: "y", value: 703 }
+  - { id: o704, client: c1, at: 6.421402s, f: write, key: x, value: 704 }
+  - { id: o705, client: c3, at: 6.425169s, f: cas, key: "y", from: 343, to: 705 }
+  - { id: o706, client: c3, at: 6.427717s, f: read, key: x }
+  - { id: o707, client: c1, at: 6.432688s, f: write, key: x, value: 707 }
+  - { id: o708, client: c3, at: 6.43467s, f: cas, key: "y", from: 703, to: 708 }
+  - { id: o709, client: c1, at: 6.451327s, f: read, key: "y" }
+  - { id: o710, client: c2, at: 6.455429s, f: write, key: x, value: 710 }
+  - { id: o711, client: c1, at: 6.458531s, f: read, key: x }
+  - { id: o712, client: c1, at: 6.458982s, f: write, key: "y", value: 712 }
+  - { id: o713, client: c3, at: 6.463008s, f: read, key: x }
+  - { id: o714, client: c2, at: 6.468916s, f: write, key: x, value: 714 }
+  - { id: o715, client: c3, at: 6.471153s, f: cas, key: "y", from: 712, to: 715 }
+  - { id: o716, client: c2, at: 6.488292s, f: write, key: "y", value: 716 }
+  - { id: o717, client: c3, at: 6.497123s, f: cas, key: x, from: 451, to: 717 }
+  - { id: o718, client: c1, at: 6.502973s, f: read, key: x }
+  - { id: o719, client: c2, at: 6.50715s, f: cas, key: x, from: 714, to: 719 }
+  - { id: o720, client: c2, at: 6.510285s, f: read, key: "y" }
+  - { id: o721, client: c3, at: 6.520416s, f: write, key: x, value: 721 }
+  - { id: o722, client: c1, at: 6.525991s, f: write, key: "y", value: 722 }
+  - { id: o723, client: c2, at: 6.531782s, f: read, key: "y" }
+  - { id: o724, client: c2, at: 6.533577s, f: read, key: "y" }
+  - { id: o725, client: c3, at: 6.535035s, f: read, key: "y" }
+  - { id: o726, client: c3, at: 6.54s, f: read, key: "y" }
+  - { id: o727, client: c3, at: 6.54106s, f: read, key: x }
+  - { id: o728, client: c2, at: 6.548434s, f: write, key: "y", value: 728 }
+  - { id: m40, client: c1, at: 6.548434s, f: defragment, maintenance: true }
+  - { id: o729, client: c3, at: 6.549533s, f: read, key: x }
+  - { id: o730, client: c1, at: 6.55023s, f: write, key: x, value: 730 }
+  - { id: o731, client: c3, at: 6.551766s, f: write, key: x, value: 731 }
+  - { id: o732, client: c1, at: 6.561389s, f: write, key: "y", value: 732 }
+  - { id: o733, client: c3, at: 6.569277s, f: write, key: x, value: 733 }
+  - { id: o734, client: c1, at: 6.575105s, f: read, key: "y" }
+  - { id: o735, client: c3, at: 6.584547s, f: read, key: "y" }
+  - { id: o736, client: c3, at: 6.594621s, f: read, key: "y" }
+  - { id: o737, client: c3, at: 6.595305s, f: cas, key: "y", from: 668, to: 737 }
+  - { id: o738, client: c2, at: 6.60416s, f: read, key: "y" }
+  - { id: o739, client: c1, at: 6.609502s, f: read, key: x }
+  - { id: o740, client: c3, at: 6.614133s, f: read, key: "y" }
+  - { id: o741, client: c1, at: 6.619039s, f: write, key: x, value: 741 }
+  - { id: o742, client: c1, at: 6.624924s, f: write, key: "y", value: 742 }
+  - { id: o743, client: c3, at: 6.625023s, f: read, key: x }
+  - { id: o744, client: c3, at: 6.631991s, f: read, key: "y" }
+  - { id: o745, client: c2, at: 6.636872s, f: read, key: x }
+  - { id: o746, client: c1, at: 6.637675s, f: read, key: "y" }
+  - { id: o747, client: c1, at: 6.638714s, f: read, key: x }
+  - { id: o748, client: c1, at: 6.643308s, f: read, key: x }
+  - { id: o749, client: c1, at: 6.644026s, f: read, key: "y" }
+  - { id: m41, client: c2, at: 6.644026s, f: snapshot, maintenance: true }
+  - { id: o750, client: c2, at: 6.645806s, f: read, key: "y" }
+  - { id: o751, client: c2, at: 6.65455s, f: write, key: "y", value: 751 }
+  - { id: m42, client: c2, at: 6.65455s, f: snapshot, maintenance: true }
+  - { id: o752, client: c3, at: 6.657748s, f: read, key: x }
+  - { id: o753, client: c3, at: 6.665311s, f: read, key: "y" }
+  - { id: o754, client: c2, at: 6.677242s, f: read, key: "y" }
+  - { id: o755, client: c1, at: 6.682173s, f: write, key: x, value: 755 }
+  - { id: o756, client: c1, at: 6.684077s, f: read, key: x }
+  - { id: o757, client: c1, at: 6.684419s, f: cas, key: "y", from: 751, to: 757 }
+  - { id: o758, client: c1, at: 6.686014s, f: read, key: x }
+  - { id: o759, client: c2, at: 6.690218s, f: cas, key: "y", from: 63, to: 759 }
+  - { id: o760, client: c2, at: 6.695099s, f: cas, key: x, from: 621, to: 760 }
+  - { id: o761, client: c2, at: 6.707692s, f: cas, key: x, from: 755, to: 761 }
+  - { id: o762, client: c2, at: 6.721922s, f: read, key: "y" }
+  - { id: o763, client: c2, at: 6.723668s, f: read, key: x }
+  - { id: o764, client: c3, at: 6.726602s, f: write, key: x, value: 764 }
+  - { id: o765, client: c2, at: 6.727111s, f: read, key: x }
+  - { id: o766, client: c3, at: 6.727505s, f: write, key: x, value: 766 }
+  - { id: o767, client: c1, at: 6.73029s, f: read, key: x }
+  - { id: o768, client: c2, at: 6.740487s, f: read, key: x }
+  - { id: o769, client: c3, at: 6.742585s, f: cas, key: x, from: 308, to: 769 }
+  - { id: o770, client: c2, at: 6.742984s, f: read, key: "y" }
+  - { id: o771, client: c3, at: 6.7483s, f: read, key: "y" }
+  - { id: o772, client: c1, at: 6.748576s, f: read, key: "y" }
+  - { id: o773, client: c2, at: 6.748718s, f: write, key: x, value: 773 }
+  - { id: o774, client: c1, at: 6.752332s, f: read, key: x }
+  - { id: o775, client: c1, at: 6.757808s, f: read, key: x }
+  - { id: o776, client: c3, at: 6.760978s, f: write, key: "y", value: 776 }
+  - { id: o777, client: c1, at: 6.762478s, f: read, key: "y" }
+  - { id: o778, client: c1, at: 6.765631s, f: write, key: "y", value: 778 }
+  - { id: o779, client: c3, at: 6.769443s, f: read, key: x }
+  - { id: o780, client: c3, at: 6.776645s, f: read, key: "y" }
+  - { id: o781, client: c1, at: 6.782715s, f: read, key: "y" }
+  - { id: m43, client: c2, at: 6.782715s, f: defragment, maintenance: true }
+  - { id: o782, client: c2, at: 6.783127s, f: write, key: x, value: 782 }
+  - { id: o783, client: c1, at: 6.784076s, f: read, key: "y" }
+  - { id: o784, client: c2, at: 6.789289s, f: write, key: "y", value: 784 }
+  - { id: o785, client: c3, at: 6.791242s, f: cas, key: x, from: 782, to: 785 }
+  - { id: m44, client: c2, at: 6.791242s, f: defragment, maintenance: true }
+  - { id: o786, client: c3, at: 6.79393s, f: write, key: x, value: 786 }
+  - { id: o787, client: c2, at: 6.799087s, f: cas, key: x, from: 285, to: 787 }
+  - { id: o788, client: c1, at: 6.822905s, f: read, key: x }
+  - { id: o789, client: c3, at: 6.8282s, f: read, key: "y" }
+  - { id: o790, client: c2, at: 6.837332s, f: write, key: x, value: 790 }
+  - { id: o791, client: c1, at: 6.838261s, f: read, key: "y" }
+  - { id: o792, client: c2, at: 6.841861s, f: read, key: "y" }
+  - { id: o793, client: c1, at: 6.844633s, f: write, key: "y", value: 793 }
+  - { id: m45, client: c3, at: 6.844633s, f: snapshot, maintenance: true }
+  - { id: o794, client: c3, at: 6.848547s, f: cas, key: "y", from: 210, to: 794 }
+  - { id: o795, client: c1, at: 6.85366s, f: write, key: x, value: 795 }
+  - { id: m46, client: c1, at: 6.85366s, f: defragment, maintenance: true }
+  - { id: o796, client: c2, at: 6.856367s, f: read, key: x }
+  - { id: o797, client: c2, at: 6.861159s, f: read, key: x }
+  - { id: o798, client: c1, at: 6.86428s, f: cas, key: "y", from: 380, to: 798 }
+  - { id: o799, client: c3, at: 6.865038s, f: write, key: x, value: 799 }
+  - { id: o800, client: c1, at: 6.867926s, f: read, key: "y" }
+  - { id: o801, client: c2, at: 6.872392s, f: cas, key: "y", from: 523, to: 801 }
+  - { id: o802, client: c2, at: 6.884902s, f: cas, key: "y", from: 52, to: 802 }
+  - { id: o803, client: c2, at: 6.885579s, f: read, key: "y" }
+  - { id: o804, client: c2, at: 6.885887s, f: read, key: "y" }
+  - { id: o805, client: c3, at: 6.887654s, f: read, key: x }
+  - { id: o806, client: c3, at: 6.89385s, f: write, key: x, value: 806 }
+  - { id: o807, client: c1, at: 6.896112s, f: write, key: x, value: 807 }
+  - { id: o808, client: c1, at: 6.905035s, f: read, key: "y" }
+  - { id: o809, client: c3, at: 6.907152s, f: cas, key: x, from: 807, to: 809 }
+  - { id: o810, client: c1, at: 6.911651s, f: cas, key: "y", from: 698, to: 810 }
+  - { id: o811, client: c2, at: 6.912209s, f: read, key: "y" }
+  - { id: o812, client: c3, at: 6.914535s, f: read, key: "y" }
+  - { id: o813, client: c1, at: 6.929463s, f: cas, key: "y", from: 793, to: 813 }
+  - { id: o814, client: c1, at: 6.931446s, f: write, key: x, value: 814 }
+  - { id: m47, client: c1, at: 6.931446s, f: defragment, maintenance: true }
+  - { id: o815, client: c1, at: 6.941605s, f: write, key: "y", value: 815 }
+  - { id: o816, client: c2, at: 6.951232s, f: write, key: "y", value: 816 }
+  - { id: o817, client: c3, at: 6.956208s, f: read, key: "y" }
+  - { id: o818, client: c1, at: 6.970459s, f: cas, key: x, from: 814, to: 818 }
+  - { id: o819, client: c1, at: 6.989276s, f: write, key: x, value: 819 }
+  - { id: o820, client: c1, at: 6.990123s, f: read, key: x }
+  - { id: o821, client: c3, at: 6.990946s, f: read, key: "y" }
+  - { id: o822, client: c3, at: 6.993875s, f: read, key: "y" }
+  - { id: o823, client: c2, at: 6.997878s, f: read, key: x }
+  - { id: o824, client: c2, at: 6.998007s, f: read, key: x }
+  - { id: o825, client: c3, at: 6.999838s, f: read, key: "y" }
+  - { id: o826, client: c3, at: 7.01338s, f: cas, key: "y", from: 567, to: 826 }
+  - { id: o827, client: c2, at: 7.021078s, f: cas, key: "y", from: 482, to: 827 }
+  - { id: o828, client: c1, at: 7.036162s, f: cas, key: x, from: 819, to: 828 }
+  - { id: o829, client: c2, at: 7.037052s, f: cas, key: "y", from: 816, to: 829 }
+  - { id: m48, client: c3, at: 7.037052s, f: defragment, maintenance: true }
+  - { id: o830, client: c2, at: 7.037657s, f: read, key: "y" }
+  - { id: o831, client: c3, at: 7.038617s, f: write, key: x, value: 831 }
+  - { id: o832, client: c1, at: 7.046609s, f: read, key: "y" }
+  - { id: o833, client: c2, at: 7.060205s, f: write, key: "y", value: 833 }
+  - { id: o834, client: c3, at: 7.064139s, f: read, key: x }
+  - { id: o835, client: c3, at: 7.072886s, f: write, key: "y", value: 835 }
+  - { id: o836, client: c1, at: 7.073966s, f: cas, key: x, from: 170, to: 836 }
+  - { id: o837, client: c1, at: 7.074083s, f: cas, key: "y", from: 400, to: 837 }
+  - { id: o838, client: c3, at: 7.077127s, f: write, key: "y", value: 838 }
+  - { id: o839, client: c1, at: 7.085233s, f: read, key: x }
+  - { id: o840, client: c2, at: 7.087962s, f: read, key: "y" }
+  - { id: o841, client: c1, at: 7.089314s, f: cas, key: "y", from: 798, to: 841 }
+  - { id: o842, client: c2, at: 7.099529s, f: read, key: "y" }
+  - { id: o843, client: c3, at: 7.100273s, f: write, key: x, value: 843 }
+  - { id: o844, client: c2, at: 7.102178s, f: read, key: "y" }
+  - { id: o845, client: c1, at: 7.12522s, f: read, key: "y" }
+  - { id: o846, client: c3, at: 7.125927s, f: write, key: "y", value: 846 }
+  - { id: o847, client: c3, at: 7.127384s, f: read, key: x }
+  - { id: o848, client: c2, at: 7.127464s, f: read, key: "y" }
+  - { id: o849, client: c3, at: 7.13237s, f: read, key: "y" }
+  - { id: o850, client: c2, at: 7.141733s, f: write, key: x, value: 850 }
+  - { id: o851, client: c3, at: 7.142023s, f: write, key: "y", value: 851 }
+  - { id: o852, client: c2, at: 7.142618s, f: read, key: x }
+  - { id: m49, client: c1, at: 7.142618s, f: defragment, maintenance: true }
+  - { id: o853, client: c2, at: 7.146977s, f: read, key: x }
+  - { id: o854, client: c2, at: 7.151917s, f: read, key: x }
+  - { id: o855, client: c3, at: 7.156653s, f: read, key: "y" }
+  - { id: o856, client: c1, at: 7.159901s, f: write, key: x, value: 856 }
+  - { id: o857, client: c2, at: 7.164425s, f: read, key: x }
+  - { id: o858, client: c2, at: 7.170955s, f: read, key: "y" }
+  - { id: m50, client: c1, at: 7.170955s, f: defragment, maintenance: true }
+  - { id: o859, client: c3, at: 7.18056s, f: cas, key: "y", from: 851, to: 859 }
+  - { id: o860, client: c3, at: 7.18362s, f: read, key: "y" }
+  - { id: o861, client: c1, at: 7.185195s, f: read, key: x }
+  - { id: o862, client: c3, at: 7.186126s, f: read, key: "y" }
+  - { id: o863, client: c1, at: 7.21189s, f: read, key: "y" }
+  - { id: o864, client: c1, at: 7.223753s, f: write, key: x, value: 864 }
+  - { id: o865, client: c1, at: 7.228536s, f: write, key: x, value: 865 }
+  - { id: o866, client: c2, at: 7.235336s, f: write, key: "y", value: 866 }
+  - { id: o867, client: c2, at: 7.235823s, f: read, key: "y" }
+  - { id: o868, client: c3, at: 7.24187s, f: cas, key: "y", from: 793, to: 868 }
+  - { id: o869, client: c2, at: 7.24367s, f: cas, key: "y", from: 667, to: 869 }
+  - { id: o870, client: c2, at: 7.247251s, f: read, key: "y" }
+  - { id: m51, client: c1, at: 7.247251s, f: defragment, maintenance: true }
+  - { id: o871, client: c1, at: 7.248085s, f: read, key: x }
+  - { id: o872, client: c2, at: 7.25554s, f: read, key: x }
+  - { id: o873, client: c2, at: 7.26615s, f: read, key: "y" }
+  - { id: o874, client: c2, at: 7.272072s, f: read, key: x }
+  - { id: o875, client: c3, at: 7.283489s, f: write, key: "y", value: 875 }
+  - { id: o876, client: c3, at: 7.284897s, f: read, key: "y" }
+  - { id: o877, client: c3, at: 7.287576s, f: cas, key: "y", from: 78, to: 877 }
+  - { id: o878, client: c1, at: 7.288766s, f: cas, key: "y", from: 40, to: 878 }
+  - { id: o879, client: c1, at: 7.291473s, f: read, key: "y" }
+  - { id: o880, client: c2, at: 7.293793s, f: read, key: "y" }
+  - { id: o881, client: c3, at: 7.294076s, f: read, key: x }
+  - { id: m52, client: c1, at: 7.294076s, f: snapshot, maintenance: true }
+  - { id: o882, client: c1, at: 7.304321s, f: write, key: "y", value: 882 }
+  - { id: o883, client: c3, at: 7.310444s, f: read, key: "y" }
+  - { id: o884, client: c2, at: 7.312339s, f: read, key: x }
+  - { id: m53, client: c2, at: 7.312339s, f: snapshot, maintenance: true }
+  - { id: o885, client: c3, at: 7.31795s, f: read, key: "y" }
+  - { id: o886, client: c2, at: 7.318748s, f: write, key: x, value: 886 }
+  - { id: o887, client: c1, at: 7.330893s, f: write, key: "y", value: 887 }
+  - { id: o888, client: c3, at: 7.331094s, f: write, key: x, value: 888 }
+  - { id: o889, client: c3, at: 7.337024s, f: write, key: x, value: 889 }
+  - { id: o890, client: c1, at: 7.338884s, f: read, key: x }
+  - { id: o891, client: c1, at: 7.340527s, f: cas, key: x, from: 9, to: 891 }
+  - { id: o892, client: c3, at: 7.342445s, f: read, key: "y" }
+  - { id: o893, client: c2, at: 7.357304s, f: read, key: x }
+  - { id: o894, client: c1, at: 7.361177s, f: read, key: "y" }
+  - { id: o895, client: c3, at: 7.365756s, f: read, key: x }
+  - { id: o896, client: c1, at: 7.365896s, f: cas, key: "y", from: 887, to: 896 }
+  - { id: o897, client: c1, at: 7.366856s, f: read, key: "y" }
+  - { id: o898, client: c1, at: 7.374051s, f: read, key: x }
+  - { id: m54, client: c1, at: 7.374051s, f: defragment, maintenance: true }
+  - { id: o899, client: c1, at: 7.383468s, f: read, key: "y" }
+  - { id: o900, client: c1, at: 7.38906s, f: read, key: x }
+  - { id: o901, client: c2, at: 7.390213s, f: read, key: "y" }
+  - { id: m55, client: c1, at: 7.390213s, f: defragment, maintenance: true }
+  - { id: o902, client: c1, at: 7.393085s, f: cas, key: x, from: 889, to: 902 }
+  - { id: o903, client: c2, at: 7.399166s, f: read, key: "y" }
+  - { id: o904, client: c3, at: 7.400296s, f: write, key: x, value: 904 }
+  - { id: o905, client: c3, at: 7.405256s, f: read, key: "y" }
+  - { id: o906, client: c3, at: 7.405406s, f: cas, key: x, from: 680, to: 906 }
+  - { id: o907, client: c2, at: 7.407408s, f: read, key: "y" }
+  - { id: o908, client: c2, at: 7.412234s, f: read, key: "y" }
+  - { id: o909, client: c1, at: 7.414987s, f: cas, key: x, from: 904, to: 909 }
+  - { id: o910, client: c1, at: 7.423096s, f: read, key: x }
+  - { id: o911, client: c2, at: 7.424077s, f: read, key: x }
+  - { id: o912, client: c3, at: 7.42471s, f: cas, key: x, from: 909, to: 912 }
+  - { id: o913, client: c2, at: 7.426069s, f: write, key: x, value: 913 }
+  - { id: o914, client: c1, at: 7.426967s, f: cas, key: x, from: 913, to: 914 }
+  - { id: o915, client: c2, at: 7.433477s, f: read, key: "y" }
+  - { id: o916, client: c3, at: 7.435256s, f: read, key: x }
+  - { id: o917, client: c1, at: 7.440856s, f: cas, key: x, from: 914, to: 917 }
+  - { id: m56, client: c2, at: 7.440856s, f: defragment, maintenance: true }
+  - { id: o918, client: c2, at: 7.442446s, f: read, key: "y" }
+  - { id: o919, client: c2, at: 7.459724s, f: write, key: "y", value: 919 }
+  - { id: o920, client: c2, at: 7.461899s, f: read, key: x }
+  - { id: m57, client: c2, at: 7.461899s, f: defragment, maintenance: true }
+  - { id: o921, client: c1, at: 7.464638s, f: write, key: "y", value: 921 }
+  - { id: m58, client: c1, at: 7.464638s, f: defragment, maintenance: true }
+  - { id: o922, client: c3, at: 7.469558s, f: cas, key: x, from: 483, to: 922 }
+  - { id: o923, client: c3, at: 7.479326s, f: cas, key: "y", from: 921, to: 923 }
+  - { id: o924, client: c2, at: 7.497538s, f: write, key: x, value: 924 }
+  - { id: o925, client: c1, at: 7.499423s, f: cas, key: "y", from: 923, to: 925 }
+  - { id: o926, client: c1, at: 7.501591s, f: write, key: "y", value: 926 }
+  - { id: o927, client: c2, at: 7.51629s, f: read, key: "y" }
+  - { id: o928, client: c2, at: 7.523221s, f: cas, key: "y", from: 343, to: 928 }
+  - { id: o929, client: c2, at: 7.525968s, f: write, key: x, value: 929 }
+  - { id: o930, client: c1, at: 7.52667s, f: write, key: "y", value: 930 }
+  - { id: o931, client: c1, at: 7.535961s, f: write, key: "y", value: 931 }
+  - { id: o932, client: c2, at: 7.538332s, f: read, key: "y" }
+  - { id: o933, client: c3, at: 7.540986s, f: write, key: x, value: 933 }
+  - { id: o934, client: c2, at: 7.546051s, f: cas, key: "y", from: 119, to: 934 }
+  - { id: o935, client: c2, at: 7.547616s, f: read, key: x }
+  - { id: o936, client: c3, at: 7.553298s, f: write, key: "y", value: 936 }
+  - { id: o937, client: c2, at: 7.561192s, f: read, key: x }
+  - { id: o938, client: c3, at: 7.561249s, f: write, key: "y", value: 938 }
+  - { id: o939, client: c1, at: 7.563787s, f: write, key: x, value: 939 }
+  - { id: o940, client: c2, at: 7.569438s, f: read, key: x }
+  - { id: o941, client: c2, at: 7.57894s, f: read, key: x }
+  - { id: o942, client: c2, at: 7.594929s, f: write, key: x, value: 942 }
+  - { id: o943, client: c3, at: 7.601311s, f: cas, key: x, from: 273, to: 943 }
+  - { id: o944, client: c2, at: 7.605539s, f: cas, key: "y", from: 380, to: 944 }
+  - { id: o945, client: c3, at: 7.606091s, f: write, key: "y", value: 945 }
+  - { id: o946, client: c1, at: 7.606844s, f: read, key: "y" }
+  - { id: o947, client: c3, at: 7.610454s, f: cas, key: x, from: 942, to: 947 }
+  - { id: o948, client: c3, at: 7.619781s, f: read, key: "y" }
+  - { id: o949, client: c1, at: 7.619782s, f: read, key: "y" }
+  - { id: o950, client: c2, at: 7.620713s, f: read, key: "y" }
+  - { id: o951, client: c3, at: 7.625439s, f: cas, key: x, from: 246, to: 951 }
+  - { id: o952, client: c1, at: 7.631978s, f: write, key: "y", value: 952 }
+  - { id: o953, client: c1, at: 7.634089s, f: read, key: "y" }
+  - { id: o954, client: c2, at: 7.637831s, f: cas, key: x, from: 891, to: 954 }
+  - { id: o955, client: c1, at: 7.644873s, f: read, key: "y" }
+  - { id: o956, client: c1, at: 7.645009s, f: read, key: x }
+  - { id: o957, client: c1, at: 7.655333s, f: write, key: x, value: 957 }
+  - { id: o958, client: c1, at: 7.65567s, f: write, key: x, value: 958 }
+  - { id: o959, client: c1, at: 7.658817s, f: read, key: x }
+  - { id: o960, client: c3, at: 7.663349s, f: write, key: x, value: 960 }
+  - { id: o961, client: c3, at: 7.66459s, f: read, key: x }
+  - { id: o962, client: c1, at: 7.664658s, f: write, key: x, value: 962 }
+  - { id: o963, client: c2, at: 7.672737s, f: write, key: x, value: 963 }
+  - { id: o964, client: c3, at: 7.688834s, f: read, key: x }
+  - { id: o965, client: c2, at: 7.694551s, f: write, key: x, value: 965 }
+  - { id: o966, client: c3, at: 7.695788s, f: read, key: x }
+  - { id: o967, client: c3, at: 7.699226s, f: write, key: x, value: 967 }
+  - { id: o968, client: c3, at: 7.702411s, f: read, key: "y" }
+  - { id: m59, client: c3, at: 7.702411s, f: defragment, maintenance: true }
+  - { id: o969, client: c1, at: 7.713055s, f: read, key: x }
+  - { id: o970, client: c3, at: 7.718417s, f: write, key: "y", value: 970 }
+  - { id: o971, client: c2, at: 7.725615s, f: read, key: x }
+  - { id: o972, client: c3, at: 7.72985s, f: write, key: "y", value: 972 }
+  - { id: o973, client: c3, at: 7.736898s, f: read, key: x }
+  - { id: o974, client: c3, at: 7.737434s, f: read, key: x }
+  - { id: o975, client: c3, at: 7.740751s, f: read, key: x }
+  - { id: o976, client: c2, at: 7.764701s, f: cas, key: x, from: 967, to: 976 }
+  - { id: o977, client: c2, at: 7.765887s, f: write, key: "y", value: 977 }
+  - { id: o978, client: c1, at: 7.771733s, f: read, key: "y" }
+  - { id: o979, client: c2, at: 7.773797s, f: write, key: x, value: 979 }
+  - { id: o980, client: c2, at: 7.775683s, f: read, key: x }
+  - { id: o981, client: c3, at: 7.779269s, f: write, key: x, value: 981 }
+  - { id: o982, client: c1, at: 7.780844s, f: write, key: "y", value: 982 }
+  - { id: o983, client: c2, at: 7.783159s, f: write, key: "y", value: 983 }
+  - { id: o984, client: c1, at: 7.787276s, f: cas, key: "y", from: 161, to: 984 }
+  - { id: o985, client: c2, at: 7.788165s, f: read, key: "y" }
+  - { id: o986, client: c1, at: 7.790273s, f: read, key: x }
+  - { id: o987, client: c2, at: 7.801248s, f: read, key: "y" }
+  - { id: o988, client: c1, at: 7.809542s, f: read, key: x }
+  - { id: m60, client: c1, at: 7.809542s, f: defragment, maintenance: true }
+  - { id: o989, client: c1, at: 7.814236s, f: read, key: "y" }
+  - { id: o990, client: c3, at: 7.818033s, f: cas, key: x, from: 981, to: 990 }
+  - { id: o991, client: c2, at: 7.818341s, f: cas, key: "y", from: 983, to: 991 }
+  - { id: o992, client: c2, at: 7.832849s, f: write, key: x, value: 992 }
+  - { id: o993, client: c1, at: 7.83534s, f: cas, key: x, from: 671, to: 993 }
+  - { id: o994, client: c3, at: 7.839761s, f: read, key: "y" }
+  - { id: o995, client: c3, at: 7.842912s, f: read, key: "y" }
+  - { id: o996, client: c2, at: 7.844927s, f: read, key: "y" }
+  - { id: o997, client: c1, at: 7.847805s, f: write, key: x, value: 997 }
+  - { id: o998, client: c2, at: 7.85839s, f: read, key: "y" }
+  - { id: o999, client: c3, at: 7.861184s, f: cas, key: "y", from: 601, to: 999 }
+  - { id: o1000, client: c3, at: 7.862326s, f: read, key: x }
