@@ -1,7 +1,7 @@
 /** What a node printed last before it failed or got stuck. A server that exits often logs the reason only there. */
 
 import type { TracedRun } from "../../run/run.ts";
-import { repeatsMessage } from "../cause/repeated-logs.ts";
+import { isLoggedForFault, repeatsMessage } from "../cause/repeated-logs.ts";
 import { cut, visible } from "../words/text.ts";
 import { stackTracesOf } from "./stack-traces.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
@@ -48,7 +48,7 @@ export function lastLinesOf(run: TracedRun): string[] {
 /** A line that is repeated is shown once, so that a retry loop does not hide what came before it. `shown`: lines to leave out. */
 function printedLines({ violation, trace }: TracedRun, node: string, shown: readonly string[] = []): string[] {
   const lines = trace.flatMap((record) =>
-    record.kind === "log" && record.node === node && !repeatsMessage(trace, record)
+    record.kind === "log" && record.node === node && !repeatsMessage(trace, record) && !isLoggedForFault(trace, record)
       ? [String(record.message), ...(record.more ?? [])]
       : [],
   );

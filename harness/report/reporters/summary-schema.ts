@@ -165,7 +165,9 @@ const campaign = z.looseObject({
         delayed: count,
         listed: z.array(z.string()).describe("The entries of the faults' `lines` at which a goroutine was delayed").optional(),
       })
-      .describe("For Go code and executables: how many delay points ran, and at how many of them something was ever delayed")
+      .describe(
+        "For Linux servers and Go programs: how many delay points ran, and at how many of them something was ever delayed",
+      )
       .optional(),
     facts: record(count).describe("For Linux servers: how often each declared fact occurred").optional(),
     search: z

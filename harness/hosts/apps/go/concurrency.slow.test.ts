@@ -46,6 +46,7 @@ describe.skipIf(unsupportedPlatform() !== undefined)("a Go server", () => {
 
     const wrong = await run(write("wrong.yaml", ...scenario, delayAt("database/ids.go:9")), "--bail", "--shrink", "none");
     expect(wrong.said).toMatch(/unique is violated.*at database\/ids\.go:9, before a system call/);
+    expect(wrong.said).toMatch(/in os\.File\.WriteAt < database\.Next \(ids\.go:9\) < main\.main\.func1 \(main\.go:4\)/);
 
     // Line 8 makes its call through fmt and bufio. A listed line without a delay would be named in a warning.
     const right = await run(write("right.yaml", ...scenario, "env: { LOCK: on }", delayAt("ids.go:6, ids.go:8, ids.go:9")));

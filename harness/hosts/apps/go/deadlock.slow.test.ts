@@ -45,7 +45,9 @@ it.skipIf(unsupportedPlatform() !== undefined)("shows the delay and the cycle, w
     "settle: 2s",
   );
   const { said } = await run("kv.yaml", "--runs", "5", "--bail", "--shrink", "none");
-  expect(said).toMatch(/delayed for [\d.]+ ms at main\.go:6, before Lock; meanwhile it receives [^;]*PUT/);
+  expect(said).toMatch(
+    /delayed for [\d.]+ ms at main\.go:6, before Lock, in sync\.[^;]*\(main\.go:6\)[^;]*; meanwhile it receives [^;]*PUT/,
+  );
   expect(
     /kv has a deadlock: .*? the first/
       .exec(said)![0]

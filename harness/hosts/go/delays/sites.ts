@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { DelaySite } from "../../../sim/model/delays.ts";
+import type { CallStack } from "../../../sim/model/servers.ts";
 import type { SourceRoots } from "../../machine/go-panic.ts";
 import { noDelay, operations } from "./edits.ts";
 
@@ -61,9 +62,9 @@ export class DelaySites {
   }
 
   /** How long the goroutine that has reached the site sleeps, in µs, or one of `noDelay`. `passes` includes this one. */
-  delayAt(id: number, passes: number): number {
+  delayAt(id: number, passes: number, stack?: () => CallStack): number {
     const site = this.sites.get(id);
     if (site === undefined) return noDelay.never;
-    return this.ctx.delays.at({ ...site, passes, siteCount: this.sites.size }) ?? noDelay.inThisEpoch;
+    return this.ctx.delays.at({ ...site, passes, stack, siteCount: this.sites.size }) ?? noDelay.inThisEpoch;
   }
 }

@@ -256,7 +256,7 @@ export class GoProcess implements Process {
         error === 0 ? this.options.beforeMain?.() : this.refuse(reasons.filter(getSystemErrorName(-error))),
       wait: (_task, deadlineNs) => this.wait(deadlineNs),
       site: (_task, id, line, operation) => this.sites.add(id, this.task.data.toString(), line, operation),
-      delay: (_task, id, passes) => this.sites.delayAt(id, passes),
+      delay: (_task, id, passes) => this.sites.delayAt(id, passes, this.stack),
       outOfMemory: () => this.refuse(reasons.memory),
       stuck: (_task, at, length) => this.refuse(reasons.stuck(textAt(at, length))),
       consumed: ({ descriptors }, fd, count) => void descriptors.get(fd).read(count),

@@ -4,6 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type LogLine, parseLogLine, patternOf } from "../../../text/log-lines.ts";
 import type { RecordOf } from "../../words/events.ts";
+import { isLoggedForFault } from "../repeated-logs.ts";
 import { isSearchFault } from "../unnamed.ts";
 
 export interface Line extends LogLine {
@@ -42,7 +43,7 @@ function readLines({ trace, goals, history, violation }: TracedRun): Line[] {
     if (kind === "crash") restarts.set(node, { crash: record, atUs, lines: 0 });
     const last = restarts.get(node);
     if (kind === "restart" && last !== undefined) last.atUs = atUs;
-    if (kind !== "log" || clients.has(node) || "breaks" in (trace[record.cause - 1] ?? record)) continue;
+    if (kind !== "log" || clients.has(node) || isLoggedForFault(trace, record)) continue;
     const next = trace[record.n];
     const fact = next?.kind === "fact" && next.cause === record.cause && goals.includes(next.name) ? next.name : undefined;
     if (fact === undefined && stackTraceLine.test(record.message)) continue;

@@ -21,7 +21,9 @@ const weights = { error: 3, rare: 2.5, warning: 2, decrease: 2, value: 1.5, unkn
 const minRuns = 3;
 /** The shares of passing runs up to which a line is rare, and from which it is routine. A run may end before its restart is complete. */
 const shares = { rare: 0.1, routine: 0.9 } as const;
-const max = { length: 165, lines: 20, unknownLines: 3 } as const;
+const max = { length: 165, counterLength: 125, lines: 20, unknownLines: 3 } as const;
+
+const isProblem = ({ level }: Line): boolean => level === "error" || level === "warning";
 
 /** In how many passing runs a pattern was printed, the nearest one included. Undefined if that is not known. */
 function passingRunsWith({ usualLogs = { runs: 0, counts: [] }, nearest }: TracedRun): (pattern: string) => number | undefined {
@@ -70,7 +72,7 @@ function hasValue({ text, record }: Line, { numbers, fromUs }: Focus): boolean {
 function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonly Line[] {
   const candidates = [...byPattern.values()].filter((same) => {
     const [first] = same;
-    if (!first!.isOfFirstStart || first!.level === "error" || first!.level === "warning") return false;
+    if (!first!.isOfFirstStart || isProblem(first!)) return false;
     return same.find(({ record }) => record.node !== first!.record.node)?.isOfFirstStart === false;
   });
   return candidates.sort((a, b) => a.length - b.length)[0] ?? [];
@@ -124,8 +126,10 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
     all.filter(({ fact }) => fact === undefined),
     ({ pattern }) => pattern,
   );
-  const decreased = decreasedCounters(run.trace, hasFlood(run.trace) ? [] : byPattern.values());
   const isFlooded = hasFlood(run.trace);
+  // A number in a complaint counts attempts, which begin again with each process. In a long line, it might be cut off.
+  const withState = [...byPattern.values()].filter(([first]) => !isProblem(first!) && first!.text.length <= max.counterLength);
+  const decreased = decreasedCounters(run.trace, isFlooded ? [] : withState);
   const printed = output.join("\n");
   const ranked = [...byPattern.values()]
     .flatMap((same) => bestOf(same, focus, weightOf, decreased) ?? [])
@@ -145,7 +149,7 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
       namesLoss(printed, crash) ? 1 : Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
     firstProblemAfter(crash) {
       if (crash.kind !== "crash" || !crash.losses?.length) return undefined;
-      const problems = all.filter((line) => line.crash === crash && (line.level === "error" || line.level === "warning"));
+      const problems = all.filter((line) => line.crash === crash && isProblem(line));
       const first = problems.find((line) => weightOf(line) !== undefined);
       return first === undefined || printed.includes(visible(first.record.message)) ? undefined : stepOf(first);
     },

@@ -427,3 +427,15 @@ it("shows the first problem of a restart after a loss, even if the story is full
   const text = storyText(records, [restartPattern, "[WRN] no config"], { judgements });
   expect(text.match(/(?:warns|logs).*/g)).toEqual(["warns: snapshot too short"]);
 });
+
+it.each(["[ERR] cannot connect, attempt", `${"waits and ".repeat(15)}counts`])("sees no lost state in: %s", (text) => {
+  const lines = (...numbers: number[]) => numbers.map((number) => log(`${text} ${number}`));
+  expect(storyText([...operation("o1", "put"), ...lines(1, 2), ...crash("cut"), ...lines(1)])).not.toContain("logged");
+});
+
+it("does not list what the machine logs for a fault as the output of a server", () => {
+  const order = { kind: "order", node: "kv1", order: "disconnect", by: "cut", breaks: { peer: "c1" } };
+  const lines = ["the connection with c1 breaks", "fatal: reset by c1"].map((line) => ({ ...log(line), cause: 1 }));
+  const violation = { check: "starts", code: "cannot-start", atUs: 900_000, sentence: "", data: { node: "kv1" } };
+  expect(storyText([order, ...lines], [], { violation })).toContain("kv1 printed last:\n  fatal: reset by c1\n");
+});

@@ -1,4 +1,4 @@
-// Sends the stack of each system call that may change a file or send bytes, for the story of a failure. go/native/stacks.ts reads it.
+// Sends the stack of each possible delay, and of each system call that may change a file or send bytes. go/native/stacks.ts reads it.
 // The run must be the same without this, so nothing here allocates, counts a step or leaves a random number used.
 
 package runtime
@@ -18,7 +18,7 @@ const seedquakeMaxCallers = 24
 func seedquakeSendStack(call *seedquakeCallHeader) {
 	mp := getg().m
 	// A call that the filter has trapped runs on the signal stack, and its goroutine has not saved its frame pointer.
-	if getg() != mp.g0 || mp.curg == nil || call.number >= seedquakeSys_start {
+	if getg() != mp.g0 || mp.curg == nil || (call.number >= seedquakeSys_start && call.number != seedquakeSys_delay) {
 		return
 	}
 	switch call.number {
