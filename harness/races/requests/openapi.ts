@@ -1,6 +1,5 @@
 /** Reads the operations of an OpenAPI document. Swagger 2 and OpenAPI 3.0 are first translated to 3.1. */
 
-import { upgrade } from "@scalar/openapi-upgrader";
 import { isIdempotencyKey, isRecord } from "../call.ts";
 import {
   type DocumentedOperation,
@@ -12,6 +11,7 @@ import {
   stepsOfPointer,
   valuesFor,
 } from "./links.ts";
+import { toOpenApi31 } from "./older-versions/translate.ts";
 
 /** The subset of JSON Schema that is used to generate values. */
 export interface Schema {
@@ -79,7 +79,7 @@ export interface Api {
   readonly endpoints: readonly Endpoint[];
   /** The API key headers of the security schemes, except Authorization. */
   readonly keyHeaders: readonly string[];
-  /** The whole document in OpenAPI 3.1. */
+  /** The whole document, with its paths and components in OpenAPI 3.1. */
   readonly document: object;
 }
 
@@ -112,12 +112,8 @@ function isTooDeep(value: unknown, depth = 0): boolean {
 
 /** `base` is the prefix of every path. The default comes from the `servers` of the operation, the path or the document, in that order. */
 export function readOpenApi(data: unknown, base?: string): Api {
-  const copy = JSON.parse(JSON.stringify(data)) as Record<string, unknown>;
-  // Without quotes, YAML reads the version as a number.
-  if (copy["swagger"] !== undefined) copy["swagger"] = "2.0";
-  if (typeof copy["openapi"] === "number") copy["openapi"] = copy["openapi"].toFixed(1);
-  const documentPrefix = serverPathOf(copy["servers"]) ?? serverPathOf([{ url: copy["basePath"] }])!;
-  const document = upgradeDocument(copy);
+  const document = toOpenApi31(data);
+  const documentPrefix = serverPathOf(document["servers"]) ?? serverPathOf([{ url: document["basePath"] }])!;
   const operations = Object.entries(nodeOf(document["paths"])).flatMap(([key, raw]): DocumentedOperation[] => {
     if (key.startsWith("x-")) return [];
     const path = key.replace(/^\/?/, "/");
@@ -157,19 +153,6 @@ function withOutputs(endpoints: readonly Endpoint[]): Endpoint[] {
     const outputs = values.filter((value) => value.from !== "constant" && value.producer === endpoint.f);
     return outputs.length === 0 ? endpoint : { ...endpoint, outputs };
   });
-}
-
-function upgradeDocument(document: Record<string, unknown>): Node {
-  const operations = Object.values(nodeOf(document["paths"])).flatMap((item) => Object.values(nodeOf(item)).filter(isRecord));
-  for (const operation of operations as Record<string, unknown>[]) {
-    // The upgrader throws on an empty entry, and treats a form without a media type as multipart.
-    const parameters = listOf<Node>(operation["parameters"]).filter(isRecord);
-    const responses = Object.entries(nodeOf(operation["responses"])).filter(([, response]) => isRecord(response));
-    Object.assign(operation, { parameters, responses: Object.fromEntries(responses) });
-    if (parameters.some((one) => one["in"] === "formData") && document["consumes"] === undefined)
-      operation["consumes"] ??= ["application/x-www-form-urlencoded"];
-  }
-  return upgrade(document, "3.1") as Node;
 }
 
 /** The path of one of the servers, or undefined if there are none. A local server is preferred, since others may be behind a proxy. */
