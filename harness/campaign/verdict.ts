@@ -269,7 +269,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
   const strategy = strategyOf(scenario);
   if (isProfile(strategy) && totals.metrics.metrics().search?.profiles[strategy] === undefined) {
-    const reason = `no run had the profile ${strategy}, which needs simulated Go roles or executables, ${describeNeeds(strategy)}`;
+    const reason = `no run had the profile ${strategy}, which needs simulated Linux servers, ${describeNeeds(strategy)}`;
     return { code: "no-effect", reason };
   }
   if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)

@@ -79,7 +79,7 @@ const lastFormatWith = {
   /** The remainders of a seed decide how a run of Linux servers starts and ends, and a long outage does not extend `settle`. */
   periodicSeeds: 5,
 
-  /** A Linux program has no file for its assertions, and no variables that name it. */
+  /** A Linux server has no file for its assertions, and no variables that name it. */
   noAssertions: 5,
 } as const;
 

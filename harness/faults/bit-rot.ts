@@ -26,7 +26,7 @@ const rotOf = ({ record, how, restart, ...item }: Options): Rot => ({
 
 function check(item: Options, cluster: Cluster): readonly Problem[] {
   const unfit = (["how", "restart"] as const).filter((key) => item[key] !== undefined && cluster.hasDamagedFiles === false);
-  const why = "applies only to the files of Go servers and executables, and of apps with `supports: [damaged-files]`; remove it";
+  const why = "applies only to the files of Linux servers, and of apps with `supports: [damaged-files]`; remove it";
   return [
     ...unfit.map((key): Problem => ({ path: [key], code: "does-not-go-together", message: `"${key}" ${why}` })),
     ...checkTolerated("damaged", item, cluster, ["bit-rot"]),
@@ -45,7 +45,7 @@ function rot(world: FaultTarget, id: FaultId, node: NodeId, { restart, ...damage
 
 export const bitRot = nodeFault<"bit-rot", Options, Rot>({
   word: "bit-rot",
-  doc: "One durable record or log entry no longer matches its checksum. The node notices when it reads it, usually after a restart. A write replaces it, and a truncate removes it. On a Go server or an executable, and in an app with `supports: [damaged-files]`, bytes of a file change instead, without any error. That server may then exit or stop responding.",
+  doc: "One durable record or log entry no longer matches its checksum. The node notices when it reads it, usually after a restart. A write replaces it, and a truncate removes it. On a Linux server, and in an app with `supports: [damaged-files]`, bytes of a file change instead, without any error. That server may then exit or stop responding.",
   effect: "the damaged data was read, or a file was changed",
   lasts: "moment",
   traits: { destroysState: true },

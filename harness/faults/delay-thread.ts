@@ -233,7 +233,7 @@ export const delayThread: Fault = {
         : [
             {
               path: [],
-              message: "only Go programs and executables in the simulation have threads to delay; write slow or pause",
+              message: "only Linux servers and Go programs in the simulation have threads to delay; write slow or pause",
             },
           ]),
       ...(item.lines !== undefined && (item.count ?? item.pick) !== undefined

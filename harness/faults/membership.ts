@@ -133,7 +133,7 @@ export function checkChange(kind: Kind, value: Target, cluster: Cluster, word = 
   const { membership } = cluster;
   if (membership === false)
     return problem(
-      "this system does not declare membership changes; a protocol needs `membership: true` in a role, and a program or an app needs `supports: [membership]` in its scenario",
+      "this system does not declare membership changes; a protocol needs `membership: true` in a role, and a Maelstrom node or an app needs `supports: [membership]` in its scenario",
     );
   const problems = checkServers(value, cluster, word, "only servers can be members");
   if (problems.length > 0 || membership === undefined) return problems;

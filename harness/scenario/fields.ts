@@ -38,7 +38,7 @@ export const spare = doc(
   z.union([count, names, z.record(z.string(), z.union([count, names]))], {
     error: "expected a number of spares such as 2, or a number for each role such as { acceptor: 2 }",
   }),
-  "The number of extra servers that run alongside the members and can join them, for systems that support this. They are numbered after the members, and targets such as any and halves include them. With membership changes, the default is 3 for a protocol and 1 for a program.",
+  "The number of extra servers that run alongside the members and can join them, for systems that support this. They are numbered after the members, and targets such as any and halves include them. With membership changes, the default is 3 for a protocol and 1 for Maelstrom nodes.",
   2,
 );
 

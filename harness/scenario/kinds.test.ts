@@ -318,7 +318,7 @@ test("every key of a file", () => {
     program-hash
       3:15: program-hash: expected text such as "sha256:3f9a1c5e77b04d21", found the number 7.
       3:15: program-hash: expected text such as "sha256:3f9a1c5e77b04d21", found a list.
-      3:1: program-hash: this key describes a program, and the scenario has none; remove it.
+      3:1: program-hash: this key describes a Maelstrom node's program, and the scenario has none; remove it.
     supports
       3:11: supports: expected a list such as [persistence], found the text "persistence".
       3:12: supports[0]: unknown value "persistance"; did you mean "persistence"?
@@ -337,7 +337,7 @@ test("every key of a file", () => {
       3:23: options.heartbeat: expected a duration such as 100ms, found the number 50; write 50s or 50ms.
     args
       3:7: args: expected a list of arguments, such as [-data, state], found the text "--fast".
-      3:1: args: only a program takes arguments here; write \`options\` instead.
+      3:1: args: only a Maelstrom node takes arguments here; write \`options\` instead.
       3:7: args: expected a list of arguments, such as [-data, state], found a map; begin each item with a dash.
     env
       3:1: env: only apps have an environment, and all is a protocol; write options instead, which the protocol declares.
@@ -383,7 +383,7 @@ test("every key of a file", () => {
     start
       3:8: start: expected one of first, warm, found the text "cold".
       3:8: start: expected one of first, warm, found a list.
-      3:1: start: only Go servers and executables can have a warm start; remove the key.
+      3:1: start: only Linux servers can have a warm start; remove the key.
     date
       3:7: date: expected a date from 1980 to 2199, such as 2027-03-01 or 2027-03-01T12:00:00Z, found "2027-02-30".
       3:7: date: expected a date such as 2027-03-01, found the number 2027.
@@ -760,7 +760,7 @@ test("every fault", () => {
   expect(messagesOf(words)).toMatchInlineSnapshot(`
     "
     add-server
-      3:24: faults[0].add-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a program or an app needs \`supports: [membership]\` in its scenario.
+      3:24: faults[0].add-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a Maelstrom node or an app needs \`supports: [membership]\` in its scenario.
       4:24: faults[0].add-server: "n1" is not a node, role or selector of this cluster; expected one of server1, server2, server3, server4, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       4:24: faults[0].add-server: expected any, or one of the spares (server3), found "leader".
     bandwidth
@@ -804,11 +804,11 @@ test("every fault", () => {
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
       3:39: faults[0].back-off: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
     delay-goroutine
-      3:10: faults[0]: only Go programs and executables in the simulation have threads to delay; write slow or pause.
+      3:10: faults[0]: only Linux servers and Go programs in the simulation have threads to delay; write slow or pause.
       3:42: faults[0].lines[0]: expected a file and a line, such as store.go:88, found the text "store.go".
       3:41: faults[0].lines: "count" and "pick" choose lines; remove them, or "lines".
     delay-thread
-      3:10: faults[0]: only Go programs and executables in the simulation have threads to delay; write slow or pause.
+      3:10: faults[0]: only Linux servers and Go programs in the simulation have threads to delay; write slow or pause.
       3:40: faults[0].threads: only the threads of an executable have names; remove "threads".
       3:40: faults[0].threads: expected any, found the text "all".
     disconnect
@@ -890,10 +890,10 @@ test("every fault", () => {
     remove-others
       4:27: faults[0].remove-others: c1 is a client, and only servers can be members; name a server.
       4:27: faults[0].remove-others: "n9" is not a node, role or selector of this cluster; expected one of server1, server2, server3, server4, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
-      3:27: faults[0].remove-others: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a program or an app needs \`supports: [membership]\` in its scenario.
+      3:27: faults[0].remove-others: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a Maelstrom node or an app needs \`supports: [membership]\` in its scenario.
     remove-server
       4:27: faults[0].remove-server: c1 is a client, and only servers can be members; name a server.
-      3:27: faults[0].remove-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a program or an app needs \`supports: [membership]\` in its scenario.
+      3:27: faults[0].remove-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a Maelstrom node or an app needs \`supports: [membership]\` in its scenario.
       4:37: faults[0].min: expected a number of members, found the number 0.
     reorder
       3:21: faults[0].reorder: this protocol uses streams, which keep their order: reorder does not apply; remove it.

@@ -275,7 +275,7 @@ function compile(
     report(["workload", serving], "workload-not-served", message, "key");
   }
   if (workload.runsCommands === true && (world.hasCompleteServers !== true || world.isLive === true)) {
-    const message = `the workload ${serving} needs Linux programs in the simulation; name a compose file, or add a role such as tester: { commands: "./tests" }, and do not use --live`;
+    const message = `the workload ${serving} needs Linux servers in the simulation; name a compose file, or add a role such as tester: { commands: "./tests" }, and do not use --live`;
     report(["workload", serving], "workload-not-served", message, "key");
   }
   const whyNoScripts = workload.script && world.whyNoScripts?.();

@@ -136,7 +136,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     supports: doc(
       z.array(z.enum(["persistence", "membership", "overlapping-changes", "disk-errors", "clock-jumps", "damaged-files"])),
-      "What the nodes of a program or an app can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
+      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(
@@ -168,12 +168,12 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     network: network.optional(),
     disk: doc(
       z.enum(["strict", "ext4"]),
-      "For an app or a Maelstrom node: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4 (default if all roles are Go servers or executables): as that file system with its default options.",
+      "For an app or a Maelstrom node: what its file system guarantees in a power cut. strict (default): only what was synced, so a new file needs a sync of its directory. ext4 (default if all servers are Linux servers): as that file system with its default options.",
       "ext4",
     ).optional(),
     start: doc(
       z.enum(["first", "warm"]),
-      "For Go servers and executables. warm: what they wrote before they were ready is on disk, as in a cluster that has been up for a while. first: a power cut can lose it. Default: first for every seventh seed. With either value, no seeds share a boot.",
+      "For Linux servers. warm: what they wrote before they were ready is on disk, as in a cluster that has been up for a while. first: a power cut can lose it. Default: first for every seventh seed. With either value, no seeds share a boot.",
       "warm",
     ).optional(),
     date: doc(
@@ -194,7 +194,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     settle: doc(
       duration,
-      "After all faults have ended, every client must get a response within this time (default: 3s, and 20s with Go servers or executables). It lasts longer if a message that `slow-lane` has delayed arrives in its second half.",
+      "After all faults have ended, every client must get a response within this time (default: 3s, and 20s with Linux servers). It lasts longer if a message that `slow-lane` has delayed arrives in its second half.",
       "3s",
     ).optional(),
     check: check.optional(),
@@ -232,12 +232,12 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
             ? `there is no strategy "${input}"; ${didYouMean(input, [...strategyNames, ...profileNames])}`
             : `expected one of ${strategyNames.join(", ")}`,
       }),
-      `How the schedules are searched: ${strategyNames.join(", ")} (default: ${usualStrategy}), or one profile for Go roles and executables.`,
+      `How the schedules are searched: ${strategyNames.join(", ")} (default: ${usualStrategy}), or one profile for Linux servers.`,
       "places",
     ).optional(),
     format: doc(
       z.literal([1, 2, 3, 4, 5, 6]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, the current one for apps and programs, every server must serve again at the end of the run, and every exit of a process is judged.",
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, the current one for apps and Maelstrom nodes, every server must serve again at the end of the run, and every exit of a process is judged.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     "boot-seed": doc(
@@ -250,7 +250,10 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     inputs: doc(
       z.strictObject({
         processor: doc(z.string(), "The model name of the processor."),
-        programs: doc(z.record(z.string(), z.string()), "The path of each program outside the project, by its name.").optional(),
+        programs: doc(
+          z.record(z.string(), z.string()),
+          "The path of each executable outside the project, by its name.",
+        ).optional(),
         files: doc(z.record(z.string(), z.string()), "The hash of each file, by its path on the simulated machine."),
       }),
       "Explicit scenarios: what the executables read when it was saved. If that has changed and the plan passes, nearby runs are searched.",

@@ -13,7 +13,7 @@ export const strategies = {
   places:
     "starts faults at moments chosen by their type instead of their time, so that a rare handler is hit as often as a busy one",
   fates:
-    "delays, duplicates or drops single messages chosen by their type, as far as the scenario allows it. For a program, also those that it sends in reaction to a type",
+    "delays, duplicates or drops single messages chosen by their type, as far as the scenario allows it. For a Maelstrom node, also those that it sends in reaction to a type",
   pct: "gives links priorities that change a few times in a run; messages on the lowest-priority links arrive as late as the network allows",
   pos: "gives every message its own priority, so that racing messages arrive in any order that the network allows",
   coverage: "keeps plans whose runs reached something new, and changes them slightly to make the next ones",

@@ -14,7 +14,7 @@ export const toleratedWord = "tolerated";
 
 export const toleratedSchema = z.literal(toleratedWord).meta({
   description:
-    "Every fault that the protocol states it tolerates. For a program or an app: pauses, network faults, and what `supports` adds. Each run has a different selection of them.",
+    "Every fault that the protocol states it tolerates. For a Maelstrom node or an app: pauses, network faults, and what `supports` adds. Each run has a different selection of them.",
 });
 
 export interface Tolerated {

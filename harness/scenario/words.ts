@@ -11,7 +11,7 @@ export const momentWords = {
   send: "a message of this type is sent",
   receive: "a message of this type arrives; request and answer are the messages of clients",
   write: "the record or log of this name is written",
-  sync: "the disk is synced (takes no name; write any). In a Linux program, the moment before it is inside the call, while nothing is durable yet",
+  sync: "the disk is synced (takes no name; write any). On a Linux server, the moment before it is inside the call, while nothing is durable yet",
   reply: "a client gets a response: ok, fail or redirect",
   timer: "the timer of this name fires",
   fact: "a fact of this name is recorded",
@@ -22,7 +22,7 @@ export const momentWords = {
   restart: "a node or its process has started again (takes no name; write any)",
   start: "the run begins, before any process starts (takes no name; write any)",
   transfer: "a server of an app has received 16 KiB from another within 10 ms, as in a snapshot (takes no name; write any)",
-  step: "a Go role or an executable takes the step on its disk of this name, as the report page lists it. With rare, the seed chooses a step, and prefers those that have seldom run. Only for `before`",
+  step: "a Linux server takes the step on its disk of this name, as the report page lists it. With rare, the seed chooses a step, and prefers those that have seldom run. Only for `before`",
 } as const;
 
 export type MomentWord = keyof typeof momentWords;

@@ -124,7 +124,7 @@ export interface OldVersion {
   readonly git?: { readonly commit: string; readonly build?: string };
   /** All its options or environment variables. */
   readonly options: Options;
-  /** The arguments of a program, if they differ from those of the new version. */
+  /** The arguments of a Maelstrom node, if they differ from those of the new version. */
   readonly args?: readonly string[];
   /** The nodes that seedquake provides, and the databases among them for which the new version has a migration. */
   readonly services: readonly NodeId[];

@@ -37,7 +37,7 @@ export interface PoolOptions {
   readonly reportsWarnings?: boolean | undefined;
   /** See `Reruns.showProgress`. */
   readonly onSearchProgress?: ((scenario: Scenario, text: string) => void) | undefined;
-  /** Called during the first run that each worker makes of complete servers. `job` tells those runs apart. */
+  /** Called during the first run that each worker makes of Linux servers. `job` tells those runs apart. */
   readonly onFirstRun?: ((scenario: Scenario, event: FirstRunEvent, job: number) => void) | undefined;
 }
 

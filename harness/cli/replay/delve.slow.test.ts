@@ -70,6 +70,6 @@ describe.skipIf(unsupportedPlatform() !== undefined)("a replay of a Go app", { t
   it("refuses a node that it does not have", async () => {
     const { status, said } = await replay("300ms", "--inspect-brk", "stor").ended;
     expect(status).toBe(2);
-    expect(said).toMatch(/expected a node that is a Go program.*did you mean "?store/);
+    expect(said).toMatch(/expected a node that runs a Go program.*did you mean "?store/);
   });
 });

@@ -47,7 +47,7 @@ export async function prepareDelve(
   const nodes = [...servers.flatMap(({ id, role }) => (goRoles.includes(role) ? id : [])), ...(hasGoClient ? clients : [])];
   if (target !== true && !nodes.includes(target))
     throw new UsageError(
-      `--inspect-brk ${target}: expected a node that is a Go program, or the address of an inspector; ${didYouMean(target, nodes)}`,
+      `--inspect-brk ${target}: expected a node that runs a Go program, or the address of an inspector; ${didYouMean(target, nodes)}`,
       "option-value",
     );
   const named = target === true ? moment.node : target;

@@ -71,5 +71,5 @@ it("refuses the claim for a single server, which tolerated could not damage", as
 it("refuses the options for files without that word", async () => {
   const { status, said } = await run(scenario("faults: [{ bit-rot: any, how: flip, beyond: true }]"));
   expect(status).toBe(2);
-  expect(said).toContain('"how" applies only to the files of Go servers');
+  expect(said).toContain('"how" applies only to the files of Linux servers');
 });

@@ -170,7 +170,7 @@ export interface ExecutableClient extends NativeProgram {
   readonly executable: string | ((node: CommandNode) => string);
 }
 
-/** A command of the `setup` of a Go role or an executable. */
+/** A command of the `setup` of a Linux server. */
 export interface ExecutableSetup extends Pick<NativeProgram, "args"> {
   /** Default: the role's own program. */
   readonly executable?: ExecutableClient["executable"];

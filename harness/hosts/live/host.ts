@@ -113,7 +113,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     isLive: true,
     services: app.services,
     serviceRoles: Object.keys(app.services),
-    // Go servers and executables get as long as in the simulation.
+    // Linux servers get as long as in the simulation.
     settleUs: Object.keys(app.nativeRoles).length > 0 ? 20_000_000 : 10_000_000,
     secrets,
     refuses,

@@ -31,5 +31,5 @@ it("gives each version its arguments, and keeps them in a counterexample", async
 it("refuses arguments that are no list, and those for a protocol", async () => {
   expect((await run(write("text.yaml", ...echo, "args: -data state"))).said).toContain("expected a list of arguments");
   const protocol = write("raft.yaml", "protocol: raft", "args: [-v]", "workload: { register: { operations: 5, within: 1s } }");
-  expect((await run(protocol)).said).toContain("only a program takes arguments here");
+  expect((await run(protocol)).said).toContain("only a Maelstrom node takes arguments here");
 });

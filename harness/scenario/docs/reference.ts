@@ -219,7 +219,7 @@ What goes beyond the faults is asked for by a key, and the general scenarios (\`
 The first three can leave requests without a response, as a long outage can. So \`require: { answered }\` is also met if the runs without them have enough responses, provided that there are at least ten.
 Nor can the runs with faults after rare events make it fail.
 
-Without \`require: { answered }\`, some runs of Go servers and executables, and of other apps under \`tolerated\`, leave out kinds of operation. Under \`tolerated\`, some have up to
+Without \`require: { answered }\`, some runs of Linux servers, and of other apps under \`tolerated\`, leave out kinds of operation. Under \`tolerated\`, some have up to
 four times as many.
 
 In a third of its runs, \`mixture\` adds the scenario's repeating faults in the moments after one kind of rare event: an order or a membership change, a restart or an upgrade,
@@ -240,7 +240,7 @@ ${Object.entries(strategies)
 
 ### Profiles
 
-For Go roles and executables, \`mixture\` divides the seeds among the profiles whose preconditions hold, in proportion to their weights. A pass counts the runs of each, and \`--strategy\` can name one.
+For Linux servers, \`mixture\` divides the seeds among the profiles whose preconditions hold, in proportion to their weights. A pass counts the runs of each, and \`--strategy\` can name one.
 Profiles choose the targets, times and durations of the faults of \`tolerated\` themselves, and no outage of theirs is longer than \`longest-outage\`. A run has at most 3,000 operations, unless the workload has more.
 
 | profile | weight | needs | its runs have |

@@ -21,6 +21,6 @@ export function diskModel({ disk }: ScenarioFile, world: World, report: Report):
 export function firstStart({ start }: ScenarioFile, world: World, report: Report): Pick<Scenario, "start"> {
   if (start === undefined || world.isLive === true) return {};
   if (world.hasCompleteServers !== true)
-    report(["start"], "does-not-go-together", "only Go servers and executables can have a warm start; remove the key", "key");
+    report(["start"], "does-not-go-together", "only Linux servers can have a warm start; remove the key", "key");
   return { start };
 }

@@ -28,7 +28,7 @@ export const old = doc(
     images: imagesSchema.describe("Other archives of images.").optional(),
     program: doc(z.string(), "Another program.", "./node-v1.mjs").optional(),
     options: doc(settings, "The options that differ.").optional(),
-    args: doc(argumentList, "The arguments of a program, if they differ.").optional(),
+    args: doc(argumentList, "The arguments of a Maelstrom node, if they differ.").optional(),
     env: doc(settings, "The environment variables that differ.").optional(),
   }),
   "Tests an upgrade: servers start with this version, and the rest of the scenario describes the new one. See docs/guides/upgrades.md.",

@@ -17,14 +17,20 @@ const onlyForApps = "only the files of an app can be damaged; remove it";
 export function compileArguments(written: ScenarioFile["args"], { runs }: World, report: Report): Pick<Scenario, "args"> {
   if (written === undefined) return {};
   const instead = runs === "app" ? "write `args` in the role, in the app's file" : "write `options` instead";
-  if (runs !== "program") report(["args"], "does-not-go-together", `only a program takes arguments here; ${instead}`, "key");
+  if (runs !== "program")
+    report(["args"], "does-not-go-together", `only a Maelstrom node takes arguments here; ${instead}`, "key");
   return { args: written.map(String) };
 }
 
 /** Reports these keys where they do not apply. Returns the note that the program has changed, if it has. */
 export function readProgramKeys(file: ScenarioFile, { runs, programHash }: World, report: Report): readonly string[] {
   if (runs === "protocol" && file["program-hash"] !== undefined)
-    report(["program-hash"], "does-not-go-together", "this key describes a program, and the scenario has none; remove it", "key");
+    report(
+      ["program-hash"],
+      "does-not-go-together",
+      "this key describes a Maelstrom node's program, and the scenario has none; remove it",
+      "key",
+    );
   for (const [i, feature] of (file.supports ?? []).entries()) {
     const usual = runs === "protocol" ? forProtocols[feature] : undefined;
     const problem = feature === "damaged-files" && runs !== "app" ? onlyForApps : usual;

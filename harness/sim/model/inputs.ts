@@ -4,7 +4,7 @@
 export interface RunInputs {
   /** The model name of the real processor. */
   readonly processor: string;
-  /** The path of each program outside the project, by its name in the app file. A program sees that path. */
+  /** The path of each executable outside the project, by its name in the app file. A program sees that path. */
   readonly programs?: Readonly<Record<string, string>> | undefined;
   /** The hash of each real file that was read, by its path on the simulated machine. A path that ends with a slash stands for a folder's files. */
   readonly files: Readonly<Record<string, string>>;

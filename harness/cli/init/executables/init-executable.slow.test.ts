@@ -38,7 +38,7 @@ it("leads a Cargo project from its build to a verdict", async () => {
   for (const name of ["Cargo.toml", "src"])
     cpSync(join(import.meta.dirname, "../../../../scenarios/live/rust", name), join(cargo.folder, name), { recursive: true });
   cargo.write("src/bin/admin.rs", "fn main() {}");
-  expect(await cargo.init()).toMatch(/also has these programs: \w+;/);
+  expect(await cargo.init()).toMatch(/also has these executables: \w+;/);
   const said = await cargo.init("--app", "counter");
   expect(await cargo.runOnce("counter")).toEqual({ status: 3, said: expect.stringContaining("run: cargo build --bin counter") });
   cargo.build(said);

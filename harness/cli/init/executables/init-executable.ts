@@ -46,7 +46,7 @@ export function initBuiltProgram(project: string): Started | undefined {
   return writeFiles(project, chosen, [
     ...(others.length === 0
       ? []
-      : [`note: the project also has these programs: ${others.join(" ")}; for one of them: ${init} --app NAME`]),
+      : [`note: the project also has these executables: ${others.join(" ")}; for one of them: ${init} --app NAME`]),
     `note: to find races in a web app that keeps its data in a database: ${init} --command "COMMAND {port}"`,
   ]);
 }
@@ -105,7 +105,7 @@ export function initNamedExecutable(project: string, named: string): Started | u
   if (findExecutable(named, project) !== undefined) return writeFiles(project, { ...plain, executable: named });
   if (programs.length === 0) return undefined;
   throw new UsageError(
-    `--app ${named}: expected a program of this project or on the PATH, found neither; choose one of ${programs.map(({ name }) => name).join(", ")}`,
+    `--app ${named}: expected an executable of this project or on the PATH, found neither; choose one of ${programs.map(({ name }) => name).join(", ")}`,
     "init",
   );
 }

@@ -1,4 +1,4 @@
-/** The disk from which the node of a Go role or an executable starts: the role's files, the node's `config`, and what the role's `setup` makes of them. */
+/** The disk from which a Linux server starts: the role's files, the node's `config`, and what the role's `setup` makes of them. */
 
 import { createHash } from "node:crypto";
 import { posix } from "node:path";

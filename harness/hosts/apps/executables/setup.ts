@@ -1,4 +1,4 @@
-/** Runs the `setup` of a Go role or an executable: on the node's disk, in a simulation of its own without faults and without other nodes. */
+/** Runs the `setup` of a Linux server: on the node's disk, in a simulation of its own without faults and without other nodes. */
 
 import { basename } from "node:path/posix";
 import type { Context, NodeId } from "../../../protocol.ts";

@@ -1,6 +1,6 @@
 /**
  * Chooses the Linux of a run by its format. This folder has the behaviour of earlier formats as subclasses, so that the rest of the
- * kernel describes only the present one. Go roles were the only Linux programs in format 4.
+ * kernel describes only the present one. In format 4, every Linux server ran a Go package.
  */
 
 import type { Legacy } from "../../../compat/formats.ts";
