@@ -118,11 +118,15 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
       scenario.explicit?.plan ??
       found(seed) ??
       timed(maintained(aimed(prepared, reaimed(plans.plan(seed), seed), seed), seed), seed),
-    brokenSetUp: (seed) => (shared.bySize?.get(sizeOf(scenarioOfSeed(scenario, seed))) ?? shared).startUp?.brokenSetUp,
+    // A dry run of the start alone says nothing about operations, so the whole one is made now.
+    brokenSetUp: () => {
+      if (world.hasCompleteServers !== true || shared.startUp === undefined) return undefined;
+      return shared.startUp.brokenSetUp ?? singleDryRun().startUp.brokenSetUp;
+    },
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   if (scenario.fewest !== undefined)
-    return { ...prepared, plan: plansBySize(scenario, catalogue, shared), covered: () => undefined };
+    return { ...prepared, ...plansBySize(scenario, catalogue, shared), covered: () => undefined };
   const reruns = rerunsOf(withoutPlantedBug(prepared), record);
   const generate = planGenerator(scenario, catalogue, reruns);
   const dryRunOf =
@@ -194,17 +198,18 @@ function sizeOf({ servers, clients }: Scenario): string {
 }
 
 /** Faults are generated for a cluster, so each size has plans of its own. */
-function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared["plan"] {
+function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Pick<Prepared, "plan" | "brokenSetUp"> {
   shared.bySize ??= new Map();
   const { bySize } = shared;
   const prepared = new Map<string, Prepared>();
-  return (seed) => {
+  const preparedOf = (seed: number): Prepared => {
     const generated = scenarioOfSeed(scenario, seed);
     const size = sizeOf(generated);
     if (!bySize.has(size)) bySize.set(size, {});
     if (!prepared.has(size)) prepared.set(size, prepareSharing(generated, catalogue, bySize.get(size)!));
-    return prepared.get(size)!.plan(seed);
+    return prepared.get(size)!;
   };
+  return { plan: (seed) => preparedOf(seed).plan(seed), brokenSetUp: (seed) => preparedOf(seed).brokenSetUp?.(seed) };
 }
 
 /** Not where a strategy chose its faults from a dry run of the very plan. */

@@ -21,7 +21,7 @@ export interface Prepared extends Setup {
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
   /** The plan of a seed: generated, or the explicit one. */
   plan(seed: number): Plan;
-  /** `Recording.brokenSetUp` of the dry run that `plan` has made for this seed. */
+  /** `Recording.brokenSetUp` of this seed's dry run, which it may have to make. Call it after `plan`. */
   brokenSetUp?(seed: number): readonly string[] | undefined;
   /** How much of all schedules these runs are, where the strategy knows. */
   covered(baseSeed: number, runs: number): string | undefined;

@@ -13,7 +13,7 @@ const introduction = `# System calls
 
 <!-- Generated from the tables in harness/hosts/ by \`npm run docs\`. -->
 
-This page lists what the [simulated machine](machine.md#linux-programs) offers to Linux servers, and how it differs from Linux.
+This page lists what the [simulated machine](machine.md#linux-servers) offers to Linux servers, and how it differs from Linux.
 
 | support | meaning |
 |---|---|

@@ -35,6 +35,8 @@ it("stops under a strategy whose dry run is only the start", async () => {
   const { said, status } = await campaign("--strategy", "random");
   expect(said).toMatch(/stopped after the first run: the app never got ready.*unknown option/);
   expect(status).toBe(3);
+  defineServer([]);
+  expect(await campaign("--strategy", "random")).toEqual({ status: 3, said: expect.stringContaining("no operation succeeded") });
 });
 
 it("stops if no operation succeeds without faults, until that is corrected", async () => {

@@ -111,7 +111,7 @@ describe.skipIf(unsupportedPlatform() !== undefined)("an executable", () => {
       scenarioOf(`${usual}, ${plainly}`, "env: { CERTIFICATE: server.pem }", `date: ${date}`, ...lines);
     expect(await expectRun(on("2030-06-02"), 0, "1 as expected")).not.toContain("warning");
     await expectRun(on("2041-01-01"), 3, /never got ready.*certificate has expired/);
-    await expectRun(on("2041-01-01", "strategy: random"), 1, "contract is violated");
+    await expectRun(on("2041-01-01", "expect: { violation: contract }"), 0, "contract is violated");
     expect(read("reports/ids-1/counterexample.yaml")).toMatch(/^date: "?2041-01-01/m);
   });
 
