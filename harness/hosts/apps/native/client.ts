@@ -45,6 +45,7 @@ export class NativeClientMachine extends Machine<LineProcess> {
     const onTransmit: MachineOptions["onTransmit"] = (to, segment) => this.contacts.onTransmit(to, segment);
     super(ctx as Context, { ...own.machine, isClient: true, isExternal: true, launch, onTransmit, onExit: refuseEarlyEnd });
     this.own = own;
+    own.readiness.diagnosis.watch(this);
     this.client = new LineClient(ctx, {
       policy: own.policy,
       clients: own.clients,

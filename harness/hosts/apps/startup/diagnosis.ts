@@ -13,12 +13,13 @@ const maxErrorLength = 400;
 export class Diagnosis {
   /** By client. */
   private readonly responses = new Map<NodeId, LastResponse>();
-  private readonly servers = new Map<NodeId, { readonly machine: Machine; readonly output: LastLines }>();
+  private readonly nodes = new Map<NodeId, { readonly machine: Machine; readonly output: LastLines }>();
 
+  /** Keeps the output of a server, or of a client that is a program. */
   watch(machine: Machine): void {
     const output = new LastLines();
     machine.onLine = (line) => output.add(line);
-    this.servers.set(machine.id, { machine, output });
+    this.nodes.set(machine.id, { machine, output });
   }
 
   responseOf(client: NodeId): LastResponse {
@@ -31,7 +32,7 @@ export class Diagnosis {
   explain(recording: Recording, isReady: boolean, mask: Mask = (text) => text): string[] | undefined {
     const problem = problemOf(recording, isReady);
     if (problem === undefined) return undefined;
-    return [mask(problem), ...this.clientLines(recording, mask), ...this.serverLines(mask)];
+    return [mask(problem), ...this.clientLines(recording, mask), ...this.outputLines(mask)];
   }
 
   private clientLines({ history }: Recording, mask: Mask): string[] {
@@ -44,12 +45,13 @@ export class Diagnosis {
     return lines;
   }
 
-  /** Servers with the same output share their lines. */
-  private serverLines(mask: Mask): string[] {
+  /** Nodes with the same output share their lines. Silent clients are left out. */
+  private outputLines(mask: Mask): string[] {
     const byOutput = new Map<string, NodeId[]>();
-    for (const [id, { machine, output }] of this.servers) {
+    for (const [id, { machine, output }] of this.nodes) {
       if (machine.ctx.spares.includes(id)) continue;
       const key = output.select(mask).join("\n");
+      if (key === "" && !machine.ctx.servers.includes(id)) continue;
       byOutput.set(key, [...(byOutput.get(key) ?? []), id]);
     }
     return [...byOutput].flatMap(([output, ids]) => {
