@@ -109,6 +109,12 @@ export const systems: Readonly<Record<string, System>> = {
     ),
     borrows: ["scenarios/live/zookeeper/session.ts"],
   },
+  "jgroups-raft": {
+    install: fromMaven("org.jgroups:jgroups-raft", [], []),
+    borrows: ["harness/dev/corpus/systems/common/exchange.ts"],
+    // Without the first option, each JVM would generate the code that joins strings when it starts.
+    build: ["javac -XDstringConcat=inline -cp release/* -d bin Records.java", "cp stack.xml bin"],
+  },
   valkey: { install: fromCondaForge("valkey-server"), borrows: ["scenarios/live/redis-sentinel/resp.ts"] },
   meilisearch: { install: fromCondaForge("meilisearch") },
 

@@ -4,12 +4,12 @@ import { lookup } from "node:dns/promises";
 import { type Asked, defineApp } from "seedquake/app";
 import { send } from "./resp.ts";
 
-const port = 6379;
+export const port = 6379;
 const slots = 16_384;
 const firstSlotOf = (index: number): number => Math.ceil((index * slots) / 3);
 
 /** Follows one redirection. */
-async function route(server: string, command: string, signal: AbortSignal): Promise<unknown> {
+export async function route(server: string, command: string, signal: AbortSignal): Promise<unknown> {
   return send(server, port, command, signal).catch((error: Error) => {
     const owner = /^MOVED \d+ (.+):/.exec(error.message)?.[1];
     if (owner === undefined) throw error;

@@ -1,0 +1,18 @@
+title: a server cannot start after a power cut that follows its vote
+system: jgroups-raft
+origin: released
+tier: full
+setAside: false
+faulty: { version: "1.1.4.Final" }
+general:
+  extends: records.yaml
+aimed:
+  description: jgroups-raft starts again after a power cut
+  app: ./records.app.ts
+  start: first
+  workload: { records: { operations: 5, within: 1s } }
+  faults: [{ power-cut: all, at: 500ms, back-after: 100ms }]
+  runs: 10
+symptom: '^starts'
+evidence: '"main" java\.io\.EOFException'
+story: ['loses power', 'metadata\.raft']
