@@ -119,7 +119,7 @@ describe("faults", () => {
     const faults = [
       { [fault]: "tester", at: "1s..9s", "back-after": "10ms", ...(fault !== "terminate" && { between: "handlers" }) },
     ];
-    await expectResult(check({ tester }, { commands: { within: "10s" }, faults, runs: 6, reach: ["a driver is killed"] }), 0);
+    await expectResult(check({ tester }, { commands: { within: "10s" }, faults, runs: 18, reach: ["a driver is killed"] }), 0);
   });
 
   it("excuse a driver that stops on a disk error, but not the final command", async () => {
