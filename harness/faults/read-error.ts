@@ -4,7 +4,7 @@ import { diskFault } from "./disk-fault.ts";
 
 export const readError = diskFault({
   word: "read-error",
-  doc: "Every read from a node's disk fails. A node that does not catch the error dies and is restarted until it can read. Writes work.",
+  doc: "Every read from a node's disk fails, but an app can still read a cached file. A node that does not catch the error dies and is restarted until it can read. Writes work.",
   effect: "a read failed",
   traits: { failsCalls: "reads" },
   whose: "whose reads fail",

@@ -1,5 +1,6 @@
 /** Why a run went wrong: a headline, the few events that led there with what they changed, and what the correct code does. */
 
+import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
 import type { Words } from "../reporter.ts";
@@ -44,7 +45,13 @@ export function causeOf(
   const chosen = app?.steps ?? sliceSteps(run, words, { operations, stall, isMinimal, correct: correctRun });
   const departure = correctRun && findDeparture(correctRun, run);
   const { race, difference } = app ?? {};
-  const remarks = [versionsSentence(run) ?? difference?.sentence, diskModelSentence(run), missingStateSentence(run.states)];
+  const needsOthers = hasServers && isMinimal && run.nearest?.change.kind === "without-fault" && faultCount(run.plan) > 1;
+  const remarks = [
+    versionsSentence(run) ?? difference?.sentence,
+    needsOthers && "The failure needs every other fault too.",
+    diskModelSentence(run),
+    missingStateSentence(run.states),
+  ];
   const nearest = remarks.filter(Boolean).join(" ") || undefined;
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;

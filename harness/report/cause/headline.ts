@@ -4,7 +4,7 @@ import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
-import { formatData, formatRoughDuration, visible } from "../words/text.ts";
+import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
 
 export interface Headline {
   readonly sentence: string;
@@ -81,9 +81,6 @@ function contradictionHeadline(
     ...(earlier.length === 0 ? [] : [`${describeGap(culprit, before, earlier.length)} ${joinPhrases(earlier)}`]),
     ...(together.length === 0 ? [] : [`at the same time ${joinPhrases(together)}`]),
   ];
-  if (clauses.length > 0)
-    return { sentence: `${said}${hasExpected ? ":" : ", although"} ${clauses.join("; ")}.`, operations: [culprit, ...others] };
-  // The response is wrong on its own. The writes completed before it show what it should have been.
   const done = run.history.filter(
     (operation) =>
       operation.outcome === "ok" &&
@@ -91,6 +88,17 @@ function contradictionHeadline(
       words.model?.partition?.(operation.input) === words.model?.partition?.(culprit.input) &&
       words.model?.readOnly?.(operation.input, operation.output) !== true,
   );
+  if (clauses.length > 0) {
+    // The checker keeps only the operations that prove the contradiction, and these need not add up to the expected response.
+    const unlisted = done.filter((operation) => !others.includes(operation)).length;
+    const isPartial = run.activity !== undefined && hasExpected && earlier.length > 1 && unlisted > 0;
+    const rest = isPartial ? ` This leaves out ${count(unlisted, "other acknowledged update")}.` : "";
+    return {
+      sentence: `${said}${hasExpected ? ":" : ", although"} ${clauses.join("; ")}.${rest}`,
+      operations: [culprit, ...others],
+    };
+  }
+  // The response is wrong on its own. The writes completed before it show what it should have been.
   const twice = describeDuplicate(run.history, culprit);
   if (twice !== undefined) return { sentence: `${said}: ${twice}.`, operations: [culprit, ...done.slice(-maxNamed)] };
   const last = mergeEqualPhrases(done.slice(-maxNamed), phrase);

@@ -51,12 +51,13 @@ function changeText(trace: Trace, record: TraceRecord): string | undefined {
 }
 
 /** A crash soon after a rename may fall between the files of one update. */
-function earlierRename(trace: Trace, last: TraceRecord): string[] {
+function earlierRename(trace: Trace, last: TraceRecord, losses: readonly Loss[]): string[] {
   for (const record of before(trace, last)) {
     if (record.atUs < last.atUs - recentUs || record.kind === "crash") break;
     if (record.kind !== "write" || record.change?.call !== "rename") continue;
     // A rename between directories has two records.
     if (last.kind === "write" && last.change?.from === record.change.from) continue;
+    if (losses.slice(0, max.paths).some(({ records }) => records.includes(record))) break;
     return [`it had renamed ${changedPaths(record.change)} at ${ms(record.atUs)} ms`];
   }
   return [];
@@ -74,7 +75,7 @@ function placeLines(trace: Trace, crash: Crash, losses: readonly Loss[]): string
     if (change === undefined) continue;
     const callers = stackText(record.stack);
     const when = record.atUs === crash.atUs ? "" : `, at ${ms(record.atUs)} ms`;
-    return [`after ${change}${callers === "" ? "" : ` in ${callers}`}${when}`, ...earlierRename(trace, record), ...lines];
+    return [`after ${change}${callers === "" ? "" : ` in ${callers}`}${when}`, ...earlierRename(trace, record, losses), ...lines];
   }
   return lines;
 }

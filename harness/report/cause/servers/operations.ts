@@ -2,7 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import { eventWords, type OperationWords } from "../../words/events.ts";
-import { cut, wordsOf } from "../../words/text.ts";
+import { cut, formatData, wordsOf } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { type Clue, stepAt } from "./clue.ts";
@@ -65,6 +65,9 @@ export function requestSteps(
   const times = [...faults.map(({ atUs }) => atUs), ...moments.map(({ toUs }) => toUs)];
   return moments.flatMap(({ fromUs, toUs, operation }) => {
     if (!times.some((atUs) => fromUs < atUs && atUs < toUs)) return [];
+    // No other step has the outcome of an operation with which a stall began.
+    if (operation !== undefined && operation.outcome !== "ok" && run.violation!.check === "liveness")
+      return clueOf(run, words, operation).map(({ step }) => step);
     const request = run.trace.find((record) => record.kind === "invoke" && record.op === operation?.id);
     return request === undefined ? [] : [stepAt(request, cut(eventWords(request, words).text, longest), "operation")];
   });
@@ -78,8 +81,15 @@ export function rankOtherOperations(run: TracedRun, words: OperationWords, focus
     [...wordsOf(words.asked(one.id))].filter((word) => namedWords.has(word)).length +
     4 * nearness(focus, one.invokedAtUs, Math.min(endOf(one), focus.toUs));
   const planned = new Set(run.plan.operations.map(({ id }) => id));
+  // The final reads may share one result among them, as those that drain a queue do.
+  const complementsFinalRead = ({ input, outcome, output }: RecordedOperation): boolean =>
+    outcome === "ok" &&
+    named.some(
+      (one) =>
+        !planned.has(one.id) && one.outcome === "ok" && one.input.f === input.f && formatData(one.output) !== formatData(output),
+    );
   return run.history
-    .filter((one) => planned.has(one.id) && !named.includes(one))
+    .filter((one) => (planned.has(one.id) || complementsFinalRead(one)) && !named.includes(one))
     .sort((a, b) => scoreOf(b) - scoreOf(a))
     .flatMap((one) => clueOf(run, words, one));
 }

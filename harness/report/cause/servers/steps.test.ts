@@ -54,6 +54,8 @@ function storyText(records: readonly Fields[], usual: readonly string[] = [], fi
         input: input as Op,
         outcome,
         output,
+        invoked: atUs,
+        returned: returnedAtUs,
         invokedAtUs: atUs,
         returnedAtUs,
       };
@@ -438,4 +440,32 @@ it("does not list what the machine logs for a fault as the output of a server", 
   const lines = ["the connection with c1 breaks", "fatal: reset by c1"].map((line) => ({ ...log(line), cause: 1 }));
   const violation = { check: "starts", code: "cannot-start", atUs: 900_000, sentence: "", data: { node: "kv1" } };
   expect(storyText([order, ...lines], [], { violation })).toContain("kv1 printed last:\n  fatal: reset by c1\n");
+});
+
+it("shows the other final reads that returned something else", () => {
+  const records = [...operation("d1", "drain", "5,6"), ...operation("d2", "drain", "none"), ...operation("d3", "drain", "none")];
+  const fields = { judgements: [{ check: "watches", evidence: { core: [2] } }], plan: { operations: [], faults: [] } };
+  expect(storyText(records, [], fields).match(/drain -> [^ ]+/g)).toEqual(["drain -> 5,6,", "drain -> none,"]);
+});
+
+it("gives the outcome of each operation with which a stall began", () => {
+  const by = (node: string, op: string, f: string) => ({ ...invoke(op, f), node });
+  const error = (node: string, op: string) => ({ kind: "return", node, op, outcome: "info", reason: "EIO" });
+  const records = [by("c1", "o1", "put"), by("c2", "o2", "cas"), error("c1", "o1"), error("c2", "o2")];
+  const violation = { check: "liveness", atUs: 900_000, sentence: "" };
+  expect(storyText([...records, by("c1", "o3", "get"), by("c2", "o4", "get")], [], { violation })).toContain(
+    "cas -> unknown: EIO",
+  );
+});
+
+it("says that the operations of a headline are not all that the expected response includes", () => {
+  const records = [...many(3, (i) => operation(`o${i}`, `add${i}`)), ...operation("r", "read", 1)];
+  const violation = { family: "linearizable", check: "linearizable", atUs: 150_000, sentence: "" };
+  const textWith = (core: number[]) =>
+    storyText(records, [], {
+      violation,
+      judgements: [{ check: "linearizable", evidence: { model: "counter", core, culprit: 3, expected: [3] } }],
+    });
+  expect(textWith([1, 2, 3]).replace(/\s+/g, " ")).toContain("This leaves out 1 other acknowledged update.");
+  expect(textWith([0, 1, 2, 3])).not.toContain("leaves");
 });
