@@ -12,6 +12,6 @@ aimed:
   app: ./records.app.ts
   workload: { records: { operations: 60, within: 6s } }
   faults: [{ partition: likely-leader, clients: keep, at: 1s, for: 5s }]
-  runs: 5
+  runs: 20
 symptom: '^records-kept: lost'
 story: ['partition']

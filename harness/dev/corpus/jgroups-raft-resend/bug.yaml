@@ -16,6 +16,6 @@ aimed:
     - { partition: raft2, at: 5s, for: 4s }
   runs: 5
 symptom: '^liveness'
-# Not the stall of jgroups-raft-term, in which both followers know no leader.
-evidence: '^(?!.*(\(asking raft\d\) error \S+ there is currently no leader.*){2})'
+# This excludes the stall of jgroups-raft-term.
+evidence: '^(?!.*got \d\d+ times: \(asking raft\d\) error \S+ there is currently no leader)'
 story: ['partition']

@@ -3,9 +3,18 @@ system: jgroups-raft
 origin: released
 tier: full
 setAside: false
-faulty: { version: "1.1.4.Final", env: { MAX_LOG_SIZE: "40" } }
+faulty: { version: "1.1.4.Final" }
 general:
   extends: records.yaml
+  env: { MAX_LOG_SIZE: "40" }
+aimed:
+  description: jgroups-raft starts again after a kill
+  app: ./records.app.ts
+  env: { MAX_LOG_SIZE: "100" }
+  workload: { records: { operations: 60, within: 1s } }
+  faults:
+    - { kill: any, before: { step: "raft: write state_snapshot.raft after create state_snapshot.raft" }, back-after: 100ms }
+  runs: 20
 symptom: '^starts'
 evidence: 'ByteArrayDataInputStream\.readInt'
 story: ['state_snapshot\.raft']

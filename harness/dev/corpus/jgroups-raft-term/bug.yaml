@@ -17,6 +17,6 @@ aimed:
     - { partition: [[raft1], [raft2], [raft3]], at: 16s, for: 14s }
   runs: 3
 symptom: '^liveness'
-# Both followers know no leader.
-evidence: '(\(asking raft\d\) error \S+ there is currently no leader.*){2}'
+# One follower keeps responding that there is no leader.
+evidence: 'got \d\d+ times: \(asking raft\d\) error \S+ there is currently no leader'
 story: ['partition']
