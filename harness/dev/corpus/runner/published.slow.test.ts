@@ -11,10 +11,9 @@ import { replays, runForStory } from "./stories.ts";
 const options = { seconds: Number.POSITIVE_INFINITY, bail: true, firstSeed: 1 };
 
 it.each([
-  // The crashes of seed 2 give MariaDB another failure, which its option does not correct; see docs/internals/corpus.md.
-  { name: "mariadb", runs: 5, correctedRuns: 1 },
-  { name: "postgresql", runs: 60, correctedRuns: 2 },
-])("finds and replays the bug of $name, and not in the corrected release", async ({ name, runs, correctedRuns }) => {
+  { name: "mariadb", runs: 5 },
+  { name: "postgresql", runs: 60 },
+])("finds and replays the bug of $name, and not in the corrected release", async ({ name, runs }) => {
   const build = openBuild(checkout);
   const bug = readBug(name);
   const { found, others } = await search(build, bug, "faulty", { ...options, runs });
@@ -24,6 +23,11 @@ it.each([
   const { failure } = await runForStory(build, project, { seed: found[0]!.seed });
   expect(await replays(build, project, failure!)).toBe(true);
 
-  const corrected = await search(build, bug, "corrected", { ...options, runs: correctedRuns });
-  expect(corrected).toMatchObject({ runs: correctedRuns, found: [], others: [], unknown: 0 });
+  const corrected = await search(build, bug, "corrected", { ...options, runs: 2 });
+  expect(corrected).toMatchObject({ runs: 2, found: [], unknown: 0 });
+  // The power cuts of seed 2 give some builds of MariaDB a dirty write, which is another bug; see docs/internals/corpus.md.
+  const unexplained = corrected.others.filter(
+    ({ seed, violation }) => !(name === "mariadb" && seed === 2 && /\bG0:/.test(violation)),
+  );
+  expect(unexplained).toEqual([]);
 });
