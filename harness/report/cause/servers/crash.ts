@@ -1,10 +1,11 @@
 /** Describes a kill or a power cut of a server: the call that it interrupted, and each path that it lost with the line that wrote it. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { parseLogLine } from "../../../text/log-lines.ts";
 import { type RecordOf, withoutImportPath } from "../../words/events.ts";
 import { ms, visible } from "../../words/text.ts";
 import { durationText } from "../faults/crash.ts";
-import { changedPaths, type Loss, lossesOf, lossList, lossText } from "./losses.ts";
+import { changedPaths, type Loss, lossesNamedIn, lossesOf, lossList, lossText } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
 type Trace = readonly TraceRecord[];
@@ -95,10 +96,24 @@ function delayedText(trace: Trace, crash: Crash): string {
   return lines.size === 0 ? "" : ` while a goroutine is delayed at ${[...lines].slice(0, max.callers).join(" and ")}`;
 }
 
+/** If there are too many to describe, those come first that the server names in an error before its next crash. */
+function orderedLosses(trace: Trace, crash: Crash): Loss[] {
+  const losses = lossesOf(trace, crash);
+  if (losses.length <= max.paths) return losses;
+  const errors: string[] = [];
+  for (let i = crash.n; i < trace.length; i++) {
+    const record = trace[i]!;
+    if (record.node !== crash.node) continue;
+    if (record.kind === "crash") break;
+    if (record.kind === "log" && parseLogLine(record.message).level === "error") errors.push(record.message);
+  }
+  return [...new Set([...lossesNamedIn(errors.join("\n"), losses), ...losses])];
+}
+
 /** Without `isFull`, it is one sentence that leaves out the code. */
 export function describeServerCrash(trace: Trace, crash: Crash, isFull: boolean): { text: string; details: string[] } {
   const { how, why } = crash;
-  const losses = lossesOf(trace, crash);
+  const losses = orderedLosses(trace, crash);
   const stop = how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how];
   const text = `${stop}${delayedText(trace, crash)}${durationText(trace, crash)}`;
   if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses)}`, details: [] };

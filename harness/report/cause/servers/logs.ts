@@ -8,13 +8,14 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { restartPattern } from "../../../text/log-lines.ts";
 import { hasFlood } from "../../words/floods.ts";
-import { cut, visible, wordsOf } from "../../words/text.ts";
+import { cut, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { stepAt } from "./clue.ts";
 import { decreasedCounters } from "./counters.ts";
 import { distanceUs, type Focus, nearness, numbersIn } from "./focus.ts";
 import { type Line, serverLines } from "./log-lines.ts";
+import { lossesNamedIn } from "./losses.ts";
 
 const weights = { error: 3, rare: 2.5, warning: 2, decrease: 2, value: 1.5, unknown: 1 } as const;
 /** With fewer passing runs, it means little that they lack a line. */
@@ -158,8 +159,7 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
 
 /** Whether the last output of a failed server names a file that this crash has damaged. */
 function namesLoss(printed: string, crash: TraceRecord): boolean {
-  const words = wordsOf(printed.replaceAll("/", " "));
-  return crash.kind === "crash" && (crash.losses ?? []).some(({ path }) => words.has(path.slice(path.lastIndexOf("/") + 1)));
+  return crash.kind === "crash" && lossesNamedIn(printed, crash.losses ?? []).length > 0;
 }
 
 interface WeighedLine {

@@ -1,9 +1,9 @@
-/** Describes what a power cut has lost. The disk names the lost records, so nothing here is inferred from the names of files. */
+/** Describes what a power cut has lost. The disk names the lost records, so no loss is inferred from the names of files. */
 
 import type { NameChange, PathLoss } from "../../../sim/model/servers.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type RecordOf, shortSite } from "../../words/events.ts";
-import { count, ms, visible } from "../../words/text.ts";
+import { count, ms, visible, wordsOf } from "../../words/text.ts";
 import { ownFrames } from "./stacks.ts";
 
 type Trace = readonly TraceRecord[];
@@ -36,6 +36,12 @@ export function lossesOf(trace: Trace, crash: Crash): Loss[] {
   return losses
     .filter(({ what, records }) => what !== "back" || !renames.has(records[0]))
     .sort((a, b) => severityOf(a) - severityOf(b) || sinceUs(a) - sinceUs(b));
+}
+
+/** The losses whose file name is a word of this output. */
+export function lossesNamedIn<T extends { readonly path: string }>(output: string, losses: readonly T[]): T[] {
+  const words = wordsOf(output.replaceAll("/", " "));
+  return losses.filter(({ path }) => words.has(path.slice(path.lastIndexOf("/") + 1)));
 }
 
 /** Whether it tore a write, or lost something that the program had left unsynced for a while, and not only what it was just writing. */

@@ -281,6 +281,18 @@ it("tells a torn write before removed files that are back, and the last change w
   ]);
 });
 
+it("begins a long list of lost files with the one that the restarted server names in an error", () => {
+  const losses = [..."abcdefg"].map((name) => ({ path: `/data/${name}.db`, what: "lost", record: name, bytes: 9 }));
+  const lines = story([
+    log("ERROR cannot read d.db"),
+    ...crash("cut", { losses }),
+    log("INFO opened e.db"),
+    log("ERROR cannot read f.db", "kv2"),
+    log("[ERROR] the file './g.db' is too short"),
+  ]);
+  expect(lines.join("\n").match(/(?<=wrote 9 bytes to \/data\/)\w/g)).toEqual(["g", "a", "b"]);
+});
+
 it("blames a stall on the server that the waiting client asks, and shows its last success", () => {
   const request = { ...respond, node: "c1", to: "kv1" };
   const stray = { kind: "deliver", node: "kv2", from: "c2", tcp: "data", channel: "message", message: {} };
