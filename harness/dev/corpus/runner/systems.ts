@@ -95,6 +95,8 @@ export const systems: Readonly<Record<string, System>> = {
   pysyncobj: { install: fromPypi("pysyncobj") },
   postgresql: { install: fromCondaForge("postgresql"), needsClients: true },
   mariadb: { install: fromDebian("mariadb-server-core"), needsClients: true },
+  // It needs the package mariadb-server of Debian 12.
+  galera: { needsClients: true },
   mongodb: { install: fromCondaForge("mongodb"), needsClients: true },
   zookeeper: {
     install: fromMaven(

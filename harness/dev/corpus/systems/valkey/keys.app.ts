@@ -7,7 +7,7 @@ import { send } from "./resp.ts";
 const keys = new Set<string>();
 
 /** Every server is asked, and all but the slot's owner refuse. */
-async function migrate(key: string, { servers, signal }: Asked): Promise<void> {
+export async function migrate(key: string, { servers, signal }: Asked): Promise<void> {
   const target = servers[Math.floor(Math.random() * servers.length)]!;
   const id = await send(target, port, "CLUSTER MYID", signal);
   const slot = await send(target, port, `CLUSTER KEYSLOT ${key}`, signal);
