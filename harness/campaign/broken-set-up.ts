@@ -9,12 +9,12 @@ import type { Run } from "../run/run.ts";
 /** Sets `Run.brokenSetUp`, and leaves the verdict as it is, so that the seed replays. */
 export function markBrokenSetUp(prepared: Prepared, run: Run): Run {
   if (run.verdict === "valid" || run.operations.ok > 0) return run;
-  const brokenSetUp = prepared.brokenSetUp?.(run.seed);
-  if (brokenSetUp === undefined) return run;
   // A crash, a failed assertion, a broken invariant and an expected violation keep their own reports.
   const { violation } = run;
   const isFinding = violation !== undefined && violation.check !== "liveness" && violation.code !== "error-exit";
-  return isFinding || prepared.scenario.expect.kind === "violation" ? run : { ...run, brokenSetUp };
+  if (isFinding || prepared.scenario.expect.kind === "violation") return run;
+  const brokenSetUp = prepared.brokenSetUp?.(run.seed);
+  return brokenSetUp === undefined ? run : { ...run, brokenSetUp };
 }
 
 /** What the campaign counts for a marked run: no verdict, and so nothing to shrink. */

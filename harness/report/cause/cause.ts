@@ -48,7 +48,7 @@ export function causeOf(
   const needsOthers = hasServers && isMinimal && run.nearest?.change.kind === "without-fault" && faultCount(run.plan) > 1;
   const remarks = [
     versionsSentence(run) ?? difference?.sentence,
-    needsOthers && "The failure needs every other fault too.",
+    needsOthers && "Removing any one of the faults makes this failure disappear.",
     diskModelSentence(run),
     missingStateSentence(run.states),
   ];

@@ -92,7 +92,7 @@ function contradictionHeadline(
     // The checker keeps only the operations that prove the contradiction, and these need not add up to the expected response.
     const unlisted = done.filter((operation) => !others.includes(operation)).length;
     const isPartial = run.activity !== undefined && hasExpected && earlier.length > 1 && unlisted > 0;
-    const rest = isPartial ? ` This leaves out ${count(unlisted, "other acknowledged update")}.` : "";
+    const rest = isPartial ? ` At least ${count(unlisted, "other operation")} had also been acknowledged.` : "";
     return {
       sentence: `${said}${hasExpected ? ":" : ", although"} ${clauses.join("; ")}.${rest}`,
       operations: [culprit, ...others],

@@ -478,6 +478,6 @@ it("says that the operations of a headline are not all that the expected respons
       violation,
       judgements: [{ check: "linearizable", evidence: { model: "counter", core, culprit: 3, expected: [3] } }],
     });
-  expect(textWith([1, 2, 3]).replace(/\s+/g, " ")).toContain("This leaves out 1 other acknowledged update.");
-  expect(textWith([0, 1, 2, 3])).not.toContain("leaves");
+  expect(textWith([1, 2, 3]).replace(/\s+/g, " ")).toContain("At least 1 other operation had also been acknowledged.");
+  expect(textWith([0, 1, 2, 3])).not.toContain("least");
 });
