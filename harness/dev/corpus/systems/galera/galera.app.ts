@@ -53,6 +53,7 @@ export default defineApp({
       }),
     },
   },
+  doesNotTolerate: ["terminate"],
   async ready({ servers, signal }) {
     for (const server of servers) await query(server, "create table if not exists records (id int primary key)", signal);
   },

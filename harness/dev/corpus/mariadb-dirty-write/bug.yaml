@@ -1,0 +1,10 @@
+title: a dirty write after a power cut has lost a page that was written during a sync
+system: mariadb
+origin: released
+tier: full
+setAside: false
+faulty: { version: "10.11", env: { OPTIONS: --innodb-snapshot-isolation=ON } }
+general:
+  extends: mariadb.yaml
+symptom: '\bG0:'
+story: ['loses power']

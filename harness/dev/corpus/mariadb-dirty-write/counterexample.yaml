@@ -1,0 +1,623 @@
+# snapshot-isolation is violated: G0: c3's "txn read k25, append k26 3271, read k26 -> k25 = [2950, 2980, 3040, 3041, 3042, 3131], k26 = [3300, 3271]" comes before c6's "txn append k26 3300, append k26 3301, append k26 3302", because c6's txn appended 3301 to k26 after c3's txn appended 3271 to k26. c6's txn comes before c3's txn, because c3's txn appended 3271 to k26 after c6's txn appended 3300 to k26.
+format: 6
+description: "MariaDB's REPEATABLE READ is snapshot isolation"
+app: "./mariadb.app.ts"
+env: { OPTIONS: "--innodb-snapshot-isolation=ON" }
+nodes: [db]
+clients: { names: [c1, c2, c3, c4, c5, c6, c7, c8, c9, c10], target: any, try: 2s, timeout: 2s, retry: false }
+workload:
+  list-append: { writes-per-key: 16, operations: 300, within: 2s, keys: 3, steps: 4 }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: warm
+settle: 20s
+check: [snapshot-isolation]
+expect: valid
+seed: 2
+heal: 2.16s
+faults:
+  - { name: tolerated-kill-all.2, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 601.46ms }, for: 4.158ms }
+  - { name: tolerated-kill-all.4, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.251643s }, for: 7.182ms }
+  - { name: tolerated-kill.1, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 337.746ms }, for: 7.162ms }
+  - { name: tolerated-power-cut-all.5, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.587792s }, for: 9.103ms }
+  - { name: tolerated-power-cut-mid-send.3, power-cut: db, clients: reset, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.024831s }, for: 2.486ms }
+plan:
+  - { id: o1, client: c3, at: 161.247ms, f: txn, value: [[r, k1, null], [append, k1, 11], [append, k2, 12], [append, k2, 13]] }
+  - { id: o2, client: c3, at: 167.779ms, f: txn, value: [[append, k2, 20], [append, k2, 21]] }
+  - { id: o3, client: c9, at: 169.159ms, f: txn, value: [[append, k2, 30], [r, k2, null], [r, k2, null]] }
+  - { id: o4, client: c8, at: 170.635ms, f: txn, value: [[append, k2, 40], [append, k2, 41]] }
+  - { id: o5, client: c2, at: 172.677ms, f: txn, value: [[append, k3, 50], [append, k2, 51], [append, k2, 52], [r, k3, null]] }
+  - { id: o6, client: c6, at: 173.076ms, f: txn, value: [[r, k2, null]] }
+  - { id: o7, client: c4, at: 173.175ms, f: txn, value: [[r, k3, null], [r, k2, null]] }
+  - { id: o8, client: c2, at: 173.434ms, f: txn, value: [[r, k2, null], [append, k2, 81], [r, k3, null]] }
+  - { id: o9, client: c6, at: 179.4ms, f: txn, value: [[append, k2, 90], [append, k1, 91]] }
+  - { id: o10, client: c8, at: 181.73ms, f: txn, value: [[append, k1, 100], [r, k2, null], [append, k2, 102], [append, k2, 103]] }
+  - { id: o11, client: c8, at: 190.195ms, f: txn, value: [[append, k3, 110], [append, k1, 111], [append, k1, 112]] }
+  - { id: o12, client: c10, at: 190.369ms, f: txn, value: [[r, k3, null], [append, k1, 121]] }
+  - { id: o13, client: c4, at: 195.335ms, f: txn, value: [[append, k2, 130]] }
+  - { id: o14, client: c4, at: 195.889ms, f: txn, value: [[append, k1, 140], [append, k3, 141]] }
+  - { id: o15, client: c9, at: 207.693ms, f: txn, value: [[r, k3, null], [append, k3, 151], [r, k2, null], [r, k1, null]] }
+  - { id: o16, client: c10, at: 210.222ms, f: txn, value: [[r, k1, null]] }
+  - { id: o17, client: c4, at: 211.697ms, f: txn, value: [[append, k1, 170], [r, k2, null], [append, k3, 172], [append, k2, 173]] }
+  - { id: o18, client: c5, at: 212.719ms, f: txn, value: [[r, k3, null], [append, k1, 181], [append, k1, 182]] }
+  - { id: o19, client: c10, at: 220.445ms, f: txn, value: [[r, k3, null], [append, k2, 191], [append, k1, 192]] }
+  - { id: o20, client: c10, at: 222.163ms, f: txn, value: [[r, k3, null]] }
+  - { id: o21, client: c3, at: 226.081ms, f: txn, value: [[r, k1, null], [append, k3, 211]] }
+  - { id: o22, client: c4, at: 228.509ms, f: txn, value: [[append, k1, 220], [r, k4, null], [r, k4, null], [append, k4, 223]] }
+  - { id: o23, client: c4, at: 230.718ms, f: txn, value: [[r, k4, null]] }
+  - { id: o24, client: c7, at: 236.629ms, f: txn, value: [[append, k3, 240]] }
+  - { id: o25, client: c1, at: 238.207ms, f: txn, value: [[r, k3, null]] }
+  - { id: o26, client: c10, at: 238.443ms, f: txn, value: [[r, k4, null], [r, k1, null]] }
+  - { id: o27, client: c7, at: 243.423ms, f: txn, value: [[r, k1, null], [append, k4, 271], [append, k3, 272], [append, k4, 273]] }
+  - { id: o28, client: c7, at: 243.776ms, f: txn, value: [[r, k3, null]] }
+  - { id: o29, client: c1, at: 250.553ms, f: txn, value: [[append, k4, 290], [append, k3, 291]] }
+  - { id: o30, client: c9, at: 251.676ms, f: txn, value: [[r, k1, null], [append, k3, 301], [append, k4, 302], [r, k3, null]] }
+  - { id: o31, client: c1, at: 262.526ms, f: txn, value: [[r, k4, null], [append, k1, 311], [append, k4, 312], [append, k3, 313]] }
+  - { id: o32, client: c9, at: 263.902ms, f: txn, value: [[append, k4, 320], [r, k4, null], [append, k3, 322], [append, k1, 323]] }
+  - { id: o33, client: c8, at: 271.271ms, f: txn, value: [[r, k4, null], [append, k3, 331], [r, k4, null], [append, k4, 333]] }
+  - { id: o34, client: c7, at: 271.454ms, f: txn, value: [[r, k1, null], [r, k3, null]] }
+  - { id: o35, client: c6, at: 273.624ms, f: txn, value: [[append, k3, 350], [r, k1, null], [r, k4, null], [r, k4, null]] }
+  - { id: o36, client: c10, at: 276.723ms, f: txn, value: [[r, k4, null], [append, k3, 361], [r, k1, null], [r, k4, null]] }
+  - { id: o37, client: c2, at: 278.403ms, f: txn, value: [[append, k4, 370], [append, k1, 371], [r, k3, null]] }
+  - { id: o38, client: c8, at: 278.986ms, f: txn, value: [[append, k3, 380]] }
+  - { id: o39, client: c1, at: 290.043ms, f: txn, value: [[append, k5, 390], [append, k1, 391], [append, k5, 392]] }
+  - { id: o40, client: c8, at: 292.004ms, f: txn, value: [[r, k4, null], [r, k4, null], [append, k5, 402]] }
+  - { id: o41, client: c10, at: 299.081ms, f: txn, value: [[r, k4, null], [r, k4, null], [r, k6, null]] }
+  - { id: o42, client: c1, at: 306.113ms, f: txn, value: [[r, k4, null], [r, k6, null]] }
+  - { id: o43, client: c3, at: 307.431ms, f: txn, value: [[append, k5, 430], [append, k5, 431], [append, k6, 432]] }
+  - { id: o44, client: c5, at: 310.175ms, f: txn, value: [[r, k6, null], [append, k4, 441]] }
+  - { id: o45, client: c5, at: 313.668ms, f: txn, value: [[r, k4, null]] }
+  - { id: o46, client: c3, at: 315.494ms, f: txn, value: [[append, k5, 460], [r, k5, null], [r, k6, null]] }
+  - { id: o47, client: c4, at: 319.388ms, f: txn, value: [[append, k6, 470]] }
+  - { id: o48, client: c3, at: 319.76ms, f: txn, value: [[r, k4, null], [r, k6, null], [append, k5, 482], [r, k4, null]] }
+  - { id: o49, client: c9, at: 320.713ms, f: txn, value: [[append, k6, 490], [append, k4, 491], [r, k5, null], [append, k6, 493]] }
+  - { id: o50, client: c2, at: 326.288ms, f: txn, value: [[r, k5, null], [r, k5, null], [r, k5, null]] }
+  - { id: o51, client: c5, at: 327.004ms, f: txn, value: [[append, k4, 510], [r, k6, null]] }
+  - { id: o52, client: c8, at: 334.814ms, f: txn, value: [[r, k4, null], [r, k4, null], [append, k6, 522]] }
+  - { id: o53, client: c7, at: 342.004ms, f: txn, value: [[r, k6, null], [r, k5, null], [r, k5, null], [append, k5, 533]] }
+  - { id: o54, client: c10, at: 346.7ms, f: txn, value: [[r, k6, null], [r, k6, null]] }
+  - { id: o55, client: c5, at: 348.983ms, f: txn, value: [[append, k4, 550]] }
+  - { id: o56, client: c4, at: 350.102ms, f: txn, value: [[r, k4, null]] }
+  - { id: o57, client: c1, at: 353.09ms, f: txn, value: [[r, k5, null], [r, k6, null]] }
+  - { id: o58, client: c6, at: 355.196ms, f: txn, value: [[r, k5, null], [append, k4, 581], [append, k6, 582], [append, k4, 583]] }
+  - { id: o59, client: c1, at: 355.939ms, f: txn, value: [[append, k4, 590], [r, k6, null], [append, k7, 592]] }
+  - { id: o60, client: c10, at: 366.784ms, f: txn, value: [[append, k6, 600]] }
+  - { id: o61, client: c7, at: 370.57ms, f: txn, value: [[append, k7, 610], [r, k5, null]] }
+  - { id: o62, client: c10, at: 371.776ms, f: txn, value: [[r, k7, null]] }
+  - { id: o63, client: c9, at: 374.709ms, f: txn, value: [[r, k6, null], [r, k5, null], [r, k5, null], [r, k6, null]] }
+  - { id: o64, client: c10, at: 388.365ms, f: txn, value: [[append, k5, 640]] }
+  - { id: o65, client: c1, at: 390.199ms, f: txn, value: [[r, k6, null]] }
+  - { id: o66, client: c10, at: 392.247ms, f: txn, value: [[append, k6, 660], [r, k6, null], [append, k7, 662], [append, k7, 663]] }
+  - { id: o67, client: c7, at: 402.543ms, f: txn, value: [[append, k5, 670]] }
+  - { id: o68, client: c2, at: 408.598ms, f: txn, value: [[r, k6, null]] }
+  - { id: o69, client: c2, at: 409.031ms, f: txn, value: [[append, k6, 690], [append, k7, 691], [append, k5, 692], [r, k5, null]] }
+  - { id: o70, client: c5, at: 414.637ms, f: txn, value: [[append, k5, 700]] }
+  - { id: o71, client: c9, at: 415.333ms, f: txn, value: [[r, k6, null], [r, k7, null], [append, k7, 712], [append, k7, 713]] }
+  - { id: o72, client: c4, at: 415.884ms, f: txn, value: [[append, k5, 720], [r, k5, null], [append, k7, 722]] }
+  - { id: o73, client: c9, at: 417.007ms, f: txn, value: [[r, k6, null], [r, k7, null]] }
+  - { id: o74, client: c6, at: 430.232ms, f: txn, value: [[append, k5, 740]] }
+  - { id: o75, client: c1, at: 430.73ms, f: txn, value: [[append, k6, 750], [append, k7, 751], [r, k6, null], [append, k6, 753]] }
+  - { id: o76, client: c3, at: 434.401ms, f: txn, value: [[r, k5, null]] }
+  - { id: o77, client: c8, at: 435.021ms, f: txn, value: [[append, k7, 770], [append, k7, 771], [r, k6, null], [append, k7, 773]] }
+  - { id: o78, client: c6, at: 439.212ms, f: txn, value: [[append, k5, 780]] }
+  - { id: o79, client: c3, at: 439.661ms, f: txn, value: [[append, k7, 790], [append, k6, 791]] }
+  - { id: o80, client: c4, at: 442.334ms, f: txn, value: [[r, k5, null], [append, k6, 801], [r, k7, null], [r, k6, null]] }
+  - { id: o81, client: c5, at: 447.786ms, f: txn, value: [[r, k6, null]] }
+  - { id: o82, client: c5, at: 449.401ms, f: txn, value: [[r, k6, null], [append, k5, 821]] }
+  - { id: o83, client: c2, at: 449.467ms, f: txn, value: [[append, k6, 830], [append, k6, 831], [r, k6, null], [append, k7, 833]] }
+  - { id: o84, client: c1, at: 455.851ms, f: txn, value: [[append, k7, 840]] }
+  - { id: o85, client: c7, at: 457.468ms, f: txn, value: [[append, k6, 850]] }
+  - { id: o86, client: c6, at: 457.752ms, f: txn, value: [[append, k8, 860], [r, k8, null]] }
+  - { id: o87, client: c7, at: 460.761ms, f: txn, value: [[append, k8, 870], [append, k8, 871]] }
+  - { id: o88, client: c7, at: 463.519ms, f: txn, value: [[append, k9, 880], [r, k9, null], [append, k9, 882]] }
+  - { id: o89, client: c5, at: 467.539ms, f: txn, value: [[append, k8, 890]] }
+  - { id: o90, client: c1, at: 468.268ms, f: txn, value: [[r, k8, null], [append, k9, 901], [r, k8, null], [append, k9, 903]] }
+  - { id: o91, client: c6, at: 473.377ms, f: txn, value: [[append, k7, 910]] }
+  - { id: o92, client: c10, at: 476.508ms, f: txn, value: [[r, k10, null]] }
+  - { id: o93, client: c7, at: 482.86ms, f: txn, value: [[append, k10, 930]] }
+  - { id: o94, client: c7, at: 487.783ms, f: txn, value: [[append, k9, 940]] }
+  - { id: o95, client: c10, at: 488.824ms, f: txn, value: [[r, k8, null], [r, k10, null], [r, k9, null]] }
+  - { id: o96, client: c1, at: 489.142ms, f: txn, value: [[append, k9, 960], [r, k8, null]] }
+  - { id: o97, client: c9, at: 490.27ms, f: txn, value: [[r, k8, null], [append, k9, 971], [r, k9, null]] }
+  - { id: o98, client: c6, at: 491.329ms, f: txn, value: [[r, k9, null], [r, k8, null], [append, k8, 982]] }
+  - { id: o99, client: c1, at: 493.266ms, f: txn, value: [[r, k9, null]] }
+  - { id: o100, client: c5, at: 493.959ms, f: txn, value: [[r, k8, null], [append, k8, 1001], [append, k8, 1002]] }
+  - { id: o101, client: c8, at: 496.496ms, f: txn, value: [[r, k8, null], [append, k9, 1011], [append, k10, 1012], [r, k9, null]] }
+  - { id: o102, client: c1, at: 498.561ms, f: txn, value: [[append, k10, 1020]] }
+  - { id: o103, client: c6, at: 499.409ms, f: txn, value: [[r, k8, null], [append, k9, 1031], [append, k8, 1032], [append, k9, 1033]] }
+  - { id: o104, client: c7, at: 501.393ms, f: txn, value: [[append, k10, 1040]] }
+  - { id: o105, client: c7, at: 502.267ms, f: txn, value: [[r, k8, null], [r, k9, null], [append, k10, 1052], [append, k8, 1053]] }
+  - { id: o106, client: c9, at: 511.864ms, f: txn, value: [[append, k10, 1060], [append, k8, 1061]] }
+  - { id: o107, client: c9, at: 512.171ms, f: txn, value: [[r, k8, null], [r, k8, null], [r, k10, null]] }
+  - { id: o108, client: c3, at: 512.306ms, f: txn, value: [[append, k9, 1080], [r, k9, null]] }
+  - { id: o109, client: c10, at: 517.533ms, f: txn, value: [[append, k10, 1090]] }
+  - { id: o110, client: c7, at: 521.365ms, f: txn, value: [[append, k10, 1100], [r, k9, null], [append, k8, 1102], [r, k9, null]] }
+  - { id: o111, client: c10, at: 521.385ms, f: txn, value: [[r, k10, null], [append, k8, 1111], [append, k8, 1112], [r, k8, null]] }
+  - { id: o112, client: c1, at: 529.414ms, f: txn, value: [[r, k10, null], [r, k10, null], [r, k10, null]] }
+  - { id: o113, client: c1, at: 537.199ms, f: txn, value: [[append, k10, 1130], [r, k8, null], [r, k10, null], [r, k9, null]] }
+  - { id: o114, client: c10, at: 538.609ms, f: txn, value: [[r, k9, null]] }
+  - { id: o115, client: c3, at: 541.451ms, f: txn, value: [[r, k9, null]] }
+  - { id: o116, client: c1, at: 541.786ms, f: txn, value: [[append, k10, 1160], [r, k8, null], [append, k9, 1162]] }
+  - { id: o117, client: c9, at: 542.521ms, f: txn, value: [[r, k10, null], [append, k8, 1171], [append, k10, 1172]] }
+  - { id: o118, client: c2, at: 543.159ms, f: txn, value: [[r, k9, null], [r, k9, null], [r, k9, null], [append, k9, 1183]] }
+  - { id: o119, client: c4, at: 545.905ms, f: txn, value: [[r, k10, null]] }
+  - { id: o120, client: c5, at: 546.326ms, f: txn, value: [[append, k10, 1200], [r, k10, null]] }
+  - { id: o121, client: c9, at: 550.147ms, f: txn, value: [[r, k10, null], [append, k10, 1211]] }
+  - { id: o122, client: c4, at: 550.533ms, f: txn, value: [[append, k9, 1220], [r, k8, null]] }
+  - { id: o123, client: c6, at: 551.702ms, f: txn, value: [[append, k9, 1230], [r, k9, null]] }
+  - { id: o124, client: c2, at: 552.135ms, f: txn, value: [[append, k9, 1240], [append, k10, 1241]] }
+  - { id: o125, client: c3, at: 553.461ms, f: txn, value: [[append, k11, 1250], [append, k10, 1251], [append, k10, 1252], [append, k11, 1253]] }
+  - { id: o126, client: c7, at: 558ms, f: txn, value: [[append, k8, 1260], [r, k11, null], [append, k8, 1262], [r, k12, null]] }
+  - { id: o127, client: c7, at: 558.489ms, f: txn, value: [[append, k13, 1270], [r, k11, null], [r, k11, null]] }
+  - { id: o128, client: c7, at: 559.02ms, f: txn, value: [[r, k13, null], [append, k13, 1281]] }
+  - { id: o129, client: c6, at: 562.086ms, f: txn, value: [[r, k11, null]] }
+  - { id: o130, client: c4, at: 563.36ms, f: txn, value: [[r, k12, null]] }
+  - { id: o131, client: c7, at: 566.416ms, f: txn, value: [[append, k11, 1310]] }
+  - { id: o132, client: c5, at: 569.451ms, f: txn, value: [[r, k12, null], [append, k12, 1321], [append, k11, 1322], [r, k12, null]] }
+  - { id: o133, client: c9, at: 572.427ms, f: txn, value: [[append, k12, 1330], [r, k11, null], [r, k12, null]] }
+  - { id: o134, client: c1, at: 572.97ms, f: txn, value: [[append, k11, 1340], [append, k11, 1341], [r, k13, null], [append, k11, 1343]] }
+  - { id: o135, client: c3, at: 575.154ms, f: txn, value: [[r, k11, null], [r, k12, null], [r, k13, null], [r, k11, null]] }
+  - { id: o136, client: c8, at: 576.034ms, f: txn, value: [[r, k13, null]] }
+  - { id: o137, client: c9, at: 580.327ms, f: txn, value: [[append, k13, 1370], [r, k12, null]] }
+  - { id: o138, client: c2, at: 582.171ms, f: txn, value: [[append, k11, 1380]] }
+  - { id: o139, client: c10, at: 590.429ms, f: txn, value: [[r, k13, null]] }
+  - { id: o140, client: c9, at: 596.537ms, f: txn, value: [[append, k13, 1400], [append, k11, 1401]] }
+  - { id: o141, client: c6, at: 596.913ms, f: txn, value: [[append, k12, 1410], [r, k13, null], [append, k11, 1412]] }
+  - { id: o142, client: c6, at: 602.607ms, f: txn, value: [[r, k12, null]] }
+  - { id: o143, client: c5, at: 603.362ms, f: txn, value: [[r, k12, null], [r, k13, null], [r, k12, null], [r, k11, null]] }
+  - { id: o144, client: c8, at: 604.55ms, f: txn, value: [[append, k11, 1440], [r, k11, null]] }
+  - { id: o145, client: c9, at: 612.306ms, f: txn, value: [[r, k11, null]] }
+  - { id: o146, client: c2, at: 614.56ms, f: txn, value: [[append, k13, 1460], [append, k11, 1461], [r, k13, null]] }
+  - { id: o147, client: c7, at: 614.639ms, f: txn, value: [[r, k12, null], [r, k11, null], [append, k11, 1472], [append, k11, 1473]] }
+  - { id: o148, client: c8, at: 617.388ms, f: txn, value: [[append, k13, 1480]] }
+  - { id: o149, client: c10, at: 617.488ms, f: txn, value: [[r, k12, null], [append, k13, 1491]] }
+  - { id: o150, client: c2, at: 618.999ms, f: txn, value: [[append, k12, 1500], [append, k13, 1501]] }
+  - { id: o151, client: c6, at: 619.079ms, f: txn, value: [[r, k11, null], [append, k12, 1511], [r, k11, null]] }
+  - { id: o152, client: c7, at: 622.691ms, f: txn, value: [[r, k13, null]] }
+  - { id: o153, client: c8, at: 622.858ms, f: txn, value: [[append, k12, 1530]] }
+  - { id: o154, client: c7, at: 637.163ms, f: txn, value: [[r, k11, null]] }
+  - { id: o155, client: c6, at: 644.948ms, f: txn, value: [[r, k12, null], [r, k12, null], [r, k13, null], [r, k11, null]] }
+  - { id: o156, client: c1, at: 645.923ms, f: txn, value: [[append, k13, 1560], [append, k12, 1561]] }
+  - { id: o157, client: c1, at: 646.155ms, f: txn, value: [[append, k13, 1570], [r, k11, null], [r, k13, null]] }
+  - { id: o158, client: c8, at: 654.804ms, f: txn, value: [[append, k13, 1580]] }
+  - { id: o159, client: c7, at: 655.938ms, f: txn, value: [[append, k12, 1590]] }
+  - { id: o160, client: c7, at: 657.828ms, f: txn, value: [[r, k13, null], [append, k11, 1601]] }
+  - { id: o161, client: c10, at: 659.159ms, f: txn, value: [[append, k13, 1610], [r, k12, null]] }
+  - { id: o162, client: c3, at: 659.169ms, f: txn, value: [[r, k12, null], [r, k12, null], [append, k11, 1622]] }
+  - { id: o163, client: c3, at: 661.374ms, f: txn, value: [[r, k14, null], [append, k14, 1631], [append, k13, 1632], [r, k14, null]] }
+  - { id: o164, client: c2, at: 666.269ms, f: txn, value: [[append, k13, 1640], [append, k12, 1641], [r, k13, null], [r, k13, null]] }
+  - { id: o165, client: c3, at: 668.768ms, f: txn, value: [[append, k12, 1650], [r, k14, null]] }
+  - { id: o166, client: c8, at: 677.349ms, f: txn, value: [[append, k12, 1660], [r, k14, null]] }
+  - { id: o167, client: c7, at: 680.23ms, f: txn, value: [[r, k12, null], [r, k13, null], [append, k12, 1672], [append, k14, 1673]] }
+  - { id: o168, client: c8, at: 681.055ms, f: txn, value: [[r, k14, null], [append, k12, 1681], [r, k14, null]] }
+  - { id: o169, client: c1, at: 689.165ms, f: txn, value: [[append, k12, 1690], [r, k14, null], [append, k12, 1692], [append, k14, 1693]] }
+  - { id: o170, client: c6, at: 691.792ms, f: txn, value: [[append, k13, 1700], [r, k12, null]] }
+  - { id: o171, client: c10, at: 699.224ms, f: txn, value: [[r, k13, null], [append, k12, 1711], [r, k15, null]] }
+  - { id: o172, client: c3, at: 699.366ms, f: txn, value: [[append, k15, 1720], [r, k14, null], [append, k15, 1722]] }
+  - { id: o173, client: c4, at: 700.198ms, f: txn, value: [[r, k15, null], [r, k14, null], [r, k14, null], [append, k13, 1733]] }
+  - { id: o174, client: c10, at: 701.014ms, f: txn, value: [[r, k14, null], [append, k16, 1741], [append, k15, 1742], [append, k14, 1743]] }
+  - { id: o175, client: c7, at: 701.798ms, f: txn, value: [[append, k14, 1750]] }
+  - { id: o176, client: c2, at: 705.923ms, f: txn, value: [[r, k16, null]] }
+  - { id: o177, client: c7, at: 708.176ms, f: txn, value: [[r, k16, null], [append, k16, 1771], [append, k16, 1772], [append, k15, 1773]] }
+  - { id: o178, client: c3, at: 713.728ms, f: txn, value: [[append, k14, 1780], [append, k15, 1781], [append, k15, 1782]] }
+  - { id: o179, client: c9, at: 714.913ms, f: txn, value: [[r, k15, null], [r, k14, null], [r, k15, null]] }
+  - { id: o180, client: c3, at: 722.615ms, f: txn, value: [[r, k15, null]] }
+  - { id: o181, client: c6, at: 731.765ms, f: txn, value: [[append, k15, 1810], [append, k16, 1811], [append, k16, 1812]] }
+  - { id: o182, client: c3, at: 737.367ms, f: txn, value: [[append, k16, 1820], [r, k15, null]] }
+  - { id: o183, client: c8, at: 749.837ms, f: txn, value: [[r, k14, null], [r, k16, null], [r, k14, null]] }
+  - { id: o184, client: c2, at: 750.795ms, f: txn, value: [[r, k14, null], [append, k14, 1841], [r, k14, null], [append, k14, 1843]] }
+  - { id: o185, client: c3, at: 753.001ms, f: txn, value: [[r, k16, null], [r, k15, null], [append, k14, 1852]] }
+  - { id: o186, client: c9, at: 757.283ms, f: txn, value: [[r, k14, null], [r, k15, null]] }
+  - { id: o187, client: c9, at: 765.333ms, f: txn, value: [[r, k16, null], [append, k16, 1871], [r, k16, null]] }
+  - { id: o188, client: c10, at: 768.861ms, f: txn, value: [[r, k15, null], [append, k14, 1881]] }
+  - { id: o189, client: c7, at: 773.81ms, f: txn, value: [[append, k16, 1890], [r, k16, null], [r, k15, null]] }
+  - { id: o190, client: c5, at: 774.865ms, f: txn, value: [[r, k15, null], [append, k16, 1901], [r, k15, null], [append, k15, 1903]] }
+  - { id: o191, client: c5, at: 779.795ms, f: txn, value: [[append, k16, 1910], [append, k15, 1911]] }
+  - { id: o192, client: c6, at: 780.98ms, f: txn, value: [[append, k15, 1920], [append, k15, 1921], [r, k14, null]] }
+  - { id: o193, client: c9, at: 782.298ms, f: txn, value: [[r, k14, null], [append, k16, 1931]] }
+  - { id: o194, client: c10, at: 786.017ms, f: txn, value: [[append, k16, 1940]] }
+  - { id: o195, client: c8, at: 786.026ms, f: txn, value: [[append, k16, 1950]] }
+  - { id: o196, client: c10, at: 789.761ms, f: txn, value: [[r, k14, null], [append, k15, 1961], [r, k15, null]] }
+  - { id: o197, client: c10, at: 792.321ms, f: txn, value: [[r, k16, null], [r, k15, null], [r, k15, null], [append, k16, 1973]] }
+  - { id: o198, client: c8, at: 796.424ms, f: txn, value: [[append, k16, 1980]] }
+  - { id: o199, client: c4, at: 803.447ms, f: txn, value: [[append, k16, 1990], [append, k15, 1991], [r, k14, null], [r, k17, null]] }
+  - { id: o200, client: c6, at: 807.464ms, f: txn, value: [[r, k14, null]] }
+  - { id: o201, client: c4, at: 811.829ms, f: txn, value: [[r, k14, null], [r, k14, null], [r, k17, null]] }
+  - { id: o202, client: c10, at: 818.689ms, f: txn, value: [[r, k14, null], [r, k14, null]] }
+  - { id: o203, client: c1, at: 820.479ms, f: txn, value: [[r, k14, null]] }
+  - { id: o204, client: c1, at: 822.908ms, f: txn, value: [[append, k14, 2040], [append, k15, 2041]] }
+  - { id: o205, client: c1, at: 824.182ms, f: txn, value: [[r, k14, null], [r, k14, null]] }
+  - { id: o206, client: c6, at: 825.52ms, f: txn, value: [[r, k14, null]] }
+  - { id: o207, client: c10, at: 825.99ms, f: txn, value: [[append, k15, 2070], [r, k15, null], [append, k14, 2072], [append, k15, 2073]] }
+  - { id: o208, client: c3, at: 830.118ms, f: txn, value: [[r, k17, null], [append, k14, 2081]] }
+  - { id: o209, client: c4, at: 831.62ms, f: txn, value: [[append, k14, 2090], [append, k14, 2091], [append, k14, 2092]] }
+  - { id: o210, client: c3, at: 832.638ms, f: txn, value: [[append, k17, 2100]] }
+  - { id: o211, client: c5, at: 834.286ms, f: txn, value: [[r, k19, null], [r, k19, null]] }
+  - { id: o212, client: c8, at: 837.626ms, f: txn, value: [[append, k17, 2120]] }
+  - { id: o213, client: c7, at: 844.27ms, f: txn, value: [[append, k18, 2130], [append, k19, 2131], [append, k18, 2132], [append, k17, 2133]] }
+  - { id: o214, client: c4, at: 844.908ms, f: txn, value: [[append, k17, 2140], [append, k17, 2141], [append, k18, 2142], [append, k19, 2143]] }
+  - { id: o215, client: c5, at: 845.317ms, f: txn, value: [[r, k17, null]] }
+  - { id: o216, client: c1, at: 847.058ms, f: txn, value: [[r, k17, null]] }
+  - { id: o217, client: c5, at: 849.563ms, f: txn, value: [[r, k17, null], [append, k17, 2171], [r, k18, null]] }
+  - { id: o218, client: c4, at: 851.169ms, f: txn, value: [[append, k19, 2180], [append, k19, 2181], [r, k18, null], [append, k17, 2183]] }
+  - { id: o219, client: c3, at: 852.478ms, f: txn, value: [[r, k17, null], [append, k19, 2191]] }
+  - { id: o220, client: c7, at: 854.234ms, f: txn, value: [[append, k19, 2200], [append, k17, 2201], [append, k19, 2202], [r, k17, null]] }
+  - { id: o221, client: c4, at: 857.118ms, f: txn, value: [[r, k19, null], [r, k17, null]] }
+  - { id: o222, client: c8, at: 857.7ms, f: txn, value: [[r, k19, null]] }
+  - { id: o223, client: c1, at: 862.871ms, f: txn, value: [[append, k17, 2230], [append, k19, 2231], [r, k18, null]] }
+  - { id: o224, client: c5, at: 867.833ms, f: txn, value: [[append, k17, 2240]] }
+  - { id: o225, client: c5, at: 888.834ms, f: txn, value: [[r, k19, null], [append, k19, 2251], [append, k17, 2252]] }
+  - { id: o226, client: c1, at: 899.083ms, f: txn, value: [[append, k18, 2260], [append, k17, 2261]] }
+  - { id: o227, client: c5, at: 899.929ms, f: txn, value: [[r, k18, null], [r, k18, null], [r, k17, null], [append, k17, 2273]] }
+  - { id: o228, client: c7, at: 902.832ms, f: txn, value: [[r, k17, null]] }
+  - { id: o229, client: c4, at: 909.225ms, f: txn, value: [[append, k18, 2290]] }
+  - { id: o230, client: c6, at: 913.761ms, f: txn, value: [[r, k17, null], [append, k18, 2301], [r, k19, null]] }
+  - { id: o231, client: c7, at: 919.738ms, f: txn, value: [[append, k18, 2310], [append, k18, 2311], [append, k19, 2312], [r, k17, null]] }
+  - { id: o232, client: c7, at: 924.317ms, f: txn, value: [[r, k17, null], [r, k17, null], [r, k18, null], [r, k19, null]] }
+  - { id: o233, client: c1, at: 925.097ms, f: txn, value: [[append, k19, 2330], [append, k18, 2331], [r, k19, null]] }
+  - { id: o234, client: c4, at: 928.842ms, f: txn, value: [[r, k18, null], [r, k19, null], [r, k17, null], [append, k18, 2343]] }
+  - { id: o235, client: c7, at: 934.336ms, f: txn, value: [[r, k17, null]] }
+  - { id: o236, client: c9, at: 937.185ms, f: txn, value: [[append, k17, 2360]] }
+  - { id: o237, client: c8, at: 944.04ms, f: txn, value: [[append, k18, 2370]] }
+  - { id: o238, client: c10, at: 951.971ms, f: txn, value: [[append, k17, 2380], [r, k19, null]] }
+  - { id: o239, client: c3, at: 954.668ms, f: txn, value: [[append, k17, 2390]] }
+  - { id: o240, client: c5, at: 955.662ms, f: txn, value: [[append, k19, 2400]] }
+  - { id: o241, client: c4, at: 955.896ms, f: txn, value: [[append, k18, 2410], [r, k19, null]] }
+  - { id: o242, client: c7, at: 957.312ms, f: txn, value: [[r, k18, null], [append, k19, 2421], [r, k19, null]] }
+  - { id: o243, client: c7, at: 964.945ms, f: txn, value: [[r, k20, null], [r, k19, null], [append, k18, 2432], [r, k19, null]] }
+  - { id: o244, client: c10, at: 967.157ms, f: txn, value: [[r, k20, null], [r, k19, null], [r, k20, null]] }
+  - { id: o245, client: c6, at: 967.295ms, f: txn, value: [[r, k18, null], [r, k19, null], [append, k19, 2452]] }
+  - { id: o246, client: c4, at: 970.881ms, f: txn, value: [[append, k18, 2460], [append, k18, 2461]] }
+  - { id: o247, client: c3, at: 971.264ms, f: txn, value: [[append, k19, 2470], [append, k18, 2471], [r, k20, null], [r, k21, null]] }
+  - { id: o248, client: c1, at: 987.814ms, f: txn, value: [[r, k19, null], [append, k21, 2481]] }
+  - { id: o249, client: c10, at: 989.104ms, f: txn, value: [[append, k20, 2490], [append, k19, 2491], [r, k21, null], [r, k20, null]] }
+  - { id: o250, client: c7, at: 992.565ms, f: txn, value: [[append, k20, 2500], [r, k20, null], [r, k21, null]] }
+  - { id: o251, client: c10, at: 992.623ms, f: txn, value: [[append, k21, 2510], [append, k22, 2511]] }
+  - { id: o252, client: c4, at: 995.98ms, f: txn, value: [[append, k20, 2520], [r, k20, null], [r, k20, null]] }
+  - { id: o253, client: c9, at: 996.722ms, f: txn, value: [[r, k21, null], [append, k22, 2531]] }
+  - { id: o254, client: c5, at: 999.425ms, f: txn, value: [[r, k22, null], [append, k20, 2541], [append, k20, 2542], [append, k21, 2543]] }
+  - { id: o255, client: c7, at: 1.006317s, f: txn, value: [[r, k21, null], [append, k21, 2551], [append, k20, 2552]] }
+  - { id: o256, client: c8, at: 1.010859s, f: txn, value: [[append, k20, 2560], [append, k22, 2561]] }
+  - { id: o257, client: c5, at: 1.017216s, f: txn, value: [[append, k22, 2570], [r, k21, null], [r, k22, null], [r, k20, null]] }
+  - { id: o258, client: c8, at: 1.01725s, f: txn, value: [[r, k21, null], [r, k21, null], [r, k22, null], [append, k22, 2583]] }
+  - { id: o259, client: c10, at: 1.02291s, f: txn, value: [[r, k20, null], [append, k21, 2591]] }
+  - { id: o260, client: c6, at: 1.023589s, f: txn, value: [[append, k20, 2600], [r, k22, null], [append, k21, 2602], [r, k20, null]] }
+  - { id: o261, client: c2, at: 1.026587s, f: txn, value: [[r, k20, null], [append, k21, 2611], [r, k22, null]] }
+  - { id: o262, client: c10, at: 1.029335s, f: txn, value: [[r, k22, null], [append, k22, 2621], [append, k22, 2622], [r, k21, null]] }
+  - { id: o263, client: c5, at: 1.033597s, f: txn, value: [[append, k21, 2630], [r, k20, null], [r, k22, null], [append, k22, 2633]] }
+  - { id: o264, client: c8, at: 1.036562s, f: txn, value: [[append, k22, 2640]] }
+  - { id: o265, client: c1, at: 1.038848s, f: txn, value: [[r, k21, null]] }
+  - { id: o266, client: c9, at: 1.04036s, f: txn, value: [[r, k21, null], [r, k21, null], [append, k21, 2662]] }
+  - { id: o267, client: c2, at: 1.044734s, f: txn, value: [[r, k22, null], [append, k20, 2671]] }
+  - { id: o268, client: c10, at: 1.049736s, f: txn, value: [[r, k20, null], [r, k21, null], [r, k22, null]] }
+  - { id: o269, client: c3, at: 1.051824s, f: txn, value: [[r, k22, null], [r, k20, null]] }
+  - { id: o270, client: c9, at: 1.061463s, f: txn, value: [[append, k20, 2700], [r, k22, null], [append, k20, 2702], [r, k22, null]] }
+  - { id: o271, client: c10, at: 1.06914s, f: txn, value: [[r, k22, null], [append, k21, 2711], [r, k21, null], [r, k21, null]] }
+  - { id: o272, client: c1, at: 1.070503s, f: txn, value: [[r, k22, null]] }
+  - { id: o273, client: c9, at: 1.07117s, f: txn, value: [[r, k21, null], [append, k22, 2731], [r, k20, null]] }
+  - { id: o274, client: c9, at: 1.071201s, f: txn, value: [[r, k22, null]] }
+  - { id: o275, client: c4, at: 1.072071s, f: txn, value: [[append, k22, 2750], [append, k22, 2751], [r, k22, null], [r, k21, null]] }
+  - { id: o276, client: c2, at: 1.074669s, f: txn, value: [[r, k22, null]] }
+  - { id: o277, client: c8, at: 1.078058s, f: txn, value: [[r, k22, null]] }
+  - { id: o278, client: c7, at: 1.07945s, f: txn, value: [[r, k22, null], [r, k20, null], [append, k22, 2782]] }
+  - { id: o279, client: c9, at: 1.079661s, f: txn, value: [[r, k22, null], [append, k20, 2791], [append, k22, 2792]] }
+  - { id: o280, client: c9, at: 1.083319s, f: txn, value: [[append, k21, 2800], [append, k21, 2801], [r, k22, null], [r, k20, null]] }
+  - { id: o281, client: c5, at: 1.08867s, f: txn, value: [[r, k21, null], [r, k21, null], [append, k21, 2812], [r, k20, null]] }
+  - { id: o282, client: c9, at: 1.102975s, f: txn, value: [[append, k20, 2820], [append, k20, 2821]] }
+  - { id: o283, client: c4, at: 1.103858s, f: txn, value: [[append, k22, 2830], [r, k21, null], [r, k20, null], [append, k21, 2833]] }
+  - { id: o284, client: c9, at: 1.104008s, f: txn, value: [[append, k20, 2840], [r, k22, null]] }
+  - { id: o285, client: c9, at: 1.108977s, f: txn, value: [[r, k22, null], [r, k22, null], [append, k22, 2852]] }
+  - { id: o286, client: c10, at: 1.113438s, f: txn, value: [[append, k23, 2860], [append, k21, 2861], [r, k20, null], [r, k21, null]] }
+  - { id: o287, client: c5, at: 1.116203s, f: txn, value: [[append, k21, 2870], [r, k20, null], [r, k23, null], [append, k23, 2873]] }
+  - { id: o288, client: c6, at: 1.11753s, f: txn, value: [[r, k23, null]] }
+  - { id: o289, client: c4, at: 1.123554s, f: txn, value: [[append, k24, 2890]] }
+  - { id: o290, client: c2, at: 1.12557s, f: txn, value: [[r, k20, null]] }
+  - { id: o291, client: c10, at: 1.130628s, f: txn, value: [[append, k23, 2910], [append, k23, 2911]] }
+  - { id: o292, client: c9, at: 1.130951s, f: txn, value: [[append, k23, 2920], [append, k24, 2921], [r, k20, null], [r, k24, null]] }
+  - { id: o293, client: c1, at: 1.13793s, f: txn, value: [[r, k24, null], [r, k24, null], [append, k20, 2932], [r, k24, null]] }
+  - { id: o294, client: c1, at: 1.138325s, f: txn, value: [[append, k25, 2940]] }
+  - { id: o295, client: c6, at: 1.138922s, f: txn, value: [[append, k25, 2950], [append, k24, 2951]] }
+  - { id: o296, client: c1, at: 1.143932s, f: txn, value: [[r, k25, null], [r, k25, null]] }
+  - { id: o297, client: c2, at: 1.145935s, f: txn, value: [[append, k24, 2970], [append, k23, 2971], [r, k23, null], [append, k23, 2973]] }
+  - { id: o298, client: c2, at: 1.146709s, f: txn, value: [[append, k25, 2980]] }
+  - { id: o299, client: c2, at: 1.147834s, f: txn, value: [[append, k23, 2990], [append, k23, 2991], [r, k23, null]] }
+  - { id: o300, client: c2, at: 1.150043s, f: txn, value: [[append, k23, 3000]] }
+  - { id: o301, client: c8, at: 1.15624s, f: txn, value: [[r, k24, null], [r, k24, null], [append, k23, 3012]] }
+  - { id: o302, client: c5, at: 1.164268s, f: txn, value: [[r, k24, null]] }
+  - { id: o303, client: c7, at: 1.165189s, f: txn, value: [[r, k24, null], [r, k24, null], [r, k23, null]] }
+  - { id: o304, client: c3, at: 1.165644s, f: txn, value: [[append, k25, 3040], [append, k25, 3041], [append, k25, 3042]] }
+  - { id: o305, client: c1, at: 1.175289s, f: txn, value: [[append, k23, 3050]] }
+  - { id: o306, client: c3, at: 1.178692s, f: txn, value: [[r, k25, null]] }
+  - { id: o307, client: c1, at: 1.188345s, f: txn, value: [[append, k24, 3070], [append, k23, 3071], [r, k23, null], [r, k24, null]] }
+  - { id: o308, client: c10, at: 1.189088s, f: txn, value: [[append, k23, 3080], [r, k24, null], [r, k25, null], [r, k25, null]] }
+  - { id: o309, client: c2, at: 1.192627s, f: txn, value: [[append, k23, 3090], [append, k23, 3091], [r, k24, null]] }
+  - { id: o310, client: c6, at: 1.196354s, f: txn, value: [[r, k26, null], [r, k24, null]] }
+  - { id: o311, client: c4, at: 1.198122s, f: txn, value: [[append, k25, 3110], [r, k26, null], [r, k25, null]] }
+  - { id: o312, client: c5, at: 1.19924s, f: txn, value: [[r, k24, null], [append, k25, 3121], [append, k26, 3122], [r, k25, null]] }
+  - { id: o313, client: c6, at: 1.19949s, f: txn, value: [[r, k24, null], [append, k25, 3131]] }
+  - { id: o314, client: c10, at: 1.201003s, f: txn, value: [[append, k24, 3140]] }
+  - { id: o315, client: c2, at: 1.20146s, f: txn, value: [[r, k24, null], [append, k24, 3151], [append, k26, 3152], [r, k24, null]] }
+  - { id: o316, client: c6, at: 1.205995s, f: txn, value: [[r, k24, null], [r, k25, null], [append, k24, 3162], [r, k25, null]] }
+  - { id: o317, client: c4, at: 1.20682s, f: txn, value: [[append, k26, 3170], [append, k25, 3171]] }
+  - { id: o318, client: c8, at: 1.223936s, f: txn, value: [[r, k24, null], [r, k26, null], [append, k24, 3182], [append, k24, 3183]] }
+  - { id: o319, client: c2, at: 1.22574s, f: txn, value: [[append, k25, 3190], [append, k26, 3191], [r, k25, null]] }
+  - { id: o320, client: c9, at: 1.226839s, f: txn, value: [[r, k25, null], [append, k24, 3201], [r, k26, null], [r, k25, null]] }
+  - { id: o321, client: c8, at: 1.228122s, f: txn, value: [[append, k25, 3210], [r, k25, null], [append, k26, 3212], [append, k25, 3213]] }
+  - { id: o322, client: c1, at: 1.230841s, f: txn, value: [[append, k24, 3220], [append, k26, 3221], [append, k26, 3222]] }
+  - { id: o323, client: c7, at: 1.233791s, f: txn, value: [[r, k26, null], [append, k26, 3231]] }
+  - { id: o324, client: c9, at: 1.235926s, f: txn, value: [[r, k25, null], [append, k24, 3241], [append, k24, 3242]] }
+  - { id: o325, client: c5, at: 1.237841s, f: txn, value: [[append, k24, 3250], [append, k26, 3251], [append, k24, 3252]] }
+  - { id: o326, client: c3, at: 1.241125s, f: txn, value: [[r, k26, null], [append, k27, 3261]] }
+  - { id: o327, client: c3, at: 1.244789s, f: txn, value: [[r, k25, null], [append, k26, 3271], [r, k26, null]] }
+  - { id: o328, client: c10, at: 1.25219s, f: txn, value: [[r, k26, null], [r, k25, null], [append, k27, 3282]] }
+  - { id: o329, client: c5, at: 1.2526s, f: txn, value: [[r, k27, null], [r, k27, null], [r, k27, null]] }
+  - { id: o330, client: c6, at: 1.258438s, f: txn, value: [[append, k26, 3300], [append, k26, 3301], [append, k26, 3302]] }
+  - { id: o331, client: c9, at: 1.259907s, f: txn, value: [[append, k26, 3310]] }
+  - { id: o332, client: c2, at: 1.264035s, f: txn, value: [[r, k26, null]] }
+  - { id: o333, client: c9, at: 1.275527s, f: txn, value: [[append, k26, 3330]] }
+  - { id: o334, client: c9, at: 1.277149s, f: txn, value: [[r, k25, null], [r, k25, null], [append, k26, 3342]] }
+  - { id: o335, client: c2, at: 1.291135s, f: txn, value: [[r, k28, null], [r, k25, null]] }
+  - { id: o336, client: c3, at: 1.300843s, f: txn, value: [[append, k25, 3360], [r, k25, null], [append, k25, 3362]] }
+  - { id: o337, client: c1, at: 1.302648s, f: txn, value: [[append, k25, 3370]] }
+  - { id: o338, client: c6, at: 1.302681s, f: txn, value: [[append, k28, 3380], [append, k28, 3381]] }
+  - { id: o339, client: c1, at: 1.309893s, f: txn, value: [[r, k29, null], [append, k28, 3391], [append, k29, 3392]] }
+  - { id: o340, client: c6, at: 1.310983s, f: txn, value: [[r, k29, null]] }
+  - { id: o341, client: c7, at: 1.312901s, f: txn, value: [[r, k27, null]] }
+  - { id: o342, client: c8, at: 1.314368s, f: txn, value: [[append, k27, 3420], [r, k29, null], [r, k28, null]] }
+  - { id: o343, client: c1, at: 1.31771s, f: txn, value: [[r, k27, null], [append, k28, 3431], [append, k27, 3432], [append, k28, 3433]] }
+  - { id: o344, client: c1, at: 1.317863s, f: txn, value: [[append, k29, 3440], [r, k29, null], [r, k27, null], [r, k28, null]] }
+  - { id: o345, client: c6, at: 1.322594s, f: txn, value: [[append, k28, 3450], [r, k29, null]] }
+  - { id: o346, client: c9, at: 1.322724s, f: txn, value: [[r, k27, null], [append, k28, 3461]] }
+  - { id: o347, client: c9, at: 1.324828s, f: txn, value: [[r, k27, null]] }
+  - { id: o348, client: c9, at: 1.329634s, f: txn, value: [[append, k29, 3480]] }
+  - { id: o349, client: c9, at: 1.329816s, f: txn, value: [[r, k29, null], [append, k28, 3491], [r, k27, null]] }
+  - { id: o350, client: c6, at: 1.333497s, f: txn, value: [[r, k28, null]] }
+  - { id: o351, client: c10, at: 1.349559s, f: txn, value: [[append, k29, 3510], [r, k28, null]] }
+  - { id: o352, client: c3, at: 1.353411s, f: txn, value: [[append, k28, 3520], [append, k28, 3521], [r, k28, null], [r, k27, null]] }
+  - { id: o353, client: c10, at: 1.353449s, f: txn, value: [[append, k27, 3530], [append, k28, 3531], [r, k29, null]] }
+  - { id: o354, client: c8, at: 1.356929s, f: txn, value: [[r, k27, null], [append, k28, 3541]] }
+  - { id: o355, client: c8, at: 1.357983s, f: txn, value: [[append, k29, 3550], [append, k28, 3551], [r, k28, null]] }
+  - { id: o356, client: c4, at: 1.358048s, f: txn, value: [[append, k28, 3560], [r, k28, null], [append, k27, 3562], [append, k27, 3563]] }
+  - { id: o357, client: c2, at: 1.362231s, f: txn, value: [[r, k27, null]] }
+  - { id: o358, client: c1, at: 1.362547s, f: txn, value: [[append, k29, 3580], [append, k29, 3581], [append, k28, 3582], [append, k27, 3583]] }
+  - { id: o359, client: c7, at: 1.363706s, f: txn, value: [[r, k28, null], [append, k27, 3591], [append, k29, 3592]] }
+  - { id: o360, client: c8, at: 1.369607s, f: txn, value: [[append, k29, 3600], [append, k27, 3601]] }
+  - { id: o361, client: c2, at: 1.370831s, f: txn, value: [[r, k28, null], [append, k29, 3611], [append, k27, 3612], [append, k28, 3613]] }
+  - { id: o362, client: c4, at: 1.371156s, f: txn, value: [[append, k27, 3620], [r, k29, null], [append, k30, 3622], [append, k27, 3623]] }
+  - { id: o363, client: c6, at: 1.375844s, f: txn, value: [[append, k27, 3630], [append, k27, 3631], [r, k29, null], [r, k27, null]] }
+  - { id: o364, client: c3, at: 1.381808s, f: txn, value: [[append, k27, 3640], [r, k31, null]] }
+  - { id: o365, client: c5, at: 1.383011s, f: txn, value: [[r, k31, null], [r, k31, null], [r, k29, null]] }
+  - { id: o366, client: c8, at: 1.383625s, f: txn, value: [[r, k29, null]] }
+  - { id: o367, client: c2, at: 1.385932s, f: txn, value: [[r, k29, null], [r, k29, null], [r, k30, null], [append, k30, 3673]] }
+  - { id: o368, client: c4, at: 1.387826s, f: txn, value: [[r, k30, null]] }
+  - { id: o369, client: c8, at: 1.390833s, f: txn, value: [[r, k29, null], [append, k29, 3691]] }
+  - { id: o370, client: c6, at: 1.400481s, f: txn, value: [[append, k29, 3700]] }
+  - { id: o371, client: c4, at: 1.401579s, f: txn, value: [[r, k29, null], [r, k30, null], [r, k31, null], [append, k30, 3713]] }
+  - { id: o372, client: c10, at: 1.405986s, f: txn, value: [[r, k31, null], [r, k29, null], [r, k29, null], [r, k29, null]] }
+  - { id: o373, client: c5, at: 1.413832s, f: txn, value: [[append, k30, 3730], [r, k30, null]] }
+  - { id: o374, client: c2, at: 1.425775s, f: txn, value: [[append, k30, 3740], [append, k30, 3741], [append, k30, 3742], [append, k31, 3743]] }
+  - { id: o375, client: c5, at: 1.435536s, f: txn, value: [[append, k30, 3750], [r, k30, null]] }
+  - { id: o376, client: c1, at: 1.438403s, f: txn, value: [[r, k29, null], [r, k31, null], [r, k31, null], [append, k30, 3763]] }
+  - { id: o377, client: c5, at: 1.441591s, f: txn, value: [[r, k30, null], [append, k31, 3771], [append, k30, 3772]] }
+  - { id: o378, client: c9, at: 1.444519s, f: txn, value: [[append, k30, 3780], [append, k31, 3781]] }
+  - { id: o379, client: c6, at: 1.452348s, f: txn, value: [[r, k31, null], [append, k29, 3791]] }
+  - { id: o380, client: c4, at: 1.457399s, f: txn, value: [[append, k31, 3800], [append, k29, 3801], [append, k29, 3802], [append, k30, 3803]] }
+  - { id: o381, client: c4, at: 1.459178s, f: txn, value: [[r, k30, null], [r, k30, null], [r, k30, null], [append, k30, 3813]] }
+  - { id: o382, client: c7, at: 1.465971s, f: txn, value: [[append, k31, 3820], [append, k29, 3821], [append, k32, 3822], [r, k31, null]] }
+  - { id: o383, client: c7, at: 1.468759s, f: txn, value: [[r, k31, null], [append, k30, 3831], [r, k32, null], [r, k32, null]] }
+  - { id: o384, client: c8, at: 1.469619s, f: txn, value: [[r, k32, null], [r, k31, null]] }
+  - { id: o385, client: c5, at: 1.470234s, f: txn, value: [[append, k30, 3850], [append, k31, 3851]] }
+  - { id: o386, client: c3, at: 1.473063s, f: txn, value: [[append, k31, 3860], [r, k30, null]] }
+  - { id: o387, client: c9, at: 1.473262s, f: txn, value: [[append, k31, 3870], [r, k30, null], [r, k30, null]] }
+  - { id: o388, client: c2, at: 1.475839s, f: txn, value: [[r, k32, null], [append, k30, 3881]] }
+  - { id: o389, client: c4, at: 1.47771s, f: txn, value: [[r, k32, null], [append, k33, 3891]] }
+  - { id: o390, client: c2, at: 1.4888s, f: txn, value: [[r, k33, null], [append, k31, 3901]] }
+  - { id: o391, client: c4, at: 1.489004s, f: txn, value: [[r, k32, null]] }
+  - { id: o392, client: c7, at: 1.491763s, f: txn, value: [[r, k33, null]] }
+  - { id: o393, client: c8, at: 1.49588s, f: txn, value: [[r, k31, null], [append, k32, 3931]] }
+  - { id: o394, client: c6, at: 1.50145s, f: txn, value: [[r, k31, null], [r, k31, null], [r, k32, null], [r, k31, null]] }
+  - { id: o395, client: c10, at: 1.501801s, f: txn, value: [[r, k32, null], [append, k33, 3951], [r, k33, null], [r, k33, null]] }
+  - { id: o396, client: c3, at: 1.50346s, f: txn, value: [[r, k32, null], [append, k33, 3961]] }
+  - { id: o397, client: c4, at: 1.509279s, f: txn, value: [[append, k31, 3970]] }
+  - { id: o398, client: c2, at: 1.514398s, f: txn, value: [[r, k33, null], [append, k32, 3981]] }
+  - { id: o399, client: c3, at: 1.514569s, f: txn, value: [[r, k32, null], [r, k33, null], [r, k32, null]] }
+  - { id: o400, client: c4, at: 1.52028s, f: txn, value: [[append, k33, 4000], [append, k32, 4001], [r, k33, null]] }
+  - { id: o401, client: c5, at: 1.521019s, f: txn, value: [[append, k33, 4010], [r, k33, null], [append, k33, 4012]] }
+  - { id: o402, client: c8, at: 1.521137s, f: txn, value: [[append, k31, 4020], [append, k33, 4021], [r, k32, null], [r, k31, null]] }
+  - { id: o403, client: c9, at: 1.52577s, f: txn, value: [[append, k33, 4030], [r, k32, null], [append, k33, 4032], [r, k33, null]] }
+  - { id: o404, client: c5, at: 1.526935s, f: txn, value: [[r, k32, null], [r, k31, null]] }
+  - { id: o405, client: c7, at: 1.530181s, f: txn, value: [[append, k31, 4050]] }
+  - { id: o406, client: c5, at: 1.53416s, f: txn, value: [[append, k32, 4060], [append, k31, 4061]] }
+  - { id: o407, client: c5, at: 1.543041s, f: txn, value: [[r, k33, null], [append, k31, 4071], [append, k33, 4072], [r, k33, null]] }
+  - { id: o408, client: c4, at: 1.544255s, f: txn, value: [[r, k33, null], [r, k31, null], [r, k31, null]] }
+  - { id: o409, client: c10, at: 1.557786s, f: txn, value: [[append, k33, 4090], [append, k32, 4091], [append, k33, 4092]] }
+  - { id: o410, client: c9, at: 1.557936s, f: txn, value: [[append, k31, 4100], [append, k32, 4101], [r, k33, null], [r, k32, null]] }
+  - { id: o411, client: c7, at: 1.559916s, f: txn, value: [[r, k33, null], [append, k33, 4111]] }
+  - { id: o412, client: c1, at: 1.563895s, f: txn, value: [[append, k32, 4120], [r, k32, null], [r, k33, null], [r, k33, null]] }
+  - { id: o413, client: c9, at: 1.5727s, f: txn, value: [[append, k33, 4130], [r, k33, null], [append, k31, 4132]] }
+  - { id: o414, client: c6, at: 1.577074s, f: txn, value: [[append, k34, 4140], [r, k32, null], [append, k34, 4142]] }
+  - { id: o415, client: c9, at: 1.584979s, f: txn, value: [[append, k34, 4150], [append, k34, 4151], [r, k33, null], [append, k33, 4153]] }
+  - { id: o416, client: c5, at: 1.586977s, f: txn, value: [[append, k34, 4160], [r, k34, null]] }
+  - { id: o417, client: c3, at: 1.587289s, f: txn, value: [[append, k33, 4170]] }
+  - { id: o418, client: c3, at: 1.598637s, f: txn, value: [[r, k35, null], [r, k35, null], [r, k35, null]] }
+  - { id: o419, client: c5, at: 1.601921s, f: txn, value: [[r, k32, null], [append, k35, 4191], [r, k34, null]] }
+  - { id: o420, client: c8, at: 1.608506s, f: txn, value: [[r, k34, null], [append, k32, 4201]] }
+  - { id: o421, client: c10, at: 1.610578s, f: txn, value: [[r, k35, null], [r, k35, null], [r, k32, null]] }
+  - { id: o422, client: c9, at: 1.615679s, f: txn, value: [[r, k32, null], [append, k34, 4221], [r, k34, null]] }
+  - { id: o423, client: c1, at: 1.616463s, f: txn, value: [[r, k34, null], [r, k35, null]] }
+  - { id: o424, client: c6, at: 1.62117s, f: txn, value: [[append, k35, 4240], [append, k32, 4241]] }
+  - { id: o425, client: c9, at: 1.623398s, f: txn, value: [[append, k35, 4250]] }
+  - { id: o426, client: c3, at: 1.62978s, f: txn, value: [[append, k34, 4260], [r, k34, null]] }
+  - { id: o427, client: c8, at: 1.635219s, f: txn, value: [[append, k35, 4270]] }
+  - { id: o428, client: c3, at: 1.636013s, f: txn, value: [[r, k34, null]] }
+  - { id: o429, client: c5, at: 1.636771s, f: txn, value: [[r, k35, null]] }
+  - { id: o430, client: c10, at: 1.637583s, f: txn, value: [[append, k35, 4300], [r, k35, null], [r, k34, null]] }
+  - { id: o431, client: c8, at: 1.638346s, f: txn, value: [[append, k35, 4310], [append, k32, 4311], [r, k32, null]] }
+  - { id: o432, client: c9, at: 1.640573s, f: txn, value: [[append, k35, 4320]] }
+  - { id: o433, client: c5, at: 1.644936s, f: txn, value: [[append, k32, 4330], [r, k34, null], [append, k34, 4332]] }
+  - { id: o434, client: c2, at: 1.648422s, f: txn, value: [[append, k32, 4340]] }
+  - { id: o435, client: c1, at: 1.652638s, f: txn, value: [[r, k32, null], [append, k32, 4351], [r, k32, null]] }
+  - { id: o436, client: c3, at: 1.657093s, f: txn, value: [[append, k34, 4360]] }
+  - { id: o437, client: c8, at: 1.663093s, f: txn, value: [[r, k34, null], [append, k32, 4371], [append, k34, 4372], [r, k35, null]] }
+  - { id: o438, client: c2, at: 1.665722s, f: txn, value: [[r, k35, null], [append, k34, 4381], [append, k35, 4382], [append, k35, 4383]] }
+  - { id: o439, client: c9, at: 1.670876s, f: txn, value: [[append, k35, 4390], [append, k32, 4391], [r, k36, null]] }
+  - { id: o440, client: c8, at: 1.67887s, f: txn, value: [[append, k35, 4400], [append, k34, 4401]] }
+  - { id: o441, client: c1, at: 1.682142s, f: txn, value: [[append, k36, 4410]] }
+  - { id: o442, client: c9, at: 1.694218s, f: txn, value: [[append, k35, 4420], [append, k36, 4421], [r, k34, null]] }
+  - { id: o443, client: c5, at: 1.699981s, f: txn, value: [[r, k35, null], [r, k34, null]] }
+  - { id: o444, client: c3, at: 1.701912s, f: txn, value: [[r, k35, null], [r, k35, null], [append, k34, 4442]] }
+  - { id: o445, client: c6, at: 1.702993s, f: txn, value: [[r, k36, null]] }
+  - { id: o446, client: c6, at: 1.706148s, f: txn, value: [[r, k35, null], [r, k34, null], [append, k35, 4462]] }
+  - { id: o447, client: c6, at: 1.708912s, f: txn, value: [[append, k35, 4470], [r, k34, null], [append, k35, 4472]] }
+  - { id: o448, client: c8, at: 1.710626s, f: txn, value: [[r, k36, null], [append, k34, 4481], [append, k34, 4482]] }
+  - { id: o449, client: c5, at: 1.719923s, f: txn, value: [[r, k35, null], [append, k35, 4491], [r, k36, null]] }
+  - { id: o450, client: c6, at: 1.722615s, f: txn, value: [[append, k37, 4500], [append, k36, 4501]] }
+  - { id: o451, client: c2, at: 1.722895s, f: txn, value: [[append, k36, 4510]] }
+  - { id: o452, client: c10, at: 1.724159s, f: txn, value: [[append, k36, 4520], [append, k34, 4521], [append, k37, 4522], [r, k38, null]] }
+  - { id: o453, client: c4, at: 1.727172s, f: txn, value: [[r, k38, null], [r, k36, null], [r, k38, null], [append, k36, 4533]] }
+  - { id: o454, client: c4, at: 1.731349s, f: txn, value: [[append, k38, 4540], [append, k36, 4541], [r, k38, null], [r, k38, null]] }
+  - { id: o455, client: c8, at: 1.732987s, f: txn, value: [[append, k37, 4550]] }
+  - { id: o456, client: c4, at: 1.738402s, f: txn, value: [[r, k36, null], [r, k37, null]] }
+  - { id: o457, client: c10, at: 1.742759s, f: txn, value: [[r, k37, null], [r, k38, null], [append, k37, 4572], [r, k36, null]] }
+  - { id: o458, client: c3, at: 1.742935s, f: txn, value: [[r, k38, null], [append, k36, 4581]] }
+  - { id: o459, client: c5, at: 1.746609s, f: txn, value: [[r, k38, null]] }
+  - { id: o460, client: c7, at: 1.747631s, f: txn, value: [[append, k37, 4600]] }
+  - { id: o461, client: c4, at: 1.748198s, f: txn, value: [[r, k38, null]] }
+  - { id: o462, client: c4, at: 1.750651s, f: txn, value: [[append, k38, 4620], [append, k37, 4621], [append, k38, 4622], [append, k37, 4623]] }
+  - { id: o463, client: c5, at: 1.753113s, f: txn, value: [[r, k38, null], [append, k38, 4631], [r, k38, null], [append, k38, 4633]] }
+  - { id: o464, client: c2, at: 1.760294s, f: txn, value: [[append, k37, 4640], [append, k38, 4641]] }
+  - { id: o465, client: c1, at: 1.761934s, f: txn, value: [[append, k38, 4650], [r, k37, null], [append, k37, 4652]] }
+  - { id: o466, client: c2, at: 1.761961s, f: txn, value: [[append, k37, 4660]] }
+  - { id: o467, client: c4, at: 1.764107s, f: txn, value: [[append, k37, 4670]] }
+  - { id: o468, client: c5, at: 1.764373s, f: txn, value: [[append, k37, 4680], [append, k38, 4681], [r, k38, null]] }
+  - { id: o469, client: c9, at: 1.768087s, f: txn, value: [[append, k38, 4690], [append, k36, 4691], [r, k37, null]] }
+  - { id: o470, client: c10, at: 1.773775s, f: txn, value: [[r, k38, null]] }
+  - { id: o471, client: c2, at: 1.774334s, f: txn, value: [[append, k37, 4710]] }
+  - { id: o472, client: c10, at: 1.776355s, f: txn, value: [[append, k37, 4720], [append, k36, 4721], [r, k36, null]] }
+  - { id: o473, client: c6, at: 1.782068s, f: txn, value: [[r, k36, null], [append, k36, 4731], [r, k36, null], [r, k37, null]] }
+  - { id: o474, client: c6, at: 1.782444s, f: txn, value: [[r, k38, null], [r, k37, null], [r, k37, null]] }
+  - { id: o475, client: c2, at: 1.782751s, f: txn, value: [[r, k38, null], [append, k37, 4751]] }
+  - { id: o476, client: c8, at: 1.787089s, f: txn, value: [[r, k36, null], [append, k37, 4761], [r, k39, null]] }
+  - { id: o477, client: c5, at: 1.787382s, f: txn, value: [[r, k39, null]] }
+  - { id: o478, client: c10, at: 1.792966s, f: txn, value: [[r, k38, null], [r, k36, null], [append, k36, 4782], [append, k38, 4783]] }
+  - { id: o479, client: c8, at: 1.798696s, f: txn, value: [[r, k38, null], [append, k36, 4791]] }
+  - { id: o480, client: c7, at: 1.799794s, f: txn, value: [[append, k36, 4800]] }
+  - { id: o481, client: c5, at: 1.800219s, f: txn, value: [[r, k38, null], [r, k38, null], [r, k36, null]] }
+  - { id: o482, client: c10, at: 1.800497s, f: txn, value: [[r, k39, null]] }
+  - { id: o483, client: c1, at: 1.801427s, f: txn, value: [[append, k38, 4830]] }
+  - { id: o484, client: c3, at: 1.806082s, f: txn, value: [[append, k38, 4840], [r, k38, null]] }
+  - { id: o485, client: c3, at: 1.824777s, f: txn, value: [[r, k36, null]] }
+  - { id: o486, client: c5, at: 1.826155s, f: txn, value: [[r, k36, null], [r, k39, null], [r, k36, null], [append, k38, 4863]] }
+  - { id: o487, client: c3, at: 1.831923s, f: txn, value: [[append, k39, 4870], [r, k38, null], [append, k36, 4872], [append, k39, 4873]] }
+  - { id: o488, client: c6, at: 1.832258s, f: txn, value: [[append, k38, 4880], [append, k36, 4881]] }
+  - { id: o489, client: c5, at: 1.833511s, f: txn, value: [[append, k38, 4890], [r, k38, null], [append, k40, 4892], [r, k38, null]] }
+  - { id: o490, client: c4, at: 1.837156s, f: txn, value: [[r, k39, null], [r, k38, null], [r, k39, null], [r, k39, null]] }
+  - { id: o491, client: c2, at: 1.842064s, f: txn, value: [[r, k39, null], [append, k39, 4911], [r, k38, null], [append, k38, 4913]] }
+  - { id: o492, client: c6, at: 1.845252s, f: txn, value: [[r, k39, null]] }
+  - { id: o493, client: c1, at: 1.84563s, f: txn, value: [[append, k40, 4930], [r, k39, null], [r, k41, null]] }
+  - { id: o494, client: c9, at: 1.845786s, f: txn, value: [[append, k41, 4940], [append, k40, 4941]] }
+  - { id: o495, client: c9, at: 1.850855s, f: txn, value: [[append, k39, 4950], [r, k39, null], [r, k39, null]] }
+  - { id: o496, client: c5, at: 1.855264s, f: txn, value: [[r, k41, null], [append, k39, 4961]] }
+  - { id: o497, client: c5, at: 1.855742s, f: txn, value: [[append, k39, 4970], [append, k39, 4971], [append, k41, 4972]] }
+  - { id: o498, client: c1, at: 1.856626s, f: txn, value: [[r, k39, null], [append, k40, 4981]] }
+  - { id: o499, client: c10, at: 1.860506s, f: txn, value: [[append, k39, 4990], [r, k41, null], [append, k39, 4992], [append, k40, 4993]] }
+  - { id: o500, client: c10, at: 1.860696s, f: txn, value: [[append, k41, 5000], [append, k40, 5001], [append, k40, 5002]] }
+  - { id: o501, client: c4, at: 1.861015s, f: txn, value: [[append, k39, 5010], [append, k40, 5011], [append, k41, 5012], [append, k39, 5013]] }
+  - { id: o502, client: c5, at: 1.864342s, f: txn, value: [[r, k40, null], [append, k41, 5021]] }
+  - { id: o503, client: c7, at: 1.865445s, f: txn, value: [[append, k39, 5030], [r, k39, null], [append, k39, 5032], [append, k39, 5033]] }
+  - { id: o504, client: c7, at: 1.865709s, f: txn, value: [[r, k41, null], [r, k39, null], [r, k40, null], [r, k40, null]] }
+  - { id: o505, client: c4, at: 1.866703s, f: txn, value: [[append, k40, 5050], [r, k40, null], [append, k41, 5052], [append, k41, 5053]] }
+  - { id: o506, client: c10, at: 1.86818s, f: txn, value: [[r, k41, null], [append, k40, 5061]] }
+  - { id: o507, client: c6, at: 1.868183s, f: txn, value: [[r, k41, null], [append, k41, 5071], [append, k40, 5072]] }
+  - { id: o508, client: c4, at: 1.870297s, f: txn, value: [[r, k39, null], [r, k40, null], [r, k41, null]] }
+  - { id: o509, client: c6, at: 1.871746s, f: txn, value: [[append, k39, 5090], [r, k39, null], [append, k39, 5092], [r, k40, null]] }
+  - { id: o510, client: c9, at: 1.874131s, f: txn, value: [[r, k41, null], [r, k41, null], [r, k40, null]] }
+  - { id: o511, client: c7, at: 1.881532s, f: txn, value: [[append, k41, 5110], [r, k40, null], [append, k41, 5112]] }
+  - { id: o512, client: c8, at: 1.881903s, f: txn, value: [[append, k41, 5120], [append, k41, 5121], [r, k41, null]] }
+  - { id: o513, client: c8, at: 1.881989s, f: txn, value: [[append, k41, 5130], [r, k41, null], [append, k41, 5132]] }
+  - { id: o514, client: c10, at: 1.882807s, f: txn, value: [[r, k40, null], [append, k40, 5141], [append, k42, 5142], [append, k42, 5143]] }
+  - { id: o515, client: c4, at: 1.893284s, f: txn, value: [[append, k40, 5150], [append, k40, 5151]] }
+  - { id: o516, client: c4, at: 1.893768s, f: txn, value: [[r, k42, null], [r, k41, null], [r, k41, null], [r, k41, null]] }
+  - { id: o517, client: c5, at: 1.894462s, f: txn, value: [[append, k42, 5170]] }
+  - { id: o518, client: c1, at: 1.895145s, f: txn, value: [[append, k42, 5180], [r, k40, null]] }
+  - { id: o519, client: c1, at: 1.897297s, f: txn, value: [[append, k40, 5190], [r, k42, null], [r, k41, null], [r, k41, null]] }
+  - { id: o520, client: c6, at: 1.901851s, f: txn, value: [[r, k41, null]] }
+  - { id: o521, client: c6, at: 1.910821s, f: txn, value: [[append, k42, 5210]] }
+  - { id: o522, client: c1, at: 1.911129s, f: txn, value: [[r, k41, null]] }
+  - { id: o523, client: c1, at: 1.915048s, f: txn, value: [[append, k42, 5230], [append, k40, 5231]] }
+  - { id: o524, client: c1, at: 1.92581s, f: txn, value: [[append, k43, 5240], [r, k42, null], [r, k43, null], [r, k42, null]] }
+  - { id: o525, client: c4, at: 1.927944s, f: txn, value: [[append, k43, 5250]] }
+  - { id: o526, client: c4, at: 1.932119s, f: txn, value: [[append, k41, 5260], [r, k41, null], [append, k42, 5262], [r, k42, null]] }
+  - { id: o527, client: c10, at: 1.935142s, f: txn, value: [[r, k41, null], [append, k43, 5271]] }
+  - { id: o528, client: c9, at: 1.93965s, f: txn, value: [[append, k41, 5280], [append, k42, 5281], [append, k44, 5282], [append, k42, 5283]] }
+  - { id: o529, client: c4, at: 1.948211s, f: txn, value: [[r, k42, null], [r, k43, null]] }
+  - { id: o530, client: c6, at: 1.949839s, f: txn, value: [[r, k44, null], [append, k42, 5301], [r, k44, null]] }
+  - { id: o531, client: c3, at: 1.952736s, f: txn, value: [[r, k42, null], [append, k43, 5311]] }
+  - { id: o532, client: c8, at: 1.952882s, f: txn, value: [[r, k42, null], [r, k42, null], [append, k44, 5322], [append, k42, 5323]] }
+  - { id: o533, client: c3, at: 1.954508s, f: txn, value: [[append, k43, 5330], [append, k43, 5331]] }
+  - { id: o534, client: c10, at: 1.954943s, f: txn, value: [[append, k43, 5340], [r, k44, null], [append, k43, 5342], [append, k42, 5343]] }
+  - { id: o535, client: c8, at: 1.962652s, f: txn, value: [[append, k42, 5350]] }
+  - { id: o536, client: c2, at: 1.963287s, f: txn, value: [[append, k44, 5360], [r, k44, null], [append, k42, 5362]] }
+  - { id: o537, client: c8, at: 1.963748s, f: txn, value: [[append, k42, 5370]] }
+  - { id: o538, client: c4, at: 1.966109s, f: txn, value: [[append, k43, 5380], [r, k43, null]] }
+  - { id: o539, client: c8, at: 1.966979s, f: txn, value: [[r, k42, null], [append, k44, 5391], [r, k43, null]] }
+  - { id: o540, client: c8, at: 1.968838s, f: txn, value: [[r, k42, null]] }
+  - { id: o541, client: c8, at: 1.969371s, f: txn, value: [[append, k44, 5410], [append, k43, 5411]] }
+  - { id: o542, client: c9, at: 1.970035s, f: txn, value: [[append, k43, 5420], [r, k44, null], [append, k44, 5422]] }
+  - { id: o543, client: c2, at: 1.975422s, f: txn, value: [[r, k43, null], [r, k42, null], [append, k44, 5432], [append, k42, 5433]] }
+  - { id: o544, client: c10, at: 1.976487s, f: txn, value: [[append, k45, 5440], [append, k44, 5441], [append, k45, 5442], [r, k43, null]] }
+  - { id: o545, client: c6, at: 1.986003s, f: txn, value: [[append, k45, 5450]] }
+  - { id: o546, client: c5, at: 1.987422s, f: txn, value: [[append, k43, 5460], [append, k44, 5461]] }
+  - { id: o547, client: c4, at: 1.988288s, f: txn, value: [[r, k43, null], [append, k43, 5471], [r, k43, null]] }
+  - { id: o548, client: c5, at: 1.992153s, f: txn, value: [[r, k45, null], [r, k45, null]] }
+  - { id: o549, client: c9, at: 1.992848s, f: txn, value: [[append, k43, 5490], [r, k44, null], [append, k44, 5492], [append, k44, 5493]] }
+  - { id: o550, client: c8, at: 1.99474s, f: txn, value: [[append, k44, 5500]] }
+  - { id: o551, client: c6, at: 2.006132s, f: txn, value: [[append, k44, 5510]] }
+  - { id: o552, client: c5, at: 2.006878s, f: txn, value: [[append, k43, 5520], [r, k44, null]] }
+  - { id: o553, client: c7, at: 2.007319s, f: txn, value: [[r, k45, null], [r, k44, null], [append, k43, 5532]] }
+  - { id: o554, client: c10, at: 2.008115s, f: txn, value: [[append, k44, 5540], [append, k46, 5541]] }
+  - { id: o555, client: c9, at: 2.009706s, f: txn, value: [[append, k46, 5550], [append, k44, 5551], [append, k45, 5552], [append, k44, 5553]] }
+  - { id: o556, client: c2, at: 2.013195s, f: txn, value: [[append, k47, 5560], [append, k45, 5561], [append, k46, 5562]] }
+  - { id: o557, client: c8, at: 2.015246s, f: txn, value: [[append, k46, 5570], [append, k46, 5571], [r, k46, null], [append, k47, 5573]] }
+  - { id: o558, client: c5, at: 2.022173s, f: txn, value: [[append, k47, 5580]] }
+  - { id: o559, client: c4, at: 2.027209s, f: txn, value: [[append, k46, 5590], [r, k47, null], [append, k45, 5592]] }
+  - { id: o560, client: c4, at: 2.029202s, f: txn, value: [[r, k45, null]] }
+  - { id: o561, client: c1, at: 2.030047s, f: txn, value: [[r, k45, null], [r, k47, null]] }
+  - { id: o562, client: c9, at: 2.030773s, f: txn, value: [[r, k45, null], [append, k47, 5621]] }
+  - { id: o563, client: c10, at: 2.039258s, f: txn, value: [[append, k45, 5630], [append, k45, 5631], [r, k46, null]] }
+  - { id: o564, client: c4, at: 2.042429s, f: txn, value: [[r, k47, null], [r, k46, null], [r, k47, null]] }
+  - { id: o565, client: c10, at: 2.043973s, f: txn, value: [[append, k46, 5650], [r, k47, null]] }
+  - { id: o566, client: c8, at: 2.044449s, f: txn, value: [[r, k46, null], [r, k45, null]] }
+  - { id: o567, client: c3, at: 2.046107s, f: txn, value: [[r, k47, null], [append, k47, 5671]] }
+  - { id: o568, client: c5, at: 2.047644s, f: txn, value: [[r, k47, null], [append, k45, 5681], [append, k46, 5682]] }
+  - { id: o569, client: c9, at: 2.048053s, f: txn, value: [[r, k45, null], [append, k47, 5691], [append, k45, 5692]] }
+  - { id: o570, client: c4, at: 2.052551s, f: txn, value: [[append, k47, 5700]] }
+  - { id: o571, client: c8, at: 2.05609s, f: txn, value: [[r, k46, null], [append, k47, 5711]] }
+  - { id: o572, client: c1, at: 2.062721s, f: txn, value: [[r, k46, null], [r, k47, null]] }
+  - { id: o573, client: c7, at: 2.064177s, f: txn, value: [[r, k46, null]] }
+  - { id: o574, client: c8, at: 2.064466s, f: txn, value: [[r, k47, null]] }
+  - { id: o575, client: c8, at: 2.065258s, f: txn, value: [[r, k46, null]] }
+  - { id: o576, client: c5, at: 2.070461s, f: txn, value: [[append, k46, 5760], [r, k47, null]] }
+  - { id: o577, client: c3, at: 2.070825s, f: txn, value: [[append, k45, 5770], [r, k45, null]] }
+  - { id: o578, client: c10, at: 2.077383s, f: txn, value: [[r, k46, null], [append, k45, 5781], [r, k45, null], [append, k45, 5783]] }
+  - { id: o579, client: c7, at: 2.092329s, f: txn, value: [[append, k47, 5790]] }
+  - { id: o580, client: c8, at: 2.099988s, f: txn, value: [[r, k46, null], [r, k45, null]] }
+  - { id: o581, client: c10, at: 2.109606s, f: txn, value: [[r, k47, null], [append, k46, 5811]] }
+  - { id: o582, client: c3, at: 2.111213s, f: txn, value: [[append, k47, 5820]] }
+  - { id: o583, client: c7, at: 2.113868s, f: txn, value: [[append, k47, 5830], [append, k47, 5831], [append, k46, 5832]] }
+  - { id: o584, client: c6, at: 2.114321s, f: txn, value: [[append, k47, 5840], [append, k46, 5841], [r, k45, null], [r, k46, null]] }
+  - { id: o585, client: c2, at: 2.114983s, f: txn, value: [[append, k46, 5850]] }
+  - { id: o586, client: c6, at: 2.117848s, f: txn, value: [[r, k45, null], [append, k45, 5861], [append, k46, 5862]] }
+  - { id: o587, client: c5, at: 2.118743s, f: txn, value: [[append, k45, 5870], [append, k46, 5871], [append, k47, 5872]] }
+  - { id: o588, client: c2, at: 2.120095s, f: txn, value: [[r, k46, null]] }
+  - { id: o589, client: c8, at: 2.122591s, f: txn, value: [[append, k46, 5890]] }
+  - { id: o590, client: c4, at: 2.124812s, f: txn, value: [[append, k48, 5900], [append, k47, 5901], [append, k48, 5902]] }
+  - { id: o591, client: c8, at: 2.1311s, f: txn, value: [[append, k47, 5910]] }
+  - { id: o592, client: c2, at: 2.134403s, f: txn, value: [[append, k48, 5920], [append, k49, 5921]] }
+  - { id: o593, client: c10, at: 2.135317s, f: txn, value: [[append, k45, 5930], [r, k50, null], [append, k48, 5932]] }
+  - { id: o594, client: c5, at: 2.138993s, f: txn, value: [[append, k49, 5940], [r, k49, null], [append, k49, 5942]] }
+  - { id: o595, client: c1, at: 2.139974s, f: txn, value: [[r, k50, null], [append, k48, 5951]] }
+  - { id: o596, client: c10, at: 2.140179s, f: txn, value: [[append, k50, 5960], [append, k49, 5961]] }
+  - { id: o597, client: c8, at: 2.146459s, f: txn, value: [[r, k48, null]] }
+  - { id: o598, client: c8, at: 2.153345s, f: txn, value: [[r, k49, null], [r, k49, null], [r, k50, null], [append, k48, 5983]] }
+  - { id: o599, client: c1, at: 2.155738s, f: txn, value: [[r, k50, null], [r, k49, null]] }
+  - { id: o600, client: c4, at: 2.159948s, f: txn, value: [[append, k50, 6000], [r, k49, null], [append, k48, 6002], [append, k48, 6003]] }
