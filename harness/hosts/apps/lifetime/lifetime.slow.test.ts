@@ -16,7 +16,8 @@ function runWith(mode: string, fault: string, role: object = { executable: "./mo
   return run("ids.yaml", "--runs", "1", "--workers", "1", "--shrink", "none", ...args);
 }
 
-const tagsOf = (mode: string): string[] => (["locked", "hangs", "child", "slow", "fail-stop"].includes(mode) ? ["gate"] : []);
+const tagsOf = (mode: string): string[] =>
+  ["locked", "hangs", "child", "slow", "fail-stop", "recycles"].includes(mode) ? ["gate"] : [];
 
 function testModes(title: string, expectedStatus: number, modes: readonly (readonly [string, string, RegExp])[]): void {
   for (const [mode, fault, expected] of modes)
@@ -32,6 +33,7 @@ describe("an executable", () => {
     ["locked", kill, /ids2 cannot be restarted: it exited \d+ times in a row, last with code 3: the folder is locked/],
     ["quits", kill, /ids2 cannot be restarted: .* code 0/],
     ["relapses", kill, /ids2 cannot be restarted: .* the index is stale/],
+    ["flaps", kill, /ids2 cannot be restarted: .* code 3/],
     ["hangs", kill, /ids2 does not serve again.*port 7000.*recover \(\S*mortal\.c:\d+\)/],
     ["refuses", kill, /starts is violated.*the log is whole/],
     ["asks", kill, /ids2 cannot be restarted: it crashed on startup with SIGABRT/],
@@ -45,6 +47,7 @@ describe("an executable", () => {
 
   const passing = [
     ["slow", kill, /1 as expected/],
+    ["recycles", kill, /ids kept exiting soon after it began to listen/],
     ["fail-stop", failSync, /ids died of SIGABRT in tick after fsync failed with EIO/],
     ["needs-peer", killPeer, /ids died of SIGABRT in tick after a connection to ids failed/],
     ["fences", pause, /ids exited with code 3 for no reason.*the lease has expired/],

@@ -41,6 +41,10 @@ export class ServerLife implements Life, ServerState {
   hasStoppedAsExpected = false;
   /** How its latest processes have ended, if they failed in a row. */
   failures: { readonly count: number; readonly last: EndedProcess } | undefined;
+  /** Its latest failed process, even if others have succeeded since. */
+  lastFailure: { readonly atUs: number; readonly ended: EndedProcess } | undefined;
+  /** When a process that had listened last exited with code 0, or as its role expects. */
+  recycledUs = Number.NEGATIVE_INFINITY;
   /** What the running process has printed last. */
   lastLine: string | undefined;
   private readonly run: LifeContext;
@@ -133,6 +137,8 @@ export class ServerLife implements Life, ServerState {
     // A server that works for a while and then recycles its process has not failed.
     const isRecycled = !this.isStartPending && (verdict === undefined || this.hasStoppedAsExpected);
     this.failures = isPlanned || isRecycled ? undefined : { count: (this.failures?.count ?? 0) + 1, last: ended };
+    if (this.failures !== undefined) this.lastFailure = { atUs: this.run.nowUs(), ended };
+    else if (!isPlanned) this.recycledUs = this.run.nowUs();
     if (executable === undefined) {
       if (!isClean && !ended.wasTerminating) count(ctx.role, ended, undefined);
       return undefined;

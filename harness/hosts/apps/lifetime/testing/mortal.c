@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/random.h>
 #include <sys/wait.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static char host[64];
@@ -51,6 +52,9 @@ static void tick(int ticks, int is_restart, int file) {
   static int has_lost_peer;
   check(is_restart, ticks);
   if (is("relapses") && is_restart && ticks == 30) give_up("the index is stale");
+  if (is("recycles") && ticks == 3) exit(0);
+  // The exit codes alternate between 0 and 3.
+  if (is("flaps") && is_restart && ticks == 3) exit(mkdir("/data/odd", 0700) == 0 ? 0 : 3 + rmdir("/data/odd"));
   if (is("fences") && ticks == 4 && !is_restart) give_up("the lease has expired");
   if (is("aborts") && ticks == 4 && !is_restart) abort();
   if (is("handles-fault") && ticks == 4) *nowhere = 1;
