@@ -12,7 +12,10 @@ runs: 20
 cases:
   three-members: {}
   one-member: { nodes: 1 }
-  watches: { workload: { watch: { operations: 300, within: 5s } } }
+  # The first seed meets the bug of early-progress.yaml, as a few other seeds do.
+  watches:
+    workload: { watch: { operations: 300, within: 5s } }
+    expect: { violation: watches, within: 20 runs }
   one-member-watches: { nodes: 1, workload: { watch: { operations: 300, within: 5s } } }
   membership:
     app: ./small-segments.app.ts
