@@ -12,14 +12,18 @@ runs: 20
 cases:
   three-members: {}
   one-member: { nodes: 1 }
-  # The first seed meets the bug of early-progress.yaml, as a few other seeds do.
+  # A separate stream for each watch avoids the bug of early-progress.yaml.
   watches:
+    env: { WATCH_STREAMS: separate }
     workload: { watch: { operations: 300, within: 5s } }
-    expect: { violation: watches, within: 20 runs }
-  one-member-watches: { nodes: 1, workload: { watch: { operations: 300, within: 5s } } }
+  one-member-watches:
+    nodes: 1
+    env: { WATCH_STREAMS: separate }
+    workload: { watch: { operations: 300, within: 5s } }
   membership:
     app: ./small-segments.app.ts
     supports: [persistence, membership]
+    env: { WATCH_STREAMS: separate }
     workload: { watch: { operations: 300, within: 5s } }
   calm: { faults: [], runs: 2 }
   # A member that is cut off answers serializable reads from its own state.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"os"
 	"sync"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -12,8 +13,8 @@ import (
 
 // A watch collects notifications until the next poll.
 type watch struct {
-	etcd   *clientv3.Client
-	cancel context.CancelFunc
+	watcher clientv3.Watcher
+	cancel  context.CancelFunc
 
 	sync.Mutex
 	arrived []response
@@ -37,16 +38,22 @@ func openWatch(ctx context.Context, etcd *clientv3.Client, from int64, wantsProg
 		current.cancel()
 	}
 	lasting, cancel := context.WithCancel(context.Background())
-	current = &watch{etcd: etcd, cancel: cancel}
+	watcher := etcd.Watcher
+	// By default, the watches of a client share one gRPC stream, and with it their progress notifications.
+	if os.Getenv("WATCH_STREAMS") == "separate" {
+		watcher = clientv3.NewWatcher(etcd)
+		context.AfterFunc(lasting, func() { watcher.Close() })
+	}
+	current = &watch{watcher: watcher, cancel: cancel}
 	// Watch returns when the server has created it.
 	keep := context.AfterFunc(ctx, cancel)
-	responses := etcd.Watch(lasting, "k", clientv3.WithPrefix(), clientv3.WithRev(from))
+	responses := watcher.Watch(lasting, "k", clientv3.WithPrefix(), clientv3.WithRev(from))
 	if !keep() {
 		return ctx.Err()
 	}
 	go current.collect(responses)
 	if wantsProgress {
-		return etcd.RequestProgress(ctx)
+		return watcher.RequestProgress(ctx)
 	}
 	return nil
 }
@@ -81,7 +88,7 @@ func notificationsOf(next clientv3.WatchResponse) (all []response) {
 
 func (w *watch) poll(ctx context.Context, wantsProgress bool) ([]response, error) {
 	if wantsProgress {
-		w.etcd.RequestProgress(ctx)
+		w.watcher.RequestProgress(ctx)
 	}
 	w.Lock()
 	defer w.Unlock()
