@@ -1,10 +1,11 @@
 /** Describes a kill or a power cut of a server: the call that it interrupted, and each path that it lost with the line that wrote it. */
 
+import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { parseLogLine } from "../../../text/log-lines.ts";
 import { type RecordOf, withoutImportPath } from "../../words/events.ts";
 import { ms, visible } from "../../words/text.ts";
 import { durationText } from "../faults/crash.ts";
+import { serverLines } from "./log-lines.ts";
 import { changedPaths, type Loss, lossesNamedIn, lossesOf, lossList, lossText } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
@@ -97,23 +98,23 @@ function delayedText(trace: Trace, crash: Crash): string {
 }
 
 /** If there are too many to describe, those come first that the server names in an error before its next crash. */
-function orderedLosses(trace: Trace, crash: Crash): Loss[] {
-  const losses = lossesOf(trace, crash);
+function orderedLosses(run: TracedRun, crash: Crash): Loss[] {
+  const losses = lossesOf(run.trace, crash);
   if (losses.length <= max.paths) return losses;
+  const nextCrash = run.trace.find(({ n, kind, node }) => n > crash.n && kind === "crash" && node === crash.node);
   const errors: string[] = [];
-  for (let i = crash.n; i < trace.length; i++) {
-    const record = trace[i]!;
-    if (record.node !== crash.node) continue;
-    if (record.kind === "crash") break;
-    if (record.kind === "log" && parseLogLine(record.message).level === "error") errors.push(record.message);
+  for (const { level, record } of serverLines(run)) {
+    if (nextCrash !== undefined && record.n > nextCrash.n) break;
+    if (level === "error" && record.node === crash.node && record.n > crash.n) errors.push(record.message);
   }
   return [...new Set([...lossesNamedIn(errors.join("\n"), losses), ...losses])];
 }
 
 /** Without `isFull`, it is one sentence that leaves out the code. */
-export function describeServerCrash(trace: Trace, crash: Crash, isFull: boolean): { text: string; details: string[] } {
+export function describeServerCrash(run: TracedRun, crash: Crash, isFull: boolean): { text: string; details: string[] } {
+  const { trace } = run;
   const { how, why } = crash;
-  const losses = orderedLosses(trace, crash);
+  const losses = orderedLosses(run, crash);
   const stop = how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how];
   const text = `${stop}${delayedText(trace, crash)}${durationText(trace, crash)}`;
   if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses)}`, details: [] };

@@ -52,7 +52,7 @@ function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: Tr
   const endUs = endOfStop(run.trace, record)?.atUs ?? record.atUs;
   const common = { word: begin?.fault ?? record.kind, source: id, nodes: [record.node], endUs };
   if (record.kind === "crash") {
-    const stepOf = (isFull: boolean): CauseStep => ({ ...stepAt(record, ""), ...describeServerCrash(run.trace, record, isFull) });
+    const stepOf = (isFull: boolean): CauseStep => ({ ...stepAt(record, ""), ...describeServerCrash(run, record, isFull) });
     return { ...common, kind: "crash", step: stepOf(false), full: stepOf(true) };
   }
   const { text } = eventWords(withoutFaultIds(run, record), words);

@@ -159,6 +159,21 @@ it("tells an early power cut that lost data in full, however many delays follow"
   ]);
 });
 
+it("lists first the lost file that the server names in an error before its next crash", () => {
+  const losses = [1, 2, 3, 4, 5, 6].map((i) => ({ path: `/data/seg${i}`, what: "lost", record: `/data/seg${i}`, bytes: 9 }));
+  const lines = story([
+    log("[ERR] cannot open /data/seg2"),
+    ...crash("cut", { losses }),
+    log("[INF] opens /data/seg3"),
+    log("[ERR] cannot open /data/seg4", "kv2"),
+    log("[ERR] cannot open /data/seg6"),
+    ...crash("next"),
+    log("[ERR] cannot open /data/seg5"),
+  ]);
+  const described = lines.filter((line) => line.includes("9 bytes")).map((line) => /seg\d/.exec(line)![0]);
+  expect(described.slice(0, 3)).toEqual(["seg6", "seg1", "seg2"]);
+});
+
 it("tells the crashes of a server that has failed in full, before those of others", () => {
   const during = (name: string) => ({ stack: [{ name, line: "db/open.go:8" }] });
   const losses = [{ path: "/data/wal", what: "torn", record: "/data/wal", bytes: 9 }];
