@@ -1,7 +1,7 @@
 /** The invariant of every app: its processes can restart, whatever a fault has left on their disks. */
 
 import type { Invariant, NodeId } from "../../protocol.ts";
-import { causeOf } from "./crash.ts";
+import { causeOf, silentExit } from "./crash.ts";
 import type { Exit } from "./process.ts";
 
 /** The fact that a machine states when its process has died at several starts in a row. */
@@ -46,13 +46,16 @@ export function failedStart(times: number, error: string, line: string | undefin
   return failure;
 }
 
-/** `exit`: how the last of `times` processes in a row has ended. */
-export function failedRecovery(exit: Exit, times: number): RecoveryFailure {
+/** `exit`: how the last of `times` processes in a row has ended. `hasFailedBefore`: it is not the only recent failure. */
+export function failedRecovery(exit: Exit, times: number, hasFailedBefore = false): RecoveryFailure {
   const { code, crash, lastLine } = exit;
   const printed = crash === undefined ? lastLine : crash.printed;
   const ending = crash?.message ?? `code ${code}`;
-  const error = printed === undefined ? ending : `${ending}: ${printed}`;
-  const how = `${crash === undefined ? "exited" : "crashed"} ${times === 1 ? "on startup" : `${times} times in a row, last`}`;
+  const error = printed === undefined || printed === silentExit(code) ? ending : `${ending}: ${printed}`;
+  const verb = crash === undefined ? "exited" : "crashed";
+  let how = `${verb} on startup`;
+  if (times > 1) how = `${verb} ${times} times in a row, last`;
+  else if (hasFailedBefore) how = "failed repeatedly, last";
   const place = crash?.sourceLine === undefined ? "" : ` (${crash.sourceLine})`;
   return recoveryFailure(error, { sentence: `cannot be restarted: it ${how} with ${error}${place}`, cause: causeOf(exit) });
 }

@@ -8,6 +8,7 @@ beforeAll(() => build(`gcc -g -w ${import.meta.dirname}/testing/mortal.c -o mort
 
 const kill = "{ kill: ids2, at: 100ms, for: 50ms, between: handlers }";
 const killPeer = "{ kill: ids3, at: 100ms, for: 150ms, between: handlers }";
+const killAndLosePeer = `${kill}, { gone: ids3, at: 100ms }`;
 const failSync = "{ sync-error: ids2, at: 100ms, for: 150ms }";
 const pause = "{ pause: ids1, at: 50ms, for: 50ms }";
 
@@ -16,8 +17,8 @@ function runWith(mode: string, fault: string, role: object = { executable: "./mo
   return run("ids.yaml", "--runs", "1", "--workers", "1", "--shrink", "none", ...args);
 }
 
-const tagsOf = (mode: string): string[] =>
-  ["locked", "hangs", "child", "slow", "fail-stop", "recycles"].includes(mode) ? ["gate"] : [];
+const gateModes = ["locked", "hangs", "child", "slow", "fail-stop", "recycles", "flaps", "fails-once", "asks-at-even-starts"];
+const tagsOf = (mode: string): string[] => (gateModes.includes(mode) ? ["gate"] : []);
 
 function testModes(title: string, expectedStatus: number, modes: readonly (readonly [string, string, RegExp])[]): void {
   for (const [mode, fault, expected] of modes)
@@ -33,7 +34,7 @@ describe("an executable", () => {
     ["locked", kill, /ids2 cannot be restarted: it exited \d+ times in a row, last with code 3: the folder is locked/],
     ["quits", kill, /ids2 cannot be restarted: .* code 0/],
     ["relapses", kill, /ids2 cannot be restarted: .* the index is stale/],
-    ["flaps", kill, /ids2 cannot be restarted: .* code 3/],
+    ["flaps", kill, /ids2 cannot be restarted: it failed repeatedly, last with code 3(?!:)/],
     ["hangs", kill, /ids2 does not serve again.*port 7000.*recover \(\S*mortal\.c:\d+\)/],
     ["refuses", kill, /starts is violated.*the log is whole/],
     ["asks", kill, /ids2 cannot be restarted: it crashed on startup with SIGABRT/],
@@ -48,6 +49,9 @@ describe("an executable", () => {
   const passing = [
     ["slow", kill, /1 as expected/],
     ["recycles", kill, /ids kept exiting soon after it began to listen/],
+    ["fails-once", kill, /ids exited with code 3 for no reason/],
+    ["asks-at-odd-starts", killAndLosePeer, /needs a peer that stays away/],
+    ["asks-at-even-starts", killAndLosePeer, /needs a peer that stays away/],
     ["fail-stop", failSync, /ids died of SIGABRT in tick after fsync failed with EIO/],
     ["needs-peer", killPeer, /ids died of SIGABRT in tick after a connection to ids failed/],
     ["fences", pause, /ids exited with code 3 for no reason.*the lease has expired/],
@@ -59,6 +63,12 @@ describe("an executable", () => {
     const { said, status } = await runWith("aborts", pause, { executable: "./mortal", expectedExits: [134] });
     expect(said).toContain("as its role expects");
     expect(status).toBe(0);
+  });
+
+  it("must not abort forever, even if its role expects aborts", { tags: "gate" }, async () => {
+    const { said, status } = await runWith("always-aborts", kill, { executable: "./mortal", expectedExits: [134] });
+    expect(said).toContain("ids2 cannot be restarted: it failed repeatedly, last with SIGABRT");
+    expect(status).toBe(1);
   });
 
   it("has a baseline entry for each assertion of a function", async () => {

@@ -112,23 +112,23 @@ export class Recovery implements LifeContext {
   }
 
   private blame(life: ServerLife, waitedUs: number): void {
-    const { id, failures, lastFailure, machine } = life;
+    const { id, failures, machine } = life;
     this.abandoned.add(life);
     const recentUs = this.cluster.nowUs - waitedUs / 2;
-    const keepsFailing = !life.isRunning && lastFailure !== undefined && lastFailure.atUs > recentUs;
+    const repeated = life.isRunning ? undefined : life.repeatedFailureSince(recentUs);
     // Without a request, a server that exits when it is idle looks the same as one that cannot work.
-    if (!life.isRunning && life.recycledUs > recentUs && !keepsFailing) {
+    if (!life.isRunning && life.recycledUs > recentUs && repeated === undefined) {
       const advice = "that is correct only if it exits when it is idle";
       remark("warning", `a server of ${machine.ctx.role} kept exiting soon after it began to listen; ${advice}`);
       return;
     }
-    const peer = this.lives.get(failures?.last.peerError?.peer ?? "");
+    const failed = repeated ?? failures?.last;
+    const peer = this.lives.get(failed?.peerError?.peer ?? "");
     const subject = `a server of ${machine.ctx.role} did not recover`;
     if (peer !== undefined && !this.mustRecover(peer)) remark("warning", `${subject}, because it needs a peer that stays away`);
     else if (!this.checksStarts) remark("warning", `${subject}, which passes only because \`check\` lacks \`starts\``);
-    else if (failures !== undefined && !life.isRunning)
-      this.cluster.stateFact(id, cannotRecover, failedRecovery(failures.last, failures.count));
-    else if (keepsFailing) this.cluster.stateFact(id, cannotRecover, failedRecovery(lastFailure.ended, 1));
+    else if (failed !== undefined && !life.isRunning)
+      this.cluster.stateFact(id, cannotRecover, failedRecovery(failed, failures?.count ?? 1, repeated !== undefined));
     else this.cluster.stateFact(id, cannotRecover, notListening(life, waitedUs));
   }
 

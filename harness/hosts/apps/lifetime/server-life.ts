@@ -41,9 +41,9 @@ export class ServerLife implements Life, ServerState {
   hasStoppedAsExpected = false;
   /** How its latest processes have ended, if they failed in a row. */
   failures: { readonly count: number; readonly last: EndedProcess } | undefined;
-  /** Its latest failed process, even if others have succeeded since. */
-  lastFailure: { readonly atUs: number; readonly ended: EndedProcess } | undefined;
-  /** When a process that had listened last exited with code 0, or as its role expects. */
+  /** Its last two failed processes, the latest first, even if others have succeeded in between. */
+  private lastFailures: readonly { readonly atUs: number; readonly ended: EndedProcess }[] = [];
+  /** When a process that had listened last exited with code 0, or with a code that its role expects. */
   recycledUs = Number.NEGATIVE_INFINITY;
   /** What the running process has printed last. */
   lastLine: string | undefined;
@@ -84,6 +84,12 @@ export class ServerLife implements Life, ServerState {
     if (this.run.isAppStarting() && (this.hasContactedPeer || failures.last.hasListened)) return 1;
     if (this.hasStoppedAsExpected || failures.last.peerError !== undefined || failures.last.diskError !== undefined) return 1;
     return Math.min(maxBackoff, 2 ** Math.max(0, failures.count - 2));
+  }
+
+  /** Its latest failed process, if more than one has failed after this virtual time, in µs. */
+  repeatedFailureSince(sinceUs: number): EndedProcess | undefined {
+    const [last, previous] = this.lastFailures;
+    return previous !== undefined && previous.atUs > sinceUs ? last!.ended : undefined;
   }
 
   processOf(node: NodeId): Process | undefined {
@@ -137,7 +143,9 @@ export class ServerLife implements Life, ServerState {
     // A server that works for a while and then recycles its process has not failed.
     const isRecycled = !this.isStartPending && (verdict === undefined || this.hasStoppedAsExpected);
     this.failures = isPlanned || isRecycled ? undefined : { count: (this.failures?.count ?? 0) + 1, last: ended };
-    if (this.failures !== undefined) this.lastFailure = { atUs: this.run.nowUs(), ended };
+    const hasCrashed = !isPlanned && ended.crash !== undefined;
+    if (this.failures !== undefined || hasCrashed)
+      this.lastFailures = [{ atUs: this.run.nowUs(), ended }, ...this.lastFailures.slice(0, 1)];
     else if (!isPlanned) this.recycledUs = this.run.nowUs();
     if (executable === undefined) {
       if (!isClean && !ended.wasTerminating) count(ctx.role, ended, undefined);

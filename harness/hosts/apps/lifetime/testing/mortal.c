@@ -9,7 +9,6 @@
 #include <string.h>
 #include <sys/random.h>
 #include <sys/wait.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 static char host[64];
@@ -48,13 +47,37 @@ static void check(int is_restart, int ticks) {
   if (is("second-bug") && is_restart) assert(ticks < 0);
 }
 
+// Unlike `reaches`, this has a timeout.
+static int responds(const char *peer) {
+  struct addrinfo *address;
+  getaddrinfo(peer, "7000", &(struct addrinfo){.ai_family = AF_INET}, &address);
+  int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  connect(fd, address->ai_addr, address->ai_addrlen);
+  int result = poll(&(struct pollfd){fd, POLLIN}, 1, 20);
+  close(fd);
+  return result == 1;
+}
+
+// Counts across restarts, in the length of the file.
+static int count_exit(int file) {
+  int before = lseek(file, 0, SEEK_END);
+  write(file, "x", 1);
+  return before + 1;
+}
+
 static void tick(int ticks, int is_restart, int file) {
   static int has_lost_peer;
   check(is_restart, ticks);
   if (is("relapses") && is_restart && ticks == 30) give_up("the index is stale");
   if (is("recycles") && ticks == 3) exit(0);
-  // The exit codes alternate between 0 and 3.
-  if (is("flaps") && is_restart && ticks == 3) exit(mkdir("/data/odd", 0700) == 0 ? 0 : 3 + rmdir("/data/odd"));
+  if (is_restart && ticks == 3) {
+    if (is("flaps")) exit(count_exit(file) % 2 ? 0 : 3);
+    // A run has about 105 exits, so this one falls in the second half of the wait for a recovery, in which failures count.
+    if (is("fails-once")) exit(count_exit(file) == 70 ? 3 : 0);
+    if (is("always-aborts")) abort();
+    if (is("asks-at-odd-starts")) exit(count_exit(file) % 2 == 0 || responds("ids3") ? 0 : 3);
+    if (is("asks-at-even-starts")) exit(count_exit(file) % 2 == 1 || responds("ids3") ? 0 : 3);
+  }
   if (is("fences") && ticks == 4 && !is_restart) give_up("the lease has expired");
   if (is("aborts") && ticks == 4 && !is_restart) abort();
   if (is("handles-fault") && ticks == 4) *nowhere = 1;
