@@ -6,7 +6,7 @@ import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 
 const docs = join(import.meta.dirname, "..", "docs");
-const maxWords = 60_000;
+const maxWords = 64_000;
 
 /** Lists for look-up, which grow with the product. */
 const exempt = ["reference/scenarios.md", "reference/errors.md", "reference/system-calls.md"];

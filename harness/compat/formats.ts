@@ -4,7 +4,7 @@
  */
 
 /** The format of new counterexamples of apps and programs. */
-export const latestFormat = 6;
+export const latestFormat = 7;
 
 /** Each earlier behaviour, with the last format that has it. */
 const lastFormatWith = {
