@@ -1,7 +1,7 @@
-/** Reads the entries of the corpus: the file bug.yaml in each bug's folder. */
+/** Reads the entries of the corpus: the file bug.yaml in each bug's folder, and the lists in populations/. */
 
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
 import { corpusFolder } from "./paths.ts";
@@ -18,7 +18,7 @@ const entry = z.strictObject({
   title: z.string(),
   system: z.enum(Object.keys(systems)),
   origin: z.enum(["released", "planted"]),
-  tier: z.enum(["quick", "full"]),
+  tier: z.enum(["quick", "full", "population"]),
   /** Nobody tunes the search on such a bug. */
   setAside: z.boolean(),
   faulty: release,
@@ -34,23 +34,62 @@ const entry = z.strictObject({
   story: z.array(pattern),
 });
 
-export type Bug = z.infer<typeof entry> & { readonly name: string };
+/** The planted bugs of the system with the file's name, whose server implements systems/node/node.h. */
+const population = z.strictObject({
+  setAside: z.boolean(),
+  general: scenario,
+  /** The title of each bug, by its name in the server. */
+  bugs: z.record(z.string(), z.string()),
+});
+
+export type Bug = z.infer<typeof entry> & {
+  readonly name: string;
+  /** In a population: the goal that a run reaches if it triggers this bug. */
+  readonly goal?: string;
+};
 export type Release = "faulty" | "corrected";
 
 /** @throws Error with the file and what is wrong in it */
-export function readBug(name: string): Bug {
-  const file = join(corpusFolder, name, "bug.yaml");
+function readYaml<T>(file: string, schema: z.ZodType<T>): T {
   try {
-    return { name, ...entry.parse(parse(readFileSync(file, "utf8"))) };
+    return schema.parse(parse(readFileSync(file, "utf8")));
   } catch (error) {
     throw new Error(`${file}: ${error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message}`);
   }
 }
 
+/** @throws Error with the file and what is wrong in it */
+export function readBug(name: string): Bug {
+  return { name, ...readYaml(join(corpusFolder, name, "bug.yaml"), entry) };
+}
+
+const maxGoalLength = 40;
+
+/** The padding gives every variant of a server the same addresses on its stack, and so the same runs. */
+function variant(goal: string): Bug["faulty"] {
+  return { env: { BUG: goal, PADDING: "x".repeat(maxGoalLength - goal.length) } };
+}
+
+/** The rest of the server is correct, so any violation counts. */
+function readPopulation(file: string): Bug[] {
+  const system = basename(file, ".yaml");
+  const { bugs, ...own } = readYaml(join(corpusFolder, "populations", file), population);
+  const shared = { ...own, system, origin: "planted", tier: "population", corrected: variant("none"), symptom: /./ } as const;
+  return Object.entries(bugs).map(([goal, title]) => {
+    return { ...shared, name: `${system}-${goal}`, goal, title, faulty: variant(goal), story: [] };
+  });
+}
+
+/** The entry under which the correct server of this bug's population is searched, once for all its bugs. */
+export function correctServerOf(bug: Bug): Bug {
+  return { ...bug, name: bug.system, title: "the correct server" };
+}
+
 export function readBugs(): Bug[] {
   const folders = readdirSync(corpusFolder, { withFileTypes: true }).filter((one) => one.isDirectory());
-  const names = folders.map(({ name }) => name).filter((name) => name !== "runner" && name !== "systems");
-  return names.sort().map(readBug);
+  const names = folders.map(({ name }) => name).filter((name) => !["runner", "systems", "populations"].includes(name));
+  const populations = readdirSync(join(corpusFolder, "populations")).filter((file) => file.endsWith(".yaml"));
+  return [...names.sort().map(readBug), ...populations.sort().flatMap(readPopulation)];
 }
 
 /** The bug with this name, or else those of this system, tier, release or report number. @throws Error if there is none */
@@ -58,8 +97,9 @@ export function findBugs(bugs: readonly Bug[], word: string): Bug[] {
   const named = bugs.find(({ name }) => name === word);
   if (named !== undefined) return [named];
   const found = bugs.filter((bug) => [bug.system, bug.tier, bug.faulty.version, /\d+$/.exec(bug.name)?.[0]].includes(word));
-  if (found.length === 0) throw new Error(`expected one of the bugs ${bugs.map(({ name }) => name).join(", ")}, found "${word}"`);
-  return found;
+  if (found.length > 0) return found;
+  const names = new Set(bugs.map(({ tier, system, name }) => (tier === "population" ? system : name)));
+  throw new Error(`expected one of the bugs or populations ${[...names].join(", ")}, found "${word}"`);
 }
 
 /** Bugs that are set aside are included only by their names, or if `setAside` is "only" or "include". */

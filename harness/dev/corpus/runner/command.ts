@@ -13,6 +13,7 @@ import { hashOf } from "./project.ts";
 
 /** A build of seedquake, and how it is to search. */
 export interface Build {
+  readonly folder: string;
   readonly cli: string;
   /** Of its code. */
   readonly hash: string;
@@ -28,7 +29,8 @@ export function openBuild(folder: string, args: readonly string[] = [], label?: 
     throw new Error(`expected a build of seedquake in ${folder}, found no ${bundle}; run npm run build there`);
   const hash = hashOf(readFileSync(bundle, "utf8"));
   const { version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { version: string };
-  return { cli: resolve(folder, "dist/harness/cli.js"), hash, args, label: label ?? [`${version}+${hash}`, ...args].join(" ") };
+  const cli = resolve(folder, "dist/harness/cli.js");
+  return { folder: resolve(folder), cli, hash, args, label: label ?? [`${version}+${hash}`, ...args].join(" ") };
 }
 
 export interface Reading {

@@ -45,6 +45,16 @@ describe("the entries", () => {
     expect(() => selectBugs(bugs, ["rafts"], "exclude")).toThrow('found "rafts"');
   });
 
+  it("of a population are the bugs that its server has", () => {
+    const listed = bugs.filter(({ tier }) => tier === "population");
+    expect(listed).not.toEqual([]);
+    for (const system of new Set(listed.map((bug) => bug.system))) {
+      const source = sourcesOf(system).get("server.c")!;
+      const marked = new Set(source.match(/(?<=\b(?:pick|slips)\(\s*")[^"]+/g));
+      expect(new Set(listed.flatMap((bug) => (bug.system === system ? bug.goal : []))), system).toEqual(marked);
+    }
+  });
+
   it("are selected by the arguments of the aliases", () => {
     expect(Object.keys(aliases).map((alias) => bugsOfAlias(alias, []).length)).toEqual([4, 10, 6]);
     expect(namesOf(bugsOfAlias("bench:servers", ["3.5.17", "7567"]))).toEqual(["etcd-19179", "nats-7567"]);
@@ -83,12 +93,21 @@ describe("results", () => {
     expect(medianRatio([4, 0.25])).toBe(1);
   });
 
+  it("have a geometric mean over the bugs that either build finds", () => {
+    const counts = { "torn-commit": [1, 8], "before-sync": [0, 1], "crash-in-repair": [0, 0] };
+    const results = Object.entries(counts).flatMap(([bug, [old, now]]) => [
+      resultOf(bug, "old", old!),
+      resultOf(bug, "new", now!),
+    ]);
+    expect(comparisonTable(bugs, results, ["old", "new"])).toContain("geometric mean is **4.0** over the 2 that either found");
+  });
+
   it("are compared separately for the bugs that are set aside, and name a lost bug", () => {
     const old = [resultOf("torn-commit", "old", 2), resultOf("raft-late-sync", "old", 1)];
     const now = [resultOf("torn-commit", "new", 8), resultOf("raft-late-sync", "new", 0)];
     const text = comparisonTable(bugs, [...old, ...now], ["old", "new"]);
     expect(text).toContain("Used for tuning: the median ratio is **4.0** over 1 bug");
-    expect(text).toMatch(/Set aside: the median ratio is \*\*0.5\*\*.*\n.*Lost: raft-late-sync/);
+    expect(text).toMatch(/Set aside: the median ratio is \*\*0.5\*\*.*\n.*\n.*Lost: raft-late-sync/);
     expect(() => comparisonTable(bugs, [...old, { ...now[0]!, project: "c" }], ["old", "new"])).toThrow("torn-commit changed");
   });
 

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { aliases, anyEtcdBug, bugsOfAlias } from "./aliases.ts";
-import { type Bug, type Release, readBugs, selectBugs } from "./bugs.ts";
+import { type Bug, correctServerOf, type Release, readBugs, selectBugs } from "./bugs.ts";
 import { type Build, openBuild } from "./command.ts";
 import { type Flags, parseCommandLine, searchOptions, usage } from "./options.ts";
 import { checkout, corpusFolder } from "./paths.ts";
@@ -11,6 +11,7 @@ import { prepareProject } from "./project.ts";
 import { checkStory, reproduce } from "./reproduce.ts";
 import { type Result, readResults } from "./results.ts";
 import { hasCounterexample, saveCounterexample } from "./saved.ts";
+import { searchScreened } from "./screening.ts";
 import { search } from "./search.ts";
 import { replays, runForStory } from "./stories.ts";
 import { bugTable, comparisonTable, describeCounts, searchTable, withTables } from "./tables.ts";
@@ -37,6 +38,15 @@ async function forEachBug(bugs: readonly Bug[], action: (bug: Bug) => Promise<vo
   }
 }
 
+function logResult(result: Result): void {
+  const { bug, release, label, found, others, unknownReason } = result;
+  const seeds = found.slice(0, maxSeedsShown).map(({ seed }) => seed);
+  console.log(`${bug}, ${release}, ${label}: ${describeCounts(result)}${seeds.length > 0 ? `; seeds ${seeds}` : ""}`);
+  for (const { seed, violation } of others.slice(0, maxOthersShown)) console.log(`  other, seed ${seed}: ${violation}`);
+  if (unknownReason !== undefined) console.log(`  unknown, ${unknownReason}`);
+  if (release === "corrected" && found.length + others.length > 0) process.exitCode ??= 1;
+}
+
 /** Returns no result for a bug that lacks the release or a general scenario. */
 async function searchAndLog(build: Build, bug: Bug, release: Release, flags: Flags): Promise<Result[]> {
   if (bug.general === undefined || bug[release] === undefined) {
@@ -44,26 +54,44 @@ async function searchAndLog(build: Build, bug: Bug, release: Release, flags: Fla
     return [];
   }
   const result = await search(build, bug, release, searchOptions(bug, flags));
-  const { found, others, unknownReason } = result;
-  const seeds = found.slice(0, maxSeedsShown).map(({ seed }) => seed);
-  console.log(`${bug.name}, ${release}, ${build.label}: ${describeCounts(result)}${seeds.length > 0 ? `; seeds ${seeds}` : ""}`);
-  for (const { seed, violation } of others.slice(0, maxOthersShown)) console.log(`  other, seed ${seed}: ${violation}`);
-  if (unknownReason !== undefined) console.log(`  unknown, ${unknownReason}`);
-  if (release === "corrected" && found.length + others.length > 0) process.exitCode ??= 1;
+  logResult(result);
   return [result];
+}
+
+async function screenAndLog(build: Build, bugs: readonly Bug[], flags: Flags): Promise<readonly Result[]> {
+  const { shared, results, rerunSeconds } = await searchScreened(build, bugs, searchOptions(bugs[0]!, flags));
+  for (const result of [shared, ...results]) logResult(result);
+  console.log(`${shared.bug}, ${build.label}: running the seeds that trigger its bugs took ${rerunSeconds.toFixed(0)} s more`);
+  return results;
+}
+
+/** The bugs that are searched together with this one, itself included. Screening cannot pass arguments, or end early for one bug. */
+function groupOf(bug: Bug, bugs: readonly Bug[], builds: readonly Build[], flags: Flags): Bug[] {
+  const screens = bug.tier === "population" && !flags.unscreened && !flags.bail && builds.every(({ args }) => args.length === 0);
+  return screens ? bugs.filter(({ system }) => system === bug.system) : [bug];
 }
 
 async function searchAll(builds: readonly Build[], bugs: readonly Bug[], flags: Flags): Promise<Result[]> {
   const results: Result[] = [];
+  const release = flags.corrected ? "corrected" : "faulty";
   await forEachBug(bugs, async (bug) => {
+    const group = groupOf(bug, bugs, builds, flags);
+    if (bug !== group[0]) return;
     for (const build of builds)
-      results.push(...(await searchAndLog(build, bug, flags.corrected ? "corrected" : "faulty", flags)));
+      results.push(...(await (group.length > 1 ? screenAndLog(build, group, flags) : searchAndLog(build, bug, release, flags))));
   });
   return results;
 }
 
-async function searchCommand(bugs: readonly Bug[], flags: Flags): Promise<void> {
+/** A population has one correct server. */
+function correctedOf(bugs: readonly Bug[]): Bug[] {
+  const entries = bugs.map((bug) => (bug.tier === "population" ? correctServerOf(bug) : bug));
+  return [...new Map(entries.map((bug) => [bug.name, bug])).values()];
+}
+
+async function searchCommand(selected: readonly Bug[], flags: Flags): Promise<void> {
   const build = ownBuild(flags);
+  const bugs = flags.corrected ? correctedOf(selected) : selected;
   console.log(`\n${searchTable(bugs, await searchAll([build], bugs, flags), build.label)}`);
 }
 

@@ -15,14 +15,15 @@ export const usage = `npm run corpus -- COMMAND [BUG...] [OPTION...]
   compare     do that with two builds, one bug after the other
   tables      write results.jsonl into docs/internals/corpus.md
 
-BUG is a name, a tier (quick, full), a system, a release or the number of a report. Searches take quick by default.
+BUG is a name, a tier (quick, full, population), a system, a release or the number of a report. Searches take quick by default.
 
   --set-aside include|only   the bugs that are set aside, which otherwise run only by their names
-  --seconds N, --minutes N   CPU time for each search (default: 18 s in the quick tier, otherwise 5 minutes)
+  --seconds N, --minutes N   CPU time for each search (default: quick 18 s, full 5 minutes, population 1 minute)
   --runs N                   a limit in runs instead
   --bail                     end a search when it has found its bug
   --seed N                   the first seed (default: 1)
   --corrected                search the corrected releases instead; exits with 1 at any violation
+  --unscreened               run every seed for each bug of a population, and not only those that trigger it
   --results FILE             the file to append to and resume from (default: reports/corpus.jsonl)
   --shrink-minutes N         shrink a reproduction for this long
   --save                     with reproduce: keep the counterexample in the bug's folder
@@ -45,6 +46,7 @@ const options = {
   save: flag,
   seed: text,
   corrected: flag,
+  unscreened: flag,
   results: text,
   "shrink-minutes": text,
   "corrected-minutes": text,
@@ -79,7 +81,7 @@ export function parseCommandLine(args: string[]): { readonly flags: Flags; reado
 }
 
 /** Fifteen quick bugs take ten minutes with two builds. */
-const tierSeconds = { quick: 18, full: 300 };
+const tierSeconds = { quick: 18, full: 300, population: 60 };
 
 function secondsFor(bug: Bug, { seconds, minutes, runs }: Flags): number {
   if (seconds !== undefined) return Number(seconds);

@@ -14,6 +14,8 @@ const identity = z.object({
   project: z.string(),
   args: z.array(z.string()).readonly(),
   firstSeed: z.number(),
+  /** Only the seeds that trigger the bug were run; see screening.ts. */
+  isScreened: z.literal(true).optional(),
 });
 
 const result = identity.extend({
@@ -29,6 +31,8 @@ const result = identity.extend({
   unknownReason: z.string().optional(),
   plannedFaults: z.number(),
   effectiveFaults: z.number(),
+  /** Of a population's correct server: the goals that each run has reached, and the time by which it had finished. */
+  triggers: z.array(z.object({ seed: z.number(), seconds: z.number(), goals: z.array(z.string()) })).default(() => []),
 });
 
 export type Identity = z.infer<typeof identity>;
@@ -41,17 +45,19 @@ export function keyOf(search: Identity): string {
 
 export function emptyResult(search: Identity): Result {
   const counts = { runs: 0, seconds: 0, unknown: 0, plannedFaults: 0, effectiveFaults: 0 };
-  return { ...identity.parse(search), ...counts, clock: "cpu", found: [], others: [] };
+  return { ...identity.parse(search), ...counts, clock: "cpu", found: [], others: [], triggers: [] };
 }
 
 /** `part` continues `sum`. */
 export function addPart(sum: Result, part: Result): Result {
+  const later = <T extends { seconds: number }>(run: T): T => ({ ...run, seconds: sum.seconds + run.seconds });
   return {
     ...sum,
     runs: sum.runs + part.runs,
     seconds: sum.seconds + part.seconds,
     clock: sum.clock === "cpu" ? part.clock : sum.clock,
-    found: [...sum.found, ...part.found.map(({ seed, seconds }) => ({ seed, seconds: sum.seconds + seconds }))],
+    found: [...sum.found, ...part.found.map(later)],
+    triggers: [...sum.triggers, ...part.triggers.map(later)],
     others: [...sum.others, ...part.others],
     unknown: sum.unknown + part.unknown,
     unknownReason: sum.unknownReason ?? part.unknownReason,
@@ -81,4 +87,10 @@ export function readResults(file: string): Result[] {
     searches.set(key, addPart(searches.get(key) ?? emptyResult(part), part));
   }
   return [...searches.values()];
+}
+
+/** What the file has of this search, which may be nothing. */
+export function recordedResult(file: string | undefined, search: Identity): Result {
+  const recorded = file === undefined ? [] : readResults(file);
+  return recorded.find((one) => keyOf(one) === keyOf(search)) ?? emptyResult(search);
 }

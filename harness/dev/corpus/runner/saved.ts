@@ -1,20 +1,23 @@
 /** The counterexample.yaml in a bug's folder, with which checking its story costs one replay. */
 
-import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Bug } from "./bugs.ts";
 import { type Build, runNode } from "./command.ts";
 import { corpusFolder } from "./paths.ts";
 import type { Project } from "./project.ts";
 import type { Story } from "./stories.ts";
 
-const fileOf = ({ name }: Bug): string => join(corpusFolder, name, "counterexample.yaml");
+function fileOf({ name, tier }: Bug): string {
+  return join(corpusFolder, tier === "population" ? `populations/counterexamples/${name}.yaml` : `${name}/counterexample.yaml`);
+}
 
 export const hasCounterexample = (bug: Bug): boolean => existsSync(fileOf(bug));
 
 /** Leaves out `inputs`, which has the paths and the libraries of one machine. `report`: the folder of the failure. */
 export function saveCounterexample(bug: Bug, report: string): void {
   const text = readFileSync(join(report, "counterexample.yaml"), "utf8");
+  mkdirSync(dirname(fileOf(bug)), { recursive: true });
   writeFileSync(fileOf(bug), text.replace(/^inputs:.*\n(?: .*\n)*/m, ""));
 }
 

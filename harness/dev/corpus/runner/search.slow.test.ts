@@ -4,10 +4,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { readBug } from "./bugs.ts";
+import { readBug, readBugs } from "./bugs.ts";
 import { openBuild, runNode } from "./command.ts";
 import { checkout } from "./paths.ts";
 import { prepareProject } from "./project.ts";
+import { searchScreened } from "./screening.ts";
 import { search } from "./search.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "search-"));
@@ -39,6 +40,18 @@ it("counts in two parts what summary.json has for one command", async () => {
   for (const change of [{ symptom: /another bug/ }, { evidence: /another bug/ }])
     expect(await search(build, { ...bug, ...change }, "faulty", once)).toMatchObject({ found: [], others: [{ seed }] });
   expect(await search(build, bug, "corrected", once)).toMatchObject({ runs: 1, found: [], others: [], unknown: 0 });
+});
+
+it("finds the same seeds in a population with and without screening", async () => {
+  const bugs = readBugs().filter(({ name }) => ["views-keeps-tail", "views-refuses-at-view-change"].includes(name));
+  const limits = { ...options, runs: 12, results: join(scratch, "screened.jsonl") };
+  await searchScreened(build, bugs, { ...limits, runs: 4 });
+  const { results } = await searchScreened(build, bugs, limits);
+  expect(results.flatMap(({ found }) => found)).not.toEqual([]);
+  for (const one of bugs) {
+    const found = (await search(build, one, "faulty", limits)).found.map(({ seed }) => ({ seed }));
+    expect(results.find(({ bug }) => bug === one.name)).toMatchObject({ runs: limits.runs, unknown: 0, found });
+  }
 });
 
 it("measures a process that nobody waits for, and not its sleep", async () => {

@@ -6,10 +6,10 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Entry } from "../../../campaign/journal/slices.ts";
-import { type Bug, hasSymptom, type Release } from "./bugs.ts";
+import { type Bug, hasSymptom, type Release, type Violation } from "./bugs.ts";
 import { type Build, type Reading, runNode } from "./command.ts";
 import { type Project, prepareProject } from "./project.ts";
-import { addPart, appendPart, emptyResult, keyOf, type Result, readResults } from "./results.ts";
+import { addPart, appendPart, emptyResult, type Identity, type Result, recordedResult } from "./results.ts";
 import { runForStory, showsBug } from "./stories.ts";
 
 export interface Limits {
@@ -35,6 +35,16 @@ function isDone({ seconds, runs, found }: Result, limits: Limits): boolean {
   return seconds >= limits.seconds || runs >= limits.runs || (limits.bail && found.length > 0);
 }
 
+export function describeViolation({ check, sentence }: Violation): string {
+  return `${check}: ${sentence}`.slice(0, maxViolationLength);
+}
+
+/** An entry of several runs does not say which of them reached a goal, so each is taken to have done so. */
+function addTriggers(result: Result, firstSeed: number, { from, to, part }: Entry): void {
+  const goals = part.goals.flatMap(([goal, runs]) => (runs > 0 ? goal : []));
+  for (let index = from; index < to; index++) result.triggers.push({ seed: firstSeed + index, seconds: result.seconds, goals });
+}
+
 /** An entry has about a second of runs, and one sentence for all of its violations of one shape. */
 function addEntry(result: Result, bug: Bug, { part }: Entry, reading: Reading): void {
   result.seconds = Number(reading.seconds.toFixed(2));
@@ -50,7 +60,7 @@ function addEntry(result: Result, bug: Bug, { part }: Entry, reading: Reading): 
     const violation = first.violation!;
     for (const seed of [first.seed, ...others]) {
       if (hasSymptom(bug, violation)) result.found.push({ seed, seconds: result.seconds });
-      else result.others.push({ seed, violation: `${violation.check}: ${violation.sentence}`.slice(0, maxViolationLength) });
+      else result.others.push({ seed, violation: describeViolation(violation) });
     }
   }
   result.found.sort((a, b) => a.seed - b.seed);
@@ -73,16 +83,20 @@ function followJournal(file: string): () => Entry[] {
 
 /** One command, which continues after the runs of `before`. @throws Error with seedquake's output if it makes no run */
 async function searchPart(build: Build, bug: Bug, project: Project, before: Result, limits: Limits): Promise<Result> {
+  const firstSeed = before.firstSeed + before.runs;
   const out = mkdtempSync(join(project.folder, "reports/search-"));
   const newEntries = followJournal(join(out, "journal.jsonl"));
   const part = emptyResult(before);
   const watch = (reading: Reading): "SIGKILL" | undefined => {
-    for (const entry of newEntries()) addEntry(part, bug, entry, reading);
+    for (const entry of newEntries()) {
+      addEntry(part, bug, entry, reading);
+      if (bug.tier === "population" && part.release === "corrected") addTriggers(part, firstSeed, entry);
+    }
     return isDone(part, limits) ? "SIGKILL" : undefined;
   };
   // A shard keeps its journal when it ends.
   const flags = ["--workers", "1", "--shrink", "none", "--shard", "1/1", "--out", out];
-  const seeds = ["--seed", String(before.firstSeed + before.runs), "--runs", String(limits.runs)];
+  const seeds = ["--seed", String(firstSeed), "--runs", String(limits.runs)];
   const finished = await runNode(project.folder, [build.cli, "run", project.scenario, ...flags, ...seeds, ...build.args], watch);
   if (finished.status !== null) watch(finished);
   rmSync(out, { recursive: true, force: true });
@@ -107,18 +121,19 @@ async function warmUp(build: Build, bug: Bug, project: Project, search: Result):
   writeFileSync(mark, "");
 }
 
+export function identityOf(build: Build, bug: Bug, release: Release, project: Project, firstSeed: number): Identity {
+  return { bug: bug.name, release, label: build.label, build: build.hash, project: project.hash, args: build.args, firstSeed };
+}
+
 /** Returns the whole search, with the parts that were in the file. @throws Error if the release cannot be installed or run */
 export async function search(build: Build, bug: Bug, release: Release, options: SearchOptions): Promise<Result> {
   const { firstSeed, results, bail } = options;
   const project = prepareProject(bug, release, "general");
   mkdirSync(join(project.folder, "reports"), { recursive: true });
-  const { label, args } = build;
-  const identity = { bug: bug.name, release, label, build: build.hash, project: project.hash, args, firstSeed };
-  const recorded = results === undefined ? [] : readResults(results);
-  let sum = recorded.find((one) => keyOf(one) === keyOf(identity)) ?? emptyResult(identity);
+  let sum = recordedResult(results, identityOf(build, bug, release, project, firstSeed));
   while (!isDone(sum, options)) {
-    // The quick tier has neither builds nor setups, and a search without a time limit is not about speed.
-    if (bug.tier !== "quick" && Number.isFinite(options.seconds)) await warmUp(build, bug, project, sum);
+    // Only the full tier has builds and setups, and a search without a time limit is not about speed.
+    if (bug.tier === "full" && Number.isFinite(options.seconds)) await warmUp(build, bug, project, sum);
     const seconds = Math.min(partSeconds, options.seconds - sum.seconds);
     const runs = Math.min(maxRunsPerPart, options.runs - sum.runs);
     const part = await searchPart(build, bug, project, sum, { seconds, runs, bail });

@@ -35,6 +35,11 @@ const postgres = ["@electric-sql/pglite@0.6.4", "pg@8.23.1"];
 const duckdb = "@duckdb/node-bindings-linux-x64";
 const stores = ["one-file", "snapshots", "rotation", "segments", "pages", "checkpoints"];
 
+const population: System = {
+  borrows: ["node", "common/client.ts", "common/exchange.ts"].map((path) => `harness/dev/corpus/systems/${path}`),
+  build: [`${gcc} server.c node.c -o bin/server`],
+};
+
 function compileDriver(args: string, libraries = "release/lib"): string {
   return `${gcc} ${args} -Irelease/include -L${libraries} -Wl,-rpath,$ORIGIN/../${libraries} -o bin/driver`;
 }
@@ -57,6 +62,8 @@ export const systems: Readonly<Record<string, System>> = {
   stores: { borrows: common, build: stores.map((name) => `${gcc} ${name}.c -o bin/${name}`) },
   raft: { borrows: common, build: [`${gcc} raft.c -o bin/raft`] },
   failover: {},
+  "udp-raft": population,
+  views: population,
 
   redis: { install: installRedis, borrows: common, build: [splitRename] },
   leveldb: { install: fromCondaForge("leveldb"), borrows: common, build: [compileDriver("lsm.c -lleveldb"), splitRename] },

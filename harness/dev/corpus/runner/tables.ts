@@ -75,6 +75,10 @@ export function medianRatio(ratios: readonly number[]): number {
   return Math.sqrt(sorted[Math.floor(middle)]! * sorted[Math.ceil(middle)]!);
 }
 
+export function geometricMean(ratios: readonly number[]): number {
+  return Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
+}
+
 interface Pair {
   readonly bug: Bug;
   readonly before: Result;
@@ -82,6 +86,13 @@ interface Pair {
 }
 
 const isFoundByBoth = ({ before, after }: Pair): boolean => before.found.length > 0 && after.found.length > 0;
+
+function describeMean(pairs: readonly Pair[]): string[] {
+  const found = pairs.filter(({ before, after }) => before.found.length + after.found.length > 0);
+  if (found.length === 0) return [];
+  const mean = geometricMean(found.map(({ before, after }) => ratioOf(before, after)));
+  return [`  The geometric mean is **${mean.toFixed(1)}** over the ${found.length} that either found.`];
+}
 
 function summarize(group: string, pairs: readonly Pair[]): string[] {
   if (pairs.length === 0) return [];
@@ -93,6 +104,7 @@ function summarize(group: string, pairs: readonly Pair[]): string[] {
   const ofBoth = both.length === 0 ? "" : `, and ${median(both)} over the ${both.length} that both found`;
   return [
     `- ${group}: the median ratio is **${median(pairs)}** over ${countOf(pairs.length, "bug")}${ofBoth}.`,
+    ...describeMean(pairs),
     `  Found: ${found.join(", then ")}. Lost: ${lost.map(({ bug }) => bug.name).join(", ") || "none"}. Effective faults: ${sides.map(effectiveShare).join(", then ")}.`,
   ];
 }
