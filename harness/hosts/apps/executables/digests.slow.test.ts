@@ -6,6 +6,7 @@ import { cpSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { compile } from "../../executables/testing/hosted.ts";
+import { installedFiles, shellFiles, writeArchive } from "../../images/testing/build.ts";
 import { project } from "../../live/testing/project.ts";
 
 const { folder, write, start } = project();
@@ -46,5 +47,14 @@ describe("pinned digests of executables", () => {
     for (const name of ["redis", "redis-sentinel"])
       cpSync(join(import.meta.dirname, "../../../../scenarios/live", name), join(folder, name), { recursive: true });
     expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("32a44df1cbd9bafd");
+  });
+
+  it("a compose file of three services under power cuts", async ({ skip }) => {
+    const programs = ["/bin/busybox", "/usr/bin/redis-server", "/usr/bin/redis-cli", "/usr/bin/setpriv"];
+    skip(hashOf(...programs, libc) !== "c1d76dc67331", "another BusyBox, Redis, library or version of Node.js");
+    cpSync(join(import.meta.dirname, "../containers/testing/example"), folder, { recursive: true });
+    const layers = [shellFiles(), installedFiles(["redis-server", "redis-cli", "setpriv"])];
+    await writeArchive(join(folder, "images.tar"), [{ name: "example:1", layers }]);
+    expect(await digestOf("counter.yaml")).toBe("411824915be790c4");
   });
 });
