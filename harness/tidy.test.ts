@@ -65,6 +65,7 @@ const layers = [
   "races",
   "workloads",
   "worlds",
+  "planner",
   "scenario",
   "run",
   ...hosting,
@@ -284,6 +285,27 @@ describe("the source tree", () => {
         );
       }
     }
+    expect(wrong).toEqual([]);
+  });
+
+  it("has no cycle among the folders of the planner", () => {
+    const order = ["common", "strategies", "profiles"];
+    const rankOf = (path: string): number => (path.split("/").length > 3 ? order.indexOf(path.split("/")[2]!) : order.length);
+    const inPlanner = (path: string): boolean => path.startsWith("harness/planner/");
+    const upward = shipped
+      .filter(({ path }) => inPlanner(path))
+      .flatMap(({ path, imports }) =>
+        imports.filter((from) => inPlanner(from) && rankOf(from) > rankOf(path)).map((from) => `${path} imports ${from}`),
+      );
+    expect(upward).toEqual([]);
+  });
+
+  it("asks a world's policy for named values, and never for the kind of host", () => {
+    const testsKind =
+      /\b(?:hasCompleteServers|nodeKind|isLive\b.*\bworld|world\.isLive|(?:go|executable)Roles|goPrograms)\b|\b(?:runs|world)\b[^=]{0,20} [!=]== "(?:app|program|protocol)"|(?:\.|\()activity (?:[!=]== undefined [?&|;]|&& part)|\.activity [!=]== undefined/;
+    const wrong = shipped
+      .filter(({ path }) => ["planner", "run", "campaign", "report"].includes(layerOf(path)))
+      .flatMap(({ path, lines }) => lines.flatMap((line, i) => (testsKind.test(line) ? `${path}:${i + 1}: ${line.trim()}` : [])));
     expect(wrong).toEqual([]);
   });
 

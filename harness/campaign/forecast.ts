@@ -5,9 +5,9 @@
  * scenario's reach, and no number of seeds helps. `npm run bench -- forecast` fits the model on half of all mutants and tests it on the others.
  */
 
+import { itemOf } from "../planner/common/groups.ts";
 import type { Run } from "../run/run.ts";
 import { strategyOf } from "../run/seeds.ts";
-import { itemOf } from "../run/strategies/groups.ts";
 import { finish, hashText, mix } from "../sim/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";

@@ -124,7 +124,7 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
   if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
   const { live, expect } = prepared.scenario;
-  const usualShrinkMs = live ? liveShrinkMs[expect.kind] : prepared.world.shrinkMs;
+  const usualShrinkMs = live ? liveShrinkMs[expect.kind] : prepared.world.policy.shrinkMs;
   const shrinkMs = timeMs === undefined ? usualShrinkMs : Math.max(timeMs, minShrinkMs);
   const untilMs = shrinkMs === undefined ? undefined : performance.timeOrigin + performance.now() + shrinkMs;
   const isLocal = recorded.length === 0 && dispatch.tally === undefined;
@@ -192,17 +192,16 @@ function* runBatches(
   const seesAllRuns = shard === undefined && recorded.length === 0;
   const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
   const { tally } = dispatch;
-  const { hasCompleteServers } = prepared.world;
+  const areRunsLong = prepared.world.policy.batches === "single";
   const min = slice ? Math.ceil(count / 10) : count;
   const isEnough = (): boolean => slice && totals.runs >= min && meetsItsExpectation(prepared, totals);
-  const pace =
-    tally === undefined ? paceOfThreads(min, timeMs, hasCompleteServers) : paceOfQueue(count, timeMs, hasCompleteServers);
+  const pace = tally === undefined ? paceOfThreads(min, timeMs, areRunsLong) : paceOfQueue(count, timeMs, areRunsLong);
   let submitted = 0;
   const standing = (): Standing => ({ workers: dispatch.workers, submitted, done: totals.runs, elapsedMs: elapsed() });
   // Totals do not tell which runs were fruitless, so with a queue the first ones are made here.
   const opening = tally !== undefined && seesAllRuns ? fruitlessRuns : 0;
   const isOwn = tally === undefined ? (part: number) => shard === undefined || owns(shard, part, turn) : undefined;
-  const sizes = hasCompleteServers && hasLongSlices !== true ? shortSlices : longSlices;
+  const sizes = areRunsLong && hasLongSlices !== true ? shortSlices : longSlices;
   const todo = stretches(count, () => (submitted < opening ? opening : pace.size(standing())), isOwn, recorded, sizes);
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
   const hasSecondRun = (): boolean => {
@@ -210,10 +209,10 @@ function* runBatches(
     return second !== undefined;
   };
   // The first result should not wait for a repetition, so the second batch makes that.
-  const defers = prepared.world.runCost === "highest" && tally === undefined && hasSecondRun();
+  const defers = prepared.world.policy.defersRepetition && tally === undefined && hasSecondRun();
   // However short the time is, the batches up to this run are made.
   const lastCertain = defers ? 1 : opening;
-  const size = Math.max(batchSize(count, dispatch.workers), hasCompleteServers ? seedsPerRepetition : 0);
+  const size = Math.max(batchSize(count, dispatch.workers), areRunsLong ? seedsPerRepetition : 0);
   const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
     const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
     // Short batches repeat no more seeds than those of the full size would.

@@ -69,7 +69,7 @@ function kindsLeftOut({ workload, servers, policy }: Prepared["scenario"], world
   const role = policy.role ?? servers[0]!.role;
   const nodes = servers.filter((server) => server.role === role).length;
   return notesOnKinds(workload.settings as Settings, {
-    can: world.isLive === true ? onRealProcesses : inSimulation,
+    can: world.policy.usesRealTime ? onRealProcesses : inSimulation,
     role,
     nodes,
   });
@@ -137,7 +137,7 @@ function trafficNotes({ runs, valid, operations: { asked, ok, fail, info }, metr
 /** For the unshrunk failures of Linux servers whose trace is not that of the run that failed. */
 export function otherRunNotes(failures: readonly FoundFailure[]): string[] {
   return failures.flatMap(({ seed, shrinkRuns, run, foundDigest, violation }) => {
-    const isComparable = shrinkRuns === 0 && run.activity !== undefined && violation.check !== "determinism";
+    const isComparable = shrinkRuns === 0 && run.story === "servers" && violation.check !== "determinism";
     // A run that never ended has no digest.
     if (!isComparable || foundDigest === emptyRun(seed, violation).digest || run.digest === foundDigest) return [];
     return warning(

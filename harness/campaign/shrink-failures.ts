@@ -2,7 +2,7 @@
 
 import { findingOf } from "../check/coverage.ts";
 import type { Failure, FailureTask, FoundFailure } from "../run/failure/failure.ts";
-import { serverShrinkUs, shrinkBudget } from "../run/failure/shrink/shrink.ts";
+import { shrinkBudget } from "../run/failure/shrink/shrink.ts";
 import { ServerTotals } from "../run/metrics/servers.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
@@ -83,7 +83,7 @@ export function* shrinkFailures(
   const usual = new ServerTotals();
   if (totals.metrics.servers !== undefined) usual.merge(totals.metrics.servers.data());
   const withUsualLogs = (found: FoundFailure): FoundFailure =>
-    found.run.activity === undefined ? found : { ...found, run: { ...found.run, usualLogs: usual.usualLogs() } };
+    found.run.story !== "servers" ? found : { ...found, run: { ...found.run, usualLogs: usual.usualLogs() } };
   const long = tasks.filter(({ run, budget }) => budget > 0 && canCutDown(prepared, run));
   const announced = long.filter(({ run }) => isTracedAsFound(prepared, run));
   const previews = new Map<FailureTask, FoundFailure>();
@@ -94,7 +94,7 @@ export function* shrinkFailures(
   const pending: Pending<FoundFailure>[] = [];
   for (const task of tasks) {
     const share = shrinkBudget(isExpected(scenario, task.run.violation!)) / shrinkBudget(false);
-    const maxWorkUs = (serverShrinkUs * share) / Math.min(long.length, maxSharing);
+    const maxWorkUs = (prepared.world.policy.shrinkWorkUs! * share) / Math.min(long.length, maxSharing);
     const preview = previews.get(task);
     const isCut = long.includes(task) && preview?.violation.check !== "determinism" && interrupted?.() !== true;
     const last = isCut ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: usual, interrupted }) : task;

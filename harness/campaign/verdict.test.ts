@@ -7,6 +7,7 @@ import { prepare } from "../run/prepare.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { policies } from "../worlds/policy.ts";
 import { simulated } from "../worlds/simulated.ts";
 import type { Campaign } from "./campaign.ts";
 import { emptyTotals } from "./totals.ts";
@@ -109,7 +110,7 @@ describe("a campaign", () => {
 
 it("warns of Linux servers whose responses nothing judges", () => {
   const register = protocols.find(({ name }) => name === "abd-register")!;
-  const world = { ...simulated, hasCompleteServers: true as const };
+  const world = { ...simulated, hasCompleteServers: true as const, policy: policies.servers };
   const servers = { ...catalogue, protocols: [{ ...register, invariants: [], workloads: ["register", "requests"], world }] };
   const warningOf = (workload: string) => {
     const scenario = `protocol: abd-register\nworkload: { ${workload}: { operations: 10, within: 1s } }`;

@@ -4,13 +4,13 @@ import { unprovenSentence } from "../alerts/monitoring/scores.ts";
 import { exitStatus as exitStatusChecker } from "../check/checkers/exit-status.ts";
 import { defaultExercisedPpm, describeCoverage, exercisedShare } from "../check/coverage.ts";
 import { type Code, codes } from "../codes.ts";
+import { replacesFaults } from "../planner/index.ts";
+import { describeNeeds, isProfile } from "../planner/profiles/index.ts";
 import { limits } from "../run/metrics/figures.ts";
 import { repeatedBoots } from "../run/metrics/search.ts";
 import { isPromised, type Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
-import { replacesFaults } from "../run/strategies/index.ts";
-import { describeNeeds, isProfile } from "../scenario/plan/profiles.ts";
 import { isAssertionCode } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { countOf } from "../text/count.ts";
@@ -278,7 +278,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   const invoked = ok + fail + totals.operations.info;
   const hasFewSuccesses =
     asked > 0 && (ok === 0 || ppmOf(ok, invoked) < minSuccessPpm || ppmOf(ok, asked) < minPlannedSuccessPpm);
-  const needsResponses = prepared.world.hasCompleteServers === true && prepared.workload.runsCommands !== true;
+  const needsResponses = prepared.world.policy.needsResponses && prepared.workload.runsCommands !== true;
   if (needsResponses && scenario.require.answeredPpm === 0 && hasFewSuccesses) {
     const share =
       ok === 0 ? `none of ${countOf(asked, "operation")}` : `only ${ok} of ${asked} operations, of which ${invoked} were sent,`;
@@ -360,13 +360,14 @@ export function uncheckedWarning({ scenario, protocol, world, invariants, checke
   // All Linux servers get the check of the exit status, in case they are programs that end.
   const chosen = checkers.filter((checker) => checker !== exitStatusChecker || workload.runsToEnd === true);
   // The invariants that come with a hosted system, such as `starts`, judge no response.
-  const judging = invariants.filter((invariant) => world.runs === "protocol" || !protocol.invariants.includes(invariant));
+  const judging = invariants.filter((invariant) => !world.policy.hasProcesses || !protocol.invariants.includes(invariant));
   if (!isSearch || judging.length + chosen.length + scenario.limits.length > 0) return undefined;
   const consequence = "so only an error or a missing response can fail a run";
   const omitted = checkersOf(workload).find(({ onRequest }) => onRequest !== true);
   if (omitted !== undefined) return `no check judges the responses, ${consequence}. Add ${omitted.name} to \`check\``;
-  const advice =
-    world.runs === "protocol" ? "Add `invariants`; --suggest proposes some" : "Use a workload with a model, or add `invariants`";
+  const advice = world.policy.hasProcesses
+    ? "Use a workload with a model, or add `invariants`"
+    : "Add `invariants`; --suggest proposes some";
   return `${noChecks(workload.name)}, ${consequence}. ${advice}`;
 }
 

@@ -3,9 +3,9 @@
 import { availableParallelism } from "node:os";
 import { InvalidArgumentError, Option } from "commander";
 import type { Shrinking } from "../campaign/shrink-failures.ts";
+import { profileNames } from "../planner/profiles/index.ts";
 import { logLevels } from "../report/reporter.ts";
 import { isStrategy, type Scenario, type StrategyName, strategyNames, usualStrategy } from "../scenario/index.ts";
-import { profileNames } from "../scenario/plan/profiles.ts";
 import { nearCount, nearDurations } from "../text/near-miss.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { parseDuration } from "../text/units.ts";

@@ -204,3 +204,8 @@ export function isCrash({ stopsNode, destroysState }: Traits): boolean {
 export function hindersNode(traits: Traits): boolean {
   return isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
 }
+
+/** Whether a fault with these traits keeps a node out of reach for a time, and may be moved by the search. */
+export function isOutage(traits: Traits = {}): boolean {
+  return traits.keepsSchedule !== true && hindersNode(traits);
+}

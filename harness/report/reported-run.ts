@@ -109,8 +109,8 @@ export function judgedTrace({ trace, violation }: TracedRun): readonly TraceReco
 }
 
 /** The plan of a server may have far more operations than its clients get to. */
-function invokedText({ activity, violation, plan, history, maintenance = [] }: TracedRun): string {
-  if (activity === undefined || violation === undefined) return "";
+function invokedText({ story, violation, plan, history, maintenance = [] }: TracedRun): string {
+  if (story !== "servers" || violation === undefined) return "";
   const planned = new Set(plan.operations.map(({ id }) => id));
   const invoked = [...history, ...maintenance].filter(({ id, invokedAtUs }) => planned.has(id) && invokedAtUs <= violation.atUs);
   return invoked.length === planned.size ? "" : ` (${invoked.length} before the violation)`;

@@ -11,6 +11,8 @@ import { liveness } from "../check/checkers/liveness.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
+import { givesOrders } from "../planner/strategies/orders.ts";
+import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
 import { withAdvice } from "../sim/model/remarks.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
@@ -24,8 +26,6 @@ import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { enumerates } from "./seeds.ts";
-import { givesOrders } from "./strategies/orders.ts";
-import { hasFaultsAfterRareEvents } from "./strategies/rare-events.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
@@ -124,9 +124,9 @@ function withServerNamed(finding: Finding, { history }: Recording): Finding {
 
 function searchOf(prepared: Prepared, plan: Plan, recording: Recording): Pick<Run, "search"> {
   const { world, scenario } = prepared;
-  if (world.runs !== "app") return {};
+  if (!world.policy.hasConnections) return {};
   const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
-  if (world.hasCompleteServers !== true && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
+  if (world.policy.planner !== "profiles" && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
   const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs } = recording;
   const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
   const boots = plan.bootSeed === undefined ? {} : { sharedBoots: { [plan.bootSeed]: 1 } };
@@ -156,6 +156,7 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
       : [{ check: name, verdict: finding.verdict, ...withEvidence(sentence, finding.evidence) }];
   });
   const { world = prepared.world.runs, history, trace, samples = [], states = [] } = recording;
+  const { story } = prepared.world.policy;
   const unnamedFaults = plan.faults.map(({ id }) => id).filter((id) => isGeneratedId(id, prepared));
   const assessment = prepared.assess?.(recording);
   const observed = assessment && { observed: observedOf(assessment, recording) };
@@ -165,7 +166,8 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
     unnamedFaults,
     plan,
     history,
-    trace: (recording.activity === undefined ? trace : trace.map(withShortWrite)).map(withShortLine),
+    story,
+    trace: (story === "servers" ? trace.map(withShortWrite) : trace).map(withShortLine),
     samples,
     states,
     ...(recording.goroutines && { goroutines: recording.goroutines }),
@@ -210,7 +212,7 @@ function withEvidence(sentence: string, evidence: () => Evidence): Pick<Judgemen
 
 /** A damaged value comes first, since to the workload's checkers it is merely one that nobody wrote. */
 function historyCheckers({ checkers, workload, world }: Prepared): readonly Checker[] {
-  return world.runs === "app" ? [intactValues(workload), ...checkers] : checkers;
+  return world.policy.checks.includes("intact-values") ? [intactValues(workload), ...checkers] : checkers;
 }
 
 /** Any violation of safety counts, also in a run that was cut short. Liveness is judged only where all else is known to hold. */

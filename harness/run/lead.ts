@@ -1,15 +1,15 @@
 /** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
 import type { Recording } from "../check/checkers/recording.ts";
+import { withEachCommandOnce } from "../planner/commands.ts";
+import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import { keptOnDisk } from "./on-disk.ts";
-import { withEachCommandOnce } from "./planner/commands.ts";
-import { isBootWorthSharing } from "./planner/shared-boots.ts";
 import type { Prepared } from "./prepared.ts";
+import { isBootWorthSharing } from "./shared-boots.ts";
 import { record } from "./simulate.ts";
-import { Census, type Profile } from "./strategies/profile.ts";
 
 /** A system that is ready this early counts as ready at once. */
 const stepUs = 10_000;
@@ -23,7 +23,7 @@ export interface StartUp {
   readonly leadUs: number;
   /** Whether the system is a program that ends. Its faults count from its start. */
   readonly ends: boolean;
-  /** See planner/shared-boots.ts. */
+  /** See shared-boots.ts. */
   readonly sharesBoot?: boolean;
   /** See `Recording`. */
   readonly brokenSetUp?: readonly string[] | undefined;
@@ -37,7 +37,7 @@ export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { plan, untilReady: true }));
-  return keptOnDisk(prepared, "start", measure, prepared.world.runCost === "highest", works);
+  return keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
 }
 
 /** Starts the app once, to see which test commands it has and how it gets ready. */
@@ -54,12 +54,12 @@ export interface SingleDryRun {
   /** How long the test commands that it ran took, in µs. */
   readonly commandsUs?: Readonly<Record<string, number>>;
   readonly startUp: StartUp;
-  readonly profile: Profile;
+  readonly counts: DryRunCounts;
   /** False if its executables each had only one thread. */
   readonly hasThreads: boolean;
 }
 
-/** One run for both the start-up time and the profile, in a world that postpones a plan by itself until the system is ready. */
+/** One run for both the start-up time and the counts of events, in a world that postpones a plan by itself until the system is ready. */
 export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) => Plan): SingleDryRun {
   const measure = (): SingleDryRun => {
     const census = new Census();
@@ -70,7 +70,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
     return {
       startUp: { ...startUp, brokenSetUp: recording.brokenSetUp },
-      profile: census.profile(),
+      counts: census.counts(),
       hasThreads: recording.activity?.hasThreads !== false,
       ...(recording.commands && { commandsUs: durationsOfCommands(recording) }),
     };

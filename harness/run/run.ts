@@ -3,7 +3,14 @@
 import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
-import type { MessageFates, RecordedOperation, ServerRequests, Traffic, WorldKind } from "../check/checkers/recording.ts";
+import type {
+  MessageFates,
+  RecordedOperation,
+  ServerRequests,
+  StoryKind,
+  Traffic,
+  WorldKind,
+} from "../check/checkers/recording.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -96,6 +103,8 @@ export interface Run {
 export interface TracedRun extends Run {
   /** The kind of world that made it; default "protocol". */
   readonly world?: WorldKind;
+  /** Default "protocol". */
+  readonly story?: StoryKind;
   /** The ids of the faults that have no name from the user, such as "kill-1.3". */
   readonly unnamedFaults?: readonly string[];
   readonly plan: Plan;
@@ -133,4 +142,9 @@ export interface NearestRun {
     | { readonly kind: "apart" }
     | { readonly kind: "delays" };
   readonly run: TracedRun;
+}
+
+/** Whether a run's story is about requests to an app, which includes Linux servers. */
+export function isOfApp({ story }: Pick<TracedRun, "story">): boolean {
+  return story === "app" || story === "servers";
 }

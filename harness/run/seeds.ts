@@ -1,8 +1,8 @@
 /** What a seed decides: the strategy that searches its schedule, and the seed for its random choices. */
 
+import { strategyRoot } from "../planner/index.ts";
 import { isBound, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import { strategyRoot } from "./strategies/index.ts";
 
 /** Seeds of one enumeration share their plan and their network; each tries the fault at another effect. */
 const enumerationSize = 1_000;

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { Fault } from "../faults/fault.ts";
+import { profileNames } from "../planner/profiles/index.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { duration, durations, share } from "../text/units-schema.ts";
 import { caseName } from "./cases.ts";
@@ -9,7 +10,6 @@ import type { Catalogue } from "./catalogue.ts";
 import { claim } from "./docs/claims.ts";
 import { argumentList, check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
-import { profileNames } from "./plan/profiles.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { composeSchema, imagesSchema } from "./values/compose.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";

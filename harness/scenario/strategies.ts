@@ -1,7 +1,7 @@
-/** The search strategies by name, with a description of each. They are implemented in run/strategies. */
+/** The search strategies by name, with a description of each. They are implemented in planner/strategies/. */
 
-import type { ProfileName, StrategyName } from "../worlds/scenario.ts";
-import { isProfile } from "./plan/profiles.ts";
+import { isProfile } from "../planner/profiles/index.ts";
+import type { GeneralStrategyName, StrategyName } from "../worlds/scenario.ts";
 
 export type { StrategyName };
 
@@ -21,7 +21,7 @@ export const strategies = {
     "crashes a node at every effect of a run in turn. Points where the node has responded before syncing are tried more often, with the receivers of the response cut off. After the restart, requests that the node accepted or rejected are retried",
   exhaustive:
     "for tiny scenarios: takes a base schedule and tries every way to add one crash or late message, then two, and so on",
-} as const satisfies Record<Exclude<StrategyName, ProfileName>, string>;
+} as const satisfies Record<GeneralStrategyName, string>;
 
 export const strategyNames = Object.keys(strategies) as readonly StrategyName[];
 

@@ -80,8 +80,8 @@ export interface Claim {
 /** The version of the behaviour that an explicit scenario replays. compat/formats.ts lists the differences. */
 export type Format = 1 | 2 | 3 | 4 | 5 | 6 | 7;
 
-/** The search strategies that a scenario can name. */
-export type StrategyName =
+/** The search strategies for any system. */
+export type GeneralStrategyName =
   | "mixture"
   | "random"
   | "swarm"
@@ -91,26 +91,13 @@ export type StrategyName =
   | "pos"
   | "coverage"
   | "crash-points"
-  | "exhaustive"
-  | ProfileName;
+  | "exhaustive";
 
-/** The kinds of run of Linux servers. */
-export type ProfileName =
-  | "busy"
-  | "damaged-files"
-  | "disk-crashes"
-  | "disk-errors"
-  | "disk-stalls"
-  | "failovers"
-  | "listed"
-  | "long-outage"
-  | "membership"
-  | "mixed"
-  | "random-crashes"
-  | "recovery"
-  | "role-crashes"
-  | "rolling-outages"
-  | "thread-races";
+/** A kind of run of Linux servers. planner/profiles/index.ts lists them. */
+export type ProfileName = string & {};
+
+/** The search strategies that a scenario can name. */
+export type StrategyName = GeneralStrategyName | ProfileName;
 
 /** A scenario's file (as in `Scenario.name`) and case. */
 export type ScenarioName = Pick<Scenario, "name" | "case">;

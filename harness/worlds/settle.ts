@@ -16,6 +16,9 @@ export interface SettleOptions extends ProbeOptions {
   readonly isExcused: boolean;
 }
 
+/** `digest`: see `settle`. */
+export type Settlement = Settled & { readonly digest?: string };
+
 /** One seed in so many sends its probes right after the heal. */
 const probesFirstEvery = 4;
 
@@ -28,7 +31,7 @@ const lateRecovery = { kind: "warning", text: "after a restart, clients waited l
  * That order gives the system longer to respond to probes, and never tests writes during its recovery. So some seeds, and all of formats 1 and 2,
  * send the probes first. `digest` is that at the last client's response: what monitors wait for after it does not count.
  */
-export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settled & { readonly digest?: string } {
+export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settlement {
   const { scenario, workload, format = 1 } = setup;
   const lastReads = (workload.checkers ?? []).flatMap((checker) =>
     scenario.check.includes(checker.name) ? (checker.lastReads?.(scenario.workload.settings) ?? []) : [],

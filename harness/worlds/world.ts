@@ -1,4 +1,4 @@
-/** The `World` interface: runs a plan and returns a recording. Everything above it works the same in every world. */
+/** The `World` interface: runs a plan and returns a recording. The code above it adapts to a world only through its `policy`. */
 
 import type { CodePlace } from "../check/checkers/code-events.ts";
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";
@@ -12,6 +12,7 @@ import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { CodeMap } from "../sim/model/servers.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
+import { type Policy, policies } from "./policy.ts";
 import type { Format, OldVersion, Plan, Scenario } from "./scenario.ts";
 
 /** See `OldVersion`. */
@@ -42,18 +43,9 @@ export interface World {
   readonly testerRoles?: readonly string[];
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
-  /**
-   * What a run costs, if that is far more than one of a protocol. The analysis of a failure then makes fewer runs. With "highest", as for
-   * unchanged executables, a campaign also makes only one dry run, and repeats no seed before its first result.
-   */
-  readonly runCost?: "high" | "highest";
-  /**
-   * Its nodes are Linux servers, such as etcd. A run takes about a second, so a campaign makes fewer dry runs and repeats fewer seeds.
-   * And they recover slowly, so a run has fewer kinds of fault.
-   */
+  /** Its nodes are Linux servers, such as etcd. This decides which faults and checks a scenario may name. */
   readonly hasCompleteServers?: true;
-  /** Its runs are so slow that time ends the shrinking of a failure, unless a campaign has a time of its own. In ms. */
-  readonly shrinkMs?: number;
+  readonly policy: Policy;
   /** The SHA-256 hash of the compiled program that its nodes run. A counterexample records it. */
   readonly programHash?: string;
   /** The Go executables that its nodes run, with the prefixes that lead from the paths in each to its own source files. */
@@ -116,7 +108,7 @@ export interface Turns {
 export const appCapabilities = {
   runs: "app",
   nodeKind: "machines",
-  runCost: "high",
+  policy: policies.app,
   format: latestFormat,
 } as const satisfies Partial<World>;
 

@@ -275,7 +275,7 @@ export class TaskRunner {
 
   private why({ scenario, futures, run }: WhyTask, { nowMs }: TaskObserver): FailureAnalysis {
     const prepared = this.prepared(scenario);
-    const { shrinkMs } = prepared.world;
+    const { shrinkMs } = prepared.world.policy;
     // Where time ends the shrinking, it also ends the analysis, unless the user has asked for a number of futures.
     const untilMs = shrinkMs === undefined || futures !== undefined ? undefined : nowMs && nowMs() + shrinkMs / 4;
     const isOverdue = untilMs === undefined ? undefined : (): boolean => nowMs!() >= untilMs;

@@ -10,7 +10,7 @@ export async function withAnalyses(executor: Executor, campaign: Campaign, futur
     if (failure.shrinkRuns === 0) return failure;
     // The trace may be large, and the analysis of Linux servers does not read it.
     const { trace: _trace, nearest: _nearest, ...untraced } = failure.run;
-    const run = untraced.activity === undefined ? undefined : untraced;
+    const run = untraced.story === "servers" ? untraced : undefined;
     return { ...failure, ...(await unlessHung(executor.submit({ kind: "why", scenario: failure.scenario, futures, run }))) };
   });
   return { ...campaign, failures: await Promise.all(failures) };

@@ -90,7 +90,7 @@ async function runOf(executor: Executor, scenario: Scenario, seed: number): Prom
 export async function takeSamples(executor: Executor, scenarios: readonly Scenario[], catalogue: Catalogue): Promise<Sample[]> {
   const protocols = scenarios.map((scenario) => protocolOf(scenario, catalogue));
   const firsts = scenarios.filter(
-    (_, i) => worldOf(protocols[i]!).nodeKind === "machines" && protocols.indexOf(protocols[i]!) === i,
+    (_, i) => worldOf(protocols[i]!).policy.hasConnections && protocols.indexOf(protocols[i]!) === i,
   );
   const taken = firsts.map(async (scenario) => {
     const seed = scenario.from ?? scenario.explicit?.seed ?? 1;

@@ -6,6 +6,7 @@ import type { Run } from "../../run/run.ts";
 import { runOnce, watchingRuns } from "../../run/simulate.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
+import { policies } from "../../worlds/policy.ts";
 import { simulated } from "../../worlds/simulated.ts";
 import type { Failure } from "../campaign.ts";
 import type { Dispatch } from "../dispatch.ts";
@@ -49,7 +50,7 @@ strategy: random
 workload: { echo: { operations: 60, within: 3s } }
 faults: [{ crash: any, every: 200ms..400ms, for: 10ms }, { pause: any, every: 100ms..200ms, for: 20ms }]`;
 
-const world = { ...simulated, hasCompleteServers: true as const };
+const world = { ...simulated, hasCompleteServers: true as const, policy: policies.servers };
 
 /** Shrinks the first failures, each with 80 runs. `onCut` hears of each cut that is submitted. */
 function shrunk(
@@ -140,6 +141,6 @@ test("does not blame the code for a digest from another computer", () => {
   const { run } = runner.do({ kind: "find", scenario, firstSeed: 1, runs: 60 });
   const found = runner.do({ kind: "failure", scenario, run: { ...run!, digest: "0" }, budget: 0 });
   expect(found.violation.check).toBe("lucky");
-  const ofServer = { ...found, run: { ...found.run, activity: {} as NonNullable<Run["activity"]> } };
+  const ofServer = { ...found, run: { ...found.run, story: "servers" as const } };
   expect(otherRunNotes([ofServer, { ...ofServer, foundDigest: run!.digest }])).toEqual([expect.stringContaining("another run")]);
 });

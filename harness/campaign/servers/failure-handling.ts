@@ -8,7 +8,7 @@ import { isExpected } from "../verdict.ts";
 
 /** Whether `cutDown` applies. The other failures of servers are either not shrunk, or in a way of their own. */
 export function canCutDown({ world, workload }: Prepared, run: Run): boolean {
-  if (world.hasCompleteServers !== true || !world.repeats || workload.script !== undefined) return false;
+  if (world.policy.shrinkWorkUs === undefined || !world.repeats || workload.script !== undefined) return false;
   return !isUnfinished(run) && !["determinism", "async", alertsCheck].includes(run.violation!.check);
 }
 

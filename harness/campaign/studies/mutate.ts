@@ -76,7 +76,7 @@ export function mutationsOf(
     }
   }
   // An app's effects are calls, which have no record name.
-  if (worldOf(protocol).nodeKind === "machines") return planned.sort(inOrder);
+  if (worldOf(protocol).policy.hasConnections) return planned.sort(inOrder);
   return [...planned, ...planStaleRecords(acts), ...planDuplicates(ways, scenario, protocol)].sort(inOrder);
 }
 

@@ -152,6 +152,9 @@ export interface EndedProgram {
   readonly metFault: boolean;
 }
 
+/** How a failure is explained: by messages and states, by those of programs, by requests and statements, or by logs, disks and stacks. */
+export type StoryKind = "protocol" | "program" | "app" | "servers";
+
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
   /** Only if a Linux server has written to its disk. */

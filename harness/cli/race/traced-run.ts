@@ -49,6 +49,7 @@ export function tracedRunOf({ history, statements, violation, race }: SuiteFindi
     // A story ends at its violation, and both requests are to be shown in full.
     violation: { ...violation, atUs: endUs },
     world: "app",
+    story: "app",
     events: trace.length,
     messages: 0,
     post: { sent: 0, delivered: 0, lost: 0, cut: 0 },

@@ -138,9 +138,9 @@ async function runAgain(
   catalogue: Catalogue,
   { explains = false, recorded, repeatsBatch = false }: ReplayOptions = {},
 ): Promise<Replayed> {
-  const { repeats, runCost } = worldOf(protocolOf(scenario, catalogue));
+  const { repeats, policy } = worldOf(protocolOf(scenario, catalogue));
   const trace = { kind: "trace", scenario, seed, seeksNearest: explains } as const;
-  const once = runCost === "highest" && !repeatsBatch;
+  const once = policy.defersRepetition && !repeatsBatch;
   const check = Object(recorded?.failure).violation?.check;
   const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;
   if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)

@@ -313,8 +313,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       if (shard === undefined && !(stopped() && (flags.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
       // The stories, analyses and pages of Linux servers can take minutes.
       for (const failure of done.at(-1)!.failures)
-        if (failure.run.activity !== undefined)
-          writeCounterexample(flags.out, reportedFailures(done).get(failure)!, settle(done));
+        if (failure.run.story === "servers") writeCounterexample(flags.out, reportedFailures(done).get(failure)!, settle(done));
       status.clear();
       if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
     },

@@ -14,10 +14,11 @@ import { leadGlobals } from "../nodejs/globals.ts";
 import { AppRun } from "./app-run.ts";
 import { BundledApp } from "./bundled-app.ts";
 import type { HostedApp } from "./hosted-app.ts";
+import type { Hosting } from "./hosted-run.ts";
 import { nativeCapabilities } from "./native/capabilities.ts";
 import { Roles } from "./roles/index.ts";
 import { compareReleases } from "./upgrades/release.ts";
-import { type Hosting, worldOfApp } from "./world.ts";
+import { worldOfApp } from "./world.ts";
 
 const misplaced =
   "a run of an app was started inside a promise callback (after an await), where Node cannot run the app's own promises; start it in a setImmediate callback, or use runScenarios, which does so";

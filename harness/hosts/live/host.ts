@@ -1,6 +1,7 @@
 /** Turns an app on real processes into a `System`, the form in which scenarios, runs, shrinking and reports use it. */
 
 import { fileURLToPath } from "node:url";
+import { policies } from "../../worlds/policy.ts";
 import { appCapabilities, programsIn, type System, type World } from "../../worlds/world.ts";
 import { masked, maskOf, readEnvFile } from "../common/env-files.ts";
 import { selectorOf } from "../common/facts.ts";
@@ -111,6 +112,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     ...appCapabilities,
     repeats: false,
     isLive: true,
+    policy: { ...policies.app, usesRealTime: true },
     services: app.services,
     serviceRoles: Object.keys(app.services),
     // Linux servers get as long as in the simulation.

@@ -6,7 +6,7 @@ import type { Protocol } from "../../protocol.ts";
 import { defaultBudgets } from "../../sim/index.ts";
 import type { ClusterOptions } from "../../sim/options.ts";
 import type { Plan } from "../../worlds/scenario.ts";
-import { simulate } from "../../worlds/simulated.ts";
+import { Simulation } from "../../worlds/simulation.ts";
 import type { Setup, WorldOptions } from "../../worlds/world.ts";
 import { runInfoOf } from "../common/run-info.ts";
 import type { PendingMigration } from "../databases/upgrades/pending.ts";
@@ -88,23 +88,19 @@ export function runLive(
       return cluster;
     };
     const how = { trace: true, sites: false, budgets, ...(beat && { beat }), ...(script && { script }), ...(step && { step }) };
-    const recording = simulate({ ...setup, protocol }, plan, seed, how, {
-      finalReads: true,
-      begin(begun) {
-        remote.runInfo = runInfoOf(setup, begun);
-        remote.versions = begun.versions;
-        begun.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
-      },
+    const run = new Simulation({ ...setup, protocol }, plan, seed, how, {
+      createCluster: create,
       deployment: {
         migrate(_id, node) {
           remote.order({ kind: "migrate", node, migration: staging.migrationOf!(node) });
           return () => remote.migrations.get(node);
         },
       },
-      cluster: create,
-      instruments: () => probe,
-      listens: (node) => probe?.listens(node) ?? true,
     });
+    remote.runInfo = runInfoOf(setup, run.cluster);
+    remote.versions = run.cluster.versions;
+    run.cluster.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
+    const recording = run.perform(() => runPhases(run, probe));
     return {
       ...recording,
       overloaded: overloadOf(cluster!),
@@ -114,6 +110,19 @@ export function runLive(
   } finally {
     remote.close();
   }
+}
+
+function runPhases(run: Simulation, probe: LiveProbe | undefined): Recording {
+  run.boot();
+  run.start();
+  run.runPlan({ instruments: probe, listens: (node) => probe?.listens(node) ?? true });
+  if (run.awaitsHeal) {
+    run.heal();
+    run.settleMembership();
+    run.probe({ isHosted: true });
+  }
+  run.end();
+  return run.record();
 }
 
 export function overloadOf({ lateMs }: Pick<LiveCluster, "lateMs">): string | undefined {

@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { policies } from "../../worlds/policy.ts";
 import type { System } from "../../worlds/world.ts";
 import { LiveCluster } from "../live/cluster.ts";
 import type { ProgramCommand } from "../live/orders.ts";
@@ -43,6 +44,7 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
     program,
     repeats: false,
     isLive: true,
+    policy: { ...policies.program, usesRealTime: true },
     compareVersions: () => ({}),
     refuses: refusing([...faultsOn.messages, ...faultsOn.processes, ...faultsOn.members]),
     moments: ["send", "receive", "command"],

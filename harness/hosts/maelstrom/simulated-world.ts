@@ -3,12 +3,14 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Recording } from "../../check/checkers/recording.ts";
 import type { Context, Node, Options, Protocol } from "../../protocol.ts";
 import { findSitesWith } from "../../sim/contract/sites.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { Cluster } from "../../sim/index.ts";
-import { simulate, type Variation } from "../../worlds/simulated.ts";
-import type { System } from "../../worlds/world.ts";
+import { policies } from "../../worlds/policy.ts";
+import { Simulation } from "../../worlds/simulation.ts";
+import type { System, WorldOptions } from "../../worlds/world.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
 import { listGoroutines } from "../go/goroutines.ts";
 import { withRemarks } from "../machine/activity.ts";
@@ -78,6 +80,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
   return {
     runtime,
     repeats: true,
+    policy: policies.program,
     compareVersions: (old) =>
       runtimeOf(old)?.language === language
         ? {}
@@ -90,11 +93,6 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
       const oldCode = runtimeOf<Code>(setup.old)?.code;
       const nodes = new Map<string, ProgramNode>();
       let versions: Cluster["versions"];
-      const begin = (cluster: Cluster): void => {
-        ({ versions } = cluster);
-        shared.cluster = cluster;
-        cluster.takesRequests = (node) => nodes.get(node)?.wire.isReady !== false;
-      };
       const create: Protocol["create"] = (ctx, env) => {
         const version = (): Version<Code> =>
           versions?.of(ctx.id) === "old"
@@ -106,20 +104,36 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
         return node;
       };
       const protocol = { ...setup.protocol, surround, create, createClient };
-      const variation: Variation = {
-        finalReads: true,
-        begin,
-        deployment: {},
-        listGoroutines: (isUp) =>
-          listGoroutines(
-            [...nodes].flatMap(([id, { latestProcess }]) =>
-              latestProcess instanceof WasiProcess && isUp(id) ? [[id, latestProcess] as const] : [],
-            ),
-          ),
+      const simulate = (): Recording => {
+        const run = new Simulation({ ...setup, protocol }, plan, seed, options, { deployment: {} });
+        ({ versions } = run.cluster);
+        shared.cluster = run.cluster;
+        run.cluster.takesRequests = (node) => nodes.get(node)?.wire.isReady !== false;
+        return run.perform(() => runPhases(run, options, nodes));
       };
-      return withRemarks(() => withHostLimit(() => named(simulate({ ...setup, protocol }, plan, seed, options, variation))));
+      return withRemarks(() => withHostLimit(() => named(simulate())));
     },
   };
+}
+
+function runPhases(run: Simulation, options: WorldOptions, nodes: ReadonlyMap<string, ProgramNode>): Recording {
+  run.boot();
+  if (options.untilReady === true) return run.record();
+  run.start();
+  run.runPlan();
+  if (run.awaitsHeal) {
+    run.heal();
+    run.settleMembership();
+    run.probe({ isHosted: true });
+  }
+  run.end();
+  const recording = run.record();
+  if (options.trace !== true) return recording;
+  const running = [...nodes].flatMap(([id, { latestProcess }]) =>
+    latestProcess instanceof WasiProcess && run.cluster.isUp(id) ? [[id, latestProcess] as const] : [],
+  );
+  const goroutines = listGoroutines(running);
+  return goroutines.length === 0 ? recording : { ...recording, goroutines };
 }
 
 /** `folder`: the URL of the bundle of the user's own files. */
@@ -179,8 +193,7 @@ export function wasiWorld({ file, files, hash, ...details }: BundledModule, fold
   const world = simulatedWorld(runtime, [...faultsOn.machines, ...faultsOn.disks, ...faultsOn.goroutines]);
   return {
     ...world,
-    runCost: "high",
-    shrinkMs: wasiShrinkMs,
+    policy: { ...policies.program, analysisRuns: "few", shrinkMs: wasiShrinkMs, hasGoroutines: details.hasDelayPoints === true },
     programHash: hash,
     goRoles: details.hasDelayPoints ? ["node"] : [],
   };

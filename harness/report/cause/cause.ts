@@ -2,6 +2,7 @@
 
 import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../run/run.ts";
+import { isOfApp } from "../../run/run.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
 import type { Words } from "../reporter.ts";
 import { adviceOf } from "../words/findings.ts";
@@ -37,11 +38,11 @@ export function causeOf(
   if (summary === undefined) return undefined;
   const { operations, culprit } = summary;
   const stall = stallOf(run, operations);
-  const hasServers = run.activity !== undefined;
+  const hasServers = run.story === "servers";
   const goroutines = goroutineStory(run, stall?.suspect);
   const sections = [...goroutines.sections, ...(stall?.sections ?? [])];
   const words = operationWords(run, wording);
-  const app = run.world === "app" ? appStory(run, wording, { named: operations, culprit, isMinimal }) : undefined;
+  const app = isOfApp(run) ? appStory(run, wording, { named: operations, culprit, isMinimal }) : undefined;
   const chosen = app?.steps ?? sliceSteps(run, words, { operations, stall, isMinimal, correct: correctRun });
   const departure = correctRun && findDeparture(correctRun, run);
   const { race, difference } = app ?? {};

@@ -2,6 +2,7 @@
 
 import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
+import { isOfApp } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
@@ -26,7 +27,7 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   if (violation.check === "liveness")
     return (
       noResponseHeadline(run, words) ??
-      (run.activity === undefined ? own : { ...own, operations: evidenceOf(violation, run).operations })
+      (run.story !== "servers" ? own : { ...own, operations: evidenceOf(violation, run).operations })
     );
   if (violation.check === "responses") return { ...own, operations: evidenceOf(violation, run).operations };
   const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
@@ -36,10 +37,9 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   if (evidence.culprit === undefined) return { ...own, operations: core };
   const culprit = run.history[evidence.culprit]!;
   // So it does where no model has judged.
-  if (evidence.model === undefined && run.world === "app")
-    return { ...own, operations: [...new Set([culprit, ...core])], culprit };
+  if (evidence.model === undefined && isOfApp(run)) return { ...own, operations: [...new Set([culprit, ...core])], culprit };
   const phrase = phrases(operationWords(run, words));
-  const expected = run.world === "app" ? expectedText(operationWords(run, words), culprit, evidence.expected) : undefined;
+  const expected = isOfApp(run) ? expectedText(operationWords(run, words), culprit, evidence.expected) : undefined;
   const server = culprit.sentTo === undefined ? "" : ` on ${culprit.sentTo}`;
   const said = `${phrase(culprit, "did")}${server}${expected === undefined ? "" : `, and should have returned ${expected}`}`;
   const { sentence, operations } = contradictionHeadline(run, words, culprit, core, said, expected !== undefined);
@@ -91,7 +91,7 @@ function contradictionHeadline(
   if (clauses.length > 0) {
     // The checker keeps only the operations that prove the contradiction, and these need not add up to the expected response.
     const unlisted = done.filter((operation) => !others.includes(operation)).length;
-    const isPartial = run.activity !== undefined && hasExpected && earlier.length > 1 && unlisted > 0;
+    const isPartial = run.story === "servers" && hasExpected && earlier.length > 1 && unlisted > 0;
     const rest = isPartial ? ` At least ${count(unlisted, "other operation")} had also been acknowledged.` : "";
     return {
       sentence: `${said}${hasExpected ? ":" : ", although"} ${clauses.join("; ")}.${rest}`,

@@ -42,7 +42,7 @@ function longRun(world: "app" | "protocol", family: "linearizable" | "liveness")
   const plan = { ...sample.plan, operations: history.map(({ id, client, input }) => ({ id, client, atUs: 0, op: input })) };
   return {
     ...sample,
-    world,
+    story: world,
     plan,
     history,
     trace: traceOf(rows),

@@ -18,7 +18,7 @@ const maxStuckNodes = 5;
 export function lastLinesOf(run: TracedRun): string[] {
   const failed = failedNodes(run);
   // The story of Linux servers chooses their log lines by evidence, and they have too many connections to list.
-  if (!isStuck(run) || run.activity !== undefined) {
+  if (!isStuck(run) || run.story === "servers") {
     const traces = stackTracesOf(run, failed);
     const stacks = [...traces].flatMap(([node, lines]) => ["", `stack trace of ${node}:`, ...lines]);
     return [...failed.flatMap((node) => printedLines(run, node, traces.get(node))), ...stacks];

@@ -3,6 +3,7 @@
 import type { Need } from "../../run/failure/necessity.ts";
 import type { NoReturn, Share } from "../../run/failure/no-return.ts";
 import type { TracedRun } from "../../run/run.ts";
+import { isOfApp } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { isHiddenId, withoutFaultIds, withRoundedShares } from "../cause/unnamed.ts";
 import { messageName } from "../words/messages.ts";
@@ -70,7 +71,7 @@ function nameEvent(record: TraceRecord): string {
 /** The parts of a story with what happens without each, a line each. Generated ids are omitted. */
 export function needLines(needs: readonly Need[], run: TracedRun): string[] {
   const nameOf = ({ part, kind, id = "" }: Need): string => {
-    if (kind === "operation" && run.world === "app" && /^o\d+$/.test(id)) return "operation";
+    if (kind === "operation" && isOfApp(run) && /^o\d+$/.test(id)) return "operation";
     if (!isHiddenId(run, id)) return part;
     return kind === "duration" ? "its duration" : "fault";
   };

@@ -57,8 +57,8 @@ export function tracesIn(lines: readonly string[], ends: ReadonlyMap<number, boo
 }
 
 /** By node, those of `first` first. Empty unless the run has Linux servers. */
-export function stackTracesOf({ trace, activity, violation }: TracedRun, first: readonly string[]): Map<string, string[]> {
-  if (activity === undefined || violation === undefined) return new Map();
+export function stackTracesOf({ trace, story, violation }: TracedRun, first: readonly string[]): Map<string, string[]> {
+  if (story !== "servers" || violation === undefined) return new Map();
   const printed = new Map(first.map((node) => [node, { lines: [] as string[], ends: new Map<number, boolean>() }]));
   for (const record of trace) {
     if (record.atUs > violation.atUs || !["log", "fact", "crash"].includes(record.kind)) continue;

@@ -74,7 +74,7 @@ export const storyFile: RunFile = {
       const outline = outlineLines(reported, setting);
       return [title, ...more, "", ...outline, "", ...analysisLines(reported), replayOf(reported, out), ""].join("\n");
     }
-    const hasServers = reported.run.activity !== undefined;
+    const hasServers = reported.run.story === "servers";
     // The only line that the steps of a server mark is its write to a socket.
     const excerpts = source === undefined || hasServers ? [] : excerptsOf(cause, source);
     const story = [

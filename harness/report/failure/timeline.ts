@@ -115,7 +115,7 @@ function rowsOf(trace: readonly TraceRecord[], grid: Grid, run: TracedRun, words
   for (const record of trace) {
     const { sign, label, text } = eventWords(record, operations);
     // A column has no room for the line of a delay, or the path of a damaged file.
-    const isWide = record.kind === "delay" || (record.kind === "disk" && run.activity !== undefined);
+    const isWide = record.kind === "delay" || (record.kind === "disk" && run.story === "servers");
     if (sign === "" || isWide || record.atUs !== atUs || cells.has(record.node)) close();
     atUs = record.atUs;
     states.hear(record);

@@ -27,7 +27,7 @@ it("writes bigints so that they can be distinguished from numbers", () => {
 it("keeps the beginning and the length of a server's large write", () => {
   const value = { at: 7, bytes: "x".repeat(5_000) };
   const large = { ...run, trace: traceOf([[0, "n1", { kind: "append", log: "/data/db", index: 0, value }]]) };
-  const ofServer = traceLines({ ...large, activity: { facts: {}, logPatterns: [], workUs: 0 } });
+  const ofServer = traceLines({ ...large, story: "servers" });
   expect(JSON.parse(ofServer).value).toEqual({ at: 7, bytes: "x".repeat(maxTracedBytes), length: 5_000 });
   expect(JSON.parse(traceLines(large)).value).toEqual(value);
 });

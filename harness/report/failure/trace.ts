@@ -20,7 +20,7 @@ export function traceLine(record: TraceRecord): string {
 }
 
 export function traceLines(run: TracedRun): string {
-  const records = run.activity === undefined ? run.trace : run.trace.map(shortRecord);
+  const records = run.story !== "servers" ? run.trace : run.trace.map(shortRecord);
   return records.map((record) => `${traceLine(record)}\n`).join("");
 }
 

@@ -73,7 +73,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
     faults: faultBands(run),
     diagram: diagram(reported, numberViolation(trace, cause?.headline)),
-    ...(run.activity && part("logs", () => logsPart(run))),
+    ...(run.story === "servers" && part("logs", () => logsPart(run))),
     ...part("history", () => runHistory(run, words)),
     ...part("metrics", () => metricsOf(run.trace, run.history, run.samples, run.virtualUs)),
     ...(run.samples.length === 0 ? {} : { samples: run.samples }),

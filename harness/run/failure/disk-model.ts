@@ -13,7 +13,7 @@ export function withDiskModel(prepared: Prepared, run: TracedRun): TracedRun {
   const { scenario, world } = prepared;
   if (
     run.violation === undefined ||
-    world.nodeKind === "handlers" ||
+    !world.policy.hasProcesses ||
     !world.repeats ||
     (scenario.disk ?? world.diskModel) === "ext4"
   )

@@ -104,7 +104,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
     // Few seeds of Linux servers are repeated, so a trace with another digest calls for that check.
-    if (prepared.world.hasCompleteServers === true && violation.check !== "determinism" && found.digest !== run.digest) {
+    if (prepared.world.policy.batches === "single" && violation.check !== "determinism" && found.digest !== run.digest) {
       const first = task.isLocal === true ? run : runOnce(prepared, run.seed);
       const checked = checkRepetition(prepared, first, runOnce(prepared, run.seed));
       if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
@@ -182,17 +182,18 @@ export function why(
   const { operations, faults } = prepared.plan(run.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
-  const usual = prepared.world.runCost !== undefined ? futuresOfApps : fewFutures;
+  const { analysisRuns, shrinkWorkUs } = prepared.world.policy;
+  const usual = analysisRuns === "few" ? futuresOfApps : fewFutures;
   // The analysis of Linux servers ends after a fixed amount of work, unless the user has asked for a number of futures.
-  const maxRuns =
-    run.activity === undefined || futures !== undefined ? Number.POSITIVE_INFINITY : analysisUs / run.activity.workUs;
+  const countsWork = shrinkWorkUs !== undefined;
+  const maxRuns = countsWork && futures === undefined ? analysisUs / (run.activity?.workUs ?? 0) : Number.POSITIVE_INFINITY;
   let runs = 0;
   const isOver = (): boolean => runs > maxRuns || isOverdue?.() === true;
   const limited = <T>(work: () => T): T | undefined => watchingRuns({ ends: () => void runs++ }, () => stoppable(isOver, work));
   const needs = limited(() => necessity(prepared, catalogue, run.violation!));
   // Judging one future of a scripted run takes many runs, and servers have time for too few to tell. So those are played only on request.
   const lost =
-    isBare || ((prepared.workload.script !== undefined || run.activity !== undefined) && futures === undefined)
+    isBare || ((prepared.workload.script !== undefined || countsWork) && futures === undefined)
       ? undefined
       : limited(() => noReturn(prepared, tracedOf(prepared, run), futures === undefined ? usual : futuresOf(futures)));
   return {

@@ -78,9 +78,9 @@ export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask)
     if (!known.needsFaults || !failsWithoutFaults(prepared, shape)) return "recurs";
     return isRetimed(known, exact) ? "retimed" : "gone";
   }
-  const count = prepared.world.runCost !== undefined ? maxVariations.costly : maxVariations.usual;
+  const count = prepared.world.policy.analysisRuns === "few" ? maxVariations.costly : maxVariations.usual;
   // After a rebuild of an executable, the exact run says too little for the search to be cut short.
-  const eventLimit = prepared.world.runCost === "highest" ? Number.POSITIVE_INFINITY : maxEvents;
+  const eventLimit = prepared.world.policy.searchesAllVariations ? Number.POSITIVE_INFINITY : maxEvents;
   for (let i = 1, events = 0; i <= count && events < eventLimit; i++) {
     const varied = variation(prepared, i);
     const run = runOnce(varied, varied.scenario.explicit!.seed);

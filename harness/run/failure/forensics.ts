@@ -45,7 +45,7 @@ export function describeDivergence(prepared: Prepared, seed: number): string | u
   ].join(" ");
 }
 
-const hasGo = ({ world }: Prepared): boolean => (world.goRoles ?? []).length > 0;
+const hasGo = ({ world }: Prepared): boolean => world.policy.hasGoroutines;
 
 /** A Go process is new in each run, and the simulator cannot intercept these instructions. */
 function suspectsIn(prepared: Prepared): string {

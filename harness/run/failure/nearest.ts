@@ -11,7 +11,7 @@ const maxTried = 3;
 /** `run` is the failing run of this prepared explicit scenario. Smaller changes are tried first. */
 export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
   const { scenario, world } = prepared;
-  if (run.violation === undefined || world.nodeKind !== "machines" || !world.repeats || scenario.explicit === undefined)
+  if (run.violation === undefined || !world.policy.hasConnections || !world.repeats || scenario.explicit === undefined)
     return run;
   const { plan, seed } = scenario.explicit;
   const whole: Candidate = { scenario, plan, networkSeed: seed };

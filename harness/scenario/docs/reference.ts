@@ -2,10 +2,10 @@
 
 import { z } from "zod";
 import { targetDoc } from "../../faults/target.ts";
+import { describeNeeds, profiles } from "../../planner/profiles/index.ts";
 import type { Protocol } from "../../protocol.ts";
 import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
-import { describeNeeds, profileNames, profiles } from "../plan/profiles.ts";
 import { envelope } from "../schema.ts";
 import { strategies, usualStrategy } from "../strategies.ts";
 import { suiteSchema } from "../suite.ts";
@@ -245,7 +245,12 @@ Profiles choose the targets, times and durations of the faults of \`tolerated\` 
 
 | profile | weight | needs | its runs have |
 |---|---|---|---|
-${profileNames.map((name) => `| \`${name}\` | ${[profiles[name].weight, profiles[name].weightWithTransactions ?? []].flat().join(", or with transactions ")} | ${describeNeeds(name)} | ${profiles[name].description} |`).join("\n")}`;
+${Object.entries(profiles)
+  .map(
+    ([name, profile]) =>
+      `| \`${name}\` | ${[profile.weight, profile.weightWithTransactions ?? []].flat().join(", or with transactions ")} | ${describeNeeds(name)} | ${profile.description} |`,
+  )
+  .join("\n")}`;
 
 const userFiles = `
 A path such as \`./mine.ts\`, relative to the scenario, can replace the name of a protocol, a workload, a fault, a target (selector) or a check (invariant):

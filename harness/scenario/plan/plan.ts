@@ -1,13 +1,12 @@
 /**
  * Generates the plan of a run: the operations of its clients, and its faults with all times, targets and parameters. The search
- * strategies in run/strategies/ then change this plan. They must also respect any limit that a new scenario key sets.
+ * strategies in planner/ then change this plan. They must also respect any limit that a new scenario key sets.
  */
 
 import * as fc from "fast-check";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Cluster, Fault, Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
-import type { NodeId } from "../../protocol.ts";
-import type { PlannedOperation } from "../../workloads/workload.ts";
+import type { PlanSource } from "../../planner/common/context.ts";
 import type { FaultItem, Plan, RangeUs, Scenario } from "../../worlds/scenario.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "../catalogue.ts";
 import { randomFrom } from "./random.ts";
@@ -37,20 +36,6 @@ export function planGenerator(
 /** Generates a single plan. To generate many for one scenario, keep a `planGenerator`. */
 export function generatePlan(scenario: Scenario, catalogue: Catalogue, next: () => number): Plan {
   return planGenerator(scenario, catalogue)(next);
-}
-
-/** Generates single parts of a scenario's plans. Search strategies compose their own plans from them. */
-export interface PlanSource {
-  /** Generates operations for these clients. `settings` replaces the scenario's own workload settings. */
-  operations(next: () => number, clients: readonly NodeId[], settings?: unknown): readonly PlannedOperation[];
-  /** Generates other parameters (target, size, shape) for an occurrence of the fault item with this id. */
-  params(next: () => number, item: string): Params;
-  /** These parameters of an occurrence, with each amount at the nearer end of the item's range. */
-  extreme(item: string, params: Params): Params;
-  /** These parameters of an occurrence without these nodes. Undefined if the fault would then do nothing. */
-  without(item: string, params: Params, nodes: ReadonlySet<NodeId>): Params | undefined;
-  /** Generates another duration for it. Undefined for a fault without a duration. */
-  lasting(next: () => number, item: string): number | undefined;
 }
 
 export function planSource(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns): PlanSource {

@@ -1,16 +1,11 @@
 /** The key `longest-outage`, which lets the search go beyond the durations of a scenario's faults. */
 
-import { hindersNode, type Traits } from "../../faults/fault.ts";
+import { isOutage } from "../../faults/fault.ts";
 import { parseDuration } from "../../text/units.ts";
 import type { FaultItem, Scenario } from "../../worlds/scenario.ts";
 import { type Catalogue, faultOf } from "../catalogue.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
-
-/** Whether a fault with these traits keeps a node out of reach for a time, and may be moved by the search. */
-export function isOutage(traits: Traits = {}): boolean {
-  return traits.keepsSchedule !== true && hindersNode(traits);
-}
 
 export function longestOutage(
   file: ScenarioFile,

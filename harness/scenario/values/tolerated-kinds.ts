@@ -21,9 +21,6 @@ type Feature = NonNullable<ScenarioFile["supports"]>[number];
 /** Copies arrive up to this much later than their original, if the run is long enough. */
 const latestCopyUs = 5_000_000;
 
-/** The id of the item that delays single packets a little. */
-export const latePacketsItem = "tolerated-late-packets";
-
 /** Times are shares of `withinUs`, the time in which clients work. The order of the items decides the plan of each seed. */
 export function faultKinds(
   system: System,

@@ -5,6 +5,7 @@
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { policies } from "../policy.ts";
 import { programsIn, type World } from "../world.ts";
 
 let [runs, kills] = [0, 0];
@@ -12,6 +13,7 @@ let [runs, kills] = [0, 0];
 const toy: World = {
   runs: "protocol",
   nodeKind: "handlers",
+  policy: policies.protocol,
   repeats: false,
   refuses: (fault, role) =>
     fault === "crash" && role === "counter" ? undefined : `a toy ${role} cannot get ${fault}; remove it`,

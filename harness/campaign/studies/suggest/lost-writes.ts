@@ -1,11 +1,11 @@
 /** Runs with many crashes that lose unsynced writes. A scenario may have few or none, but correct code must be free to lose such writes. */
 
 import type { PlannedFault } from "../../../faults/fault.ts";
+import { Chance } from "../../../planner/common/chance.ts";
+import { withFaults } from "../../../planner/common/groups.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
 import { record } from "../../../run/simulate.ts";
-import { Chance } from "../../../run/strategies/chance.ts";
-import { withFaults } from "../../../run/strategies/groups.ts";
 import { randomFrom } from "../../../scenario/plan/random.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 
@@ -15,8 +15,9 @@ const downUs = { min: 1_000, max: 50_000 };
 /** The seed's plan with short crashes added, most of them in a handler that writes. Undefined if the nodes have no disk that can lose writes. */
 export function withLostWrites(prepared: Prepared, seed: number): Plan | undefined {
   const { world } = prepared;
-  const fault = prepared.faults.get(world.runs === "app" ? "power-cut" : "crash");
-  if (fault === undefined || !world.repeats || world.runs === "program") return undefined;
+  const { lossOfWrites } = world.policy;
+  const fault = lossOfWrites && prepared.faults.get(lossOfWrites);
+  if (fault === undefined || !world.repeats) return undefined;
   const { servers: all, clients } = scenarioOfSeed(prepared.scenario, seed);
   const servers = all.filter(({ role }) => world.refuses(fault.word, role) === undefined);
   if (servers.length === 0) return undefined;

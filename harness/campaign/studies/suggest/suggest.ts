@@ -43,14 +43,14 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
   const prepared: Prepared = { ...given, format: given.scenario.format ?? 3 };
   const durability = new Durability();
   const runWith = (seed: number, more: readonly Invariant[]): Run => {
-    if (prepared.world.runs !== "protocol") return runOnce(withInvariants(prepared, more), seed);
+    if (prepared.world.policy.hasProcesses) return runOnce(withInvariants(prepared, more), seed);
     const { listener, observer } = durability.watch();
     return runOnce(withInvariants(prepared, [...more, listener]), seed, { observer });
   };
   const durable = (all: readonly Suggestion[]): readonly Suggestion[] => all.filter(({ shape }) => !durability.isAtRisk(shape));
   const vocabulary = new Vocabulary();
   for (let i = 0; i < Math.min(tried, listeningRuns); i++) {
-    runWith(baseSeed + i, [vocabulary.listener(prepared.world.nodeKind === "handlers")]);
+    runWith(baseSeed + i, [vocabulary.listener(!prepared.world.policy.hasProcesses)]);
     yield;
   }
   const written = prepared.scenario.promises ?? [];

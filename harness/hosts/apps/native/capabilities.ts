@@ -1,6 +1,7 @@
 /** How the world of an app with Go programs or executables differs from that of other apps. */
 
 import { createHash } from "node:crypto";
+import { policies } from "../../../worlds/policy.ts";
 import type { World } from "../../../worlds/world.ts";
 import type { BundledApp } from "../bundled-app.ts";
 import { codeMapsOf } from "../go/coverage.ts";
@@ -11,13 +12,14 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
   const roles = app.hosted.roles.filter((role) => "directory" in role);
   const testerRoles = roles.flatMap(({ name, isTester }) => (isTester === true ? name : []));
   const hasNodeRoles = app.hosted.roles.some((role) => "entry" in role);
+  const policy = app.hasExecutables ? policies.executables : policies.servers;
   return {
     hasCompleteServers: true,
     // Servers wait for elections and leases of several seconds.
     settleUs: 20_000_000,
     ...(!hasNodeRoles && { diskModel: "ext4" }),
     executableRoles: roles.flatMap(({ go, name }) => (go ? [] : name)),
-    ...(app.hasExecutables && { runCost: "highest" }),
+    policy: { ...policy, hasGoroutines: roles.some(({ go }) => go), sharesBoots: !app.nativePrograms.some(({ go }) => go) },
     nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
     unharmed: app.composition?.unharmed,
     testerRoles: testerRoles.length < app.hosted.roles.length ? testerRoles : [],

@@ -46,7 +46,7 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
   const difference = differenceOf(run, acts, words, culprit);
   const isDuringNamed = ({ atUs }: TraceRecord): boolean =>
     named.some((one) => one.invokedAtUs <= atUs && atUs <= one.returnedAtUs);
-  const hasServers = run.activity !== undefined;
+  const hasServers = run.story === "servers";
   const relevance = (effect: TraceRecord): number => Number(isDuringNamed(effect));
   const faults = hasServers ? [] : faultSteps(run, operations, { isMinimal, relevance });
   const chosen = chooseEvents(run, acts, { named, culprit, difference, faultsUs: faults.map(({ atUs }) => atUs) });

@@ -98,7 +98,7 @@ it("says which datagrams a process of an app missed while it was down", () => {
     [2, "api", { kind: "send", ...register, to: "registry", fate: "sent" }],
     [3, "registry", { kind: "drop", ...register, from: "api", why: "down" }, 2],
   ]);
-  const run = { ...sample, world: "app", trace } as const;
+  const run = { ...sample, story: "app", trace } as const;
   expect(faultSteps(run, operationWords(run, words), { isMinimal: false })[0]!.text).toBe(
     "crashes; misses register from api to registry",
   );

@@ -66,7 +66,7 @@ function storyText(records: readonly Fields[], usual: readonly string[] = [], fi
   for (let i = 0; i < 5; i++) totals.add({ facts: {}, logPatterns, workUs: 0 }, true);
   const faults = trace.filter(({ kind }) => kind === "fault");
   const run = {
-    ...{ world: "app", seed: 1, digest: "0", activity: {}, states: [], goals: ["leader"], effects: {}, trace, history },
+    ...{ story: "servers", seed: 1, digest: "0", activity: {}, states: [], goals: ["leader"], effects: {}, trace, history },
     maintenance: operations.filter((one) => !history.includes(one)),
     violation: { check: "watches", atUs: trace.at(-1)!.atUs, sentence: "c1 missed a revision after 80 keys" },
     judgements: [{ check: "watches", evidence: { core: history.map((_, i) => i), anomalies: [{ values: [57] }] } }],

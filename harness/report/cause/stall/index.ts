@@ -1,6 +1,7 @@
 /** Explains a stall or a divergence. Such a violation is an event that did not happen, so its story starts from the node that is behind or silent. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { isOfApp } from "../../../run/run.ts";
 import { ms } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import { type Activity, activityOf } from "./activity.ts";
@@ -31,10 +32,10 @@ const max = { nodes: 4, repeats: 5 } as const;
 export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]): Stall | undefined {
   const isOverdue = run.trace.some((record) => record.kind === "violation" && record.overdue === true);
   if (!isOverdue && run.violation?.check !== "liveness" && run.violation?.check !== "converges") return undefined;
-  const activity = activityOf(run, (run.world ?? "protocol") === "protocol");
+  const activity = activityOf(run, (run.story ?? "protocol") === "protocol");
   const withoutResponse = findMissingResponses(activity);
   const suspect = findSuspect(activity, withoutResponse, operations);
-  const isApp = run.world === "app" && run.violation?.check === "liveness";
+  const isApp = isOfApp(run) && run.violation?.check === "liveness";
   const progress = isApp ? sinceHeal(activity, suspect?.node) : undefined;
   // The requests of clients matter only if they are refused again and again. In a run that diverged, they are only the final reads.
   const repeats = findRepeats(activity, suspect?.node).filter(({ sends: [first], responses }) =>
@@ -63,7 +64,7 @@ export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]
     lines: repeatLines(repeats),
   };
   // A Linux server shows no state, and its segments say nothing to a reader.
-  const details = run.activity === undefined ? [...sections, exchanges] : [];
+  const details = run.story !== "servers" ? [...sections, exchanges] : [];
   if (progress !== undefined) details.unshift({ title: progress.title, lines: progress.lines });
   return {
     sentence: sentences.length === 0 ? undefined : sentences.join(" "),

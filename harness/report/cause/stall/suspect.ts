@@ -26,7 +26,7 @@ export function findSuspect(
 ): Suspect | undefined {
   const { violation } = activity.run;
   if (violation!.check === "liveness")
-    return activity.run.activity === undefined ? findSilent(activity, withoutResponse) : askedServer(activity, operations);
+    return activity.run.story !== "servers" ? findSilent(activity, withoutResponse) : askedServer(activity, operations);
   if (violation!.family !== "invariant" && agree(activity, operations)) return undefined;
   const node = violation!.family === "invariant" ? namedServer(activity) : staleReplica(activity, operations);
   const lacksUpdates = violation!.family === "invariant" || ["lost", "too-low"].includes(violation!.code ?? "");

@@ -7,7 +7,7 @@
  */
 
 import type { PlannedFault } from "../../../faults/fault.ts";
-import { Chance } from "../../strategies/chance.ts";
+import { Chance } from "../../../planner/common/chance.ts";
 import { leaps } from "./leaps.ts";
 import type { Best, Candidate } from "./search.ts";
 

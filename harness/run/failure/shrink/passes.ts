@@ -79,7 +79,7 @@ export function pinPlan(search: Search): void {
   pinSteps(search);
   pinNumberedCrashes(search);
   removeIrrelevantParts(search);
-  if (search.prepared.world.hasCompleteServers) endEarlier(search);
+  if (search.prepared.world.policy.shrinkWorkUs !== undefined) endEarlier(search);
   pinDelayedLines(search);
   pinTimes(search);
 }
@@ -250,7 +250,7 @@ function tryWithSeeds(search: Search, candidate: Candidate, count: number): bool
 function shortenRun(search: Search): void {
   removeIdleTime(search);
   // An event of an app costs many times as much, and most of them are segments of TCP, which no story tells.
-  const max = search.prepared.world.runCost !== undefined ? fewestLast : maxLast;
+  const max = search.prepared.world.policy.analysisRuns === "few" ? fewestLast : maxLast;
   const count = Math.max(fewestLast, Math.min(max, Math.floor(lastEvents / search.run.events)));
   for (const networkSeed of deriveSeeds(search.best.networkSeed, count)) {
     const { events } = search.run;

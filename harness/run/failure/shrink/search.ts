@@ -376,7 +376,7 @@ function nameOf({ scenario, plan, networkSeed }: Candidate): string {
 function removesTooMany({ faults, protocol, world, scenario: original }: Prepared, { scenario, plan }: Candidate): boolean {
   const removals = plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.removesNodes);
   // Without a claim there is no telling how small the cluster may be, so it keeps its size.
-  if (removals.some(({ params }) => world.nodeKind === "machines" || params["beyond"] === true))
+  if (removals.some(({ params }) => world.policy.hasConnections || params["beyond"] === true))
     return scenario.servers.length < original.servers.length;
   const targets = removals.map(({ params }) => params["nodes"]);
   const named = new Set(targets.flat());

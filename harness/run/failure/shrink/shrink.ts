@@ -76,9 +76,6 @@ export interface ServerShrinking {
   readonly maxWorkUs?: number | undefined;
 }
 
-/** The work for shrinking the failures of Linux servers, which is about three minutes of one core. */
-export const serverShrinkUs = 180_000_000;
-
 /**
  * A search that has the failure of `seed` as its best plan. `first` is the run that failed.
  * @throws when the run does not fail again: then it is not repeatable, and shrinking would mean nothing.
@@ -90,7 +87,7 @@ export function openSearch(
   first: Run,
   budget: number,
   watch: Watch,
-  { from, maxWorkUs = prepared.world.hasCompleteServers && serverShrinkUs }: ServerShrinking,
+  { from, maxWorkUs = prepared.world.policy.shrinkWorkUs }: ServerShrinking,
 ): Search {
   const networkSeed = rootSeed(prepared.scenario, seed);
   // With the times at which things really happened, which the steps of shrinking read from the trace.

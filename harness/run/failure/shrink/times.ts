@@ -75,7 +75,8 @@ export function pinTimes(search: Search): void {
       moment !== undefined && moment.what !== "step" && (moment.nth > 1 || moment.delayUs !== undefined) && began.has(id),
   );
   // Linux servers cannot spare runs for each fault.
-  const groups = search.prepared.world.hasCompleteServers && waiting.length > 0 ? [waiting] : waiting.map((fault) => [fault]);
+  const countsWork = search.prepared.world.policy.shrinkWorkUs !== undefined;
+  const groups = countsWork && waiting.length > 0 ? [waiting] : waiting.map((fault) => [fault]);
   for (const group of groups) {
     const pinned = (laterUs: number): PlannedFault[] =>
       search.best.plan.faults.map((planned) => {

@@ -1,0 +1,297 @@
+/** The phases of one run of a hosted app, and what they add to its recording. */
+
+import type { Recording } from "../../check/checkers/recording.ts";
+import { type Legacy, latestFormat, legacyOf } from "../../compat/formats.ts";
+import type { NodeId } from "../../protocol.ts";
+import { isEnabled } from "../../races/test-kinds.ts";
+import type { Cluster } from "../../sim/index.ts";
+import { defaultBudgets } from "../../sim/model/budgets.ts";
+import { deadlockIn } from "../../sim/model/goroutines.ts";
+import type { CreateMonitor } from "../../worlds/monitored.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import { Simulation } from "../../worlds/simulation.ts";
+import type { Setup, System, WorldOptions } from "../../worlds/world.ts";
+import type { Mask } from "../common/env-files.ts";
+import { withSenders } from "../databases/senders.ts";
+import { listGoroutines } from "../go/goroutines.ts";
+import { countActivity } from "../machine/activity.ts";
+import { recordStacks } from "../machine/call-stacks.ts";
+import { printing } from "../machine/printing.ts";
+import { watchActs } from "../nodejs/acts.ts";
+import { recordCoverage } from "../nodejs/coverage/recorder.ts";
+import { withHostLimit } from "../nodejs/diagnostics/limits.ts";
+import { watchRequests, withHungRequests } from "../nodejs/diagnostics/no-response.ts";
+import { withRequestLines } from "../nodejs/diagnostics/request-lines.ts";
+import { withTranscript } from "../nodejs/diagnostics/transcript.ts";
+import { directedStartsOf } from "../nodejs/directed-starts.ts";
+import { afterRun } from "../nodejs/leftovers.ts";
+import { followJobs, followRequests } from "../nodejs/request-context.ts";
+import type { CommandRun } from "./commands/command-run.ts";
+import { warnOfFailures } from "./containers/client-problems.ts";
+import { withInputs } from "./executables/inputs.ts";
+import { endSharedBoot, listThreads } from "./executables/launch.ts";
+import { runningGoProcesses } from "./go/machines.ts";
+import { Recovery } from "./lifetime/recovery.ts";
+import { Probe } from "./probe/probe.ts";
+import type { ProgramEnds } from "./program-ends.ts";
+import { withServerWords } from "./server-faults.ts";
+import { awaitLastStarts, type Boot } from "./startup/last-starts.ts";
+import type { Readiness } from "./startup/readiness.ts";
+import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
+import { releaseOf } from "./upgrades/release.ts";
+
+/** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
+const maxEffects = 500_000;
+
+/** What one app adds to the world. */
+export interface Hosting {
+  /** Called before the machines of a run are made. Returns what they will report to, and whether the run must wait for them. */
+  readonly begin: (
+    setup: Setup,
+    onBoot: (node: NodeId) => void,
+    probe: Probe | undefined,
+    cluster: Cluster,
+    seed: number,
+  ) => {
+    readonly readiness: Readiness;
+    readonly waits: boolean;
+    readonly deployment?: AppDeployment | undefined;
+    readonly ends?: ProgramEnds;
+    readonly commands?: CommandRun | undefined;
+    awaitTest?(): void;
+  };
+  /** The real folder of the project. */
+  readonly root?: string;
+  readonly mask?: Mask | undefined;
+  /** Whether it has Go programs or executables, whose start-up varies by seconds. */
+  readonly hasNativePrograms?: boolean;
+  readonly hasContainers?: boolean;
+  readonly createMonitor?: CreateMonitor;
+}
+
+export class HostedRun {
+  private readonly setup: Setup;
+  private readonly plan: Plan;
+  private readonly seed: number;
+  private readonly options: WorldOptions;
+  private readonly hosting: Hosting | undefined;
+  private readonly legacy: Legacy;
+  private readonly hasServers: boolean;
+  private readonly boots: Boot[] = [];
+  private app: ReturnType<Hosting["begin"]> | undefined;
+  private probe: Probe | undefined;
+  private recovery: Recovery | undefined;
+  private activity: ReturnType<typeof countActivity>;
+  private stacks: ReturnType<typeof recordStacks>;
+  private seenActs: ReturnType<typeof watchActs> | undefined;
+  private readyAtUs: number | undefined;
+  private reusableBootUs: number | undefined;
+
+  constructor(setup: Setup, plan: Plan, seed: number, options: WorldOptions, hosting: Hosting | undefined) {
+    this.setup = setup;
+    this.plan = plan;
+    this.seed = seed;
+    this.options = options;
+    this.hosting = hosting;
+    this.legacy = legacyOf(setup.format ?? latestFormat);
+    this.hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
+  }
+
+  run(): Recording {
+    const { setup } = this;
+    if (setup.old !== undefined) releaseOf(setup.old).define();
+    const simulate = (): Recording => {
+      const run = this.createSimulation();
+      return run.perform(() => this.runPhases(run));
+    };
+    // The race finder compares an app with itself, so a call that is refused in every ordering cannot cause a finding.
+    const limited = setup.workload.usesInstruments === true ? simulate : () => withHostLimit(simulate);
+    return this.complete(withInputs(this.hosting?.root, limited));
+  }
+
+  private runPhases(run: Simulation): Recording {
+    const { cluster } = run;
+    this.begin(cluster);
+    run.boot();
+    this.awaitReadiness(cluster);
+    if (this.options.untilReady === true) return run.record();
+    run.start();
+    run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node) });
+    if (run.awaitsHeal) {
+      run.heal();
+      this.app?.ends?.awaitEnd();
+      run.settleMembership();
+      this.recover(run);
+    }
+    run.end();
+    // A scripted run only serves to judge or plan another.
+    const awaitsRequests = run.settled !== undefined && this.options.script === undefined;
+    return this.withThreads(cluster, awaitsRequests ? withHungRequests(cluster, run.record()) : run.record());
+  }
+
+  private createSimulation(): Simulation {
+    // Bugs are planted in the acts of programs, so the simulator's own effects are left alone.
+    const { survey: _survey, mutation: _mutation, observer, ...options } = this.options;
+    // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
+    const isStarting = (): boolean => this.app?.waits === true && this.readyAtUs === undefined;
+    const later: typeof observer = observer && ((...handled) => (isStarting() ? undefined : observer(...handled)));
+    const budgets = { ...(options.budgets ?? defaultBudgets), effects: maxEffects };
+    const setup = { ...this.setup, scenario: withMigrators(this.setup.scenario), mutation: undefined };
+    return new Simulation(
+      setup,
+      this.plan,
+      this.seed,
+      { ...options, observer: later, budgets },
+      {
+        postponesPlan: this.hosting?.hasNativePrograms === true,
+        deployment: { migrate: (id, database) => this.app!.deployment!.migrate(id, database) },
+        createMonitor: this.hosting?.createMonitor,
+      },
+    );
+  }
+
+  /** Sets up everything that watches the machines, before they are made. */
+  private begin(cluster: Cluster): void {
+    const { setup, options, hasServers } = this;
+    this.stacks = recordStacks(hasServers && options.trace === true && options.sites !== false);
+    afterRun(() => recordStacks(false));
+    this.activity = countActivity(hasServers);
+    for (const fact of setup.protocol.goals ?? []) this.activity?.declare(fact);
+    afterRun(() => countActivity(false));
+    this.seenActs = watchActs(options.survey, options.mutation ?? setup.mutation);
+    afterRun(watchRequests(cluster));
+    if (setup.workload.usesInstruments === true) this.probe = this.createProbe(cluster);
+    const onBoot = (node: NodeId): void => void this.boots.push({ node, atUs: cluster.nowUs });
+    this.app = this.hosting?.begin(setup, onBoot, this.probe, cluster, this.seed);
+    if (this.app === undefined || this.legacy.unjudgedExits) return;
+    const { waits, readiness } = this.app;
+    const recovery = new Recovery(setup, cluster, () => waits && !readiness.areClientsReady);
+    readiness.onMachine = (machine) => recovery.watch(machine);
+    this.recovery = recovery;
+  }
+
+  private createProbe(cluster: Cluster): Probe {
+    const { scenario } = this.setup;
+    const probe = new Probe(cluster, isEnabled(Object(scenario.workload.settings), "background"));
+    probe.directedStarts = directedStartsOf(this.plan.operations, scenario.servers);
+    afterRun(followRequests());
+    if (this.options.measuresCode === true) afterRun(recordCoverage());
+    const { background } = probe;
+    if (background !== undefined) afterRun(followJobs(() => background.enter()));
+    return probe;
+  }
+
+  /** What is planned for an earlier time begins when this returns. */
+  private awaitReadiness(cluster: Cluster): void {
+    const { app, activity, plan } = this;
+    app?.awaitTest?.();
+    if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
+    else if (app !== undefined && (app.waits || this.options.untilReady === true)) this.readyAtUs = runUntilReady(cluster, app);
+    if (this.readyAtUs !== undefined && activity?.fitsTape === true) this.reusableBootUs = activity.result(cluster.events).workUs;
+    if (plan.bootSeed !== undefined) endSharedBoot();
+  }
+
+  /** A script must not wait for a node that it has to start itself. */
+  private listens(node: NodeId): boolean {
+    return this.probe?.directedStarts.has(node) === true || this.app?.readiness.ports.get(node)?.() !== undefined;
+  }
+
+  /** After the heal: the servers listen again, the test commands end, clients get responses, and every server outlives its start. */
+  private recover(run: Simulation): void {
+    const { app, recovery, hasServers, legacy } = this;
+    const { isExcused } = run;
+    const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners());
+    app?.commands?.finish(awaitListeners);
+    awaitListeners();
+    const hasResponded = run.probe({
+      isHosted: true,
+      outagesExtendSettle: hasServers && !legacy.periodicSeeds,
+      mayRecoverSlowly: hasServers && recovery?.mayBeSlow === true,
+    });
+    if (!hasResponded || isExcused || app === undefined || legacy.uncheckedLastStarts) return;
+    if (recovery === undefined) awaitLastStarts(run.cluster, app.readiness.restarts, this.boots);
+    // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
+    else if (this.setup.workload.runsToEnd === true || app.ends?.isProgram() !== true) recovery.awaitServers();
+  }
+
+  private get checksEnd(): boolean {
+    return this.hasServers && !this.legacy.uncheckedEnd;
+  }
+
+  /** Lists the threads of the servers for a trace. After a run that has settled, a cycle of locks among them is a deadlock. */
+  private withThreads(cluster: Cluster, recording: Recording): Recording {
+    const { script, trace, lingersUs } = this.options;
+    const findsDeadlocks = this.checksEnd && script === undefined && recording.settled !== undefined && !recording.stop;
+    if (trace !== true && !findsDeadlocks) return recording;
+    if (lingersUs !== undefined) cluster.linger(lingersUs);
+    const isListed = (node: NodeId): boolean => cluster.isUp(node) && this.setup.scenario.servers.some(({ id }) => id === node);
+    const goroutines = [
+      ...listGoroutines(runningGoProcesses().filter(([node]) => isListed(node))),
+      ...listThreads(isListed, this.stacks !== undefined),
+    ];
+    // A server with damaged files may stop responding.
+    const deadlock = findsDeadlocks ? deadlockIn(goroutines.filter(({ node }) => !cluster.damagedServers.has(node))) : undefined;
+    return { ...recording, ...(trace === true && goroutines.length > 0 && { goroutines }), ...(deadlock && { deadlock }) };
+  }
+
+  /** Adds what the machines and the instruments have recorded. */
+  private complete(recording: Recording): Recording {
+    const { app, activity, probe, hosting, boots, readyAtUs, reusableBootUs } = this;
+    if (hosting?.hasContainers === true) warnOfFailures(recording);
+    for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
+    const mayEnd = this.checksEnd || this.setup.workload.runsToEnd === true;
+    const program = mayEnd ? app?.ends?.resultOf(this.plan, recording.firstEffectsUs) : undefined;
+    const diagnosis = this.hasServers && app?.waits === true && program === undefined ? app.readiness.diagnosis : undefined;
+    const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask);
+    if (brokenSetUp !== undefined) printing.onStage(brokenSetUp[0]!);
+    return {
+      ...recording,
+      ...(brokenSetUp && { brokenSetUp }),
+      ...(program && { program }),
+      ...(app?.commands && { commands: app.commands.results() }),
+      restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
+      ...(readyAtUs !== undefined && { readyAtUs }),
+      ...(reusableBootUs !== undefined && { reusableBootUs }),
+      trace: this.options.trace === true ? this.explained(recording.trace) : [],
+      mutationSeen: this.seenActs?.(),
+      ...(activity && { activity: activity.result(recording.events) }),
+      ...(app?.deployment && { migrationWaits: app.deployment.endWaits() }),
+      ...(probe && { jobs: probe.jobs, observations: observationsOf(probe) }),
+    };
+  }
+
+  private explained(trace: Recording["trace"]): Recording["trace"] {
+    const withStacks = this.stacks === undefined ? trace : withServerWords(this.stacks.resolve(trace));
+    return withSenders(withRequestLines(withTranscript(withStacks)));
+  }
+}
+
+function observationsOf({
+  snapshots,
+  activities,
+  firstInterruptionUs,
+  background,
+}: Probe): NonNullable<Recording["observations"]> {
+  const observations = { snapshots, activities: activities.all, firstInterruptionUs };
+  if (background === undefined) return observations;
+  const { runs, hasEscaped, advancedMs } = background;
+  return { ...observations, jobs: { names: runs.map(({ name }) => name), hasEscaped, advancedMs } };
+}
+
+/** Returns when that was, or undefined if never. Where the run waits, a client ends it if the app takes too long. */
+function runUntilReady(cluster: Cluster, { readiness, waits }: ReturnType<Hosting["begin"]>): number | undefined {
+  let shownUp = -1;
+  const lastUs = (waits ? 4 : 1) * readiness.longestStartMs * 1_000;
+  for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
+    const up = readiness.awaitedCount - readiness.deaf.length;
+    if (up > shownUp) printing.onStage(`${up} of ${readiness.awaitedCount} servers are up`);
+    shownUp = Math.max(shownUp, up);
+    cluster.runUntil(atUs);
+    if (cluster.stop !== undefined) break;
+    if (waits ? readiness.areClientsReady : readiness.deaf.length === 0) {
+      printing.onStage("the app is ready, and the clients have begun");
+      return atUs;
+    }
+  }
+  return undefined;
+}

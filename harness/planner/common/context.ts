@@ -1,0 +1,79 @@
+/**
+ * A strategy makes the plan of a seed from the one that the scenario generates. The result is an ordinary plan: replay, shrinking and shards
+ * need to know nothing of strategies.
+ *
+ * A strategy makes some schedules more likely, but allows no new ones. It may leave out, move and regenerate faults with `every`, and choose
+ * delays within the limits of the network. Faults at a given time or moment stay. Only the faults of `tolerated` may get other durations.
+ */
+
+import type { Params, Traits } from "../../faults/fault.ts";
+import type { NodeId, Order } from "../../protocol.ts";
+import type { Observer } from "../../sim/index.ts";
+import type { PlannedOperation } from "../../workloads/workload.ts";
+import type { Policy } from "../../worlds/policy.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Chance } from "./chance.ts";
+import type { DryRunCounts } from "./dry-run-counts.ts";
+
+/** Generates single parts of a scenario's plans. Search strategies compose their own plans from them. */
+export interface PlanSource {
+  /** Generates operations for these clients. `settings` replaces the scenario's own workload settings. */
+  operations(next: () => number, clients: readonly NodeId[], settings?: unknown): readonly PlannedOperation[];
+  /** Generates other parameters (target, size, shape) for an occurrence of the fault item with this id. */
+  params(next: () => number, item: string): Params;
+  /** These parameters of an occurrence, with each amount at the nearer end of the item's range. */
+  extreme(item: string, params: Params): Params;
+  /** These parameters of an occurrence without these nodes. Undefined if the fault would then do nothing. */
+  without(item: string, params: Params, nodes: ReadonlySet<NodeId>): Params | undefined;
+  /** Generates another duration for it. Undefined for a fault without a duration. */
+  lasting(next: () => number, item: string): number | undefined;
+}
+
+/** What a strategy may know of the scenario. */
+export interface PlanContext {
+  readonly scenario: Scenario;
+  readonly source: PlanSource;
+  /** The servers at which no fault is aimed. */
+  readonly unharmed?: readonly string[] | undefined;
+  /** The traits of the fault with this word. Strategies classify the scenario's faults by traits instead of by name. */
+  traits(fault: string): Traits;
+  /** By role: how many servers may stay away for good. */
+  readonly survivesWithout: Readonly<Record<string, number>>;
+  /**
+   * Whether the nodes are programs with connections. Their time-outs turn a longer outage or a series of losses into errors that the
+   * scenario's own faults cannot cause.
+   */
+  readonly usesTcp?: boolean;
+  /** Whether the nodes are processes, whose settings a strategy cannot vary. */
+  readonly hasProcesses?: boolean;
+  /** See `Policy`. */
+  readonly planner?: Policy["planner"];
+  /** See `Workload`. */
+  readonly needsOverlap?: boolean;
+  /** For Linux servers: whether any has had several threads or processes in the dry run. */
+  hasThreads?(): boolean;
+  /** How long the system takes until it is ready, in µs. */
+  startUpUs(): number;
+  /** Whether a message may overtake an earlier one on the same link. */
+  readonly allowsReordering?: boolean;
+  readonly ignoresWallClock: boolean;
+  /** The protocol's orders, by name. */
+  readonly orders: Readonly<Record<string, Order>>;
+  /** The protocol's handlers and effects. Computed on the first call, from a few dry runs of the correct protocol. */
+  counts(): DryRunCounts;
+  /** Runs a plan under a seed's network, with the code that is under test. */
+  dry(seed: number, plan: Plan, observer: Observer): void;
+  /** Like `dry`, but without a planted bug, so that runs with and without it get the same plan and can be compared. */
+  dryWithoutBug(seed: number, plan: Plan, observer: Observer): void;
+}
+
+/** Whether the nodes are processes that exchange messages, as Maelstrom's do. */
+export function isProgram({ hasProcesses, usesTcp }: PlanContext): boolean {
+  return hasProcesses === true && usesTcp !== true;
+}
+
+/** Transforms the plan that the scenario generates for this seed. */
+export type Transform = (plan: Plan, chance: Chance, seed: number) => Plan;
+
+/** Called once per scenario. */
+export type Strategy = (context: PlanContext) => Transform;

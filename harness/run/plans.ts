@@ -1,0 +1,218 @@
+/** Makes the plan of each seed of a scenario, and the dry runs on which the plans depend. */
+
+import type { Reruns } from "../check/checkers/reruns.ts";
+import { isCrash } from "../faults/fault.ts";
+import { planCommands } from "../planner/commands.ts";
+import { Chance } from "../planner/common/chance.ts";
+import type { PlanContext } from "../planner/common/context.ts";
+import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
+import { withoutTolerated } from "../planner/common/groups.ts";
+import { fromStart } from "../planner/from-start.ts";
+import { type Planner, planner, replacesFaults } from "../planner/index.ts";
+import { addMaintenance } from "../planner/maintenance.ts";
+import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenario/index.ts";
+import { type Observer, roots } from "../sim/index.ts";
+import type { CommandCatalog } from "../sim/model/commands.ts";
+import { postponed } from "../worlds/postponed.ts";
+import type { Plan } from "../worlds/scenario.ts";
+import type { System } from "../worlds/world.ts";
+import { aimOperations } from "./aim.ts";
+import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./lead.ts";
+import { keptOnDisk } from "./on-disk.ts";
+import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
+import { rerunsOf } from "./reruns.ts";
+import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
+import { withSharedBoot } from "./shared-boots.ts";
+import { record } from "./simulate.ts";
+
+/** What dry runs have shown: of the scenario, or of each cluster that it generates. */
+export interface DryRuns {
+  counts?: DryRunCounts;
+  startUp?: StartUp;
+  single?: SingleDryRun;
+  catalog?: CommandCatalog;
+  bySize?: Map<string, DryRuns>;
+}
+
+/** Few, as each dry run costs as much as a run that may find something. Their seeds are used for nothing else. */
+const countedDryRuns = 4;
+const firstDrySeed = -1_000;
+
+/** What generates the plans of one cluster. */
+interface Generators {
+  readonly reruns: Reruns;
+  readonly context: PlanContext;
+  readonly generate: ReturnType<typeof planGenerator>;
+}
+
+export class Plans {
+  private readonly prepared: Prepared;
+  private readonly catalogue: Catalogue;
+  private readonly dryRuns: DryRuns;
+  private readonly hasSingleDryRun: boolean;
+  private knownGenerators: Generators | undefined;
+  private knownPlanner: Planner | undefined;
+
+  constructor(prepared: Prepared, catalogue: Catalogue, dryRuns: DryRuns) {
+    this.prepared = prepared;
+    this.catalogue = catalogue;
+    this.dryRuns = dryRuns;
+    // The strategy "random" needs no counts, so for it the start alone is cheaper.
+    this.hasSingleDryRun = prepared.world.policy.dryRuns === "single" && strategyOf(prepared.scenario) !== "random";
+  }
+
+  /** The plan of a seed: the explicit one, one that the workload has found, or a generated one. */
+  of(seed: number): Plan {
+    const given = this.prepared.scenario.explicit?.plan ?? this.foundPlan(seed);
+    if (given !== undefined) return given;
+    let plan = this.planner.plan(seed);
+    plan = this.aimCommands(plan, seed);
+    plan = aimOperations(this.prepared, plan, seed);
+    plan = this.addMaintenance(plan, seed);
+    return this.delayUntilReady(plan, seed);
+  }
+
+  /** See `Prepared`. */
+  covered(baseSeed: number, runs: number): string | undefined {
+    return this.planner.covered?.(baseSeed, runs);
+  }
+
+  /** See `Prepared`. A dry run of the start alone says nothing about operations, so the whole one is made now. */
+  brokenSetUp(): readonly string[] | undefined {
+    const { startUp } = this.dryRuns;
+    if (this.prepared.world.policy.dryRuns !== "single" || startUp === undefined) return undefined;
+    return startUp.brokenSetUp ?? this.singleDryRun().startUp.brokenSetUp;
+  }
+
+  commandCatalog(): CommandCatalog {
+    this.dryRuns.catalog ??= makeCommandCatalog(this.forDryRuns());
+    return this.dryRuns.catalog;
+  }
+
+  private get generators(): Generators {
+    if (this.knownGenerators !== undefined) return this.knownGenerators;
+    const reruns = rerunsOf(withoutPlantedBug(this.prepared), record);
+    const generate = planGenerator(this.prepared.scenario, this.catalogue, reruns);
+    this.knownGenerators = { reruns, generate, context: this.createContext(reruns) };
+    return this.knownGenerators;
+  }
+
+  private get planner(): Planner {
+    const { scenario, world } = this.prepared;
+    // The other strategies plan by dry runs, which say nothing about a run that will go differently.
+    const strategy = world.repeats ? strategyOf(scenario) : "random";
+    this.knownPlanner ??= planner(strategy, this.generators.context, (seed) => this.generated(seed));
+    return this.knownPlanner;
+  }
+
+  private createContext(reruns: Reruns): PlanContext {
+    const { prepared, catalogue } = this;
+    const { scenario, protocol, workload, world } = prepared;
+    const { survivesWithout = {}, unharmed } = clusterOf(scenario, catalogue);
+    return {
+      scenario,
+      source: planSource(scenario, catalogue, reruns),
+      traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
+      survivesWithout,
+      usesTcp: world.policy.hasConnections,
+      hasProcesses: world.policy.hasProcesses,
+      planner: world.policy.planner,
+      needsOverlap: workload.needsOverlap === true,
+      unharmed,
+      hasThreads: () => world.policy.hasGoroutines || this.singleDryRun().hasThreads,
+      startUpUs: () => this.startUp().leadUs,
+      allowsReordering: protocol.transport === "datagram",
+      ignoresWallClock: protocol.ignoresWallClock === true,
+      orders: protocol.orders ?? {},
+      counts: () => this.counts(),
+      dry: (seed, plan, observer) => this.observe(prepared, seed, plan, observer),
+      dryWithoutBug: (seed, plan, observer) => this.observe(withoutPlantedBug(prepared), seed, plan, observer),
+    };
+  }
+
+  // The steps of a plan
+
+  private foundPlan(seed: number): Plan | undefined {
+    const findings = this.prepared.workload.findings?.(this.generators.reruns) ?? [];
+    const operations = findings.at((seed - 1) % findings.length);
+    return operations && { operations, faults: [], healAtUs: 0 };
+  }
+
+  /** The plan as the scenario describes it, before any strategy. */
+  private generated(seed: number): Plan {
+    const plan = this.generators.generate(roots(rootSeed(this.prepared.scenario, seed)).plan, enumeratedEffect(seed));
+    return this.prepared.workload.runsCommands === true ? this.withCommands(plan, seed, {}) : plan;
+  }
+
+  private withCommands(plan: Plan, seed: number, durationsUs: Readonly<Record<string, number>>): Plan {
+    const context = { ...this.generators.context, commands: this.commandCatalog().commands, durationsUs };
+    return planCommands(context, plan, rootSeed(this.prepared.scenario, seed));
+  }
+
+  /** A strategy changes the faults, so the commands are aimed again, unless it has chosen the faults for these very commands. */
+  private aimCommands(plan: Plan, seed: number): Plan {
+    const { scenario, workload } = this.prepared;
+    if (workload.runsCommands !== true || !this.hasSingleDryRun || replacesFaults(strategyOf(scenario))) return plan;
+    return this.withCommands(plan, seed, this.singleDryRun().commandsUs ?? {});
+  }
+
+  private addMaintenance(plan: Plan, seed: number): Plan {
+    const { scenario, protocol, workload } = this.prepared;
+    const { maintenance } = protocol as System;
+    if (maintenance === undefined || workload.script !== undefined) return plan;
+    const { traits } = this.generators.context;
+    const crashes = plan.faults.filter(({ fault, moment }) => moment === undefined && isCrash(traits(fault)));
+    const crashesUs = crashes.map(({ atUs }) => atUs);
+    const chance = new Chance("maintenance", rootSeed(scenario, seed));
+    return addMaintenance(maintenance, scenario.clients, plan, crashesUs, chance);
+  }
+
+  /** Strategies plan as if the system were ready at time 0. */
+  private delayUntilReady(plan: Plan, seed: number): Plan {
+    const { ends, leadUs, sharesBoot } = this.startUp();
+    const counted = ends ? fromStart(this.generators.context, plan, new Chance("from start", seed)) : plan;
+    const later = postponed(counted, leadUs);
+    return sharesBoot === true ? withSharedBoot(this.prepared, later, seed) : later;
+  }
+
+  // Dry runs
+
+  /** Without the planted bug, so that runs with and without it have the same plans and can be compared. */
+  private forDryRuns(): Prepared {
+    return withoutPlantedBug(withoutLemmas(this.prepared));
+  }
+
+  private singleDryRun(): SingleDryRun {
+    const planOf = (seed: number): Plan =>
+      this.addMaintenance(withoutTolerated(this.prepared.scenario, this.generated(seed)), seed);
+    this.dryRuns.single ??= makeSingleDryRun(this.forDryRuns(), planOf);
+    return this.dryRuns.single;
+  }
+
+  private startUp(): StartUp {
+    this.dryRuns.startUp ??= this.hasSingleDryRun ? this.singleDryRun().startUp : measureStartUp(this.forDryRuns());
+    return this.dryRuns.startUp;
+  }
+
+  private counts(): DryRunCounts {
+    if (this.hasSingleDryRun) return this.singleDryRun().counts;
+    this.dryRuns.counts ??= keptOnDisk(this.forDryRuns(), "profile", () => {
+      const census = new Census();
+      for (let i = 0; i < countedDryRuns; i++) {
+        const seed = firstDrySeed - i;
+        const plan = postponed(this.generated(seed), this.startUp().leadUs);
+        record(this.forDryRuns(), seed, { plan, observer: census.begin() });
+      }
+      return census.counts();
+    });
+    return this.dryRuns.counts;
+  }
+
+  /** Runs a plan for a strategy, whose observer gets times that count from the readiness of the system. */
+  private observe(system: Prepared, seed: number, plan: Plan, observer: Observer): void {
+    const { leadUs } = this.startUp();
+    const earlier: Observer = (node, handler, effects, handled) =>
+      observer(node, handler, effects, { ...handled, atUs: Math.max(0, handled.atUs - leadUs) });
+    record(withoutLemmas(system), seed, { plan: postponed(plan, leadUs), observer: leadUs === 0 ? observer : earlier });
+  }
+}

@@ -1,0 +1,40 @@
+/** Lets seeds share the boot of their executables, which a worker then computes only once. A seed alone still decides its whole run. */
+
+import type { Recording } from "../check/checkers/recording.ts";
+import { finish } from "../sim/index.ts";
+import { startOf } from "../worlds/first-start.ts";
+import type { Plan } from "../worlds/scenario.ts";
+import { withStartFaults } from "../worlds/schedule-faults.ts";
+import type { Prepared } from "./prepared.ts";
+import { rootSeed, strategyOf } from "./seeds.ts";
+
+/** A boot decides the first leader and seeds the programs' own generators. So even a short campaign has several, and a long one gets new ones. */
+const bootsAtOnce = 3;
+const seedsPerBlock = 60;
+/** Fewer boots test less, which is only worth it if they take this much work, in µs, and this share of a run without faults. */
+const minBoot = { workUs: 750_000, share: 0.25 } as const;
+
+/** Judges by a dry run. */
+export function isBootWorthSharing({ reusableBootUs = 0, activity, program }: Recording): boolean {
+  return program === undefined && reusableBootUs >= Math.max(minBoot.workUs, minBoot.share * (activity?.workUs ?? 0));
+}
+
+/** Consecutive seeds take the boots of their block in turn. Each round begins at a random one, so that no profile always gets the same. */
+export function bootSeedOf(seed: number): number {
+  const block = Math.floor((seed - 1) / seedsPerBlock);
+  const round = Math.floor((seed - 1) / bootsAtOnce);
+  return 1 + block * bootsAtOnce + ((seed + finish(round)) % bootsAtOnce);
+}
+
+/** The plan of a seed with a shared boot, unless its run or its scenario is about the start. */
+export function withSharedBoot(prepared: Prepared, plan: Plan, seed: number): Plan {
+  const { scenario, world, workload } = prepared;
+  // Other strategies aim at the events of a dry run with the seed's own boot.
+  const isUnaimed = plan.profile !== undefined || strategyOf(scenario) === "random";
+  if (!isUnaimed || scenario.start !== undefined || !world.policy.sharesBoots) return plan;
+  // These workloads take part in the start.
+  if (workload.script !== undefined || workload.runsCommands === true) return plan;
+  const root = rootSeed(scenario, seed);
+  if (startOf(prepared, root) !== "warm" || withStartFaults(plan, true).faults.length > 0) return plan;
+  return { ...plan, bootSeed: bootSeedOf(root) };
+}

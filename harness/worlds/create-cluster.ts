@@ -1,0 +1,110 @@
+/** Creates the simulated cluster of a run from its scenario. */
+
+import type { Op } from "../check/checkers/recording.ts";
+import type { ClusterView } from "../protocol.ts";
+import { Cluster, type Roots, roots } from "../sim/index.ts";
+import type { ClusterOptions } from "../sim/options.ts";
+import { isMaintenance } from "../workloads/servers/maintenance.ts";
+import { membershipOf } from "./membership.ts";
+import type { Monitoring } from "./monitored.ts";
+import type { Plan } from "./scenario.ts";
+import { hasDamagedFiles, type Setup, type System, toleranceDuring, type WorldOptions } from "./world.ts";
+
+/** Thrown out of the event loop in the place of the handler that `halt` names. */
+export const halted = Symbol("halted");
+
+/** The roots of all random choices of a run. */
+export function rootsOf(seed: number, { diskSalt = 0 }: WorldOptions): Roots {
+  const own = roots(seed);
+  return { ...own, disks: (own.disks + diskSalt) >>> 0 };
+}
+
+/** `firstFaultUs`: when the first fault is due that the ordinary network could not have made. */
+export function createCluster(
+  setup: Setup,
+  plan: Plan,
+  seed: number,
+  options: WorldOptions,
+  monitoring: Monitoring | undefined,
+  firstFaultUs: () => number,
+  make = (given: ClusterOptions) => new Cluster(given),
+): Cluster {
+  const { scenario, protocol, mutant } = setup;
+  const protocolOptions = plan.options ?? scenario.options;
+  const mutation = options.mutation ?? setup.mutation;
+  const servers = mutant ?? protocol;
+  // A mutant of the servers keeps the protocol's own clients.
+  const clients = mutant?.createClient === undefined ? protocol : mutant;
+  const { observer } = options;
+  const beat = heartbeatOf(options, () => cluster);
+  let sharedView: ClusterView | undefined;
+  const cluster: Cluster = make({
+    roots: rootsOf(plan.bootSeed ?? seed, options),
+    servers: scenario.servers,
+    clients: scenario.clients,
+    monitoring: monitoring?.options,
+    conditions: scenario.weather,
+    ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
+    policy: scenario.policy,
+    transport: protocol.transport,
+    create: (ctx) =>
+      setup.old?.world === undefined && cluster.versions?.of(ctx.id) === "old"
+        ? setup.old!.create(ctx, scenario.old!.options)
+        : servers.create(ctx, protocolOptions),
+    format: setup.format,
+    diskModel: scenario.disk,
+    epochMs: scenario.date?.epochMs,
+    ...(clients.createClient !== undefined && {
+      createClient: (ctx) => clients.createClient!(ctx, protocolOptions, scenario.workload.settings, scenario.policy),
+    }),
+    invariants: setup.invariants.map((invariant) => ({
+      ...invariant,
+      monitor: (view, fail) => {
+        sharedView ??= { ...view, options: protocolOptions, catchUp: protocol.catchUp, shared: new Map() };
+        return invariant.monitor(sharedView, fail);
+      },
+    })),
+    selectors: protocol.selectors ?? {},
+    goals: setup.old === undefined ? (protocol.goals ?? []) : [...(protocol.goals ?? []), ...(setup.old.goals ?? [])],
+    tolerance: toleranceDuring(setup, plan),
+    operator: membershipOf(setup, plan),
+    firstFaultUs,
+    trace: options.trace === true,
+    ...(options.sites === undefined ? {} : { sites: options.sites }),
+    ...(options.states === undefined ? {} : { states: options.states }),
+    ...(options.budgets === undefined ? {} : { budgets: options.budgets }),
+    ...(beat === undefined ? {} : { beat }),
+    ...(observer === undefined ? {} : { observer }),
+    ...(options.survey === undefined ? {} : { survey: options.survey }),
+    ...(mutation === undefined ? {} : { mutation }),
+  });
+  resolveOperations(setup, cluster);
+  if (hasDamagedFiles(protocol, scenario, setup.format)) {
+    const { serviceRoles = [] } = (protocol as System).world!;
+    cluster.hasDamagedFiles = (node) => !serviceRoles.includes(cluster.role(node));
+  }
+  return cluster;
+}
+
+function heartbeatOf({ beat, step, halt }: WorldOptions, cluster: () => Cluster): WorldOptions["beat"] {
+  if (step === undefined && halt === undefined) return beat;
+  return (event, node, atUs) => {
+    beat?.(event, node, atUs);
+    step?.(event, cluster());
+    if (event !== halt?.event) return;
+    const { event: _, ...violation } = halt;
+    cluster().halt(violation);
+    throw halted;
+  };
+}
+
+function resolveOperations({ workload }: Setup, cluster: Cluster): void {
+  if (workload.resolve === undefined) return;
+  cluster.resolveOperation = (planned, client) => {
+    if (isMaintenance(planned)) return planned;
+    const earlier = cluster.operations
+      .filter(({ op }) => !isMaintenance(op))
+      .map(({ client, op, outcome, output }) => ({ client: client.id, op: op as Op, outcome, output }));
+    return workload.resolve!(planned as Op, client, earlier);
+  };
+}

@@ -1,0 +1,213 @@
+/**
+ * One run in the simulator, as a sequence of phases: boot, start, run the plan, heal, settle the membership, probe, end, record. A world
+ * invokes them in this order inside `perform`, with its own steps between them.
+ */
+
+import type { Recording } from "../check/checkers/recording.ts";
+import type { Script } from "../check/checkers/reruns.ts";
+import { type Cluster, setGuards } from "../sim/index.ts";
+import type { ClusterOptions } from "../sim/options.ts";
+import { createCluster, halted, rootsOf } from "./create-cluster.ts";
+import { startOf } from "./first-start.ts";
+import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
+import { firstEffects, longestOutageOf } from "./outages.ts";
+import { beginningOf, postponed } from "./postponed.ts";
+import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
+import type { Plan } from "./scenario.ts";
+import { scheduleFaults, withStartFaults } from "./schedule-faults.ts";
+import { type Direction, playScript } from "./scripted-run.ts";
+import { type Settlement, type SettleOptions, settle } from "./settle.ts";
+import type { Deployment, Rollouts } from "./upgrades/rollouts.ts";
+import { attachRollouts, finishRollouts, pacing, withVersions } from "./upgrades/versioned-run.ts";
+import type { Setup, WorldOptions } from "./world.ts";
+
+/** What the cluster of a run is made of, where a world has its own parts. */
+export interface SimulationParts {
+  readonly createCluster?: (options: ClusterOptions) => Cluster;
+  readonly createMonitor?: CreateMonitor | undefined;
+  /** Given if its nodes are processes. The world then starts each with the version that `cluster.versions` has for it. */
+  readonly deployment?: Deployment;
+  /** If the start takes until after the plan's first item, the whole plan is postponed. Otherwise only what is overdue begins late. */
+  readonly postponesPlan?: boolean;
+}
+
+export interface ProbeSettings extends Pick<SettleOptions, "isHosted" | "mayRecoverSlowly"> {
+  /** Whether the time to settle grows by an outage that is longer than it. */
+  readonly outagesExtendSettle?: boolean;
+}
+
+/** The OpenTelemetry SDK exports its spans every five seconds. */
+const lastExportsUs = 6_000_000;
+
+/** A script that paces rollouts ends the faults itself, well before this. */
+const longestPacedUs = 36_000_000_000;
+
+/**
+ * The last run of a protocol, which stays in memory until the next begins. V8 drops the optimised code of closures of which none is alive.
+ * So a collection between two runs would make it compile all monitors and handlers again, which doubled the compiler's work.
+ */
+let lastRun: Cluster | undefined;
+
+export class Simulation {
+  readonly cluster: Cluster;
+  /** The result of the probes or of the script. Undefined before that, and if the run has ended early. */
+  settled: Settlement | undefined;
+  /** Whether the plan has run to its end, so that the heal and the probes come next. A script does these itself. */
+  awaitsHeal = false;
+  private readonly setup: Setup;
+  private readonly seed: number;
+  private readonly options: WorldOptions;
+  private readonly parts: SimulationParts;
+  private readonly monitoring: Monitoring | undefined;
+  private readonly rollouts: Rollouts | undefined;
+  /** Each ends the faults of one call of `scheduleFaults` that are still active. */
+  private readonly faultEnds: (() => void)[] = [];
+  /** With the times at which it really runs. */
+  private plan: Plan;
+  private firstFaultUs: number;
+  private postponedUs = 0;
+
+  constructor(setup: Setup, plan: Plan, seed: number, options: WorldOptions, parts: SimulationParts = {}) {
+    lastRun?.clear();
+    lastRun = undefined;
+    this.setup = setup;
+    this.plan = plan;
+    this.seed = seed;
+    this.options = options;
+    this.parts = parts;
+    this.monitoring = monitoringOf(setup, () => this.cluster, parts.createMonitor);
+    // While the system starts, a plan that will be postponed has no timed fault yet.
+    this.firstFaultUs = firstFaultOf(setup, parts.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
+    this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, parts.createCluster);
+    this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);
+  }
+
+  /** Calls `phases` with the real clock and randomness hidden, and closes the cluster afterwards. A halted run is recorded as it stands. */
+  perform(phases: () => Recording): Recording {
+    const { cluster } = this;
+    const { protocol } = this.setup;
+    const release = protocol.surround?.() ?? setGuards();
+    try {
+      return phases();
+    } catch (error) {
+      if (error !== halted) throw error;
+      this.settled = undefined;
+      return this.record();
+    } finally {
+      cluster.close();
+      if (protocol.surround === undefined) lastRun = cluster;
+      else cluster.clear();
+      release();
+    }
+  }
+
+  /** Starts every node, under the faults that count from the start of the run. */
+  boot(): void {
+    this.faultEnds.push(scheduleFaults(this.setup, this.cluster, withStartFaults(this.plan, true)));
+    this.cluster.boot();
+  }
+
+  /** The system is ready for clients, so the plan can begin. */
+  start(): void {
+    const { setup, cluster, seed } = this;
+    if (this.plan.bootSeed !== undefined) cluster.reroot(rootsOf(seed, this.options));
+    const start = startOf(setup, seed);
+    if (start !== undefined) cluster.endStartUp(start === "warm");
+    if (this.parts.postponesPlan === true) this.postponedUs = Math.max(0, cluster.nowUs - beginningOf(this.plan));
+    this.plan = postponed(this.plan, this.postponedUs);
+    this.firstFaultUs = firstFaultOf(setup, this.plan);
+    if (this.plan.healAtUs < cluster.nowUs) this.plan = { ...this.plan, healAtUs: cluster.nowUs };
+  }
+
+  /** Runs the operations and faults until the heal is due, or plays the workload's script, which may use `forScript`. */
+  runPlan(forScript: Partial<Pick<Direction, "listens" | "instruments">> = {}): void {
+    const { setup, cluster, plan, rollouts } = this;
+    const script = this.options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
+    if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
+    this.faultEnds.push(scheduleFaults(setup, cluster, withStartFaults(plan, false)));
+    if (script !== undefined) {
+      this.settled = this.play(script, forScript);
+      return;
+    }
+    cluster.runUntil(plan.healAtUs);
+    if (rollouts !== undefined) finishRollouts(rollouts, cluster);
+    this.awaitsHeal = cluster.stop === undefined;
+  }
+
+  /** Ends all faults, and drops the operations that no client has begun. */
+  heal(): void {
+    this.endFaults();
+    this.cluster.dropBacklog();
+  }
+
+  /** Waits for the outcome of every membership change, and shuts down the removed servers whose faults ask for that. */
+  settleMembership(): void {
+    const { settleUs } = this.setup.scenario;
+    this.cluster.settleChanges(settleUs);
+    this.cluster.shutDownRemoved(settleUs);
+  }
+
+  /** Whether the faults have destroyed more than the system tolerates, so that it need not recover. */
+  get isExcused(): boolean {
+    return exceededTolerance(this.setup, this.plan, this.cluster) !== undefined;
+  }
+
+  /** Sends the final reads and the probes. Returns whether every client got its responses. */
+  probe({ outagesExtendSettle, ...settings }: ProbeSettings): boolean {
+    const { setup, cluster, plan, seed, isExcused } = this;
+    const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
+    const timed = outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup;
+    this.settled = settle(timed, cluster, { ...settings, seed, isExcused, firstEffectUs });
+    return this.settled.unanswered.length === 0;
+  }
+
+  /** Lets the monitors judge what must have happened by now, unless the run has ended early. */
+  end(): void {
+    if (this.settled === undefined) return;
+    this.cluster.end(this.settled.unanswered.length > 0 || this.isExcused);
+    if (this.monitoring !== undefined && this.parts.createMonitor !== undefined) this.cluster.linger(lastExportsUs);
+  }
+
+  /** What has happened so far. */
+  record(): Recording {
+    const { setup, plan, monitoring, postponedUs } = this;
+    return {
+      ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
+      ...(postponedUs > 0 && { postponedUs }),
+      ...(monitoring && { monitored: monitoring.resultOf(plan) }),
+    };
+  }
+
+  private endFaults(): void {
+    if (this.rollouts !== undefined) this.plan = { ...this.plan, healAtUs: this.cluster.nowUs };
+    for (const end of this.faultEnds) end();
+    this.cluster.heal();
+  }
+
+  private play(script: Script, { listens = () => true, instruments }: Partial<Direction>): Settlement | undefined {
+    const { setup, cluster, plan, rollouts } = this;
+    const heal = (): void => this.endFaults();
+    const isPaced = rollouts !== undefined && plan.operations.length + plan.faults.length > 0;
+    return playScript(setup, cluster, rollouts === undefined ? script : pacing(script, rollouts, plan.healAtUs, heal), {
+      healAtUs: plan.healAtUs + (isPaced ? longestPacedUs : 0),
+      heal,
+      listens: isPaced ? (node) => listens(node) && cluster.isReady(node) : listens,
+      recorded: recordedOperation,
+      instruments,
+    });
+  }
+}
+
+/** A server that doubles the wait between its retries may make the next one as long after an outage as that has lasted. */
+function afterOutages(setup: Setup, plan: Plan, cluster: Cluster): Setup {
+  const { scenario } = setup;
+  const outageUs = longestOutageOf(setup, plan, cluster.firstEffectsUs);
+  return outageUs <= scenario.settleUs ? setup : { ...setup, scenario: { ...scenario, settleUs: scenario.settleUs + outageUs } };
+}
+
+function firstFaultOf({ faults }: Setup, plan: Plan): number {
+  return plan.faults.reduce(
+    (first, { fault, atUs, moment }) => (faults.get(fault)?.ordinary === true ? first : Math.min(first, moment?.fromUs ?? atUs)),
+    Number.POSITIVE_INFINITY,
+  );
+}
