@@ -145,6 +145,6 @@ export interface NearestRun {
 }
 
 /** Whether a run's story is about requests to an app, which includes Linux servers. */
-export function isOfApp({ story }: Pick<TracedRun, "story">): boolean {
+export function isOfApp({ story }: { readonly story?: StoryKind | undefined }): boolean {
   return story === "app" || story === "servers";
 }

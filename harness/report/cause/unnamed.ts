@@ -1,6 +1,7 @@
 /** Keeps the search's internals out of a story: the ids that it generates for faults, and the delays that it picks. */
 
 import type { TracedRun } from "../../run/run.ts";
+import { isOfApp } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 
 /** A bias only picks among the delays that the network has anyway. */
@@ -11,8 +12,8 @@ const generatedId = /\.\d+$|^(?:lost|late)-\d+$/;
 const idsOfRaceSearch = ["kill-at-step", "disconnect-at-step", "timeout-at-step"];
 
 /** Whether reports leave out this id of a fault. */
-export function isHiddenId({ world, unnamedFaults = [] }: TracedRun, id: string): boolean {
-  return generatedId.test(id) || (world === "app" && (unnamedFaults.includes(id) || idsOfRaceSearch.includes(id)));
+export function isHiddenId({ story, unnamedFaults = [] }: TracedRun, id: string): boolean {
+  return generatedId.test(id) || (isOfApp({ story }) && (unnamedFaults.includes(id) || idsOfRaceSearch.includes(id)));
 }
 
 /** The record with the hidden ids left empty, and with the shares that the search generated rounded to two digits. */

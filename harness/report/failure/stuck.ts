@@ -1,6 +1,7 @@
 /** Describes the state of each process of an app when a job, request or node got stuck. Such a failure is an event that did not happen. */
 
 import type { TracedRun } from "../../run/run.ts";
+import { isOfApp } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { connectionOf } from "../cause/apps/owners.ts";
 import { type RecordOf, shortSite } from "../words/events.ts";
@@ -21,8 +22,8 @@ interface Link {
 }
 
 /** Whether the violation is about something that never happened: a response, a job, a start or a promised fact. */
-export function isStuck({ world, violation }: TracedRun): boolean {
-  if (world !== "app" || violation === undefined) return false;
+export function isStuck({ story, violation }: TracedRun): boolean {
+  if (!isOfApp({ story }) || violation === undefined) return false;
   const { family, check, code } = violation;
   return family === "liveness" || code === "missing" || code === "cannot-start" || (check === "done-once" && code === "lost");
 }

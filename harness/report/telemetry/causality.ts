@@ -1,6 +1,7 @@
 /** Which operation of a client caused each record of a trace. */
 
 import type { TracedRun } from "../../run/run.ts";
+import { isOfApp } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 
 export interface Causality {
@@ -15,7 +16,7 @@ const maxHandlersAfterReturn = 60;
 
 const known = new WeakMap<readonly TraceRecord[], Causality>();
 
-export function causalityOf({ trace, world }: TracedRun): Causality {
+export function causalityOf({ trace, story }: TracedRun): Causality {
   const found = known.get(trace);
   if (found !== undefined) return found;
   const operations = new Map<number, TraceRecord & { readonly kind: "invoke" }>();
@@ -24,7 +25,7 @@ export function causalityOf({ trace, world }: TracedRun): Causality {
   /** Of operations that have returned: how many handlers they have caused since. */
   const afterwards = new Map<string, number>();
   // A machine has one timer for all its tasks, so the handler that set it last says nothing about the task that runs.
-  const sharesTimer = world === "app";
+  const sharesTimer = isOfApp({ story });
   for (const record of trace) {
     if (record.kind === "invoke") invocations.set(record.op, record);
     const isOwn = record.kind === "invoke" || record.kind === "return";

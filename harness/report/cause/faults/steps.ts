@@ -1,6 +1,7 @@
 /** The steps of a story that show its faults, each with what it did. Protocols, programs and apps share them. */
 
 import type { TracedRun } from "../../../run/run.ts";
+import { isOfApp } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
@@ -88,8 +89,8 @@ export function endSteps(run: TracedRun, operations: OperationWords, steps: read
 }
 
 /** The datagrams that a process of an app missed while it was down. Unlike TCP segments, they are not sent again. */
-function missedText({ trace, world }: TracedRun, crash: TraceRecord): string {
-  if (world !== "app" || crash.kind !== "crash") return "";
+function missedText({ trace, story }: TracedRun, crash: TraceRecord): string {
+  if (!isOfApp({ story }) || crash.kind !== "crash") return "";
   const missed = trace.slice(crash.n, endOfStop(trace, crash)?.n).flatMap((record) => {
     const send = record.kind === "drop" && record.node === crash.node && record.tcp === undefined && trace[record.cause - 1];
     return send && send.kind === "send" ? [send] : [];

@@ -79,11 +79,11 @@ export function handlerOf(trace: Trace, n: number): number {
 }
 
 /** `correct`: the same run without its mutant. It only decides which of the fields that a crash lost are shown. */
-export function eventsOf({ trace, states, history, violation, world = "protocol" }: TracedRun, correct?: TracedRun): Events {
+export function eventsOf({ trace, states, history, violation, story = "protocol" }: TracedRun, correct?: TracedRun): Events {
   const clients = new Set(history.map(({ client }) => client));
   // A client's state is its request, which the operation already shows. That of a program is only its simulated machine's.
   const changes = stateChanges(
-    states.filter(({ node }) => world === "protocol" && !clients.has(node)),
+    states.filter(({ node }) => story === "protocol" && !clients.has(node)),
     correct?.states,
   );
   const all: Event[] = [];
