@@ -64,6 +64,7 @@ export const systems: Readonly<Record<string, System>> = {
   failover: {},
   "udp-raft": population,
   views: population,
+  zab: population,
 
   redis: { install: installRedis, borrows: common, build: [splitRename] },
   leveldb: { install: fromCondaForge("leveldb"), borrows: common, build: [compileDriver("lsm.c -lleveldb"), splitRename] },
