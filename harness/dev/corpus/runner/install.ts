@@ -63,14 +63,14 @@ export function fromCrates(name: string, optLevel: number): Installer {
   };
 }
 
-/** Unpacks the package, and those of its dependencies that this computer lacks. It needs no root. */
-export function fromDebian(name: string): Installer {
+/** Unpacks the package, and those of its dependencies and of `others` that this computer lacks. It needs no root. */
+export function fromDebian(name: string, ...others: string[]): Installer {
   return (folder, version) => {
     mkdirSync(folder);
-    const plan = run(folder, "apt-get", "--simulate", "--no-install-recommends", "install", name);
+    const plan = run(folder, "apt-get", "--simulate", "--no-install-recommends", "install", name, ...others);
     const missing = [...plan.matchAll(/^Inst (\S+)/gm)].map(([, one]) => one!).filter((one) => one !== name);
     const offered = run(folder, "apt-cache", "madison", name).match(/(?<=\| +)\d\S*(?= \|)/g) ?? [];
-    const exact = offered.find((one) => one.replace(/^\d+:/, "").startsWith(`${version}.`));
+    const exact = offered.find((one) => one.replace(/^\d+:/, "").replace("-", ".").startsWith(`${version}.`));
     if (exact === undefined)
       throw new Error(`expected apt to offer ${name} ${version}, found: ${offered.join(", ")}; use Debian 12`);
     run(folder, "apt-get", "download", `${name}=${exact}`, ...missing);

@@ -28,6 +28,7 @@ export interface System {
 }
 
 const common = ["harness/dev/corpus/systems/common"];
+const lines = ["harness/dev/corpus/systems/lines"];
 const gcc = "gcc -g -O1 -pthread";
 const splitRename = "gcc -shared -fPIC split-rename.c -o bin/split-rename.so";
 const cargo = ["cargo build --quiet --release --manifest-path release/Cargo.toml", "cp -f release/target/release/driver bin"];
@@ -101,6 +102,16 @@ export const systems: Readonly<Record<string, System>> = {
   nats,
   "old-nats": { ...nats, replace: { file: "client/main.go", text: "func readUpTo(", by: "func readBatch(" } },
   pysyncobj: { install: fromPypi("pysyncobj") },
+  "old-pysyncobj": { install: fromPypi("pysyncobj"), borrows: lines },
+  "redis-replicas": { install: installRedis },
+  "etcd-lock": { install: fromDebian("etcd-server") },
+  libraft: {
+    install: fromDebian("libraft-dev", "libuv1-dev", "liblz4-dev"),
+    borrows: lines,
+    build: [
+      `${gcc} server.c -Irelease/usr/include -Lrelease/usr/lib/x86_64-linux-gnu -l:libraft.a -l:libuv_a.a -l:liblz4.a -o bin/server`,
+    ],
+  },
   postgresql: { install: fromCondaForge("postgresql"), needsClients: true },
   mariadb: { install: fromDebian("mariadb-server-core"), needsClients: true },
   // It needs the package mariadb-server of Debian 12.

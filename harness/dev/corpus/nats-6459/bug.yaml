@@ -1,0 +1,11 @@
+title: a shutdown during a catch-up loses messages
+system: old-nats
+origin: released
+tier: full
+setAside: false
+faulty: { version: "2.10.25" }
+general:
+  extends: nats.yaml
+  app: ./no-power-cuts.app.ts
+symptom: '^records-kept'
+story: []
