@@ -45,7 +45,7 @@ export interface Campaign {
   readonly alerts?: Scores;
   readonly failures: readonly Failure[];
   /** With a baseline: how the failures compare with its known bugs, by their seeds. Absent for those that were not compared. */
-  readonly evidence?: ReadonlyMap<number, Evidence>;
+  readonly evidence?: ReadonlyMap<number | string, Evidence>;
   /** With a baseline: what the counterexamples of executables do now, for known bugs that no seed has shown. */
   readonly searches?: ReadonlyMap<Example, NearbySearch | undefined>;
   /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */

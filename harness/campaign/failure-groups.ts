@@ -57,6 +57,11 @@ export function distinctBugs(failures: readonly Failure[]): Failure[] {
   return [...bugs.values()];
 }
 
+/** Names a failure within its campaign. One seed has several failures if a run goes on after known assertions. */
+export function idOf({ seed, knownBefore }: Pick<Failure, "seed" | "knownBefore">): number | string {
+  return knownBefore === undefined ? seed : `${seed}-after-${knownBefore}`;
+}
+
 /** How many failing seeds a failure stands for, its own included. */
 export function seedsOf({ otherSeeds, moreSeeds = 0 }: Pick<Failure, "otherSeeds" | "moreSeeds">): number {
   return 1 + otherSeeds.length + moreSeeds;

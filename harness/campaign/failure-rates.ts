@@ -22,7 +22,8 @@ export function hasFailureRates({ scenario, coverage }: Campaign): boolean {
 
 /** The number of runs that a failure stands for. With `--shrink all`, some of its other seeds are failures of their own. */
 export function failedRunsOf(failure: Failure, { failures }: Campaign): number {
-  return seedsOf(failure) - failure.otherSeeds.filter((other) => failures.some(({ seed }) => seed === other)).length;
+  const rivals = failures.filter(({ knownBefore }) => knownBefore === failure.knownBefore);
+  return seedsOf(failure) - failure.otherSeeds.filter((other) => rivals.some(({ seed }) => seed === other)).length;
 }
 
 /** Whether the rate has at least doubled, and chance does not explain it. */

@@ -81,6 +81,17 @@ const lastFormatWith = {
 
   /** A Linux server has no file for its assertions, and no variables that name it. */
   noAssertions: 5,
+
+  /** The file for assertions cannot be opened without a free descriptor. */
+  limitedAssertions: 6,
+  /** The `files` of a Linux server all have the mode 644. */
+  plainModes: 6,
+  /** A step on a disk is named after the unmasked name of its file. */
+  unmaskedSteps: 6,
+  /** A printed trace is a crash even if the program then chose to exit, and only the children of a listener are workers. */
+  guessedExits: 6,
+  /** A command under faults need not end, even if it does without them. */
+  unendedCommands: 6,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

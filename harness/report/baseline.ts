@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { Campaign, Failure } from "../campaign/campaign.ts";
+import { idOf } from "../campaign/failure-groups.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
 import { type Evidence, exampleSchema, type Match, matches } from "../campaign/findings/evidence.ts";
 import { isExpected } from "../campaign/verdict.ts";
@@ -122,7 +123,7 @@ function findingsOf(campaign: Campaign): readonly Finding[] {
           check: kindOf(failure.violation),
           ...signatureField(failure),
           seed: failure.seed,
-          evidence: campaign.evidence?.get(failure.seed),
+          evidence: campaign.evidence?.get(idOf(failure)),
         }));
       const limits = scenario.limits
         .filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most)
@@ -235,7 +236,8 @@ function rateOf(
     .filter((failure) => kindOf(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature))
     .filter((failure) => isWholeCheck || coversCause(cause, signatureField(failure).cause))
     .reduce((sum, failure) => sum + failedRunsOf(failure, campaign), 0);
-  return failed === 0 ? undefined : { failed, runs: campaign.runs };
+  // A run that goes on after a known assertion may fail twice.
+  return failed === 0 ? undefined : { failed: Math.min(failed, campaign.runs), runs: campaign.runs };
 }
 
 /**

@@ -1,6 +1,7 @@
 /** A run with what reports need beside it: its scenario, its origin, and the folder of its report. */
 
 import type { Campaign, Failure } from "../campaign/campaign.ts";
+import { idOf } from "../campaign/failure-groups.ts";
 import { faultCount } from "../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
@@ -42,7 +43,7 @@ export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Fa
   const taken = new Set<string>();
   for (const { scenario: origin, failures } of campaigns) {
     for (const failure of failures) {
-      const name = failure.fromTest?.folder ?? folderName(origin, failure.seed);
+      const name = failure.fromTest?.folder ?? folderName(origin, idOf(failure));
       let folder = name;
       // Some file systems are case-insensitive.
       for (let i = 2; taken.has(folder.toLowerCase()); i++) folder = `${name}.${i}`;

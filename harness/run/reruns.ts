@@ -3,6 +3,7 @@
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Latency } from "../sim/index.ts";
+import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { WorldOptions } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
@@ -54,6 +55,20 @@ export function rerunsOf(
         states: false,
       };
       return record({ ...prepared, scenario: calm, invariants: [] }, seed, options);
+    },
+    commandsAgain(options) {
+      if ("only" in options) {
+        const { from: _, fewest: __, ...own } = prepared.scenario;
+        const alone = {
+          ...noPlan,
+          operations: [{ id: "o1", client: own.clients[0]!, atUs: 0, op: options.only }],
+          healAtUs: 1_000,
+        };
+        const calm: Scenario = { ...own, weather: conditions, explicit: { seed: 1, plan: alone } };
+        return record({ ...prepared, scenario: calm, invariants: [] }, 1, { plan: alone });
+      }
+      const commandCatalog = (): CommandCatalog => ({ ...prepared.commandCatalog!(), isPatient: true });
+      return record({ ...prepared, commandCatalog }, seed, { plan: options.hasFaults ? plan : { ...plan, faults: [] } });
     },
     scanProject: (loadedFiles) => caches.keep(`scan ${loadedFiles}`, () => prepared.world.scanProject?.(loadedFiles) ?? []),
     again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),

@@ -39,6 +39,7 @@ const keys = {
   check: "case",
   invariants: "case",
   promises: "case",
+  "known-assertions": "case",
   expect: "case",
   reach: "case",
   "out-of-reach": "case",

@@ -157,6 +157,12 @@ const keys: Readonly<Record<string, Kind>> = {
   disk: [ofApp("disk: ext4"), ofApp("disk: ext3"), ofApp("disk: [ext4]"), lines("disk: ext4")],
   start: [`program: talking\n${work}\nstart: warm\n`, ofApp("start: cold"), ofApp("start: [warm]"), ofApp("start: warm")],
   date: [ofApp("date: 2027-03-01"), ofApp("date: 2027-02-30"), ofApp("date: 2027"), lines("date: 2027-03-01")],
+  "known-assertions": [
+    ofApp("known-assertions: [it holds]"),
+    ofApp("known-assertions: []"),
+    ofApp("known-assertions: it holds"),
+    ofApp("known-assertions: [1]"),
+  ],
   faults: [
     lines("faults: [{ crash: any }]"),
     lines("faults: { crash: any }"),
@@ -388,6 +394,10 @@ test("every key of a file", () => {
       3:7: date: expected a date from 1980 to 2199, such as 2027-03-01 or 2027-03-01T12:00:00Z, found "2027-02-30".
       3:7: date: expected a date such as 2027-03-01, found the number 2027.
       3:1: date: the clock of a protocol has no date; remove the key.
+    known-assertions
+      3:19: known-assertions: expected a list of at least 1 item such as [the cache is warm], found an empty list.
+      3:19: known-assertions: expected a list such as [the cache is warm], found the text "it holds".
+      3:20: known-assertions[0]: expected text, found the number 1.
     faults
       3:9: faults: expected a list of faults, found a map; begin each item with a dash.
       3:10: faults[0]: expected a fault with its target, found the text "crash"; write "- crash: any", or another target.
@@ -455,7 +465,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, images, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, images, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

@@ -381,6 +381,7 @@ function compile(
       ...(file.require?.exercised !== undefined && { exercisedPpm: parseShare(file.require.exercised)! }),
     },
     ...compileGoals(file, protocol, report),
+    ...(file["known-assertions"] && { knownAssertions: file["known-assertions"] }),
     limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),

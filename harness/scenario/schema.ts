@@ -213,6 +213,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "What the runs must show. Otherwise the result is inconclusive.",
       { answered: "80%" },
     ).optional(),
+    "known-assertions": doc(
+      z.array(z.string()).min(1),
+      "The messages of assertions that may fail without ending a run. With a baseline, seedquake adds this key to a failure that follows a known assertion.",
+      ["the cache is warm"],
+    ).optional(),
     reach: doc(
       z.array(z.string()).min(1),
       "Goals of the protocol, facts of the app, messages of its assertions, or Go functions that at least one run must reach. Otherwise the result is inconclusive.",

@@ -39,6 +39,8 @@ export interface ClusterOptions {
   readonly transport?: "datagram" | "stream";
   /** How long a stream survives without traffic. */
   readonly streamTimeoutUs?: number;
+  /** See `MachineContext`. */
+  readonly knownAssertions?: readonly string[] | undefined;
   create(ctx: Context, node: NodeId): Node;
   /** Used instead of the default client. */
   createClient?(ctx: ClientContext): Node;

@@ -180,6 +180,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     diskModel,
     epochMs,
     streamTimeoutUs: options.streamTimeoutUs,
+    knownAssertions: options.knownAssertions,
     loop,
     random,
     recorder,

@@ -107,7 +107,7 @@ function withoutLogger(rest: string): string {
 }
 
 function plain(level: Severity | undefined, text: string): LogLine {
-  return { level, text, message: text.replace(/ +\{".*/s, "") };
+  return { level, text, message: text.replace(/(?<! ) +\{".*/s, "") };
 }
 
 export function parseLogLine(printed: string): LogLine {

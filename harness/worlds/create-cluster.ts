@@ -44,6 +44,7 @@ export function createCluster(
     clients: scenario.clients,
     monitoring: monitoring?.options,
     conditions: scenario.weather,
+    knownAssertions: scenario.knownAssertions,
     ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
     policy: scenario.policy,
     transport: protocol.transport,

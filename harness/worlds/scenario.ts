@@ -193,6 +193,8 @@ export interface Scenario {
   readonly check: readonly string[];
   /** The key `invariants`, always checked in addition to `check`. Absent if there are none. Released programs read it under this name. */
   readonly promises?: readonly PromiseShape[];
+  /** The messages of the assertions whose failure does not end a run. */
+  readonly knownAssertions?: readonly string[];
   readonly expect: Expectation;
   /** The least share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
   readonly require: {

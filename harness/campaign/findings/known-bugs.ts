@@ -19,7 +19,7 @@ import { asExplicit, type Catalogue, loadScenario, type Scenario, ScenarioError,
 import { readYaml } from "../../scenario/text/yaml.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
-import { compareFailures } from "../failure-groups.ts";
+import { compareFailures, idOf } from "../failure-groups.ts";
 import { hasFailureRates } from "../failure-rates.ts";
 import { runBatch, shrinkFailure, unlessHung } from "../unfinished-runs.ts";
 import { isExpected } from "../verdict.ts";
@@ -48,6 +48,7 @@ const runKeys = [
   "faults",
   "plan",
   "inputs",
+  "known-assertions",
 ];
 /** A story resembles the known one if it lacks at most this share of its steps. */
 const maxMissingShare = 0.3;
@@ -69,7 +70,7 @@ export async function withEvidence(
 ): Promise<Campaign> {
   if (campaign.verdict !== "violation" || campaign.scenario.live === true || campaign.coverage !== undefined) return campaign;
   const comparer = new Comparer(executor, catalogue, campaign, known);
-  const evidence = new Map<number, Evidence>();
+  const evidence = new Map<number | string, Evidence>();
   const failures = campaign.failures.filter(({ violation }) => !isExpected(campaign.scenario, violation));
   for (const failure of failures) {
     const matches = await comparer.compare(failure);
@@ -77,14 +78,14 @@ export async function withEvidence(
     const first = failures.find(
       ({ signature, violation }) => signature === failure.signature && exitCause(violation) === exitCause(failure.violation),
     )!;
-    const example = records ? (evidence.get(first.seed)?.example ?? (await comparer.exampleOf(failure))) : undefined;
+    const example = records ? (evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure))) : undefined;
     if (example !== undefined) matches.set(example, "same");
-    evidence.set(failure.seed, { matches, example });
+    evidence.set(idOf(failure), { matches, example });
   }
   const added = records ? undefined : await comparer.findAdded(failures);
   if (added === undefined) return { ...campaign, evidence };
-  evidence.set(added.failure.seed, { matches: added.matches });
-  const others = campaign.failures.filter(({ seed }) => seed !== added.failure.seed);
+  evidence.set(idOf(added.failure), { matches: added.matches });
+  const others = campaign.failures.filter((one) => idOf(one) !== idOf(added.failure));
   return { ...campaign, evidence, failures: [...others, added.failure].sort(compareFailures) };
 }
 
@@ -100,8 +101,8 @@ export async function withSearches(
   const searches = new Map<Example, NearbySearch | undefined>();
   for (const { check, example } of known) {
     if (example?.run["inputs"] === undefined) continue;
-    const showsIt = ({ seed, violation }: Failure): boolean =>
-      kindOf(violation) === check && evidence?.get(seed)?.matches.get(example) !== "gone";
+    const showsIt = (failure: Failure): boolean =>
+      kindOf(failure.violation) === check && evidence?.get(idOf(failure))?.matches.get(example) !== "gone";
     if (failures.some(showsIt)) continue;
     const empty = asExplicit(scenario, Number(example.run["seed"]), { operations: [], faults: [], healAtUs: 0 }, catalogue);
     const saved = scenarioOf(example, empty, scenario, catalogue);

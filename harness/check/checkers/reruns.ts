@@ -92,6 +92,11 @@ export interface FurtherRuns {
   ): Recording;
   /** Runs a script with the faults, the network and the seed of the run that is judged. */
   again(script: Script): Recording;
+  /**
+   * Runs the judged plan again, and gives its test commands their whole timeout. `only`: one operation that runs instead, alone and for
+   * the usual time, with a result that does not depend on the judged run.
+   */
+  commandsAgain?(options: { readonly hasFaults: boolean } | { readonly only: Op }): Recording;
   /** The writes and routes in the project's source files other than these, found without running them. */
   scanProject(loadedFiles: readonly string[]): readonly CodePlace[];
 }

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
+import { withLaterFailures } from "../../campaign/findings/later-failures.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import {
   type BaselineEntry,
@@ -56,7 +57,9 @@ export class BaselineGate {
   async examine(campaign: Campaign, executor: Executor, catalogue: Catalogue): Promise<Campaign> {
     if (this.file === undefined) return campaign;
     const known = this.entriesOf(fullName(campaign.scenario));
-    return withSearches(executor, catalogue, await withEvidence(executor, catalogue, campaign, known, this.updates), known);
+    const isKnownCause = (cause: string): boolean => this.updates || known.some((entry) => entry.cause?.[0] === cause);
+    const whole = await withLaterFailures(executor, catalogue, campaign, isKnownCause);
+    return withSearches(executor, catalogue, await withEvidence(executor, catalogue, whole, known, this.updates), known);
   }
 
   /** The comparison with the baseline, for reports. */

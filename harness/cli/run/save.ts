@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
+import { idOf } from "../../campaign/failure-groups.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { folderName } from "../../report/index.ts";
@@ -26,8 +27,9 @@ export function saveFailures(campaigns: readonly Campaign[], catalogue: Catalogu
       .filter(
         ({ violation, unconfirmed }) => unconfirmed !== true && !isExpected(scenario, violation) && scenario.regression !== true,
       )
-      .map(({ scenario: explicit, violation, seed, run }) => {
-        const name = folderName(scenario, seed);
+      .map(({ scenario: explicit, violation, run, ...found }) => {
+        const { seed } = found;
+        const name = folderName(scenario, idOf(found));
         if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
         const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
         const { file } = saveRegression(name, explicit, { violation, goals: run.goals, was }, catalogue);

@@ -25,6 +25,7 @@ import {
   isNative,
 } from "../common/native-roles.ts";
 import { needsOf } from "../common/needs.ts";
+import { markFilesLoaded, modeOfCopy } from "../common/real-files.ts";
 import type { BundledRole, Service, UpgradeSite } from "../databases/service.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
 import { unsupportedPlatform } from "../executables/limits.ts";
@@ -99,7 +100,7 @@ export async function prepareApp(
   );
   const prepareNative = async (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> => {
     const { files = [], empty = [] } = fields;
-    const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from));
+    const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from), true);
     const placed = { files: disk.name, directory: posix.resolve(toSimulatedPath(from, root)) };
     programs.set(disk.name, disk);
     if ("executable" in fields) return fields.args === idleProgram.args ? { ...placed, isTester: true } : placed;
@@ -227,6 +228,7 @@ export async function prepareComposeApp(keys: ComposeKeys, isLive: boolean, comp
     process.cwd(),
     compiles && reason === undefined,
   );
+  markFilesLoaded();
   const folder = mkdtempSync(join(tmpdir(), "seedquake-app-"));
   try {
     writeFileSync(join(folder, "app.mjs"), "export default { roles: {} };");
@@ -462,9 +464,10 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
 }
 
 /** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
-function packFiles(paths: readonly string[], root: string, empty: StartFiles): Bundle<Buffer> {
-  const files: StartFiles = [...empty, ...paths.map((path) => [toSimulatedPath(path, root), readFileSync(path)] as const)];
-  const text = encodeFiles(files);
+function packFiles(paths: readonly string[], root: string, empty: StartFiles, keepsModes = false): Bundle<Buffer> {
+  const modeOf = (path: string): [mode?: number] => (keepsModes ? [modeOfCopy(statSync(path))] : []);
+  const copies = paths.map((path) => [toSimulatedPath(path, root), readFileSync(path), ...modeOf(path)] as const);
+  const text = encodeFiles([...empty, ...copies]);
   return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.files`, text };
 }
 
@@ -474,6 +477,7 @@ async function define(
   name: string,
   { name: file, text }: Bundle,
 ): ReturnType<typeof inMacrotask<ReturnType<typeof readDefinition>>> {
+  markFilesLoaded();
   const folder = mkdtempSync(join(tmpdir(), "seedquake-app-"));
   try {
     writeFileSync(join(folder, file), text);

@@ -4,7 +4,6 @@ import { basename } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
-import { shortened } from "../../text/data.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
 import { mountAssertionSink } from "../linux/assertions/sink.ts";
@@ -20,11 +19,13 @@ import type { RealVolume } from "../linux/tree/real-volume.ts";
 import { Tree } from "../linux/tree/tree.ts";
 import type { Crash } from "../machine/crash.ts";
 import { silentExit } from "../machine/crash.ts";
+import { findIn, lastLineIn } from "../machine/printed.ts";
 import type { Process, ProcessHost } from "../machine/process.ts";
 import { Segments } from "./calls/shared-memory-calls.ts";
 import { Crashes, nameOfSignal } from "./debug/crash.ts";
 import { Inspector, WatchedOutput } from "./debug/inspector.ts";
 import { Warnings } from "./debug/stacks.ts";
+import { Workers } from "./debug/workers.ts";
 import { type FolderEntry, listFolder } from "./files/folders.ts";
 import { replaceSdkLibrary } from "./files/sdk-library.ts";
 import { reasons } from "./limits.ts";
@@ -79,6 +80,7 @@ export class ExecutableProcess implements Process {
   private readonly table: ProcessTable;
   private readonly runner: Runner;
   private readonly output: Output;
+  private readonly workers: Workers;
   private readonly descriptors = new Descriptors();
   private readonly streams: StandardStreams;
   /** The latest paths that it has looked for and not found. */
@@ -101,6 +103,7 @@ export class ExecutableProcess implements Process {
     });
     this.runner = new Runner(this.kernel, options.onCall);
     this.scheduler = new Scheduler(this.table, this.runner);
+    this.workers = new Workers(this.table);
     this.inspector = new Inspector(this.table);
     this.kernel.part(Warnings).onWarning = options.onWarning;
     this.output = new WatchedOutput(this.table, options.onLine);
@@ -140,7 +143,7 @@ export class ExecutableProcess implements Process {
   }
 
   /** Starts a further program with the environment and the directory of the first. Call it inside a handler of the machine. */
-  spawn(options: SpawnOptions): Pick<Spawned, "kill"> {
+  spawn(options: SpawnOptions): Pick<Spawned, "kill" | "openRequest"> {
     return this.guarded(() => {
       const descriptors = new Descriptors();
       const output = new WatchedOutput(this.table);
@@ -149,6 +152,7 @@ export class ExecutableProcess implements Process {
       const process = this.createProcess(descriptors);
       const spawned = new Spawned(process, output, options);
       this.spawned.set(process, spawned);
+      this.workers.spawnedSessions.add(process.sessionId);
       const failure = this.load(process, options.argv);
       if (failure === undefined) return spawned;
       if (failure.code === "EIO") spawned.diskError = "execve failed with EIO";
@@ -243,14 +247,14 @@ export class ExecutableProcess implements Process {
     const code = exitCodeOf(status);
     const crashes = this.kernel.part(Crashes);
     const spawned = this.spawned.get(process);
-    const crash = crashes.crashOf(thread, status, process === this.first || spawned !== undefined);
+    const crash = crashes.crashOf(thread, status, process === this.first || spawned !== undefined, this.workers);
     const calls = crashes.callsBefore(crash) ?? this.kernel.part(FailedCalls).explain(thread, crash !== undefined);
     if (spawned !== undefined) {
       const { output, startProblem, diskError = calls.diskError, options } = spawned;
       output.flush();
-      const reason = startProblem ?? reasonAmong(output.lastLines);
+      const last = lastLineIn(output.lastLines, (lines) => startProblem ?? reasonAmong(lines));
       const limit = code === 0 ? undefined : (startProblem ?? this.limitReached(output));
-      options.onExit({ code, crash, lastLine: reason && shortened(reason, 300), limit, ...calls, diskError });
+      options.onExit({ code, crash, ...last, limit, ...calls, diskError });
       return;
     }
     if (process !== this.first) {
@@ -259,16 +263,16 @@ export class ExecutableProcess implements Process {
       const { life } = this.host;
       // A parent may try a feature in a child, and do without it.
       if (life === undefined || this.limitReached() !== undefined) this.options.onChildCrash?.(process.executable, crash);
-      else life.onChildCrash(basename(process.executable), { code, crash, lastLine: crashes.lastLineOf(process), ...calls });
+      else life.onChildCrash(basename(process.executable), { code, crash, ...crashes.lastLineOf(process), ...calls });
       return;
     }
     this.output.flush();
     const limit = code === 0 ? this.leftDaemon() : this.limitReached();
     if (limit !== undefined) throw new CannotHostError(`${this.host.id} ${limit}`);
     const ending = signal === 0 ? silentExit(code) : nameOfSignal(signal);
-    const lastLine = code === 0 ? undefined : shortened(reasonAmong(this.output.lastLines) ?? ending, 300);
+    const last = code === 0 ? {} : lastLineIn(this.output.lastLines, (lines) => reasonAmong(lines) ?? ending);
     this.kill();
-    this.host.exited(this, { code, crash, lastLine, ...calls });
+    this.host.exited(this, { code, crash, ...last, ...calls });
   }
 
   private leftDaemon(): string | undefined {
@@ -281,9 +285,9 @@ export class ExecutableProcess implements Process {
     const lastWords = output.lastLines.slice(-lastWordsCount);
     for (const path of this.absentPaths.toReversed()) {
       const name = path.slice(path.lastIndexOf("/") + 1);
-      const remedy = lastWords.some((line) => line.includes(name)) ? this.options.explainAbsent?.(path) : undefined;
+      const remedy = lastWords.some((line) => line.unmasked.includes(name)) ? this.options.explainAbsent?.(path) : undefined;
       if (remedy !== undefined) return `has ended, and ${remedy}`;
     }
-    return this.kernel.missing.explainDeath(this.kernel.nowMs, lastWords);
+    return findIn(lastWords, (lines) => this.kernel.missing.explainDeath(this.kernel.nowMs, lines));
   }
 }

@@ -1,6 +1,7 @@
 /** The names of a container's files, in memory. Links are resolved within the tree, so no name can lead out of it. */
 
 import { basename, dirname, join } from "node:path/posix";
+import type { FileVersion } from "../common/real-files.ts";
 import { ImageError, quoted } from "./error.ts";
 
 export interface TreeNode {
@@ -16,7 +17,7 @@ export interface TreeNode {
   readonly to?: string;
   /** A file that is not empty has one of these: its place in the store, a file of the user's, or its contents. */
   readonly stored?: readonly [layer: number, file: number];
-  readonly source?: { readonly path: string; readonly mtimeMs: number; readonly isSecret: boolean };
+  readonly source?: { readonly path: string; readonly version: FileVersion; readonly isSecret: boolean };
   readonly text?: string;
   /** Overrides `stored` with the real path of a file from another image. */
   readonly borrowed?: string | undefined;

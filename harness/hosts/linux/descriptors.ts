@@ -36,18 +36,23 @@ export class Descriptors {
     return this.table.numbers;
   }
 
-  /** @throws Failure EMFILE if fewer than `count` more files can be opened */
-  checkRoom(count = 1): void {
+  /** Whether `count` more files can be opened. */
+  hasRoom(count = 1): boolean {
     let fd = -1;
     for (let i = 0; i < count; i++) fd = this.table.lowestFree(fd + 1);
-    if (fd >= this.limit) fail("EMFILE");
+    return fd < this.limit;
+  }
+
+  /** @throws Failure EMFILE unless it `hasRoom` */
+  checkRoom(count = 1): void {
+    if (!this.hasRoom(count)) fail("EMFILE");
   }
 
   /** Returns the lowest free descriptor from `min` on. Of `flags`, O_CLOEXEC and O_NONBLOCK count. @throws Failure EMFILE */
-  add(file: OpenFile, flags = 0, min = 0): number {
+  add(file: OpenFile, flags = 0, min = 0, limit = this.limit): number {
     const fd = this.table.lowestFree(min);
     file.references++;
-    if (fd >= this.limit) {
+    if (fd >= limit) {
       file.release();
       fail("EMFILE");
     }

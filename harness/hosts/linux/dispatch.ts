@@ -41,7 +41,9 @@ function refusal(name: string, error: ErrorName = "ENOSYS", degree: Degree = "mi
 export function recordProgress({ kernel, tid }: Task, name: string, args: Readonly<Arguments>, result: number | Blocked): void {
   const { absent } = kernel.missing;
   const waits = typeof result !== "number";
-  if (name === "exit_group" && args[0] === 0) absent.forget(tid);
+  const isCleanExit = name === "exit_group" && args[0] === 0;
+  if (!kernel.legacy.guessedExits) kernel.missing.onCall(tid, waits || result >= 0 ? name : undefined, isCleanExit);
+  if (isCleanExit) absent.forget(tid);
   else if (waits || result >= 0) absent.onCall(tid, name, waits, kernel.nowMs);
 }
 

@@ -1,6 +1,7 @@
 /** What a program prints: passes it on to its machine, and keeps the end of it to explain an exit. */
 
 import { CannotHostError } from "../../sim/contract/violation.ts";
+import type { PrintedLine } from "../machine/printed.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import { maxOutputBytes } from "./limits.ts";
 import { LineOutput } from "./line-output.ts";
@@ -14,7 +15,7 @@ export class Output {
   readonly stdout: LineOutput;
   readonly stderr: LineOutput;
   /** What the process has printed since it last waited, after a few earlier lines. */
-  readonly lastLines: string[] = [];
+  readonly lastLines: PrintedLine[] = [];
   /** Whether the lines are only kept, and not passed on. */
   isQuiet = false;
   protected readonly host: ProcessHost;
@@ -25,12 +26,12 @@ export class Output {
   /** `onLine` gets the lines of the standard output, which are printed otherwise. */
   constructor(host: ProcessHost, onLine?: (line: string) => void) {
     this.host = host;
-    this.stdout = new LineOutput(onLine ?? ((line) => this.print(line)));
-    this.stderr = new LineOutput((line) => this.print(line));
+    this.stdout = onLine === undefined ? new LineOutput((line) => this.print(line), host.mask) : new LineOutput(onLine);
+    this.stderr = new LineOutput((line) => this.print(line), host.mask);
   }
 
   /** What the process has printed since it last waited. */
-  get newLines(): readonly string[] {
+  get newLines(): readonly PrintedLine[] {
     return this.lastLines.slice(this.earlierCount);
   }
 
@@ -51,10 +52,11 @@ export class Output {
       throw new CannotHostError(
         `${this.host.id} has printed more than ${maxOutputBytes / 2 ** 20} MiB, which is the limit for a simulated process; lower its log level, or run the app with --live`,
       );
-    if (this.lastLines.push(line) > 2 * maxKeptLines) {
+    const masked = this.host.mask?.(line) ?? line;
+    if (this.lastLines.push({ masked, unmasked: line }) > 2 * maxKeptLines) {
       this.lastLines.splice(0, maxKeptLines);
       this.earlierCount = 0;
     }
-    if (!this.isQuiet) this.host.print(line.replaceAll("\t", "  "));
+    if (!this.isQuiet) this.host.print(line.replaceAll("\t", "  "), masked.replaceAll("\t", "  "));
   }
 }

@@ -14,7 +14,7 @@ export interface ReportedAssertion extends TalliedAssertion {
 
 const maxDetailsLength = 1_000;
 
-/** A failed `always` or a reached `unreachable` ends the run with a violation, unless a crash comes before the call that reports it. */
+/** A failed `always` or a reached `unreachable` ends the run with a violation, unless it is known or a crash comes before the call that reports it. */
 export function reportAssertion(host: ProcessHost, assertion: ReportedAssertion): void {
   const { kind, holds, details, sourceLine } = assertion;
   // Messages become keys and details are shortened, after which no secret in them would be found.
@@ -27,6 +27,10 @@ export function reportAssertion(host: ProcessHost, assertion: ReportedAssertion)
   const json = JSON.stringify(details ?? {});
   const shown = json === "{}" ? "" : `, with ${shortened(mask(json), maxDetailsLength)}`;
   const what = kind === "always" ? `the assertion "${message}" failed` : `the unreachable code "${message}" was reached`;
+  if (host.ctx.knownAssertions?.includes(message) === true) {
+    host.log(`${what}, which is known`);
+    return;
+  }
   host.ctx.breach({
     invariant: assertionsCheck,
     code: "assertion-failed",

@@ -18,6 +18,15 @@ export interface Crash {
   readonly isException?: boolean;
   /** Where it happened, if `message` does not say so. */
   readonly functionName?: string | undefined;
+  /** The same with the app's secrets. It may be compared, but never shown. */
+  readonly unmasked?: Crash;
+}
+
+/** See `Exit`. */
+interface Ending {
+  readonly crash?: Crash | undefined;
+  readonly lastLine?: string | undefined;
+  readonly unmaskedLastLine?: string | undefined;
 }
 
 /** A text with # for each number or id, so that it is the same in every run. */
@@ -26,13 +35,16 @@ export function withoutValues(line: string): string {
 }
 
 /** Equal for ends with the same cause, also after an edit that moves their line. Baselines store it, so it is never reworded. */
-export function causeOf({
-  crash,
-  lastLine,
-}: {
-  readonly crash?: Crash | undefined;
-  readonly lastLine?: string | undefined;
-}): string {
+export function causeOf(ending: Ending): string {
+  const masked = patternOfEnding(ending);
+  const { crash, lastLine, unmaskedLastLine = lastLine } = ending;
+  const unmasked = patternOfEnding({ crash: crash?.unmasked ?? crash, lastLine: unmaskedLastLine });
+  // Where the pattern leaves a secret out anyway, baselines have # for it.
+  const harmless = new Set(["#", ...masked.split(" ")]);
+  return unmasked.split(" ").every((word) => harmless.has(word)) ? unmasked : masked;
+}
+
+function patternOfEnding({ crash, lastLine }: Ending): string {
   const patternIn = (line: string): string => patternOf(parseLogLine(line)).trim();
   if (crash === undefined) return patternIn(lastLine ?? "an exit");
   const { message, printed, functionName, isAssertion, isAccidental } = crash;

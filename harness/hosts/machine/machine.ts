@@ -32,6 +32,7 @@ import { EventLoop, running } from "./loop.ts";
 import { StallWatcher } from "./network/stalls.ts";
 import { type Segment, TcpStack } from "./network/tcp.ts";
 import { UdpStack } from "./network/udp.ts";
+import { maskedCrash } from "./printed.ts";
 import { printing } from "./printing.ts";
 import type { Exit, Launcher, Process, ProcessHost } from "./process.ts";
 import { type CallPosition, Progress } from "./progress.ts";
@@ -121,7 +122,7 @@ export interface MachineOptions<P extends Process = Process> {
   readonly takeWork?: (() => readonly (() => void)[]) | undefined;
   readonly onFileAccess?: Files["onAccess"];
   /** Called with each line that the process prints. */
-  readonly onPrint?: (line: string) => void;
+  readonly onPrint?: (masked: string, unmasked: string) => void;
   /** Called before each process is created. */
   readonly onBoot?: ((node: NodeId) => void) | undefined;
   /** Called before each process starts to run. */
@@ -168,7 +169,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   private readonly progress: Progress;
   /** When the timer of the kernel is due, which works while the process stands still. */
   private kernelArmedMs = Number.POSITIVE_INFINITY;
-  /** Gets each line that its processes print. */
+  /** Gets each line that its processes print, masked. */
   onLine: ((line: string) => void) | undefined;
   /** How often the kernel has taken each segment that the process has not come to yet. */
   private readonly taken = new Map<Segment, number>();
@@ -246,20 +247,20 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   draw(): number {
     return Math.floor(this.ctx.random.real() * 4_294_967_296);
   }
-  mask(text: string): string {
-    return this.options.mask?.(text) ?? text;
+  get mask(): Mask | undefined {
+    return this.options.mask;
   }
   log(message: string): void {
     this.ctx.log(message);
   }
-  print(line: string): void {
-    printing.onLine(this.options.mask?.(line) ?? line, this.id);
-    this.onLine?.(line);
+  print(line: string, masked = this.mask?.(line) ?? line): void {
+    printing.onLine(masked, this.id);
+    this.onLine?.(masked);
     const { facts = {} } = this.options;
-    if (activity?.onLine(line) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(line);
-    else this.ctx.log(line);
-    this.options.onPrint?.(line);
-    if (this.life !== undefined) this.life.lastLine = line;
+    if (activity?.onLine(masked) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(masked);
+    else this.ctx.log(masked);
+    this.options.onPrint?.(masked, line);
+    if (this.life !== undefined) this.life.lastLine = masked;
     this.match(() => line);
   }
   match(line: () => string): void {
@@ -303,8 +304,9 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return this.options.discovery?.executables.has(id) === true;
   }
 
-  exited(process: Process, exit: Exit): void {
+  exited(process: Process, given: Exit): void {
     if (process !== this.current) return;
+    const exit = given.crash && this.mask ? { ...given, crash: maskedCrash(given.crash, this.mask) } : given;
     const { isTerminating: wasTerminating } = this;
     this.options.onExit?.(exit, wasTerminating, this);
     this.stop();
@@ -603,7 +605,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     onBoot?.(this.id);
     this.finished = undefined;
     this.startedMs = this.elapsed();
-    this.files.steps = this.hasSteps ? new StepNames((step, weight) => this.passStep(step, weight)) : undefined;
+    const stepMask = this.ctx.legacy.unmaskedSteps ? undefined : this.mask;
+    this.files.steps = this.hasSteps ? new StepNames((step, weight) => this.passStep(step, weight), stepMask) : undefined;
     this.files.home = home;
     this.files.deploy(overlay?.());
     const process = launch(this);

@@ -67,6 +67,8 @@ export interface Exit {
   readonly thrown?: unknown;
   /** What a process that exits with an error has printed last, in a language in which that is the usual way to fail. */
   readonly lastLine?: string | undefined;
+  /** The same with the app's secrets, if it has any. It may be compared, but never shown. */
+  readonly unmaskedLastLine?: string | undefined;
   /** Whether the process gave up after a fault had failed one of its file calls. */
   readonly followsDiskError?: boolean;
   /** That call, if it was this very process that made it or if it has not crashed: "fsync failed with EIO". */
@@ -126,12 +128,12 @@ export interface ProcessHost {
   names(): string[];
   /** Whether the node runs an executable, whose TLS is real. False if `name` is among the `hosts` of a role, since a stand-in has no TLS. */
   hasRealTls(id: NodeId, name?: string): boolean;
-  /** Hides the app's secrets in a text. */
-  mask?(text: string): string;
+  /** Hides the app's secrets in a text. Undefined if it has none. */
+  readonly mask?: ((text: string) => string) | undefined;
   /** Adds a line to the run's log. */
   log(message: string): void;
-  /** Logs a line that the program has printed, and records the facts in it. */
-  print(line: string): void;
+  /** Logs a line that the program has printed, and records the facts in it. `masked`: the line after `mask`, if the caller has it. */
+  print(line: string, masked?: string): void;
   /** Records the facts in a line without logging it. */
   match(line: () => string): void;
   /** Ends the run with this error when the current event has been handled. A CannotHostError leaves the run without a verdict. */
@@ -142,6 +144,12 @@ export interface ProcessHost {
 
 /** Creates a process that has not run yet. Called at each start and restart. */
 export type Launcher<P extends Process = Process> = (host: ProcessHost) => P;
+
+/** The texts of an exit as the program printed them, for the patterns of an app's file. */
+export function unmaskedTextsOf({ code, crash: shown, lastLine, unmaskedLastLine }: Exit): string[] {
+  const crash = shown?.unmasked ?? shown;
+  return [describeExit({ code, crash }), crash?.printed, unmaskedLastLine ?? lastLine].filter((text) => text !== undefined);
+}
 
 /** The fact that records an exit, such as "exits with code 1". */
 export function describeExit({ code, crash }: Exit): string {

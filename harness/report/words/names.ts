@@ -12,7 +12,7 @@ export const raceFileName = "race.json";
 const longest = 100;
 
 /** "mutants/raft-vote-not-persisted", 408 -> "mutants-raft-vote-not-persisted-408": a name that every file system takes. */
-export function folderName(scenario: NameParts, seed: number | "mutate" | "coverage"): string {
+export function folderName(scenario: NameParts, seed: number | string): string {
   const safe = fullName(scenario)
     .replace(/[^\p{L}\p{N}._-]+/gu, "-")
     .replace(/^[.-]+/, "");

@@ -51,6 +51,8 @@ export interface Failure {
   readonly otherSeeds: readonly number[];
   /** How many more there are. */
   readonly moreSeeds?: number;
+  /** For a failure that known assertions hide: how many of those its run ignores. */
+  readonly knownBefore?: number;
   /** From `seedquake race`: the test, the routes that raced, the name of the report's folder, and the text of the file that repeats it. Its signature is its route. */
   readonly fromTest?: FromTest;
 }
@@ -126,7 +128,10 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
   const repeats = traced.digest === small.run.digest || traced.digest === runOnce(left, small.run.seed).digest;
   if (!repeats || traced.violation === undefined) {
     // A campaign repeats only some of its seeds, so this one may not have been checked.
-    const checked = checkRepetition(prepared, run, runOnce(prepared, run.seed));
+    const again = runOnce(prepared, run.seed);
+    // A program may have been rebuilt during the shrinking.
+    if (again.unknownCode === "cannot-host") return failure(prepared, catalogue, { ...task, budget: 0, from: undefined }, watch);
+    const checked = checkRepetition(prepared, run, again);
     if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
   }

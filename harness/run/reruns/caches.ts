@@ -17,7 +17,8 @@ export function resultCaches(prepared: Prepared, conditions: NetworkConditions):
   /** A key includes everything in the scenario on which a calm run depends. */
   const keyOf = (own: string): string => {
     const { servers, clients, options, policy, workload, settleUs } = scenario;
-    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, mutation, scenario.old]);
+    const ofApp = [scenario.old, scenario.disk, scenario.start, scenario.date, scenario.knownAssertions];
+    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, mutation, ofApp]);
     return `${cluster}${own}`;
   };
   function keep<T>(own: string, compute: () => T): T {

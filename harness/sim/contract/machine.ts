@@ -124,6 +124,8 @@ export interface MachineContext extends Context {
   isGone(node: NodeId): boolean;
   /** The scenario's `stream-timeout`, if it has that key. */
   readonly streamTimeoutMs: number | undefined;
+  /** The messages of the assertions whose failure does not end the run. */
+  readonly knownAssertions?: readonly string[] | undefined;
   /** Whether a fault has changed bytes of its files. */
   readonly isDamaged: boolean;
   /** Only in a scenario whose members change. */

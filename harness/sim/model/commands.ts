@@ -23,7 +23,7 @@ export interface TestCommand {
   readonly path: string;
 }
 
-export const isDriver = ({ kind }: TestCommand): boolean => kind.endsWith("_driver");
+export const isDriver = ({ kind }: Pick<TestCommand, "kind">): boolean => kind.endsWith("_driver");
 export const isFinalCheck = ({ kind }: TestCommand): boolean => kind === "eventually" || kind === "finally";
 /** Whether it runs under faults, as an operation of the plan. */
 export const isPlanned = (command: TestCommand): boolean => isDriver(command) || command.kind === "anytime";
@@ -38,10 +38,22 @@ export interface CommandCatalog {
   readonly warnings: readonly string[];
   /** Why no command can run, as a sentence without its full stop. */
   readonly problem?: string | undefined;
+  /** Set in a rerun in which the commands get their whole timeout after the heal, however many events that takes. */
+  readonly isPatient?: true;
+}
+
+/** A planned command that still ran when the run stopped waiting for it. */
+export interface UnendedCommand extends Pick<TestCommand, "name" | "node" | "kind"> {
+  /** Whether it had had its whole timeout without faults. */
+  readonly isOverdue: boolean;
+  /** Whether it awaited a response. If it is overdue, it has transferred nothing for half of the timeout. */
+  readonly isWaiting: boolean;
 }
 
 export interface CommandResults {
   readonly catalog: CommandCatalog;
   /** Whether an assertion or a final command could have failed the run. */
   readonly hasChecked: boolean;
+  /** None if a server is gone, removed or damaged, since a command may need it. */
+  readonly unended: readonly UnendedCommand[];
 }

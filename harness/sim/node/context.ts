@@ -39,6 +39,7 @@ export interface ContextDependencies extends RandomSource {
   readonly diskModel: MachineContext["diskModel"];
   readonly epochMs: number;
   readonly streamTimeoutUs?: number | undefined;
+  readonly knownAssertions?: readonly string[] | undefined;
 }
 
 /** Timers are set less than this far ahead. */
@@ -89,6 +90,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   get streamTimeoutMs(): number | undefined {
     const { streamTimeoutUs } = this.deps;
     return streamTimeoutUs === undefined ? undefined : streamTimeoutUs / 1_000;
+  }
+
+  get knownAssertions(): readonly string[] | undefined {
+    return this.deps.knownAssertions;
   }
 
   get isDamaged(): boolean {

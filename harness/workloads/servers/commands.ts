@@ -7,6 +7,7 @@ import { assertionsCheck } from "../../sim/model/assertions.ts";
 import { duration } from "../../text/units-schema.ts";
 import { checkTimed, generateTimed, timed, withinUs } from "../timed.ts";
 import type { Workload } from "../workload.ts";
+import { judgeUnended } from "./unended-commands.ts";
 
 const schema = z.strictObject({
   operations: timed.operations
@@ -33,16 +34,17 @@ const operationSchema = z.strictObject({
 export type CommandSettings = z.infer<typeof schema>;
 export type CommandOperation = z.infer<typeof operationSchema>;
 
-/** A failure ends its run at once, so all that is left to judge is whether anything was checked. */
+/** A failure ends its run at once, so all that is left to judge is whether anything was checked, and whether the commands ended. */
 export const assertions: Checker = {
   name: assertionsCheck,
-  demands: "No assertion of the programs fails, and every test command that ends by itself exits with 0.",
+  demands:
+    "No assertion of the programs fails, every test command that ends by itself exits with 0, and one that ends without faults also ends after them.",
   needs: {
     what: "an `always` assertion or a final command that runs",
     otherwise: "add an `eventually_` command that checks the data, or check that the build has not disabled the SDK",
     isIn: ({ commands }) => commands?.hasChecked === true,
   },
-  judge: () => valid,
+  judge: (recording, reruns) => (reruns && judgeUnended(recording, reruns)) ?? valid,
 };
 
 export const commands: Workload<CommandSettings> = {

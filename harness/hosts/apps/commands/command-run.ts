@@ -10,6 +10,7 @@ import {
   isFinalCheck,
   isPlanned,
   type TestCommand,
+  type UnendedCommand,
 } from "../../../sim/model/commands.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import { parseDuration } from "../../../text/units.ts";
@@ -46,6 +47,7 @@ export class CommandRun {
   private checksOfStart = 0;
   /** The commands that have started and ended. */
   private readonly ended: { readonly command: TestCommand; readonly isComplete: boolean }[] = [];
+  private unended: UnendedCommand[] = [];
 
   constructor(setup: Setup, options: StartOptions) {
     this.setup = setup;
@@ -123,8 +125,7 @@ export class CommandRun {
     // A server that does not come back is the cause of any command that waits for it.
     awaitServers();
     const { deadlineUs } = this;
-    if (wanted?.kind !== "eventually")
-      cluster.runWhile(deadlineUs, () => this.jobs.open.some(({ command }) => isDriver(command)));
+    this.awaitPlanned(deadlineUs, wanted?.kind !== "eventually");
     if (fallback === undefined) this.refuseOpen(isDriver);
     this.endJobs(deadlineUs);
     if (cluster.stop !== undefined || wanted === undefined || !this.hasDriven) return;
@@ -152,14 +153,41 @@ export class CommandRun {
     const isCheckedSinceStart = this.activity.assertions.checks > this.checksOfStart;
     // An SDK reports only the first pass of an assertion, so a service may have gone on checking. That cannot replace a final command.
     const isCheckedByServices = this.checksOfServices > 0 && !this.template.some(isFinalCheck);
-    return { catalog: this.catalog, hasChecked: this.hasDriven && (hasFinalCheck || isCheckedSinceStart || isCheckedByServices) };
+    const hasChecked = this.hasDriven && (hasFinalCheck || isCheckedSinceStart || isCheckedByServices);
+    return { catalog: this.catalog, hasChecked, unended: this.unended };
   }
 
   /** A command may check its results only at its end, or may never end. So it may cause as many events again as the run has had. */
+  private awaitPlanned(deadlineUs: number, needsDrivers: boolean): void {
+    const { cluster } = this.options;
+    const halfwayUs = Math.floor((cluster.nowUs + deadlineUs) / 2);
+    let atHalfway: Jobs["running"] | undefined;
+    const runWhile = (goesOn: () => boolean): void =>
+      void cluster.runWhile(deadlineUs, () => {
+        if (cluster.nowUs >= halfwayUs) atHalfway ??= this.jobs.running;
+        return goesOn();
+      });
+    if (needsDrivers) runWhile(() => this.jobs.open.some(({ command }) => isDriver(command)));
+    const maxEvents = cluster.events + Math.max(minGraceEvents, cluster.events);
+    runWhile(() => this.jobs.open.length > 0 && (cluster.events < maxEvents || this.catalog.isPatient === true));
+    if (cluster.stop !== undefined || !this.mustEnd) return;
+    const isOverdue = cluster.nowUs >= deadlineUs;
+    this.unended = [...this.jobs.running].map(([job, request]) => {
+      const { name, node, kind } = job.command;
+      return { name, node, kind, isOverdue, isWaiting: request !== undefined && (!isOverdue || request === atHalfway?.get(job)) };
+    });
+  }
+
+  /** A command may wait for a server that never returns. */
+  private get mustEnd(): boolean {
+    return [...this.options.readiness.machines.values()].every(
+      ({ id, ctx }) =>
+        !ctx.legacy.unendedCommands && !ctx.isGone(id) && !ctx.isDamaged && ctx.roster?.standingOf(id) !== "removed",
+    );
+  }
+
   private endJobs(deadlineUs: number): void {
     const { cluster } = this.options;
-    const maxEvents = cluster.events + Math.max(minGraceEvents, cluster.events);
-    cluster.runWhile(deadlineUs, () => this.jobs.open.length > 0 && cluster.events < maxEvents);
     const overdue = cluster.nowUs < deadlineUs ? [] : this.jobs.open;
     for (const { command } of overdue) remark("warning", `${this.describeTimeout(command)}, and was killed`);
     this.jobs.cancelAll();

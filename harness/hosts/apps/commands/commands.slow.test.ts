@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { shellFiles, writeArchive } from "../../images/testing/build.ts";
 import { templatesFolder } from "./catalog.ts";
 import { commandProject, reporting } from "./testing/project.ts";
@@ -139,6 +139,34 @@ describe("faults", () => {
   });
 });
 
+describe("a driver that does not end", { tags: "gate" }, () => {
+  const restart = { faults: [{ kill: "db", at: "0ms", for: "2s", between: "handlers" }], commands: { timeout: "20s" } };
+  const ask = "#!/bin/bash\nuntil exec 3<>/dev/tcp/db/7000; do sleep 1; done; echo >&3; read -u 3 reply";
+  const db = (env: object = {}) => ({ db: { executable: "./echo", ports: { client: 7000 }, env }, tester });
+  beforeAll(() => build(`gcc -w ${import.meta.dirname}/testing/echo.c -o echo`));
+
+  it("is a violation if it ends without faults, whether it waits or retries", async () => {
+    writeCommands({ parallel_driver_a: ask, eventually_b: "true" });
+    await expectResult(
+      check(db({ MUTE: "after a restart" }), restart),
+      1,
+      /driver_a on tester has not ended.*waits for a response/,
+    );
+    await expectResult(check(db(), restart), 0);
+    const retry = "#!/bin/bash\nuntil exec 3<>/dev/tcp/db/7000 && echo >&3 && read -t 1 -u 3 reply; do sleep 1; done";
+    writeCommands({ parallel_driver_a: retry, eventually_b: "true" });
+    await expectResult(check(db({ MUTE: "after a restart" }), restart), 1, "driver_a on tester has not ended");
+    await expectResult(check(db(), { ...restart, faults: [{ gone: "db", at: "0ms" }] }), 0);
+  });
+
+  it("leaves no verdict if it never gets a response, and passes if it makes progress", async () => {
+    const scenario = { commands: { timeout: "5s", operations: 1 } };
+    writeCommands({ parallel_driver_a: `${ask}; while :; do sleep 1; echo >&3; read -u 3 reply; done`, eventually_b: "true" });
+    await expectResult(check(db({ MUTE: "always" }), scenario), 3, "no driver has made progress");
+    await expectResult(check(db(), scenario), 0);
+  });
+});
+
 describe("a command", () => {
   it("that never ends is a violation only if it is the final one", async () => {
     writeCommands({ parallel_driver_a: "true", eventually_b: "sleep infinity" });
@@ -207,6 +235,31 @@ describe("assertions", () => {
     await gate("rule 1", "--update-baseline");
     await expectResult(gate("rule 1"), 0);
     await expectResult(gate("rule 2"), 1);
+  });
+
+  it("that are known hide no later failure, which then replays and gets its own entry", { tags: "gate" }, async () => {
+    const gate = (messages: string[], ...args: string[]) => {
+      const roles = service(holds, "sleep 0.2", ...messages.map((message) => reporting(message, { condition: false })));
+      return check(roles, {}, "--baseline", "known.json", ...args);
+    };
+    await gate(["old"], "--update-baseline");
+    const said = await expectResult(gate(["old", "new"]), 1, '"old" failed', '"new" failed');
+    expect((await replay(/reports\/\S+-after-1\/counterexample.yaml/.exec(said)![0])).said).toContain('"new" failed on service');
+    await gate(["old", "new", "newer"], "--update-baseline");
+    expect(read("known.json")).toContain('"newer"');
+    await expectResult(gate(["old", "new", "newer"]), 0);
+  });
+
+  it("are reported without a free descriptor", { tags: "gate" }, async () => {
+    const record = JSON.stringify({ antithesis_assert: { message: "there is room", condition: false } });
+    write(
+      "leak.c",
+      "#include <fcntl.h>\n#include <stdio.h>\n#include <stdlib.h>\n#include <sys/resource.h>",
+      'int main(void) { setrlimit(RLIMIT_NOFILE, &(struct rlimit){8, 8}); while (open("/dev/null", O_RDONLY) >= 0);',
+      `dprintf(open(getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), O_WRONLY), ${JSON.stringify(record)}); }`,
+    );
+    build("gcc -w leak.c -o leak");
+    await expectResult(check({ leak: { executable: "./leak" } }), 1, '"there is room" failed');
   });
 
   it("leave no verdict if one is malformed", async () => {

@@ -36,7 +36,7 @@ interface Job extends JobRequest {
   /** Set once it is admitted: the first process of its node, with which it ends. */
   owner?: ExecutableProcess;
   /** Set once it has started. */
-  spawned?: { kill(): void };
+  spawned?: ReturnType<ExecutableProcess["spawn"]>;
   isCancelled?: true;
 }
 
@@ -61,6 +61,11 @@ export class Jobs {
 
   get open(): readonly JobRequest[] {
     return [...this.jobs];
+  }
+
+  /** The commands that run, each with the request whose response it still lacks. */
+  get running(): Map<JobRequest, object | undefined> {
+    return new Map([...this.jobs].flatMap((job) => (job.spawned === undefined ? [] : [[job, job.spawned.openRequest] as const])));
   }
 
   add(request: JobRequest): void {

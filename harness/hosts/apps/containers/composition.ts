@@ -9,7 +9,7 @@ import type { Variables } from "../../../text/secrets.ts";
 import { threadData } from "../../common/thread-data.ts";
 import { parseVariables } from "../../common/variables.ts";
 import type { ListedImage } from "../../images/archive.ts";
-import { BindMounts, type Listings, type Owner } from "../../images/compose/bind-mounts.ts";
+import { BindMounts, type Listings, type Owner, stampOf } from "../../images/compose/bind-mounts.ts";
 import type { Service } from "../../images/compose/model.ts";
 import { type ComposeFile, readCompose } from "../../images/compose/read.ts";
 import { addressingOf, type Instance, instancesOf } from "../../images/compose/topology.ts";
@@ -88,7 +88,7 @@ export class Composition {
       dependsOn,
       awaitedAs: this.instances.flatMap((other) => other.service.depends_on[name]?.condition ?? []),
       hasCommands: (tree.children(tree.resolve(templatesFolder))?.size ?? 0) > 0,
-      stamp: JSON.stringify([this.binds.stamps.splice(0), granted.map(({ target }) => tree.get(target))]),
+      stamp: stampOf([this.binds.stamps.splice(0), granted.map(({ target }) => tree.get(target))]),
     };
   }
 

@@ -127,7 +127,7 @@ export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
     image: { ...image, divergence: new Divergence([]) },
     diskModel: "ext4",
     isExternal: true,
-    onPrint: (line) => void rehearsal.printed.push(line),
+    onPrint: (_masked, line) => void rehearsal.printed.push(line),
     onFileAccess: (file) => void rehearsal.read.add(file),
     onTransmit(to) {
       if (to !== id) end();

@@ -1,19 +1,20 @@
 /** A container's tree as the first state of a simulated disk. A file is read when a program first reads it. */
 
 import { readFileSync, statSync } from "node:fs";
-import { relative } from "node:path";
 import { join } from "node:path/posix";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { isWithin } from "../../common/paths.ts";
+import { checkUnchanged, watchFile } from "../../common/real-files.ts";
 import { isElf } from "../../executables/elf/elf.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import type { ListedImage } from "../../images/archive.ts";
 import type { FileTree, TreeNode } from "../../images/file-tree.ts";
 import { realFileOf } from "../../images/store.ts";
 import { contentsOf } from "../../linux/files/read-only-file.ts";
-import { readRange } from "../../linux/tree/real-volume.ts";
+import { readRange, type Visits } from "../../linux/tree/real-volume.ts";
 import type { Entry, StoredFiles } from "../../machine/disk/image.ts";
 import type { StoredFile } from "../../machine/disk/stored.ts";
+import type { SetupSource } from "../executables/setup-cache.ts";
 import type { Mount } from "./spec.ts";
 
 /** A larger file is read from the real disk each time. */
@@ -22,13 +23,12 @@ const maxKeptBytes = 2 ** 20;
 /** What is known about an executable is kept with this object, so containers of one image share it. */
 const realFiles = new Map<string, StoredFile>();
 
-function checkUnchanged(path: string, { size, source }: TreeNode): void {
-  const status = statSync(path, { throwIfNoEntry: false });
-  if (status?.size === size && (source === undefined || source.mtimeMs === status?.mtimeMs)) return;
-  if (source === undefined) throw new CannotHostError(`an unpacked image is damaged; delete the folder ${join(path, "..")}`);
-  throw new CannotHostError(
-    `the mounted file ${relative(process.cwd(), path)} has changed since the command began; run it again`,
-  );
+function checkIntact(path: string, { size, source }: TreeNode): void {
+  if (source !== undefined) {
+    watchFile(path, source.version);
+    checkUnchanged(path);
+  } else if (statSync(path, { throwIfNoEntry: false })?.size !== size)
+    throw new CannotHostError(`an unpacked image is damaged; delete the folder ${join(path, "..")}`);
 }
 
 function realFile(path: string, node: TreeNode): StoredFile {
@@ -43,7 +43,7 @@ function realFile(path: string, node: TreeNode): StoredFile {
       return source === undefined || size > maxKeptBytes || isElf(this) ? path : undefined;
     },
     readAt(offset, length) {
-      if (!isChecked) checkUnchanged(path, node);
+      if (!isChecked) checkIntact(path, node);
       isChecked = source === undefined || size <= maxKeptBytes;
       if (size > maxKeptBytes) return readRange(path, offset, Math.max(0, Math.min(length, size - offset)));
       bytes ??= readFileSync(path);
@@ -52,7 +52,8 @@ function realFile(path: string, node: TreeNode): StoredFile {
   };
 }
 
-export class StoredTree implements StoredFiles {
+export class StoredTree implements StoredFiles, SetupSource {
+  readonly at = "/";
   private readonly image: ListedImage;
   private readonly tree: FileTree;
   private readonly directories = new Map<string, Record<string, Entry>>();
@@ -99,10 +100,19 @@ export class StoredTree implements StoredFiles {
     return this.mounts.length > 0 && this.tree.get(id)?.source?.isSecret === false ? hashOfContents(this.file(id)!) : undefined;
   }
 
+  /** The digest of the image stands for its own files, so only the user's are listed. */
+  visits(): Visits {
+    return { lookedUp: [], listed: [], read: [...this.files.keys()].filter((id) => this.tree.get(id)!.source !== undefined) };
+  }
+
+  revisit({ read }: Visits): unknown {
+    return read.map((id) => hashOfContents(this.file(id)!));
+  }
+
   private open(node: TreeNode): StoredFile {
     const path = realFileOf(this.image, node);
     if (path === undefined) return { ...contentsOf(Buffer.from(node.text ?? "")), ms: node.ms };
-    const key = `${node.source?.mtimeMs} ${node.size} ${path}`;
+    const key = `${JSON.stringify(node.source?.version)} ${node.size} ${path}`;
     if (!realFiles.has(key)) realFiles.set(key, realFile(path, node));
     return realFiles.get(key)!;
   }

@@ -39,7 +39,11 @@ export class FirstDisks {
   /** Without what the setup writes. @throws CannotHostError */
   configured(ctx: MachineContext, launch: ExecutableLaunch): Image {
     const config = this.configFiles(ctx, launch);
-    return this.remember(launch, JSON.stringify(config), () => [makeImage(usualFolders, this.withConfig(config)), this.hashes]);
+    const { plainModes } = ctx.legacy;
+    return this.remember(launch, JSON.stringify([config, plainModes]), () => {
+      const files = this.withConfig(config);
+      return [makeImage(usualFolders, plainModes ? files.map(([path, bytes]) => [path, bytes]) : files), this.hashes];
+    });
   }
 
   /** @throws CannotHostError if the setup fails */
@@ -52,7 +56,8 @@ export class FirstDisks {
     const { setup, env, cpus } = commands;
     const config = this.configFiles(ctx, launch);
     const nodes = ctx.servers;
-    const key = JSON.stringify([ctx.id, nodes, ctx.epochMs, launch.directory, setup, env, cpus, config, goProgram?.hash]);
+    const place = [ctx.id, nodes, ctx.epochMs, launch.directory, ctx.legacy.plainModes];
+    const key = JSON.stringify([place, setup, env, cpus, config, goProgram?.hash]);
     return this.remember(launch, key, () => {
       const options = {
         id: ctx.id,
@@ -63,6 +68,7 @@ export class FirstDisks {
         image,
         commands,
         goProgram,
+        mask: launch.mask,
       };
       const run = (): SetupResult => withOpenedFiles(commands.volumes, () => runSetup(options));
       if (this.hasSecrets) return run();

@@ -1,8 +1,10 @@
 /** Records the real files and programs that the executables of one run depend on. */
 
 import { createHash } from "node:crypto";
+import type { Recording } from "../../../check/checkers/recording.ts";
 import type { RunInputs } from "../../../sim/model/inputs.ts";
 import { isWithin } from "../../common/paths.ts";
+import { findChange } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { realProcessorName } from "../../executables/limits.ts";
 import type { Contents } from "../../linux/files/read-only-file.ts";
@@ -87,13 +89,21 @@ export function condensed(files: FileHashes, max = maxFiles): FileHashes {
 
 const sorted = (map: ReadonlyMap<string, string>): Record<string, string> => Object.fromEntries([...map].sort());
 
+/** A run that may have mixed two builds has no verdict. */
+function unlessChanged<T extends Recording>(recording: T): T {
+  const sentence = findChange(recording.stop !== undefined);
+  if (sentence === undefined) return recording;
+  const stop = { family: "budget", check: "cannot-host", sentence, atUs: recording.endUs } as const;
+  return { ...recording, stop, hostLimit: sentence };
+}
+
 /** The result of a run of the project in `root`, with its inputs if it had executables. */
-export function withInputs<T extends object>(root: string | undefined, run: () => T): T & { readonly inputs?: RunInputs } {
+export function withInputs<T extends Recording>(root: string | undefined, run: () => T): T & { readonly inputs?: RunInputs } {
   const outer = current;
   current = { root, files: new Map(), programs: new Map(), disks: new Set() };
   const { files, programs } = current;
   try {
-    const result = run();
+    const result = unlessChanged(run());
     if (files.size === 0) return result;
     // No other system has /proc/cpuinfo, or runs an executable.
     processor ??= process.platform === "linux" ? realProcessorName() : "unknown";

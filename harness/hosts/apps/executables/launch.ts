@@ -23,6 +23,8 @@ import type { Visible, VisibleFiles } from "./visible.ts";
 export interface ExecutableLaunch extends NativeLaunch {
   readonly fields: NativeFields;
   readonly visible: VisibleFiles;
+  /** For the output of a setup, which has a machine of its own. */
+  readonly mask?: ProcessHost["mask"];
 }
 
 /** How the programs of one node are started. Each command is a path on the simulated machine, followed by arguments. */

@@ -1,10 +1,11 @@
 /** Keeps the disk that a setup has left, for other threads and later commands. It is used while the real files that it read are the same. */
 
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import { ourBuild, ourCacheFolder } from "../../common/cache.ts";
+import { findChange } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import type { RealVolume, Visits } from "../../linux/tree/real-volume.ts";
 import { decodeFiles, decodeImage, encodeFiles, encodeImage, type Image } from "../../machine/disk/image.ts";
@@ -13,9 +14,13 @@ import type { FileHashes } from "./inputs.ts";
 /** The oldest disks are removed when all together are larger. */
 const maxBytes = 2 * 2 ** 30;
 const hashBytes = 32;
+let buildHash: string | undefined;
 
 /** The disk that a setup has left, and plain data about it: by default the real files that it has opened. */
 export type SetupResult<Details = FileHashes> = readonly [image: Image, details: Details];
+
+/** Real files that a setup may read. */
+export type SetupSource = Pick<RealVolume, "at" | "visits" | "revisit">;
 
 const hashOf = (bytes: Buffer | string): Buffer => createHash("sha256").update(bytes).digest();
 
@@ -28,12 +33,12 @@ interface Origin {
   readonly hash: string;
 }
 
-function hashOfVisits(visits: readonly Visits[], volumes: readonly RealVolume[]): string {
+function hashOfVisits(visits: readonly Visits[], volumes: readonly SetupSource[]): string {
   return hashOf(JSON.stringify(volumes.map((volume, i) => volume.revisit(visits[i]!, hashOfContents)))).toString("hex");
 }
 
 /** Undefined if there is no such file, or it is damaged or out of date. */
-function read(file: string, volumes: readonly RealVolume[]): SetupResult<unknown> | undefined {
+function read(file: string, volumes: readonly SetupSource[]): SetupResult<unknown> | undefined {
   try {
     const bytes = readFileSync(file);
     const body = bytes.subarray(hashBytes);
@@ -76,20 +81,20 @@ function write(folder: string, file: string, origin: Origin, image: Buffer): voi
 /** `key` must stand for everything that the result of `run` depends on, apart from the files in `volumes`. */
 export function cachedSetup<Details>(
   key: string,
-  volumes: readonly RealVolume[],
+  volumes: readonly SetupSource[],
   run: () => SetupResult<Details>,
 ): SetupResult<Details> {
-  const build = statSync(ourBuild, { throwIfNoEntry: false });
-  if (build === undefined) return run();
+  if (!existsSync(ourBuild)) return run();
+  buildHash ??= hashOf(readFileSync(ourBuild)).toString("hex");
   const folder = join(ourCacheFolder(), "setups");
   const mounts = volumes.map(({ at }) => at);
-  const file = join(folder, hashOf(JSON.stringify([key, mounts, build.size, build.mtimeMs])).toString("hex"));
+  const file = join(folder, hashOf(JSON.stringify([key, mounts, buildHash])).toString("hex"));
   const known = read(file, volumes);
   if (known !== undefined) return known as SetupResult<Details>;
   const [image, details] = run();
   const encoded = encodeImage(image);
   const visits = volumes.map((volume) => volume.visits());
-  write(folder, file, { details, visits, hash: hashOfVisits(visits, volumes) }, encoded);
+  if (findChange() === undefined) write(folder, file, { details, visits, hash: hashOfVisits(visits, volumes) }, encoded);
   // A run must not differ by whether the disk came from the cache.
   return [decodeImage(encoded), details];
 }

@@ -15,7 +15,7 @@ import type { Image } from "../../machine/disk/image.ts";
 import { Machine } from "../../machine/machine.ts";
 import { describeExit, type Exit, type Process } from "../../machine/process.ts";
 import { missingOptionsOf } from "../native/processes.ts";
-import type { Commands } from "./launch.ts";
+import type { Commands, ExecutableLaunch } from "./launch.ts";
 
 /** In virtual time, for each command. */
 const longestMs = 600_000;
@@ -33,6 +33,7 @@ export interface SetupOptions {
   readonly commands: Commands;
   /** What `builtProgram` stands for. */
   readonly goProgram: GoProgram | undefined;
+  readonly mask?: ExecutableLaunch["mask"];
 }
 
 interface Surroundings extends Pick<SetupOptions, "id" | "epochMs"> {
@@ -58,7 +59,7 @@ export function clusterAround({ id, servers, epochMs, seed }: Surroundings, crea
 }
 
 function runCommand(
-  { id, role, nodes, epochMs, directory, image, commands, goProgram }: SetupOptions,
+  { id, role, nodes, epochMs, directory, image, commands, goProgram, mask }: SetupOptions,
   argv: readonly string[],
   seed: number,
 ): Image {
@@ -72,6 +73,7 @@ function runCommand(
       image,
       diskModel: "ext4",
       isExternal: true,
+      mask,
       onPrint: (line) => void printed.push(line),
       launch(host) {
         host.files.home = directory;

@@ -5,6 +5,7 @@ import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
 import { needsProgram } from "../../common/missing-programs.ts";
 import { isWithin } from "../../common/paths.ts";
+import { filesLoadedMs } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { findExecutable, installationOf } from "../../executables/files/locate.ts";
 import { systemFolders } from "../../executables/files/system-folders.ts";
@@ -148,7 +149,8 @@ export class VisibleFiles {
 const projects = new Map<string, VisibleFiles>();
 
 export function visibleFilesOf({ root, from }: Project): VisibleFiles {
-  const key = JSON.stringify([root, from]);
+  // A process may run several commands, with a build between them.
+  const key = JSON.stringify([root, from, filesLoadedMs()]);
   if (!projects.has(key)) projects.set(key, new VisibleFiles({ root, from }));
   return projects.get(key)!;
 }

@@ -6,7 +6,7 @@
  */
 
 import type { ExpectedExit } from "../../common/define.ts";
-import { describeExit, type Exit } from "../../machine/process.ts";
+import { type Exit, unmaskedTextsOf } from "../../machine/process.ts";
 
 /** What is known about a node when one of its processes ends. */
 export interface Circumstances {
@@ -62,9 +62,7 @@ export function judgeCommandExit(
 
 function matches(expected: ExpectedExit, exit: Exit): boolean {
   if (typeof expected === "number") return exit.code === expected;
-  return [describeExit(exit), exit.crash?.printed, exit.lastLine].some(
-    (text) => text !== undefined && text.search(expected) >= 0,
-  );
+  return unmaskedTextsOf(exit).some((text) => text.search(expected) >= 0);
 }
 
 /** A server after the heal. Those that are gone, removed or damaged have no state. */

@@ -142,7 +142,7 @@ class ContainerNode {
     const { tree: _tree, ...settings } = this.spec;
     const names = addressing && [...addressing.addresses, ...addressing.aliases];
     const key = JSON.stringify([place, names, settings, this.fields.cpus]);
-    return cachedSetup(createHash("sha256").update(key).digest("hex"), [], run);
+    return cachedSetup(createHash("sha256").update(key).digest("hex"), [this.stored], run);
   }
 
   private readonly noteRead = (id: string): void => {

@@ -33,7 +33,7 @@ export function hostNativeProgram(
   const visible = visibleFilesOf(app);
   return {
     image: (ctx, fields, launch) => disks.configured(ctx, { ...launch, visible, fields }),
-    firstDisk: (ctx, fields, launch) => disks.afterSetup(ctx, { ...launch, visible, fields }),
+    firstDisk: (ctx, fields, launch) => disks.afterSetup(ctx, { ...launch, visible, fields, mask: app.machineOptions.mask }),
     launch: (host, fields, launch) => start(host, { ...launch, visible, fields }),
   };
 }

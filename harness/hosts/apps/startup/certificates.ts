@@ -54,7 +54,7 @@ export function watchCertificates(
       hasReadOne = true;
       report(`the certificate in ${path.replace(`${home}/`, "")}`, validFromMs(contents));
     },
-    onPrint(line) {
+    onPrint(_masked, line) {
       const from = hasReadOne ? undefined : goRefusal.exec(line)?.[1];
       // One that a node has created during the run is refused because the clocks differ, as it would be in production.
       if (from !== undefined && Date.parse(from) > startMs + dayMs)

@@ -32,7 +32,7 @@ export class Diagnosis {
   explain(recording: Recording, isReady: boolean, mask: Mask = (text) => text): string[] | undefined {
     const problem = problemOf(recording, isReady);
     if (problem === undefined) return undefined;
-    return [mask(problem), ...this.clientLines(recording, mask), ...this.outputLines(mask)];
+    return [mask(problem), ...this.clientLines(recording, mask), ...this.outputLines()];
   }
 
   private clientLines({ history }: Recording, mask: Mask): string[] {
@@ -46,11 +46,11 @@ export class Diagnosis {
   }
 
   /** Nodes with the same output share their lines. Silent clients are left out. */
-  private outputLines(mask: Mask): string[] {
+  private outputLines(): string[] {
     const byOutput = new Map<string, NodeId[]>();
     for (const [id, { machine, output }] of this.nodes) {
       if (machine.ctx.spares.includes(id)) continue;
-      const key = output.select(mask).join("\n");
+      const key = output.select().join("\n");
       if (key === "" && !machine.ctx.servers.includes(id)) continue;
       byOutput.set(key, [...(byOutput.get(key) ?? []), id]);
     }

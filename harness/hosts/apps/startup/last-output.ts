@@ -1,4 +1,4 @@
-/** Keeps what a node has printed or received last, to explain a set-up that does not work. Texts are masked before they are shortened. */
+/** Keeps what a node has printed or received last, to explain a set-up that does not work. */
 
 import type { NodeId } from "../../../protocol.ts";
 import { shortened } from "../../../text/data.ts";
@@ -19,10 +19,10 @@ export class LastLines {
   }
 
   /** Its last distinct errors. Without any, the first and the last of its distinct lines, because a usage text follows its reason. */
-  select(mask: Mask): string[] {
+  select(): string[] {
     // Indented lines are the frames of a stack, or the entries of a list. The first one below a heading may be the reason.
     const outer = this.lines.filter((line, i) => /^\S/.test(line) || (line !== "" && this.lines[i - 1]?.endsWith(":")));
-    const parsed = (outer.length > 0 ? outer : this.lines).map((line) => parseLogLine(mask(line)));
+    const parsed = (outer.length > 0 ? outer : this.lines).map((line) => parseLogLine(line));
     const distinct = [...new Map(parsed.map((line) => [patternOf(line), line])).values()];
     const errors = distinct.filter(({ level }) => level === "error").slice(-shown.errors);
     const unusual = distinct.filter(({ level }) => level === undefined || level === "warning");

@@ -3,16 +3,18 @@
 import { constants } from "node:os";
 import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
-import { parseLogLine, reasonAmong } from "../../../text/log-lines.ts";
+import { parseLogLine } from "../../../text/log-lines.ts";
 import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPIPE, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
 import { FailedCalls } from "../../linux/exits/failed-calls.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import type { Crash } from "../../machine/crash.ts";
+import { formOf, lastLineIn, type PrintedLine, readCrash } from "../../machine/printed.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
 import { exitCodeOf, signalOf, statusOfExit } from "../tasks/exit.ts";
 import type { LinuxProcess, Thread } from "../tasks/tasks.ts";
-import { uncaughtIn } from "./exceptions.ts";
+import { isInProgram, tracebackHeading, uncaughtIn } from "./exceptions.ts";
 import { describeFrame, stackOf, Warnings } from "./stacks.ts";
+import type { Workers } from "./workers.ts";
 
 /** With SIGABRT a program chooses to stop, and with SIGILL or SIGTRAP it often does. */
 const accidents = [SIGSEGV, SIGBUS, SIGFPE, SIGSYS];
@@ -58,9 +60,9 @@ export class Crashes {
   /** The threads of Python that are printing the exception which ends them. */
   private readonly dying = new WeakSet<Thread>();
   /** The latest printed lines that name a place in the source, by that place, such as "server.c:3604". */
-  private readonly namedPlaces = new Map<string, string>();
+  private readonly namedPlaces = new Map<string, PrintedLine>();
 
-  private readonly printed = new WeakMap<LinuxProcess, { readonly line: string; readonly atMs: number }[]>();
+  private readonly printed = new WeakMap<LinuxProcess, { readonly line: PrintedLine; readonly atMs: number }[]>();
   /** The failed calls of the thread that has printed last. Another thread may end the process after an exception. */
   private readonly callsAtLastLine = new WeakMap<LinuxProcess, Calls>();
   private readonly callsOfCrashes = new WeakMap<Crash, Calls>();
@@ -69,24 +71,31 @@ export class Crashes {
 
   /** How many lines each process has printed last in one piece. */
   private readonly linesOfLastText = new WeakMap<LinuxProcess, number>();
+  /** Who has printed the latest traceback of each process. The buffer of the standard output may be flushed long after the call. */
+  private readonly tracePrinters = new WeakMap<LinuxProcess, "program" | "interpreter" | "unknown">();
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
   }
 
   /** Follows what a thread prints, since the runtimes of Rust, Java and Python report the death of a thread in no other way. */
-  onLine(thread: Thread, line: string, isContinuation = false): void {
+  onLine(thread: Thread, printed: PrintedLine, isContinuation = false): void {
     const { process } = thread;
+    const { unmasked: line, masked } = printed;
     this.linesOfLastText.set(process, isContinuation ? (this.linesOfLastText.get(process) ?? 0) + 1 : 1);
-    this.rememberPlace(line);
-    this.rememberLine(thread, line);
+    this.rememberPlace(printed);
+    this.rememberLine(thread, printed);
+    if (line === tracebackHeading && !this.kernel.legacy.guessedExits) {
+      const other = thread.call?.args[0] === 2 ? "interpreter" : "unknown";
+      this.tracePrinters.set(process, isInProgram(thread) ? "program" : other);
+    }
     const panic = this.panics.get(thread);
-    if (panic !== undefined && panic.crash === undefined) this.completePanic(thread, panic, line);
+    if (panic !== undefined && panic.crash === undefined) this.completePanic(thread, panic, printed);
     else if (/^thread '.*' (?:\(\d+\) )?panicked at .*:$/.test(line)) {
       this.panics.set(thread, { stack: stackOf(thread) });
       this.onCrash?.(thread);
     } else if (/^Exception in thread [^"].*:$/.test(line)) this.dying.add(thread);
-    else if (/^(?!Traceback)\S/.test(line) && this.dying.delete(thread)) this.warn(thread, `an uncaught ${line.split(":")[0]}`);
+    else if (/^(?!Traceback)\S/.test(line) && this.dying.delete(thread)) this.warn(thread, `an uncaught ${masked.split(":")[0]}`);
     else {
       const [, name, exception] = /^Exception in thread "(.*)" ([\w.$]+)/.exec(line) ?? [];
       if (exception !== undefined && name !== "main") this.warn(thread, `an uncaught ${exception}`);
@@ -94,7 +103,7 @@ export class Crashes {
   }
 
   /** Undefined for an exit, or a signal that does not come from an error of the program. `thread`: the one that ends the process. */
-  crashOf(thread: Thread, status: number, isFirst: boolean): Crash | undefined {
+  crashOf(thread: Thread, status: number, isFirst: boolean, workers: Workers): Crash | undefined {
     const fatal = this.fatalSignalOf(thread, status);
     if (fatal !== undefined || this.kernel.host.life === undefined) return fatal;
     const { process } = thread;
@@ -103,13 +112,14 @@ export class Crashes {
     const hasListened = this.kernel.listeners.has(process);
     let crash: Crash | undefined;
     if (signal === SIGPIPE) crash = { message: "SIGPIPE", sourceLine: stackOf(thread).find((one) => !one.isLibrary)?.line };
-    else if (code !== 0 || hasListened) crash = uncaughtIn(this.lastWordsOf(process), code, this.linesOfLastText.get(process));
+    else if (code !== 0 || hasListened) crash = this.exceptionOf(thread, code);
     if (crash !== undefined && signal === 0) this.callsOfCrashes.set(crash, this.callsAtLastLine.get(process)!);
     if (isFirst) return crash ?? (this.lastChild?.code === code ? this.lastChild.crash : undefined);
-    // Scripts run commands that fail in these ways all the time, so they count only if they end a server.
-    const isWorker = process.parent !== undefined && this.kernel.listeners.has(process.parent);
-    if (hasListened || (isWorker && (crash?.isAccidental === true || crash?.isAssertion === true))) return crash;
-    if (isWorker && crash?.isException === true)
+    // Scripts run commands that fail in these ways all the time, so they count only if they end a server or its workers.
+    const isChildOfListener = process.parent !== undefined && this.kernel.listeners.has(process.parent);
+    const isMistake = crash?.isAccidental === true || crash?.isAssertion === true;
+    if (hasListened || (isMistake && (isChildOfListener || workers.includes(process)))) return crash;
+    if (isChildOfListener && crash?.isException === true)
       this.kernel.part(Warnings).onWarning?.(`a child process has died of ${crash.message}`);
     this.lastChild = crash && { code, crash };
     return undefined;
@@ -120,15 +130,29 @@ export class Crashes {
     return crash && this.callsOfCrashes.get(crash);
   }
 
-  lastLineOf(process: LinuxProcess): string | undefined {
-    return reasonAmong(this.lastWordsOf(process));
+  lastLineOf(process: LinuxProcess): ReturnType<typeof lastLineIn> {
+    return lastLineIn(this.lastWordsOf(process));
   }
 
-  private lastWordsOf(process: LinuxProcess): string[] {
+  private exceptionOf(thread: Thread, code: number): Crash | undefined {
+    const { process } = thread;
+    const printer = this.tracePrinters.get(process);
+    const { host, legacy } = this.kernel;
+    const lines = this.lastWordsOf(process);
+    const ending = {
+      code,
+      linesOfLastText: this.linesOfLastText.get(process) ?? 1,
+      isTraceLogged: printer === "program" || (printer === "unknown" && isInProgram(thread)),
+      blamesThreads: legacy.guessedExits,
+    };
+    return readCrash(host.mask, (form) => uncaughtIn(formOf(lines, form), ending));
+  }
+
+  private lastWordsOf(process: LinuxProcess): PrintedLine[] {
     return (this.printed.get(process) ?? []).flatMap(({ line, atMs }) => (atMs >= this.kernel.nowMs - lastWords.ms ? line : []));
   }
 
-  private rememberLine(thread: Thread, line: string): void {
+  private rememberLine(thread: Thread, line: PrintedLine): void {
     const lines = this.printed.get(thread.process) ?? [];
     this.printed.set(thread.process, lines);
     if (lines.push({ line, atMs: this.kernel.nowMs }) > 2 * lastWords.lines) lines.splice(0, lastWords.lines);
@@ -148,17 +172,21 @@ export class Crashes {
     // The innermost frames of a failed assertion may be the program's crash handler, which all its assertions share.
     const assertion = isAccidental ? undefined : stack.find((one) => this.lineAbout(one) !== undefined);
     const frame = assertion ?? stack.find(({ isLibrary }) => isLibrary !== true) ?? stack[0]!;
-    const printed = assertion && shortened(parseLogLine(this.lineAbout(assertion)!).text, 200);
+    const about = assertion && this.lineAbout(assertion);
+    const quote = (line: string): string => shortened(parseLogLine(line).text, 200);
     const message = `${nameOfSignal(signal)} in ${frame.name}`;
-    this.log(thread, printed === undefined ? message : `${message}: ${printed}`, stack);
-    const stated = isAccidental ? undefined : this.lastWordsOf(thread.process).findLast((line) => assertionMessage.test(line));
+    this.log(thread, about === undefined ? message : `${message}: ${quote(about.masked)}`, stack);
+    const stated = isAccidental
+      ? undefined
+      : this.lastWordsOf(thread.process).findLast((line) => assertionMessage.test(line.unmasked));
     const isAssertion = stated !== undefined || stack.some(({ name }) => name === "__assert_fail");
-    const text = printed ?? (stated && shortened(parseLogLine(stated).text, 200));
-    return { message, printed: text, sourceLine: frame.line, isAccidental, isAssertion };
+    const line = about ?? stated;
+    const crash = { message, sourceLine: frame.line, isAccidental, isAssertion };
+    return readCrash(this.kernel.host.mask, (form) => ({ ...crash, printed: line && quote(line[form]) }));
   }
 
-  private rememberPlace(line: string): void {
-    const place = /(?<![\w.-])[\w-]+\.[a-z]+:\d+/.exec(line.slice(0, maxPlaceOffset))?.[0];
+  private rememberPlace(line: PrintedLine): void {
+    const place = /(?<![\w.-])[\w-]+\.[a-z]+:\d+/.exec(line.unmasked.slice(0, maxPlaceOffset))?.[0];
     if (place === undefined) return;
     this.namedPlaces.delete(place);
     this.namedPlaces.set(place, line);
@@ -166,7 +194,7 @@ export class Crashes {
   }
 
   /** The line that the program has printed about the place of this frame. */
-  private lineAbout({ line, isLibrary }: StackFrame): string | undefined {
+  private lineAbout({ line, isLibrary }: StackFrame): PrintedLine | undefined {
     return line === undefined || isLibrary === true ? undefined : this.namedPlaces.get(line.replace(/^.*\//, ""));
   }
 
@@ -176,9 +204,10 @@ export class Crashes {
     return stackOf(thread, lastFault?.signal === signal ? lastFault.rip : undefined);
   }
 
-  private completePanic(thread: Thread, panic: Panic, line: string): void {
+  private completePanic(thread: Thread, panic: Panic, line: PrintedLine): void {
     const sourceLine = panic.stack.find((frame) => frame.line !== undefined)?.line;
-    panic.crash = { message: `panic: ${shortened(line, 200)}`, sourceLine, isAssertion: assertionMessage.test(line) };
+    const crash = { sourceLine, isAssertion: assertionMessage.test(line.unmasked) };
+    panic.crash = readCrash(this.kernel.host.mask, (form) => ({ ...crash, message: `panic: ${shortened(line[form], 200)}` }))!;
     this.log(thread, panic.crash.message, panic.stack);
     if (thread.tid !== thread.process.pid) this.warn(thread, sourceLine === undefined ? "a panic" : `a panic at ${sourceLine}`);
   }

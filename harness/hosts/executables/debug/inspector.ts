@@ -61,6 +61,6 @@ export class WatchedOutput extends Output {
   protected override print(line: string): void {
     super.print(line);
     const { calling, kernel } = this.table;
-    if (calling !== undefined) kernel.part(Crashes).onLine(calling, line, this.stderr.isContinuation);
+    if (calling !== undefined) kernel.part(Crashes).onLine(calling, this.lastLines.at(-1)!, this.stderr.isContinuation);
   }
 }

@@ -10,6 +10,9 @@ const pieceBytes = 2 ** 22;
 /** For a smaller file, hashing is cheaper than the cache. */
 const minCachedBytes = 2 ** 20;
 
+/** File times are coarse, so a file that has just changed may change again and keep them. */
+const settleMs = 2_000;
+
 const known = new WeakMap<Contents, string>();
 
 function compute(contents: Contents): string {
@@ -22,6 +25,7 @@ function lookUp(contents: Contents): string {
   const { realPath, size } = contents;
   if (realPath === undefined || size <= minCachedBytes) return compute(contents);
   const { mtimeMs, ctimeMs, ino } = statSync(realPath);
+  if (ctimeMs > Date.now() - settleMs) return compute(contents);
   return cached(join(ourCacheFolder(), "executables"), ["hash", realPath, size, mtimeMs, ctimeMs, ino], () => compute(contents));
 }
 

@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { SI_USER, SIGKILL } from "../../linux/abi/signals.ts";
+import { FailedCalls, type Transfer } from "../../linux/exits/failed-calls.ts";
 import type { Output } from "../../linux/output.ts";
 import type { Exit } from "../../machine/process.ts";
 import { sendSignal } from "./signals.ts";
@@ -39,6 +40,15 @@ export class Spawned {
     process.groupId = process.pid;
     process.sessionId = process.pid;
     if (options.randomKey !== undefined) process.randomBytes = randomSourceOf(options.randomKey);
+  }
+
+  /** The last thing that its session has sent, if nothing was received since and that connection is still open. */
+  get openRequest(): Transfer | undefined {
+    const { table, pid, kernel } = this.process;
+    const { lastTransfers } = kernel.part(FailedCalls);
+    const transfers = [...table.processes.values()].flatMap((one) => (one.sessionId === pid && lastTransfers.get(one)) || []);
+    const last = transfers.sort((a, b) => a.atMs - b.atMs).at(-1);
+    return last?.isSend === true && last.socket.references > 0 ? last : undefined;
   }
 
   /** Sends SIGKILL to every process of its session. */

@@ -2,6 +2,7 @@
 
 import { Output } from "../../linux/output.ts";
 import { panicIn } from "../../machine/go-panic.ts";
+import { formOf } from "../../machine/printed.ts";
 
 const maxRuntimeLength = 2_000_000;
 
@@ -26,7 +27,7 @@ export class GoOutput extends Output {
   override flush(): void {
     super.flush();
     const lines = this.runtimeText.trimEnd().split("\n");
-    const isHidden = panicIn(lines, []) !== undefined && panicIn(this.lastLines, []) === undefined;
+    const isHidden = panicIn(lines, []) !== undefined && panicIn(formOf(this.lastLines, "unmasked"), []) === undefined;
     if (isHidden && !this.host.ctx.legacy.fixedChoices) for (const line of lines) this.print(line);
   }
 

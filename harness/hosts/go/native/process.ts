@@ -7,7 +7,6 @@ import { basename } from "node:path";
 import { getSystemErrorName } from "node:util";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { CallStack } from "../../../sim/model/servers.ts";
-import { shortened } from "../../../text/data.ts";
 import { narrowArguments } from "../../linux/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../linux/abi/signals.ts";
 import { mountAssertionSink } from "../../linux/assertions/sink.ts";
@@ -24,6 +23,7 @@ import { Tree } from "../../linux/tree/tree.ts";
 import type { Crash } from "../../machine/crash.ts";
 import { silentExit } from "../../machine/crash.ts";
 import { panicIn, recoveredPanicIn } from "../../machine/go-panic.ts";
+import { findIn, formOf, lastLineIn, readCrash } from "../../machine/printed.ts";
 import { maxSleepMs, type Process, type ProcessHost } from "../../machine/process.ts";
 import { DelaySites, type GoSources } from "../delays/sites.ts";
 import { goCalls } from "./calls.ts";
@@ -296,13 +296,15 @@ export class GoProcess implements Process {
   private exit(code: number): void {
     const { lastLines } = this.output;
     this.output.flush();
-    const crash = code === 0 ? undefined : panicIn(lastLines, this.program.sourceRoots);
+    const crash =
+      code === 0 ? undefined : readCrash(this.host.mask, (form) => panicIn(formOf(lastLines, form), this.program.sourceRoots));
     // A quiet server's last lines may be warnings from its start, which do not explain a later panic.
     const lastWords = crash === undefined ? lastLines : this.output.newLines;
-    const limit = code === 0 ? undefined : (limitOf(lastWords) ?? this.kernel.missing.explainDeath(this.nowMs, lastWords));
+    const explain = (lines: string[]) => limitOf(lines) ?? this.kernel.missing.explainDeath(this.nowMs, lines);
+    const limit = code === 0 ? undefined : findIn(lastWords, explain);
     if (limit !== undefined) this.refuse(limit);
-    const lastLine = code === 0 ? undefined : shortened(lastLines.at(-1) ?? silentExit(code), 300);
-    this.host.exited(this, { code, crash, lastLine, ...this.failedCalls.explain(this.task, crash !== undefined) });
+    const last = code === 0 ? {} : lastLineIn(lastLines, (lines) => lines.at(-1) ?? silentExit(code));
+    this.host.exited(this, { code, crash, ...last, ...this.failedCalls.explain(this.task, crash !== undefined) });
   }
 
   // Serving calls

@@ -1,11 +1,12 @@
 /** Adds the user's files to a container's tree. They are only ever read, and no link among them is followed on the real disk. */
 
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Variables } from "../../../text/secrets.ts";
 import { ourCacheFolder } from "../../common/cache.ts";
 import { isEnvFile, readEnvFile } from "../../common/env-files.ts";
 import { ancestorsOf, isTooWide, isWithin, realPathOf, reportFolders } from "../../common/paths.ts";
+import { modeOfCopy, versionOf } from "../../common/real-files.ts";
 import { ImageError } from "../error.ts";
 import { type FileTree, plainDirectory, type TreeNode } from "../file-tree.ts";
 import { Budget } from "../tar.ts";
@@ -29,11 +30,9 @@ function hasReports(folder: string): boolean {
   return text.includes('"schemaVersion"') && text.includes('"campaigns"');
 }
 
-/** The modes of a checkout depend on the umask. Only a private file keeps its own, as servers require of a key. */
-function modeOf(status: Stats): number {
-  if (status.isDirectory()) return (status.mode & 0o077) === 0 ? 0o700 : 0o755;
-  if ((status.mode & 0o077) === 0) return status.mode & 0o700;
-  return (status.mode & 0o100) === 0 ? 0o644 : 0o755;
+/** Describes nodes without their times and inodes, which say nothing certain about their contents. */
+export function stampOf(nodes: unknown): string {
+  return JSON.stringify(nodes, (key, value) => (key === "version" ? undefined : value));
 }
 
 /** What each source has, by the paths from there. All threads of a command use the same, whatever changes meanwhile. */
@@ -51,7 +50,7 @@ export interface BindOptions {
 export class BindMounts {
   /** The variables of the .env files that were mounted, by path. */
   readonly envFiles = new Map<string, Variables>();
-  /** Changes when any mounted file does. */
+  /** The names, modes and sizes of the mounted files. */
   readonly stamps: string[] = [];
   private readonly allowed: readonly string[];
   private readonly ignored: readonly string[];
@@ -90,7 +89,7 @@ export class BindMounts {
       tree.put(join(target, path), { ...node, ...owner });
       if (node.source && isEnvFile(node.source.path)) this.envFiles.set(node.source.path, readEnvFile(node.source.path));
     }
-    this.stamps.push(JSON.stringify([target, this.listings.get(real)]));
+    this.stamps.push(stampOf([target, this.listings.get(real)]));
   }
 
   private list(real: string): [string, TreeNode][] {
@@ -121,11 +120,11 @@ export class BindMounts {
   /** Undefined for a socket, a FIFO or a device. */
   private nodeOf(path: string): TreeNode | undefined {
     const status = lstatSync(path);
-    const common = { ...plainDirectory, mode: modeOf(status) };
+    const common = { ...plainDirectory, mode: modeOfCopy(status) };
     if (status.isDirectory()) return common;
     if (status.isSymbolicLink()) return { ...common, kind: "link", mode: 0o777, to: readlinkSync(path) };
     if (!status.isFile()) return undefined;
     const isSecret = isEnvFile(path) || this.secretFiles.includes(path);
-    return { ...common, kind: "file", size: status.size, source: { path, mtimeMs: status.mtimeMs, isSecret } };
+    return { ...common, kind: "file", size: status.size, source: { path, version: versionOf(status), isSecret } };
   }
 }

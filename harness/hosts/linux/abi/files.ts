@@ -126,6 +126,14 @@ export const SYNC_FILE_RANGE_WAIT_AFTER = 4;
 
 // ioctl(2)
 export const TCGETS = 0x5401;
+export const TCSETS = 0x5402;
+export const TCSETSW = 0x5403;
+export const TCSETSF = 0x5404;
+export const TCFLSH = 0x540b;
+export const TIOCSCTTY = 0x540e;
+export const TIOCSWINSZ = 0x5414;
+export const TIOCNOTTY = 0x5422;
+export const TIOCGSID = 0x5429;
 export const TIOCGPGRP = 0x540f;
 export const TIOCSPGRP = 0x5410;
 export const TIOCGWINSZ = 0x5413;

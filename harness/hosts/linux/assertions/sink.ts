@@ -1,5 +1,6 @@
 /** The file to which programs report their assertions. It stores nothing, since most SDKs truncate it and a power cut would lose lines. */
 
+import { normalize } from "node:path/posix";
 import { StringDecoder } from "node:string_decoder";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { shortened } from "../../../text/data.ts";
@@ -83,6 +84,11 @@ const sinkNode: Node = {
   open: ({ kernel }) => new AssertionSink(kernel.host),
 };
 const sinkVolume: Volume = { magic: TMPFS_MAGIC, lookup: () => sinkNode, list: () => [] };
+
+/** Whether a path names the file, which may be opened beyond the limit on descriptors. */
+export function isAssertionFile({ legacy }: Kernel, path: string): boolean {
+  return !legacy.limitedAssertions && normalize(path) === outputFile;
+}
 
 /** Mounts the file, and returns the variables that name it. They must override the app's own, or its assertions would go unseen. */
 export function mountAssertionSink(kernel: Kernel): Record<string, string> {

@@ -17,7 +17,7 @@ const workingCalls =
   pwrite64 pwritev fsync fdatasync execve`);
 
 /** C libraries and runtimes try these by themselves, also just before a program fails for its own reasons. */
-const routineProbes = /^(?:rseq|clone3|prctl|get_mempolicy|TCGETS|TIOC|PR_|ARCH_|MADV_)/;
+const routineProbes = /^(?:rseq|clone3|prctl|get_mempolicy|TC[GS]ETS|TCFLSH|TIOC|PR_|ARCH_|MADV_)/;
 
 /** How C libraries and Go word the errors of absent features. */
 const messages: Partial<Record<ErrorName, string>> = {

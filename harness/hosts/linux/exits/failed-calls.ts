@@ -17,6 +17,13 @@ const connectionErrors = (["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT"] a
 
 type Loss = Omit<PeerError, "isLastEvent"> & { readonly atMs: number };
 
+/** What a process has sent or received last over TCP. */
+export interface Transfer {
+  readonly socket: TcpSocket;
+  readonly isSend: boolean;
+  readonly atMs: number;
+}
+
 /** A thread that is giving up may wait so long for a lock. After a longer wait it has taken up other work. */
 const maxLockWaitMs = 10;
 
@@ -27,6 +34,7 @@ function isFutexWait(name: string, args: Readonly<Arguments>): boolean {
 
 /** A part of the kernel. */
 export class FailedCalls {
+  readonly lastTransfers = new WeakMap<ProcessState, Transfer>();
   private readonly kernel: Kernel;
   /** Those of all processes together. */
   private readonly disk = new DiskErrors();
@@ -98,6 +106,7 @@ export class FailedCalls {
     const socket = task.descriptors.find(fd);
     if (!(socket instanceof TcpSocket)) return;
     const { remote } = socket;
+    if (result > 0) this.lastTransfers.set(task.process, { socket, isSend: !receivingCalls.has(name), atMs: this.kernel.nowMs });
     if (result > 0 && receivingCalls.has(name)) {
       this.awaitingResponse.delete(socket);
       this.unhandled.delete(task);

@@ -10,6 +10,11 @@ const reactionMs = 100;
 
 /** How C libraries and Go word the errors that only a missing feature causes. */
 const refusalMessage = /function not implemented|ENOSYS|operation not supported|EOPNOTSUPP|file too large/i;
+/** Those, and the errors of a missing flag or option, which have other causes too. */
+const anyRefusalMessage = new RegExp(`${refusalMessage.source}|not supported|invalid argument|EINVAL|ioctl|not available`, "i");
+
+/** A thread that makes one of these calls after a refusal has gone on with its work. A runtime may poll while it gives up, so that is none. */
+const continuingCalls = new Set("socket bind listen connect accept accept4 execve fork vfork wait4 waitid".split(" "));
 
 export interface MissingOptions {
   /** Called for each refusal that deserves a warning. `what`: such as "the system call inotify_init1". */
@@ -34,6 +39,8 @@ export class MissingFeatures {
   /** The latest refusal, unless the program has done without that feature. Its last words can blame it at any time. */
   private last: { readonly what: string; readonly atMs: number } | undefined;
   private listenedAtMs: number | undefined;
+  /** The refusals after which their thread has not gone on. The thread is known once its call has returned. */
+  private readonly unhandled = new Map<string, number | undefined>();
 
   constructor({ onUnsupported, survived = new Set() }: MissingOptions) {
     this.onUnsupported = onUnsupported;
@@ -42,9 +49,18 @@ export class MissingFeatures {
 
   record(what: string, nowMs: number): void {
     if (this.listenedAtMs !== undefined || !this.survived.has(what)) this.last = { what, atMs: nowMs };
+    this.unhandled.set(what, undefined);
     if (this.askedAtMs.has(what)) return;
     this.askedAtMs.set(what, nowMs);
     this.onUnsupported?.(what);
+  }
+
+  /** Called after each system call. `name`: that of the call, if it has succeeded or waits. */
+  onCall(tid: number, name: string | undefined, isCleanExit = false): void {
+    for (const [what, owner] of this.unhandled) {
+      if (owner === undefined) this.unhandled.set(what, tid);
+      else if (owner === tid && (isCleanExit || continuingCalls.has(name ?? ""))) this.unhandled.delete(what);
+    }
   }
 
   /** For a file that a real machine may have. Programs look for many such files, so it counts only if their last words name it. */
@@ -74,7 +90,9 @@ export class MissingFeatures {
   }
 
   private causeOfDeath(nowMs: number, lastLines: readonly string[]): string | undefined {
-    const recent = [...this.askedAtMs].filter(([, atMs]) => nowMs - atMs < survivalMs).map(([what]) => what);
+    const isQuoted = lastLines.some((line) => anyRefusalMessage.test(line));
+    const isSuspect = (what: string): boolean => isQuoted || this.unhandled.has(what);
+    const recent = [...this.askedAtMs].flatMap(([what, atMs]) => (nowMs - atMs < survivalMs && isSuspect(what) ? what : []));
     const suspects = [...recent, ...this.absent.causesOfDeath(nowMs, lastLines)].filter((what) => !this.survived.has(what));
     if (suspects.length > 0) return suspects.join(" and ");
     if (this.last !== undefined && lastLines.some((line) => refusalMessage.test(line))) return this.last.what;

@@ -34,11 +34,19 @@ import {
   O_ASYNC,
   O_CLOEXEC,
   O_NONBLOCK,
+  TCFLSH,
   TCGETS,
   TCGETS2,
+  TCSETS,
+  TCSETSF,
+  TCSETSW,
   TIOCGPGRP,
+  TIOCGSID,
   TIOCGWINSZ,
+  TIOCNOTTY,
+  TIOCSCTTY,
   TIOCSPGRP,
+  TIOCSWINSZ,
 } from "../abi/files.ts";
 import { SIOCETHTOOL } from "../abi/sockets.ts";
 import { integers } from "../abi/structures.ts";
@@ -70,7 +78,10 @@ const requests = new Choices(
   // Nothing is a terminal, and ext4 cannot clone files.
   {
     notes: { FIOASYNC: noSignals, ...socketRequestNotes },
-    absent: { TCGETS, TCGETS2, TIOCGWINSZ, TIOCGPGRP, TIOCSPGRP, SIOCETHTOOL, FICLONE },
+    absent: {
+      ...{ TCGETS, TCGETS2, TCSETS, TCSETSW, TCSETSF, TCFLSH, TIOCGWINSZ, TIOCSWINSZ, TIOCGPGRP, TIOCSPGRP },
+      ...{ TIOCSCTTY, TIOCNOTTY, TIOCGSID, SIOCETHTOOL, FICLONE },
+    },
     error: "ENOTTY",
   },
 );

@@ -45,6 +45,7 @@ import {
 } from "../abi/files.ts";
 import { writeWord } from "../abi/structures.ts";
 import { encodeText } from "../abi/text.ts";
+import { isAssertionFile } from "../assertions/sink.ts";
 import { fail } from "../failure.ts";
 import { type OpenFile, typeOf } from "../open-file.ts";
 import { finishOpening } from "../pipes.ts";
@@ -119,6 +120,9 @@ function openUnnamed(task: Task, directory: number, name: string, flags: number,
 function openAt(task: Task, directory: number, at: number, givenFlags: number, mode: number): Result {
   const flags = (givenFlags & O_PATH) === 0 ? givenFlags : givenFlags & flagsWithPath;
   openFlags.check(task, flags);
+  // A leak of descriptors must not keep a program from reporting it.
+  if (!task.descriptors.hasRoom() && isAssertionFile(task.kernel, pathAt(task, at)))
+    return task.descriptors.add(openPath(task, directory, pathAt(task, at), flags), flags, 0, Number.POSITIVE_INFINITY);
   task.descriptors.checkRoom();
   return finishOpening(task, task.descriptors.add(openPath(task, directory, pathAt(task, at), flags, mode), flags));
 }

@@ -3,8 +3,9 @@
  * them. Only their names, contents and execute bits show, so a run does not depend on times, owners or inode numbers.
  */
 
-import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync, type Stats } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, readSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { checkUnchanged, statusOfReal, watchFile } from "../../common/real-files.ts";
 import { EXT4_SUPER_MAGIC, PAGE_SIZE, S_IFDIR, S_IFLNK, S_IFREG } from "../abi/files.ts";
 import { fail } from "../failure.ts";
 import { type Contents, contentsOf, ReadOnlyFile } from "../files/read-only-file.ts";
@@ -16,14 +17,6 @@ import { devices, inodeOfPath, type Node, type Volume } from "./volume.ts";
 export const realFileSeconds = 1_600_000_000;
 /** Smaller files are kept in memory once they have been read. */
 const maxCachedBytes = 2 ** 20;
-
-function statusOfReal(path: string): Stats | undefined {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
-}
 
 /** Devices, sockets and FIFOs lead to the real machine, and so are invisible. */
 function typeOfReal(stats: Pick<Stats, "isFile" | "isDirectory" | "isSymbolicLink">): number | undefined {
@@ -94,6 +87,7 @@ export class RealVolume implements Volume {
     if (!this.contents.has(path)) {
       const realPath = this.realPathOf(path);
       const stats = statusOfReal(realPath);
+      if (stats?.isFile() === true) watchFile(realPath, stats);
       this.contents.set(path, stats?.isFile() === true ? contentsOfReal(realPath, stats.size) : undefined);
     }
     return this.contents.get(path);
@@ -147,6 +141,8 @@ export class RealVolume implements Volume {
     const realPath = this.realPathOf(path);
     const stats = statusOfReal(realPath);
     const type = stats && typeOfReal(stats);
+    // A linker removes its output before it writes the new one.
+    if (stats === undefined) watchFile(realPath, undefined);
     if (stats === undefined || type === undefined) return undefined;
     const status: Status = {
       mode: type | ((stats.mode & 0o111) === 0 ? 0o644 : 0o755),
@@ -157,6 +153,8 @@ export class RealVolume implements Volume {
     };
     const open = (): ReadOnlyFile => {
       if (type !== S_IFREG) return new ReadOnlyFile(path, status);
+      watchFile(realPath, stats);
+      checkUnchanged(realPath);
       const contents = this.contentsAt(path) ?? fail("ENOENT");
       for (const onOpen of this.openWatchers) onOpen(path, contents);
       return new ReadOnlyFile(path, status, () => contents);

@@ -27,22 +27,23 @@ export interface StoredFiles {
   file(id: string): StoredFile | undefined;
 }
 
-/** A path that ends in a slash is a folder. */
-export type StartFiles = readonly (readonly [path: string, contents: Buffer])[];
+/** A path that ends in a slash is a folder. The default mode of a file is 644. */
+export type StartFiles = readonly (readonly [path: string, contents: Buffer, mode?: number])[];
 
-/** One line of JSON with the paths and sizes, followed by the contents. */
+/** One line of JSON with the paths, sizes and modes, followed by the contents. */
 export function encodeFiles(files: StartFiles): Buffer {
-  const index = JSON.stringify(files.map(([path, bytes]) => [path, bytes.length]));
+  const index = JSON.stringify(files.map(([path, bytes, ...mode]) => [path, bytes.length, ...mode]));
   return Buffer.concat([Buffer.from(`${index}\n`), ...files.map(([, bytes]) => bytes)]);
 }
 
 /** The contents share their memory with `bytes`. */
 export function decodeFiles(bytes: Buffer): StartFiles {
   let end = bytes.indexOf("\n") + 1;
-  return (JSON.parse(bytes.toString("utf8", 0, end)) as [path: string, size: number][]).map(([path, size]) => {
+  const index: [path: string, size: number, mode?: number][] = JSON.parse(bytes.toString("utf8", 0, end));
+  return index.map(([path, size, ...mode]) => {
     end += size;
     if (end > bytes.length) throw new Error(`expected at least ${end} bytes of encoded files, found ${bytes.length}`);
-    return [path, bytes.subarray(end - size, end)];
+    return [path, bytes.subarray(end - size, end), ...mode];
   });
 }
 
@@ -95,7 +96,11 @@ export function decodeImage(bytes: Buffer): Image {
   const sparse = new Map<string, SparseFile>();
   for (const { id, offsets, ...rest } of index.sparse)
     sparse.set(id, { ...rest, pieces: offsets.map((at) => [at, files[next++]![1]]) });
-  return { names: new Map(index.names), contents: new Map(files.slice(0, contentCount)), sparse };
+  return {
+    names: new Map(index.names),
+    contents: new Map(files.slice(0, contentCount).map(([id, bytes]) => [id, bytes])),
+    sparse,
+  };
 }
 
 export function makeImage(folders: readonly string[], files: StartFiles = []): Image {
@@ -105,7 +110,7 @@ export function makeImage(folders: readonly string[], files: StartFiles = []): I
   );
 }
 
-export function imageOf(folders: readonly string[], files: Iterable<readonly [path: string, contents: Buffer]>): Image {
+export function imageOf(folders: readonly string[], files: Iterable<StartFiles[number]>): Image {
   const names = new Map<string, Record<string, Entry>>([["/", {}]]);
   const contents = new Map<string, Buffer>();
   /** Makes the folder and those above it, and returns what it holds. */
@@ -119,9 +124,9 @@ export function imageOf(folders: readonly string[], files: Iterable<readonly [pa
     return own;
   };
   for (const folder of folders) folderAt(folder);
-  for (const [path, bytes] of files) {
+  for (const [path, bytes, mode = 0o644] of files) {
     const at = path.lastIndexOf("/");
-    folderAt(path.slice(0, at) || "/")[path.slice(at + 1)] = { id: path, kind: "file", mode: 0o644 };
+    folderAt(path.slice(0, at) || "/")[path.slice(at + 1)] = { id: path, kind: "file", mode };
     contents.set(path, bytes);
   }
   return { names, contents };

@@ -1,0 +1,48 @@
+/**
+ * A program's output in two forms. Whatever is quoted, shortened or rewritten comes from the masked form, since no mask finds a secret
+ * afterwards. Whatever decides a verdict comes from the other, since a password may be a word such as "panic".
+ */
+
+import { shortened } from "../../text/data.ts";
+import { reasonAmong } from "../../text/log-lines.ts";
+import type { Mask } from "../../text/secrets.ts";
+import type { Crash } from "./crash.ts";
+import type { Exit } from "./process.ts";
+
+/** One line of output. */
+export interface PrintedLine {
+  readonly masked: string;
+  readonly unmasked: string;
+}
+
+/** One form of each line. */
+export const formOf = (lines: readonly PrintedLine[], form: keyof PrintedLine): string[] => lines.map((line) => line[form]);
+
+/** What `read` finds in the unmasked lines, in the words of the masked ones. */
+export function findIn(lines: readonly PrintedLine[], read: (lines: string[]) => string | undefined): string | undefined {
+  const found = read(formOf(lines, "unmasked"));
+  return found && (read(formOf(lines, "masked")) ?? found);
+}
+
+/** The crash that `read` finds in the unmasked form, with the texts of the masked one. */
+export function readCrash(mask: Mask | undefined, read: (form: keyof PrintedLine) => Crash | undefined): Crash | undefined {
+  const unmasked = read("unmasked");
+  if (unmasked === undefined || mask === undefined) return unmasked;
+  const { message, printed, functionName } = read("masked") ?? maskedCrash(unmasked, mask);
+  return { ...unmasked, message, printed, functionName, unmasked };
+}
+
+/** For a crash whose texts were not read from masked lines, such as an error that JavaScript has thrown. */
+export function maskedCrash(crash: Crash, mask: Mask): Crash {
+  if (crash.unmasked !== undefined) return crash;
+  const { message, printed, functionName } = crash;
+  const texts = { message: mask(message), printed: printed && mask(printed), functionName: functionName && mask(functionName) };
+  return { ...crash, ...texts, unmasked: crash };
+}
+
+/** The line that says why a process has ended. `choose` finds it. */
+export function lastLineIn(lines: readonly PrintedLine[], choose = reasonAmong): Pick<Exit, "lastLine" | "unmaskedLastLine"> {
+  const [masked, unmasked] = [choose(formOf(lines, "masked")), choose(formOf(lines, "unmasked"))];
+  const lastLine = masked && shortened(masked, 300);
+  return masked === unmasked ? { lastLine } : { lastLine, unmaskedLastLine: unmasked && shortened(unmasked, 300) };
+}

@@ -1,0 +1,57 @@
+/**
+ * Judges the test commands that still ran at the end of a run. Some are meant to run forever, so each is compared with itself: one that
+ * ends without faults must end after the heal too.
+ */
+
+import type { Finding } from "../../check/checkers/checker.ts";
+import type { Recording } from "../../check/checkers/recording.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import { assertionsCheck } from "../../sim/model/assertions.ts";
+import { isDriver, type UnendedCommand } from "../../sim/model/commands.ts";
+
+/** What a command does when it runs alone and without faults. */
+type Habit = "ends" | "waits" | "goes on";
+
+const unendedIn = ({ commands }: Recording): readonly UnendedCommand[] => commands?.unended ?? [];
+
+/** The names of the planned commands that have completed. */
+function completedIn({ history }: Recording): unknown[] {
+  return history.flatMap(({ id, input, outcome }) => (outcome === "ok" && !id.startsWith("probe-") ? [input["command"]] : []));
+}
+
+function habitOf({ name }: UnendedCommand, reruns: Reruns): Habit {
+  return reruns.keep(`the habit of ${name}`, () => {
+    const alone = reruns.commandsAgain!({ only: { f: "run", command: name } });
+    if (completedIn(alone).includes(name)) return "ends";
+    return unendedIn(alone).some(({ isWaiting }) => isWaiting) ? "waits" : "goes on";
+  });
+}
+
+/** A command that is still at work may take long for some of its random numbers, with or without faults. */
+function isDueToFaults({ name }: UnendedCommand, reruns: Reruns): boolean {
+  const calm = reruns.commandsAgain!({ hasFaults: false });
+  return completedIn(calm).includes(name) && !unendedIn(calm).some((one) => one.name === name);
+}
+
+/** Undefined if there is nothing to object to. */
+export function judgeUnended(recording: Recording, reruns: Reruns): Finding | undefined {
+  const suspects = unendedIn(recording).filter((one) => habitOf(one, reruns) !== "goes on");
+  if (suspects.length === 0) return undefined;
+  const whole = suspects[0]!.isOverdue ? recording : reruns.commandsAgain!({ hasFaults: true });
+  const overdue = unendedIn(whole);
+  const { timeout } = reruns.settings as { readonly timeout: string };
+  const describe = ({ name, node, isWaiting }: UnendedCommand): string =>
+    `the command ${name} on ${node} has not ended after ${timeout} without faults${isWaiting ? ", and still waits for a response" : ""}`;
+  const stuck = overdue.find((one) => habitOf(one, reruns) === "ends" && (one.isWaiting || isDueToFaults(one, reruns)));
+  if (stuck !== undefined) {
+    const sentence = `${describe(stuck)}; it ends when it runs alone in a healthy system`;
+    const what = { check: assertionsCheck, code: "command-timeout", data: { node: stuck.node, cause: stuck.name } };
+    return { verdict: "invalid", violation: { family: "invariant", ...what, sentence, atUs: recording.endUs } };
+  }
+  const drivers = overdue.filter(isDriver);
+  const driverNames = whole.commands!.catalog.commands.filter(isDriver).map(({ name }): unknown => name);
+  if (drivers.length === 0 || completedIn(whole).some((name) => driverNames.includes(name))) return undefined;
+  if (!drivers.every((one) => one.isWaiting && habitOf(one, reruns) === "waits")) return undefined;
+  const sentence = `${describe(drivers[0]!)}, and no driver has made progress; either a server hangs, or the workload needs a longer \`timeout\``;
+  return { verdict: "unknown", sentence, code: "cannot-host" };
+}
