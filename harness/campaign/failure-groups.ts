@@ -1,6 +1,6 @@
 /** Which failing runs of a campaign are shrunk, and which shrunk failures are reported as one bug. */
 
-import { crashSite, exitCause, kindOf } from "../run/failure/violation-shape.ts";
+import { causesOf, crashSite, exitCause, kindOf } from "../run/failure/violation-shape.ts";
 import type { Failure } from "./campaign.ts";
 import { type FailureGroup, maxSeeds } from "./totals.ts";
 
@@ -15,7 +15,7 @@ export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): Fai
     const check = kindOf(group.first.violation!);
     const list = byCheck.get(check) ?? [];
     byCheck.set(check, list);
-    if (list.length < maxShrunk || exitCause(group.first.violation!) !== undefined) {
+    if (list.length < maxShrunk || causesOf(group.first.violation!).length > 0) {
       list.push(group);
       continue;
     }
@@ -39,11 +39,11 @@ export function distinctBugs(failures: readonly Failure[]): Failure[] {
   const bugs = new Map<string, Failure>();
   const signatures = new Map<string | undefined, string>();
   for (const failure of failures) {
-    const site = crashSite(failure.violation) ?? exitCause(failure.violation);
+    const site = crashSite(failure.violation) ?? (exitCause(failure.violation) && causesOf(failure.violation).join());
     const signature = signatures.get(site) ?? failure.signature;
     if (site !== undefined) signatures.set(site, signature);
     // A deadlock must not hide another reason for which clients wait.
-    const key = `${signature} ${failure.violation.cycle ?? exitCause(failure.violation) ?? ""}`;
+    const key = `${signature} ${failure.violation.cycle ?? causesOf(failure.violation).join()}`;
     const known = bugs.get(key);
     if (known === undefined) {
       bugs.set(key, failure);

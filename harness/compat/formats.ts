@@ -92,6 +92,10 @@ const lastFormatWith = {
   guessedExits: 6,
   /** A command under faults need not end, even if it does without them. */
   unendedCommands: 6,
+  /** Recovery is judged by what the run itself has shown before its faults, and a stall is not confirmed. */
+  undescribedHealth: 6,
+  /** The digest ends with the last probe. */
+  earlyDigest: 6,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

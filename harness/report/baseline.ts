@@ -8,7 +8,7 @@ import { type Evidence, exampleSchema, type Match, matches } from "../campaign/f
 import { isExpected } from "../campaign/verdict.ts";
 import { CodedError } from "../codes.ts";
 import { changesNote, describeSearch } from "../run/failure/nearby.ts";
-import { exitCause, kindOf } from "../run/failure/violation-shape.ts";
+import { causesOf, coversCause, kindOf } from "../run/failure/violation-shape.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../worlds/scenario.ts";
 
@@ -32,7 +32,7 @@ const known = z.strictObject({
   effect: z.string().min(1).optional(),
   tests: z.array(z.string()).optional(),
   /**
-   * Why a process has ended. In baselines of 0.5.0 also, in place of `effect`, the conflicting statements of a finding. Without it, the entry
+   * Why a process has ended, and where a server hangs. In baselines of 0.5.0 also, in place of `effect`, the conflicting statements of a finding. Without it, the entry
    * accepts any cause.
    */
   cause: z.array(z.string().min(1)).optional(),
@@ -145,15 +145,9 @@ export function signatureField({
   violation,
 }: Failure): Pick<BaselineEntry, "signature" | "cause"> {
   if (fromTest?.cause !== undefined) return { signature, cause: fromTest.cause };
-  const cause = exitCause(violation);
+  const cause = causesOf(violation);
   const hasStory = shrinkRuns > 0 || fromTest !== undefined;
-  return { ...(hasStory && { signature }), ...(cause !== undefined && { cause: [cause] }) };
-}
-
-/** Whether `known` lists each conflict at least as often as `found` does. */
-function coversCause(known: readonly string[] | undefined, found: readonly string[] = []): boolean {
-  const countIn = (cause: readonly string[], conflict: string): number => cause.filter((one) => one === conflict).length;
-  return known === undefined || found.every((conflict) => countIn(known, conflict) >= countIn(found, conflict));
+  return { ...(hasStory && { signature }), ...(cause.length > 0 && { cause }) };
 }
 
 function hasSameCheck(entry: BaselineEntry, found: Finding): boolean {

@@ -24,7 +24,7 @@ import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
-import type { Run, TracedRun } from "./run.ts";
+import type { Run, TracedRun, Violation } from "./run.ts";
 import { enumerates } from "./seeds.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
@@ -74,7 +74,7 @@ export function judgeRun(
     seed,
     digest: recording.digest,
     verdict: finding.verdict,
-    ...(finding.verdict === "invalid" && { violation: finding.violation }),
+    ...(finding.verdict === "invalid" && { violation: withPlaceOfHang(finding.violation, recording) }),
     ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
     ...(finding.verdict !== "valid" && recording.brokenSetUp && { setUpEvidence: recording.brokenSetUp.slice(1) }),
     ...(exceeded === undefined ? {} : { exceeded }),
@@ -107,6 +107,12 @@ export function judgeRun(
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
+}
+
+/** Hangs in different places are different failures. */
+function withPlaceOfHang(violation: Violation, { waitsIn }: Recording): Violation {
+  const isHang = violation.family === "liveness" || violation.code === "cannot-start";
+  return isHang && waitsIn !== undefined ? { ...violation, waitsIn } : violation;
 }
 
 /** Adds the server that gave the wrong response to a violation, where that is known. */

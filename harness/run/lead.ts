@@ -4,8 +4,10 @@ import type { Recording } from "../check/checkers/recording.ts";
 import { withEachCommandOnce } from "../planner/commands.ts";
 import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
+import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
+import { measuredSeed, needsDescription, rememberHealthy } from "./healthy.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { isBootWorthSharing } from "./shared-boots.ts";
@@ -15,8 +17,6 @@ import { record } from "./simulate.ts";
 const stepUs = 10_000;
 /** The start takes longer under some seeds than under the one that is measured. */
 const margin = 1.25;
-/** It is used for nothing else. */
-const measuredSeed = -2_000;
 
 export interface StartUp {
   /** In microseconds. 0 also for a system that never gets ready: its runs say why. */
@@ -25,6 +25,7 @@ export interface StartUp {
   readonly ends: boolean;
   /** See shared-boots.ts. */
   readonly sharesBoot?: boolean;
+  readonly healthy?: Healthy | undefined;
   /** See `Recording`. */
   readonly brokenSetUp?: readonly string[] | undefined;
 }
@@ -36,8 +37,11 @@ export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.workload.runsToEnd === true) return { leadUs: 0, ends: true };
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
-  const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { plan, untilReady: true }));
-  return keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
+  const options = { plan, untilReady: true, ...(needsDescription(prepared) && { describes: true as const }) };
+  const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, options));
+  const startUp = keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
+  rememberHealthy(prepared, startUp.healthy);
+  return startUp;
 }
 
 /** Starts the app once, to see which test commands it has and how it gets ready. */
@@ -62,20 +66,32 @@ export interface SingleDryRun {
 /** One run for both the start-up time and the counts of events, in a world that postpones a plan by itself until the system is ready. */
 export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) => Plan): SingleDryRun {
   const measure = (): SingleDryRun => {
-    const census = new Census();
+    let census = new Census();
     // A fault during the start would count as start-up time.
     const whole = withStartFaults(planOfSeed(measuredSeed), false);
     const plan = prepared.workload.runsCommands === true ? withEachCommandOnce(whole) : whole;
-    const recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
+    // The start of test commands and of a program that ends depends on the plan, and a counterexample must get the same description.
+    const describes = needsDescription(prepared) && (prepared.workload.runsCommands ?? prepared.workload.runsToEnd) !== true;
+    let recording = record(prepared, measuredSeed, { plan, observer: census.begin(), ...(describes && { describes }) });
+    const { healthy } = recording;
+    if (healthy !== undefined && recording.stop !== undefined) {
+      // The system may have failed only because it was left idle for so long.
+      rememberHealthy(prepared, healthy);
+      census = new Census();
+      recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
+    }
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
     return {
-      startUp: { ...startUp, brokenSetUp: recording.brokenSetUp },
+      startUp: { ...startUp, healthy, brokenSetUp: recording.brokenSetUp },
       counts: census.counts(),
       hasThreads: recording.activity?.hasThreads !== false,
       ...(recording.commands && { commandsUs: durationsOfCommands(recording) }),
     };
   };
-  return keptOnDisk(prepared, "dry run", measure, true, ({ startUp }) => works(startUp));
+  const dryRun = keptOnDisk(prepared, "dry run", measure, true, ({ startUp }) => works(startUp));
+  const { healthy } = dryRun.startUp;
+  if (healthy !== undefined || !works(dryRun.startUp)) rememberHealthy(prepared, healthy);
+  return dryRun;
 }
 
 function durationsOfCommands({ history, endUs }: Recording): Record<string, number> {
@@ -88,7 +104,7 @@ function durationsOfCommands({ history, endUs }: Recording): Record<string, numb
 }
 
 function startUpOf(recording: Recording): StartUp {
-  const { readyAtUs = 0, program, brokenSetUp } = recording;
+  const { readyAtUs = 0, program, brokenSetUp, healthy } = recording;
   const leadUs = readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
-  return { leadUs, ends: program !== undefined, sharesBoot: isBootWorthSharing(recording), brokenSetUp };
+  return { leadUs, ends: program !== undefined, sharesBoot: isBootWorthSharing(recording), brokenSetUp, healthy };
 }

@@ -1,9 +1,11 @@
 /** Makes one run of a scenario: its world runs the seed's plan, and its checkers verify the recording. */
 
+import { linearizability } from "../check/checkers/linearizable.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { Heartbeat, WorldOptions } from "../worlds/world.ts";
+import { healthyOf, needsDescription } from "./healthy.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
@@ -31,19 +33,27 @@ function both(one: Heartbeat | undefined, other: Heartbeat | undefined): Heartbe
   };
 }
 
+/** Other checkers may still change their verdict with a later response. */
+function isNotLinearizable({ checkers }: Prepared, recording: Recording): boolean {
+  return checkers.some((checker) => checker.name === linearizability && checker.judge(recording).verdict === "invalid");
+}
+
 /** Runs a seed and judges nothing. */
 export function record(prepared: Prepared, seed: number, options: RunOptions): Recording {
   const { plan = prepared.plan(seed), observer = options.scout } = options;
   // The catalog takes a run of its own, which cannot be made inside this one.
   prepared.commandCatalog?.();
+  const scenario = scenarioOfSeed(prepared.scenario, seed);
+  const sized = scenario === prepared.scenario ? prepared : { ...prepared, scenario };
+  const isCompared = needsDescription(sized) && (options.describes ?? options.untilReady ?? options.script) === undefined;
+  const setup = isCompared ? { ...sized, healthy: healthyOf(sized, record) } : sized;
   const watchers = runWatchers();
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
   const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);
-  const scenario = scenarioOfSeed(prepared.scenario, seed);
-  const setup = scenario === prepared.scenario ? prepared : { ...prepared, scenario };
   const recording = prepared.world.run(setup, plan, rootSeed(prepared.scenario, seed), {
     ...options,
     observer,
+    ...(isCompared && { hasViolation: (soFar: Recording) => isNotLinearizable(prepared, soFar) }),
     ...(beat && { beat }),
   });
   for (const watcher of watchers) watcher.ends?.();

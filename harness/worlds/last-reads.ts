@@ -5,6 +5,7 @@ import { legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
+import { latePauseUs } from "./probes.ts";
 import type { Setup } from "./world.ts";
 
 /** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */
@@ -15,6 +16,8 @@ interface LastReadOptions {
   readonly endUs: number;
   /** The servers that are not read. */
   readonly standbys: readonly NodeId[];
+  /** How long clients go on if the time is up, in µs. */
+  readonly extraTimeUs: () => number;
 }
 
 /**
@@ -22,27 +25,21 @@ interface LastReadOptions {
  * that are not done at `endUs`. From format 3 on, the time is extended for as long as responses arrive, as there may be many reads.
  */
 export function makeLastReads(
-  { scenario, workload, format = 1 }: Setup,
+  setup: Setup,
   cluster: Cluster,
   reads: readonly Op[],
-  { isHosted, endUs, standbys }: LastReadOptions,
+  options: LastReadOptions,
 ): Settled["unanswered"] {
-  const role = scenario.policy.role ?? scenario.servers[0]?.role;
-  const initial = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
-  const servers = (role === scenario.membership ? cluster.operator?.members : undefined) ?? initial;
-  const replicasOf = (client: NodeId): readonly NodeId[] =>
-    !legacyOf(format).probesFirst
-      ? servers.filter((id) => !cluster.isGone(id) && !cluster.damagedServers.has(id) && !standbys.includes(id))
-      : isHosted
-        ? servers
-        : [client];
+  const { scenario, workload, format = 1 } = setup;
+  const { isHosted, endUs, extraTimeUs } = options;
   const waiting = new Map<NodeId, { round: number; at: number; failures: number; readonly ops: readonly Op[] }>();
   /** The servers that have refused a client's reads. */
   const refusing = new Set<unknown>();
+  let isLate = false;
   const send = (client: NodeId): void => {
-    const { round, at, ops } = waiting.get(client)!;
+    const { round, at, ops, failures } = waiting.get(client)!;
     const op = refusing.has(ops[at]!["replica"]) ? { ...ops[at]!, replica: client } : ops[at]!;
-    cluster.offer(cluster.nowUs, client, `probe-${client}-last-${round}-${at}`, op);
+    cluster.offer(cluster.nowUs + (isLate && failures > 0 ? latePauseUs : 0), client, `probe-${client}-last-${round}-${at}`, op);
   };
   let deadlineUs = endUs;
   cluster.onReturn = ({ client: { id: client }, id, outcome }) => {
@@ -62,7 +59,7 @@ export function makeLastReads(
     if (waiting.size === 0 && (!legacyOf(format).probesFirst || !cluster.judgesEnd)) cluster.finish();
   };
   for (const client of scenario.clients) {
-    const ops = replicasOf(client).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
+    const ops = replicasOf(setup, cluster, client, options).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
     if (ops.length === 0) continue;
     waiting.set(client, { round: 0, at: 0, failures: 0, ops });
     send(client);
@@ -70,10 +67,27 @@ export function makeLastReads(
   for (let untilUs = -1; waiting.size > 0 && cluster.stop === undefined && untilUs < deadlineUs; ) {
     untilUs = deadlineUs;
     cluster.runUntil(untilUs);
+    if (isLate || waiting.size === 0 || untilUs < deadlineUs) continue;
+    isLate = true;
+    deadlineUs += extraTimeUs();
   }
   return [...waiting].map(([client, { at, ops }]) => ({
     client,
     asking: workload.describe(ops[at]!, undefined),
     sinceUs: cluster.operations.find(({ id }) => id === `probe-${client}-last-0-0`)?.invokedAtUs,
   }));
+}
+
+/** The servers that a client reads. */
+function replicasOf(
+  { scenario, format = 1 }: Setup,
+  cluster: Cluster,
+  client: NodeId,
+  { isHosted, standbys }: LastReadOptions,
+): readonly NodeId[] {
+  const role = scenario.policy.role ?? scenario.servers[0]?.role;
+  const initial = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
+  const servers = (role === scenario.membership ? cluster.operator?.members : undefined) ?? initial;
+  if (legacyOf(format).probesFirst) return isHosted ? servers : [client];
+  return servers.filter((id) => !cluster.isGone(id) && !cluster.damagedServers.has(id) && !standbys.includes(id));
 }

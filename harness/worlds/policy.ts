@@ -21,6 +21,8 @@ export interface Policy {
   readonly usesRealTime: boolean;
   /** The fault that loses unsynced writes, if the nodes have a disk that can. */
   readonly lossOfWrites: "crash" | "power-cut" | undefined;
+  /** When the system is described without faults. "replicas": only if clients use several servers, since a start takes real time. */
+  readonly describes: "never" | "replicas" | "always";
   /** What is checked in addition to the scenario's `check`. */
   readonly checks: readonly ("intact-values" | "exit-status")[];
   /** Whether a campaign in which few operations succeed is inconclusive. */
@@ -50,6 +52,7 @@ const protocol: Policy = {
   hasGoroutines: false,
   usesRealTime: false,
   lossOfWrites: "crash",
+  describes: "never",
   checks: [],
   needsResponses: false,
   batches: "many",
@@ -65,6 +68,7 @@ const app: Policy = {
   ...program,
   hasConnections: true,
   lossOfWrites: "power-cut",
+  describes: "always",
   checks: ["intact-values"],
   analysisRuns: "few",
   story: "app",

@@ -4,8 +4,11 @@ import type { Settled } from "../check/checkers/recording.ts";
 import { type Legacy, legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
+import { type GroupHealth, recoveryLimitUs } from "../sim/model/health.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
-import { ProbeRound } from "./each-server/probe-round.ts";
+import type { Round, RoundOptions } from "./each-server/directed.ts";
+import { ProbeRound } from "./each-server/legacy/probe-round.ts";
+import { ServerProbes } from "./each-server/server-probes.ts";
 import type { Setup, System } from "./world.ts";
 
 /** How long a client waits before it retries a final read that got a response. */
@@ -13,11 +16,8 @@ const retryPauseUs = 50_000;
 /** A damaged server may never catch up, so with one a final read is given up after this many retries. */
 const maxRetriesWithDamage = 50;
 
-/** How long a server may take to recover, unless `settle` is longer. */
-export const slowRecoveryUs = 120_000_000;
-
 /** The pause between retries once the settle time is over. Each failed write makes the history harder to check. */
-const latePauseUs = 5_000_000;
+export const latePauseUs = 5_000_000;
 
 /** A client may have to try each server, or each broken connection of a pool, so its first retries follow at once. */
 const immediateRetries = 20;
@@ -25,8 +25,10 @@ const immediateRetries = 20;
 const backoffShare = 1 / 16;
 
 export interface ProbeOptions {
-  /** Whether a server has been restarted that may listen before it has recovered. It then gets more than the settle time. */
+  /** Whether clients without a response go on after the settle time, for as long as a slow recovery may take. */
   readonly mayRecoverSlowly?: boolean | undefined;
+  /** See `WorldOptions`. */
+  readonly hasViolation?: (() => boolean) | undefined;
   /** Whether the system is an app or a program. Its clients read before their probes in every format. */
   readonly isHosted: boolean;
   /** When a fault first had an effect beyond the usual network conditions; Infinity if none had. */
@@ -114,9 +116,10 @@ export class Probes {
     if (waiting.size > 0 || lastsUntilEnd) cluster.runUntil(endUs);
     const creditUs = Math.max(0, ...[...waiting.values()].map((progress) => progress.creditUs + this.searchUs));
     if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
-    if (waiting.size > 0 && this.options.mayRecoverSlowly === true) {
+    if (waiting.size > 0 && this.extraTimeUs() > 0) {
       this.isLate = true;
-      cluster.runWhile(startUs + slowRecoveryUs, () => waiting.size > 0);
+      const fromUs = this.legacy.undescribedHealth ? startUs : cluster.nowUs;
+      cluster.runWhile(fromUs + this.extraTimeUs(), () => waiting.size > 0);
     }
     if (waiting.size === 0) return { tookUs, unanswered: [] };
     return {
@@ -138,12 +141,7 @@ export class Probes {
     if (read.tookUs === undefined || cluster.stop !== undefined) return read;
     const startUs = cluster.nowUs;
     // A server may catch up only with the next write, so none is blamed yet.
-    new ProbeRound(setup, cluster, {
-      name: "read",
-      firstEffectUs: this.options.firstEffectUs(),
-      nextOperations: () => reads,
-      patienceUs: setup.scenario.settleUs,
-    }).run();
+    this.runRound({ name: "read", nextOperations: () => reads, patienceUs: setup.scenario.settleUs });
     const fromUs = cluster.nowUs;
     const probed = this.send({
       endUs: Math.max(endUs - startUs, Math.floor(setup.scenario.settleUs / 2)) + fromUs,
@@ -155,18 +153,8 @@ export class Probes {
   /** Probes each server, once the system as a whole works. The reads come first, and show whether the last writes have reached it. */
   sendToEachServer(): Settled {
     const { setup, cluster } = this;
-    const { clients, settleUs } = setup.scenario;
-    const nextOperations = (): readonly Op[] => {
-      const round = this.freshRound++;
-      return [...this.readsOf(clients[0]!, round).filter(this.onlyReads), ...this.operationsOf(clients[0]!, round, "probes")];
-    };
-    const probes = new ProbeRound(setup, cluster, {
-      name: "each",
-      firstEffectUs: this.options.firstEffectUs(),
-      nextOperations,
-      patienceUs: Math.max(slowRecoveryUs, settleUs),
-    });
-    probes.run();
+    const { settleUs } = setup.scenario;
+    const probes = this.runRound({ name: "each", nextOperations: () => this.nextProbes(), patienceUs: this.patienceUs() });
     const result = probes.result();
     if (probes.failingServers.length === 0 || cluster.stop !== undefined) return result;
     // Checkers expect a history to end with probes that succeed, such as the drain of a queue.
@@ -178,16 +166,52 @@ export class Probes {
   /** The servers that may be excused from these last reads: while others serve them, they fail them as a standby would. */
   findStandbys(reads: readonly Op[]): readonly NodeId[] {
     if (!this.canAskEachServer) return [];
-    const { setup, cluster } = this;
-    const round = new ProbeRound(setup, cluster, {
-      name: "standby",
-      firstEffectUs: this.options.firstEffectUs(),
-      nextOperations: (replica) => [{ ...reads[0]!, replica }],
-      patienceUs: Math.max(slowRecoveryUs, setup.scenario.settleUs),
-    });
-    round.run();
+    const { cluster } = this;
+    const nextOperations = (replica: NodeId): readonly Op[] => [{ ...reads[0]!, replica }];
+    const round = this.runRound({ name: "standby", nextOperations, patienceUs: this.patienceUs() });
     const { failingServers } = round;
     return round.result().unanswered.length === 0 && failingServers.length < cluster.routes.servers.length ? failingServers : [];
+  }
+
+  /** How each server responds in a run without faults, once the system as a whole works. Undefined if there is only one, or it does not work. */
+  describe(): GroupHealth | undefined {
+    const { setup, cluster } = this;
+    if (cluster.routes.servers.length < 2 || setup.workload.probes(this.settings, setup.scenario.clients[0]!, 0).length === 0)
+      return undefined;
+    if (this.send({ endUs: cluster.nowUs + setup.scenario.settleUs }).unanswered.length > 0) return undefined;
+    // No checker judges this run, so all servers can get the same keys and values. Shards then show that only one of them has a key.
+    const operations = this.nextProbes();
+    const probes = new ServerProbes(setup, cluster, { name: "healthy", nextOperations: () => operations, patienceUs: 0 });
+    probes.run();
+    return probes.health;
+  }
+
+  /** How long clients go on after the settle time, in µs. */
+  extraTimeUs(): number {
+    const { mayRecoverSlowly, hasViolation } = this.options;
+    if (mayRecoverSlowly !== true || hasViolation?.() === true) return 0;
+    return recoveryLimitUs(0, this.setup.healthy);
+  }
+
+  /** How long a single server is retried before it is blamed, in µs. */
+  private patienceUs(): number {
+    return recoveryLimitUs(this.setup.scenario.settleUs, this.setup.healthy);
+  }
+
+  private runRound(options: RoundOptions): Round {
+    const { setup, cluster } = this;
+    const round = this.legacy.undescribedHealth
+      ? new ProbeRound(setup, cluster, { ...options, firstEffectUs: this.options.firstEffectUs() })
+      : new ServerProbes(setup, cluster, { ...options, hasViolation: this.options.hasViolation });
+    round.run();
+    return round;
+  }
+
+  /** The reads and the probes for one server. */
+  private nextProbes(): readonly Op[] {
+    const client = this.setup.scenario.clients[0]!;
+    const round = this.freshRound++;
+    return [...this.readsOf(client, round).filter(this.onlyReads), ...this.operationsOf(client, round, "probes")];
   }
 
   private readonly onlyReads = (op: Op): boolean => this.setup.workload.model?.readOnly?.(op) === true;

@@ -22,14 +22,14 @@ export type Settlement = Settled & { readonly digest?: string };
 /** One seed in so many sends its probes right after the heal. */
 const probesFirstEvery = 4;
 
-const lateRecovery = { kind: "warning", text: "after a restart, clients waited longer than `settle` for a response" } as const;
+const lateRecovery = { kind: "warning", text: "clients waited longer than `settle` for a response" } as const;
 
 /**
  * Probes are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
  * the settle time without any request, then clients make the last reads, monitors judge the end, and only then the probes are sent.
  *
  * That order gives the system longer to respond to probes, and never tests writes during its recovery. So some seeds, and all of formats 1 and 2,
- * send the probes first. `digest` is that at the last client's response: what monitors wait for after it does not count.
+ * send the probes first. Up to format 6, `digest` is that at the last client's response.
  */
 export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settlement {
   const { scenario, workload, format = 1 } = setup;
@@ -42,10 +42,13 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   const read = (endUs: number): Settled["unanswered"] => {
     if (lastReads.length === 0 || cluster.stop !== undefined) return [];
     const leftUs = endUs - cluster.nowUs;
-    const standbys = new Probes(setup, cluster, options).findStandbys(lastReads);
+    const probes = new Probes(setup, cluster, options);
+    const standbys = probes.findStandbys(lastReads);
     for (const server of standbys)
       remarks.push({ kind: "warning", text: `${server} failed the last reads as a standby would, so its data was not checked` });
-    return makeLastReads(setup, cluster, lastReads, { isHosted: options.isHosted, endUs: cluster.nowUs + leftUs, standbys });
+    const extraTimeUs = (): number => (legacyOf(format).undescribedHealth ? 0 : probes.extraTimeUs());
+    const { isHosted } = options;
+    return makeLastReads(setup, cluster, lastReads, { isHosted, endUs: cluster.nowUs + leftUs, standbys, extraTimeUs });
   };
 
   // A delayed message can outlast its fault. The system gets at least half of the settle time after the last one.
@@ -75,9 +78,9 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   const asksEachServer = probes.canAskEachServer && !lastsUntilEnd && !options.isExcused;
   const ofEachServer = asksEachServer ? probes.sendToEachServer() : undefined;
   if (ofEachServer !== undefined && ofEachServer.unanswered.length > 0) return ofEachServer;
-  const digest = cluster.digestText();
+  const early = legacyOf(format).earlyDigest && { digest: cluster.digestText() };
   cluster.runWhileAwaited(asksEachServer ? deadlineUs() : endUs);
   remarks.push(...(ofEachServer?.remarks ?? []));
   if (probes.isLate) remarks.push(lateRecovery);
-  return { ...probed, ...ofEachServer, ...(remarks.length > 0 && { remarks }), digest };
+  return { ...probed, ...ofEachServer, ...(remarks.length > 0 && { remarks }), ...early };
 }

@@ -5,13 +5,16 @@
 
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
+import { legacyOf } from "../compat/formats.ts";
 import { type Cluster, setGuards } from "../sim/index.ts";
+import type { GroupHealth } from "../sim/model/health.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { createCluster, halted, rootsOf } from "./create-cluster.ts";
 import { startOf } from "./first-start.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
 import { firstEffects, longestOutageOf } from "./outages.ts";
 import { beginningOf, postponed } from "./postponed.ts";
+import { Probes } from "./probes.ts";
 import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
 import type { Plan } from "./scenario.ts";
 import { scheduleFaults, withStartFaults } from "./schedule-faults.ts";
@@ -66,6 +69,7 @@ export class Simulation {
   private plan: Plan;
   private firstFaultUs: number;
   private postponedUs = 0;
+  private isViolated = false;
 
   constructor(setup: Setup, plan: Plan, seed: number, options: WorldOptions, parts: SimulationParts = {}) {
     lastRun?.clear();
@@ -105,6 +109,14 @@ export class Simulation {
   boot(): void {
     this.faultEnds.push(scheduleFaults(this.setup, this.cluster, withStartFaults(this.plan, true)));
     this.cluster.boot();
+  }
+
+  /** Before the plan of a run that describes the system: how each server of the clients' role responds. */
+  describeResponses(): GroupHealth | undefined {
+    const options = { isHosted: true, firstEffectUs: () => Number.POSITIVE_INFINITY };
+    const responses = new Probes(this.setup, this.cluster, options).describe();
+    this.cluster.goOn();
+    return responses;
   }
 
   /** The system is ready for clients, so the plan can begin. */
@@ -157,8 +169,21 @@ export class Simulation {
     const { setup, cluster, plan, seed, isExcused } = this;
     const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
     const timed = outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup;
-    this.settled = settle(timed, cluster, { ...settings, seed, isExcused, firstEffectUs });
+    this.settled = settle(timed, cluster, {
+      ...settings,
+      seed,
+      isExcused,
+      firstEffectUs,
+      hasViolation: () => this.hasViolation(),
+    });
     return this.settled.unanswered.length === 0;
+  }
+
+  /** Whether the history already has a violation, so that the verdict does not depend on a recovery. */
+  hasViolation(): boolean {
+    if (legacyOf(this.setup.format ?? 1).undescribedHealth) return false;
+    this.isViolated ||= this.options.hasViolation?.(this.record()) === true;
+    return this.isViolated;
   }
 
   /** Lets the monitors judge what must have happened by now, unless the run has ended early. */

@@ -9,6 +9,7 @@ import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
+import type { Healthy } from "../sim/model/health.ts";
 import type { CodeMap } from "../sim/model/servers.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -141,6 +142,8 @@ export function programsIn(
 export interface Setup {
   /** Under the workload `commands`, except in the run that makes the catalog. */
   readonly commandCatalog?: (() => CommandCatalog) | undefined;
+  /** What the system does without faults. After the heal it must do that again. */
+  readonly healthy?: Healthy | undefined;
   readonly scenario: Scenario;
   /** See `formatOf`. */
   readonly format?: Format;
@@ -164,6 +167,13 @@ export interface WorldOptions {
   readonly trace?: boolean;
   /** Ends the run when the system is ready for clients, and records that time as `readyAtUs`. */
   readonly untilReady?: boolean;
+  /**
+   * Records `healthy`. With true, that is done once the system is ready, and before the plan. With a time in µs, the run goes on until then after
+   * its plan, in the place of the probes, and describes the processes and ports that are left.
+   */
+  readonly describes?: true | { readonly atUs: number };
+  /** Whether the history so far has a violation that no further response can undo. The run then does not wait for a slow recovery. */
+  readonly hasViolation?: ((recording: Recording) => boolean) | undefined;
   /**
    * Lets executables skip what earlier runs of this thread have computed: in a boot that seeds share, or in the whole run. The recording is the
    * same, but is no evidence that runs repeat. The run may begin twice, so it must not have callbacks with a state.

@@ -13,7 +13,7 @@ import { sameKind } from "../../run/failure/shrink/search.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
 import { shapeIn } from "../../run/failure/signature.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
-import { exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
+import { causesOf, coversCause, exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
 import type { Run } from "../../run/run.ts";
 import { asExplicit, type Catalogue, loadScenario, type Scenario, ScenarioError, writeExplicit } from "../../scenario/index.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
@@ -76,7 +76,8 @@ export async function withEvidence(
     const matches = await comparer.compare(failure);
     // A baseline has one entry for each signature and cause.
     const first = failures.find(
-      ({ signature, violation }) => signature === failure.signature && exitCause(violation) === exitCause(failure.violation),
+      ({ signature, violation }) =>
+        signature === failure.signature && causesOf(violation).join() === causesOf(failure.violation).join(),
     )!;
     const example = records ? (evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure))) : undefined;
     if (example !== undefined) matches.set(example, "same");
@@ -220,7 +221,7 @@ class Comparer {
   }
 
   private candidatesFor({ violation }: Failure): Recorded[] {
-    const withCause = this.known.filter(({ cause }) => cause === undefined || cause[0] === exitCause(violation));
+    const withCause = this.known.filter(({ cause }) => coversCause(cause, causesOf(violation)));
     return withCause.flatMap(({ check, signature, example }) =>
       check === kindOf(violation) && example !== undefined && signature !== undefined ? { signature, example } : [],
     );

@@ -55,8 +55,13 @@ function describeFailedProbe({ unanswered, failedProbe }: Settled, history: read
   const { server, asking } = unanswered[0]!;
   const { timedOut, reason = "" } = history.findLast(({ id }) => id === failedProbe.id)!;
   const request = `"${asking}" for ${formatUs(failedProbe.forUs)} after everything had healed`;
+  const error = `the last error was: ${shortened(reason, 200)}`;
+  const { healthy } = failedProbe;
+  if (healthy !== undefined && timedOut)
+    return `${server} did not respond to ${request}, although ${healthy} servers do without faults`;
+  if (healthy !== undefined) return `${server} failed ${request}, although ${healthy} servers succeed without faults; ${error}`;
   if (timedOut) return `${server} did not respond to ${request}, although it had responded before and other servers do`;
-  return `${server} failed ${request}, although all servers had succeeded before the faults and the others still do; the last error was: ${shortened(reason, 200)}`;
+  return `${server} failed ${request}, although all servers had succeeded before the faults and the others still do; ${error}`;
 }
 
 /** Only a client that stays with one server has `server`. A follower that refuses its requests looks correct, so the rule is worth stating. */

@@ -6,6 +6,7 @@ import type { CommandResults } from "../../sim/model/commands.ts";
 import type { DelayCoverage } from "../../sim/model/delays.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { Deadlock, NodeGoroutines } from "../../sim/model/goroutines.ts";
+import type { Healthy } from "../../sim/model/health.ts";
 import type { RunInputs } from "../../sim/model/inputs.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
@@ -65,8 +66,11 @@ export interface Traffic {
 
 /** How the clients fared after the heal. */
 export interface Settled {
-  /** Given if only the server that `unanswered` names has failed: the id of its last probe, and for how long it was retried. */
-  readonly failedProbe?: { readonly id: string; readonly forUs: number };
+  /**
+   * Given if only the server that `unanswered` names has failed: the id of its last probe, for how long it was retried, and how many
+   * servers succeed without faults, as in "all 3".
+   */
+  readonly failedProbe?: { readonly id: string; readonly forUs: number; readonly healthy?: string };
   /** On servers that failed their probes, and may be correct. */
   readonly remarks?: readonly Remark[];
   /** From the first probe until the last client got a response; absent when not all did. */
@@ -207,6 +211,10 @@ export interface Recording {
   readonly goroutines?: readonly NodeGoroutines[];
   /** Only in a run that has settled, of servers whose threads can be listed. */
   readonly deadlock?: Deadlock;
+  /** Only with the option `describes`. */
+  readonly healthy?: Healthy | undefined;
+  /** For a server that hangs at the end: the function in which it waits. */
+  readonly waitsIn?: string;
   /** Only if the first role is a program that ends. */
   readonly program?: EndedProgram;
   /** Only under the workload `commands`. */

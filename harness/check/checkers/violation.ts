@@ -21,5 +21,7 @@ export interface Violation {
   readonly site?: string;
   /** For a stall: the source lines of a cycle of locks that the run ends in. */
   readonly cycle?: string;
+  /** For a server that hangs: the function in which it waits. */
+  readonly waitsIn?: string;
   readonly atUs: number;
 }

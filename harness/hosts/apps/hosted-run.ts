@@ -7,6 +7,7 @@ import { isEnabled } from "../../races/test-kinds.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/model/goroutines.ts";
+import type { Healthy } from "../../sim/model/health.ts";
 import type { CreateMonitor } from "../../worlds/monitored.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Simulation } from "../../worlds/simulation.ts";
@@ -31,17 +32,26 @@ import { warnOfFailures } from "./containers/client-problems.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { endSharedBoot, listThreads } from "./executables/launch.ts";
 import { runningGoProcesses } from "./go/machines.ts";
+import { awaitLastStarts, type Boot } from "./lifetime/legacy/last-starts.ts";
+import { LegacyRecovery } from "./lifetime/legacy/recovery.ts";
+import { Lives } from "./lifetime/lives.ts";
 import { Recovery } from "./lifetime/recovery.ts";
+import { describeServers } from "./lifetime/servers.ts";
 import { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import { withServerWords } from "./server-faults.ts";
-import { awaitLastStarts, type Boot } from "./startup/last-starts.ts";
 import type { Readiness } from "./startup/readiness.ts";
 import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
 import { releaseOf } from "./upgrades/release.ts";
 
 /** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
 const maxEffects = 500_000;
+
+/** How long the servers are watched to see what lasts: without faults, and after a restart. A chatty cluster reaches the limit of events first. */
+const watchUs = 150_000_000;
+const describingEvents = 2_000;
+const lastEvents = { min: 300, share: 0.1 } as const;
+const lastWatch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY } as const;
 
 /** What one app adds to the world. */
 export interface Hosting {
@@ -70,6 +80,8 @@ export interface Hosting {
 }
 
 export class HostedRun {
+  /** What may have caused a stall of this run, other than the servers. See `confirmStall`. */
+  readonly doubts = { description: false, tcpTimeout: false };
   private readonly setup: Setup;
   private readonly plan: Plan;
   private readonly seed: number;
@@ -80,7 +92,10 @@ export class HostedRun {
   private readonly boots: Boot[] = [];
   private app: ReturnType<Hosting["begin"]> | undefined;
   private probe: Probe | undefined;
-  private recovery: Recovery | undefined;
+  private lives: Lives | undefined;
+  private recovery: Recovery | LegacyRecovery | undefined;
+  private healthy: Healthy | undefined;
+  private isDescribing = false;
   private activity: ReturnType<typeof countActivity>;
   private stacks: ReturnType<typeof recordStacks>;
   private seenActs: ReturnType<typeof watchActs> | undefined;
@@ -114,14 +129,17 @@ export class HostedRun {
     this.begin(cluster);
     run.boot();
     this.awaitReadiness(cluster);
-    if (this.options.untilReady === true) return run.record();
+    const { describes, untilReady } = this.options;
+    if (describes === true) this.describe(run);
+    if (untilReady === true) return run.record();
     run.start();
     run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node) });
     if (run.awaitsHeal) {
       run.heal();
       this.app?.ends?.awaitEnd();
       run.settleMembership();
-      this.recover(run);
+      if (typeof describes === "object") this.describeEnd(cluster, describes.atUs);
+      else this.recover(run);
     }
     run.end();
     // A scripted run only serves to judge or plan another.
@@ -133,7 +151,7 @@ export class HostedRun {
     // Bugs are planted in the acts of programs, so the simulator's own effects are left alone.
     const { survey: _survey, mutation: _mutation, observer, ...options } = this.options;
     // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
-    const isStarting = (): boolean => this.app?.waits === true && this.readyAtUs === undefined;
+    const isStarting = (): boolean => this.isDescribing || (this.app?.waits === true && this.readyAtUs === undefined);
     const later: typeof observer = observer && ((...handled) => (isStarting() ? undefined : observer(...handled)));
     const budgets = { ...(options.budgets ?? defaultBudgets), effects: maxEffects };
     const setup = { ...this.setup, scenario: withMigrators(this.setup.scenario), mutation: undefined };
@@ -165,9 +183,12 @@ export class HostedRun {
     this.app = this.hosting?.begin(setup, onBoot, this.probe, cluster, this.seed);
     if (this.app === undefined || this.legacy.unjudgedExits) return;
     const { waits, readiness } = this.app;
-    const recovery = new Recovery(setup, cluster, () => waits && !readiness.areClientsReady);
-    readiness.onMachine = (machine) => recovery.watch(machine);
-    this.recovery = recovery;
+    const lives = new Lives(setup, cluster, () => waits && !readiness.areClientsReady);
+    readiness.onMachine = (machine) => lives.watch(machine);
+    this.lives = lives;
+    this.recovery = this.legacy.undescribedHealth
+      ? new LegacyRecovery(setup, lives)
+      : new Recovery(setup, cluster, () => lives.all);
   }
 
   private createProbe(cluster: Cluster): Probe {
@@ -191,6 +212,32 @@ export class HostedRun {
     if (plan.bootSeed !== undefined) endSharedBoot();
   }
 
+  /** Nothing is described of a system that does not get ready, or that fails without any fault. */
+  private describe(run: Simulation): void {
+    const { cluster } = run;
+    if (this.lives === undefined || cluster.stop !== undefined || (this.app!.waits && this.readyAtUs === undefined)) return;
+    this.isDescribing = true;
+    const watch = { forUs: watchUs, maxEvents: Math.max(describingEvents, cluster.events / 4) };
+    const servers = describeServers(this.setup.scenario, cluster, this.lives.all, watch);
+    const responses = cluster.stop === undefined ? run.describeResponses() : undefined;
+    this.healthy = { ...servers, responses };
+    this.isDescribing = false;
+  }
+
+  private describeEnd(cluster: Cluster, atUs: number): void {
+    cluster.runUntil(atUs - lastWatch.forUs);
+    this.healthy = describeServers(this.setup.scenario, cluster, this.lives!.all, lastWatch);
+  }
+
+  /** Whether clients may wait longer than `settle`. A scenario that states another time than the default has chosen its deadline itself. */
+  private mayRecoverSlowly(cluster: Cluster): boolean {
+    const { settleUs } = this.setup.scenario;
+    const defaultUs = (this.setup.protocol as System).world?.settleUs ?? 0;
+    if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
+    if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
+    return !this.legacy.undescribedHealth && settleUs === defaultUs && cluster.operations.some(({ outcome }) => outcome === "ok");
+  }
+
   /** A script must not wait for a node that it has to start itself. */
   private listens(node: NodeId): boolean {
     return this.probe?.directedStarts.has(node) === true || this.app?.readiness.ports.get(node)?.() !== undefined;
@@ -206,12 +253,18 @@ export class HostedRun {
     const hasResponded = run.probe({
       isHosted: true,
       outagesExtendSettle: hasServers && !legacy.periodicSeeds,
-      mayRecoverSlowly: hasServers && recovery?.mayBeSlow === true,
+      mayRecoverSlowly: this.mayRecoverSlowly(run.cluster),
     });
     if (!hasResponded || isExcused || app === undefined || legacy.uncheckedLastStarts) return;
     if (recovery === undefined) awaitLastStarts(run.cluster, app.readiness.restarts, this.boots);
     // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
-    else if (this.setup.workload.runsToEnd === true || app.ends?.isProgram() !== true) recovery.awaitServers();
+    else if (this.setup.workload.runsToEnd === true || app.ends?.isProgram() !== true) {
+      const hasRestarted = this.lives!.all.some(
+        ({ stability, machine }) => stability.starts > 1 && machine.executable !== undefined,
+      );
+      const maxEvents = Math.max(lastEvents.min, run.cluster.events * lastEvents.share);
+      recovery.awaitServers(hasRestarted ? { forUs: watchUs, maxEvents } : undefined);
+    }
   }
 
   private get checksEnd(): boolean {
@@ -222,21 +275,42 @@ export class HostedRun {
   private withThreads(cluster: Cluster, recording: Recording): Recording {
     const { script, trace, lingersUs } = this.options;
     const findsDeadlocks = this.checksEnd && script === undefined && recording.settled !== undefined && !recording.stop;
-    if (trace !== true && !findsDeadlocks) return recording;
+    const hanging = this.hangingServer(recording);
+    if (trace !== true && !findsDeadlocks && hanging === undefined) return recording;
     if (lingersUs !== undefined) cluster.linger(lingersUs);
     const isListed = (node: NodeId): boolean => cluster.isUp(node) && this.setup.scenario.servers.some(({ id }) => id === node);
     const goroutines = [
       ...listGoroutines(runningGoProcesses().filter(([node]) => isListed(node))),
-      ...listThreads(isListed, this.stacks !== undefined),
+      ...listThreads(isListed, (node) => this.stacks !== undefined || node === hanging),
     ];
     // A server with damaged files may stop responding.
     const deadlock = findsDeadlocks ? deadlockIn(goroutines.filter(({ node }) => !cluster.damagedServers.has(node))) : undefined;
-    return { ...recording, ...(trace === true && goroutines.length > 0 && { goroutines }), ...(deadlock && { deadlock }) };
+    const waitsIn = goroutines.find(({ node }) => node === hanging)?.groups[0]?.stack[0]?.name;
+    return {
+      ...recording,
+      ...(trace === true && goroutines.length > 0 && { goroutines }),
+      ...(deadlock && { deadlock }),
+      ...(waitsIn !== undefined && { waitsIn }),
+    };
+  }
+
+  /** The server that runs but does not serve at the end, where the run shows which one it is. */
+  private hangingServer({ settled }: Recording): NodeId | undefined {
+    const { recovery } = this;
+    if (!this.hasServers || !(recovery instanceof Recovery)) return undefined;
+    if (recovery.blamed !== undefined) return recovery.blamed.isFailing ? undefined : recovery.blamed.id;
+    const { servers } = this.setup.scenario;
+    const [waiting] = settled?.unanswered ?? [];
+    return waiting && (waiting.server ?? (servers.length === 1 ? servers[0]!.id : undefined));
   }
 
   /** Adds what the machines and the instruments have recorded. */
   private complete(recording: Recording): Recording {
     const { app, activity, probe, hosting, boots, readyAtUs, reusableBootUs } = this;
+    const blamed = this.recovery instanceof Recovery ? this.recovery.blamed : undefined;
+    const hasStalled = blamed !== undefined || (recording.stop === undefined && (recording.settled?.unanswered.length ?? 0) > 0);
+    this.doubts.description = blamed?.isDoubtful === true;
+    this.doubts.tcpTimeout = hasStalled && activity?.hasShortenedTimeout === true && !this.legacy.undescribedHealth;
     if (hosting?.hasContainers === true) warnOfFailures(recording);
     for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
     const mayEnd = this.checksEnd || this.setup.workload.runsToEnd === true;
@@ -248,6 +322,7 @@ export class HostedRun {
       ...recording,
       ...(brokenSetUp && { brokenSetUp }),
       ...(program && { program }),
+      ...(this.healthy && { healthy: this.healthy }),
       ...(app?.commands && { commands: app.commands.results() }),
       restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
       ...(readyAtUs !== undefined && { readyAtUs }),

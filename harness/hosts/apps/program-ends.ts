@@ -9,17 +9,20 @@ import type { Cluster } from "../../sim/index.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
 import { silentExit } from "../machine/crash.ts";
+import { judgeExit } from "../machine/exit-rule.ts";
 import type { Machine, MachineOptions } from "../machine/machine.ts";
 import { describeExit } from "../machine/process.ts";
-import { reportCrash, type Supervisor } from "../machine/supervisor.ts";
+import { reportExit, type Supervisor, withoutCalls } from "../machine/supervisor.ts";
 
 /** A program is started again only if a fault has made it exit. */
 const runOnce: Supervisor = (ended, host) => {
   host.ctx.fact(describeExit(ended));
-  if (ended.thrown !== undefined) host.escaped(ended.thrown);
-  const isExcused = ended.wasTerminating || (ended.code !== 0 && ended.followsDiskError === true);
-  if (isExcused && ended.crash?.isAccidental !== true) return "restart";
-  if (ended.thrown === undefined && ended.crash !== undefined) reportCrash(host.ctx, ended.crash);
+  const { code, crash, wasTerminating } = ended;
+  const circumstances = { isCalm: true, isTest: true, isTerminating: wasTerminating };
+  if (code === 0) return wasTerminating ? "restart" : "finished";
+  if (judgeExit(withoutCalls(ended), circumstances).kind === "legitimate") return "restart";
+  // The checker `exit-status` judges its code.
+  if (crash !== undefined) reportExit(host, ended);
   return "finished";
 };
 

@@ -8,6 +8,7 @@ import { withRemarks } from "../machine/activity.ts";
 import { datagramType } from "../machine/network/segment.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
 import { HostedRun, type Hosting } from "./hosted-run.ts";
+import { confirmStall, type RunOnce } from "./stalls.ts";
 
 const connections = "an app uses connections, which deliver every byte once and in order";
 const killOrCut = "an app crashes in one of two ways: its process is killed, or its machine loses power; write kill or power-cut";
@@ -35,27 +36,29 @@ function withDatagramFaults(faults: Setup["faults"]): Setup["faults"] {
 }
 
 export function worldOfApp(hosting?: Hosting): World {
-  const world = unconfirmedWorld(hosting);
   const run: World["run"] = (setup, plan, seed, options) => {
-    const reuses = options.reuses === "boot" && plan.bootSeed === undefined ? undefined : options.reuses;
-    const recording = reusingProcesses(world, reuses, () => withRemarks(() => world.run(setup, plan, seed, options)));
+    const runOnce: RunOnce = (setup, plan, options) => {
+      const reuses = options.reuses === "boot" && plan.bootSeed === undefined ? undefined : options.reuses;
+      let hosted: HostedRun | undefined;
+      const recording = reusingProcesses(world, reuses, () => {
+        hosted = new HostedRun(setup, plan, seed, options, hosting);
+        return withRemarks(() => hosted!.run());
+      });
+      return { recording, doubts: hosted!.doubts };
+    };
+    const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, options);
     return hosting?.mask === undefined ? recording : masked(recording, hosting.mask);
   };
-  return { ...world, run: confirmingDeadlocks(run) };
-}
-
-function unconfirmedWorld(hosting: Hosting | undefined): World {
-  return {
+  const world: World = {
     ...appCapabilities,
     supportsMonitor: true,
     epochMs: defaultEpochMs,
     repeats: true,
     takesTimeToStart: hosting !== undefined,
     refuses: (fault) => (Object.hasOwn(refused, fault) ? refused[fault] : undefined),
-    run(setup, plan, seed, options) {
-      return new HostedRun({ ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options, hosting).run();
-    },
+    run: confirmingDeadlocks(run),
   };
+  return world;
 }
 
 export const hostedWorld: World = worldOfApp();

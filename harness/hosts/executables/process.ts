@@ -201,6 +201,14 @@ export class ExecutableProcess implements Process {
     return this.inspector.callStack(which);
   }
 
+  /** Workers that were only forked come and go with the load, and test commands and health checks are no part of the server. */
+  programs(): string[] {
+    const isSpawned = (one: LinuxProcess | undefined): boolean =>
+      one !== undefined && (this.spawned.has(one) || isSpawned(one.parent));
+    const running = [...this.table.processes.values()].filter((one) => one.exitStatus === undefined && !isSpawned(one));
+    return running.flatMap((one) => (one === this.first || one.hasExecuted ? basename(one.executable) : []));
+  }
+
   /** Adds text to the standard input. The process reads it in the next `runDue`. */
   write(text: string): void {
     this.streams.write(text);

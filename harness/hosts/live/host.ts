@@ -12,9 +12,10 @@ import { collectObservations, isObserving } from "../nodejs/diagnostics/observat
 import { ProxiedCluster } from "./cluster.ts";
 import { liveDatabases } from "./databases/index.ts";
 import { NativeClientNode } from "./native-client.ts";
-import { ClientNode, ProcessNode, starts } from "./nodes.ts";
+import { ClientNode } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
 import { runLive } from "./run.ts";
+import { ServerNode, starts } from "./server-node.ts";
 import { compareLive, liveMigrationOf, type RoleShape } from "./upgrades/compare.ts";
 
 /** What is known of an app before any run: plain data, written into the bundle of the user's own files. */
@@ -112,7 +113,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     ...appCapabilities,
     repeats: false,
     isLive: true,
-    policy: { ...policies.app, usesRealTime: true },
+    policy: { ...policies.app, usesRealTime: true, describes: "replicas" },
     services: app.services,
     serviceRoles: Object.keys(app.services),
     // Linux servers get as long as in the simulation.
@@ -147,7 +148,7 @@ export function hostLive(app: LiveApp, folder: string): System {
         migrationOf: (database) => liveMigrationOf(database, old!, app) as PendingMigration,
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, probe) => ({
-          create: (ctx) => new ProcessNode(ctx, remote, facts, probe()),
+          create: (ctx) => new ServerNode(ctx, remote, facts, probe()),
           createClient: (ctx, _options, _settings, policy) =>
             nativeClient === undefined
               ? new ClientNode(ctx, remote, facts, policy, probe())

@@ -3,13 +3,14 @@
  * responses.
  */
 
-import type { ClientContext, ClientPolicy, Context, Invariant, NodeId, Request } from "../../protocol.ts";
+import type { ClientContext, ClientPolicy, Context, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder, Route } from "../../sim/contract/machine.ts";
 import { longTimeoutMs } from "../common/api-client/operate.ts";
 import type { Facts } from "../common/define.ts";
 import { findFacts } from "../common/facts.ts";
+import { judgeExit } from "../machine/exit-rule.ts";
 import type { LiveProbe } from "./gate/probe.ts";
-import type { ClientResponse, Question } from "./orders.ts";
+import type { ClientResponse, ExitNews, Question } from "./orders.ts";
 import type { Remote } from "./remote.ts";
 
 /** A process that ends by itself is started again after this long, as in the simulation. */
@@ -18,35 +19,7 @@ const restartMs = { min: 500, max: 1_000 };
 /** A real app may load code at its first request, and may hash a password on a busy machine. */
 const minApiTimeoutMs = 10_000;
 
-/** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
-const maxDeaths = 5;
-
-export const starts: Invariant = {
-  name: "starts",
-  never: true,
-  states: "A process that was stopped by a fault can be started again.",
-  monitor({ nodes }, fail) {
-    let deaths: Map<NodeId, number> | undefined;
-    return {
-      onHeal() {
-        deaths = new Map();
-      },
-      onFact(name, data, { node }) {
-        const { code } = data as { readonly code?: number };
-        if (deaths === undefined || !nodes.includes(node) || !code || name !== exitFact(code)) return;
-        deaths.set(node, (deaths.get(node) ?? 0) + 1);
-        if (deaths.get(node) === maxDeaths)
-          fail(
-            `${node} cannot be restarted: it exited ${maxDeaths} times after the heal, last with code ${code}`,
-            "cannot-start",
-            { node },
-          );
-      },
-    };
-  },
-};
-
-const exitFact = (code: number): string => `exits with code ${code}`;
+export const exitFact = (code: number): string => `exits with code ${code}`;
 
 export class ProcessNode implements MachineNode {
   isFinished = false;
@@ -85,7 +58,7 @@ export class ProcessNode implements MachineNode {
   onTimer(name: string): void {
     if (name === "restart") this.start();
     for (const news of this.remote.take(this.ctx.id)) {
-      if (news.kind === "exit") this.exited(news.code, news.isDone);
+      if (news.kind === "exit") this.exited(news);
       else if (news.kind === "line") this.heard(news.text);
       else if (news.kind === "init") this.init(news.addresses);
       else if (news.kind === "statement") (this.ctx as MachineContext).statement(news.statement);
@@ -116,14 +89,20 @@ export class ProcessNode implements MachineNode {
   }
 
   /** The process has ended, although nobody told it to. */
-  protected quit(code: number, isDone: boolean): void {
+  protected quit({ isDone }: ExitNews): void {
     const { ctx } = this;
-    if (code !== 0) (ctx as MachineContext).exitedWithError(code);
     this.isFinished = isDone;
     if (!isDone) ctx.setTimer("restart", ctx.random.integer(restartMs.min, restartMs.max));
   }
 
-  private print(line: string): void {
+  /** Applies the rule for exits, before the process is started again. */
+  protected judge({ code }: ExitNews, isTerminating: boolean): void {
+    const ctx = this.ctx as MachineContext;
+    const circumstances = { isCalm: ctx.isCalm, isTerminating };
+    if (code !== 0 && judgeExit({ code }, circumstances).kind === "violation") ctx.exitedWithError(code);
+  }
+
+  protected print(line: string): void {
     this.ctx.log(line);
     for (const [name, data] of findFacts(this.facts, line)) {
       this.ctx.fact(name, data);
@@ -131,13 +110,15 @@ export class ProcessNode implements MachineNode {
     }
   }
 
-  private exited(code: number, isDone: boolean): void {
+  private exited(exit: ExitNews): void {
     const { state } = this;
+    const { code } = exit;
     if (state === "down") return;
     this.stopped();
     this.ctx.fact(exitFact(code), { code });
+    this.judge(exit, state === "terminating");
     if (state === "terminating") this.terminated();
-    else this.quit(code, isDone);
+    else this.quit(exit);
   }
 
   /** The fault that sent SIGTERM starts the next process. */

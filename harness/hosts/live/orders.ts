@@ -105,14 +105,29 @@ export type Order =
   /** Breaks the connections between two nodes. `heard`: whether `peer` learns of it before it sends again. */
   | { readonly kind: "reset"; readonly node: NodeId; readonly peer: NodeId; readonly heard: boolean; readonly by: string };
 
+/** An entry of a role's `expectedExits`, as JSON. */
+export type ExpectedExitData = number | { readonly source: string; readonly flags: string };
+
+/** The process has ended, and not by the order "kill". */
+export interface ExitNews {
+  readonly kind: "exit";
+  readonly node: NodeId;
+  /** For a signal, 128 plus its number. */
+  readonly code: number;
+  /** The name of the signal that has ended it. */
+  readonly signal?: string | undefined;
+  /** Whether it was a job. */
+  readonly isDone: boolean;
+  readonly expectedExits?: readonly ExpectedExitData[] | undefined;
+}
+
 export type NodeNews =
   | StatementNews
   /** "log": a line for people. "line": one for us. */
   | { readonly kind: "log" | "line"; readonly node: NodeId; readonly text: string }
   /** It is the turn of a native client to get `init`. `addresses`: where it reaches each server. */
   | { readonly kind: "init"; readonly node: NodeId; readonly addresses: Readonly<Record<NodeId, string>> }
-  /** The process has ended, and not by the order "kill". `code` is 128 plus the number of a signal. `isDone`: it was a job. */
-  | { readonly kind: "exit"; readonly node: NodeId; readonly code: number; readonly isDone: boolean };
+  | ExitNews;
 
 export type News =
   | NodeNews

@@ -1,8 +1,10 @@
 /** The interface through which the cluster's nodes control the real processes of a run. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { Cluster } from "../../sim/index.ts";
 import type { Versions } from "../../sim/model/fault-target.ts";
 import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
+import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import type { RunInfo } from "../common/define.ts";
 import { Channel } from "./channel.ts";
 import type { News, NodeNews, Order, RunSpec } from "./orders.ts";
@@ -11,6 +13,9 @@ export class Remote {
   runInfo: RunInfo | undefined;
   onRestart: ((node: NodeId) => void) | undefined;
   versions: Versions | undefined;
+  cluster: Cluster | undefined;
+  /** The servers of an app. */
+  readonly servers = new Map<NodeId, WatchedServer>();
   /** The servers that have ever listened, and whether each has done so since its last start. */
   readonly listening = new Map<NodeId, boolean>();
   readonly migrations = new Map<NodeId, MigrationOutcome>();

@@ -2,14 +2,18 @@
 
 import { availableParallelism, loadavg } from "node:os";
 import type { Recording } from "../../check/checkers/recording.ts";
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { Protocol } from "../../protocol.ts";
 import { defaultBudgets } from "../../sim/index.ts";
 import type { ClusterOptions } from "../../sim/options.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { Setup, WorldOptions } from "../../worlds/world.ts";
+import { Recovery } from "../apps/lifetime/recovery.ts";
+import { describeServers, type WatchedServer } from "../apps/lifetime/servers.ts";
 import { runInfoOf } from "../common/run-info.ts";
 import type { PendingMigration } from "../databases/upgrades/pending.ts";
+import { withRemarks } from "../machine/activity.ts";
 import type { LiveCluster } from "./cluster.ts";
 import type { Timings } from "./gate/messages.ts";
 import { LiveProbe } from "./gate/probe.ts";
@@ -34,13 +38,15 @@ export interface Staging {
 const budgets = { ...defaultBudgets, effects: 1_000_000 };
 /** A machine counts as overloaded with so many waiting processes for each core, or when it stood still for so long. */
 const overload = { load: 2, lateMs: 1_000 };
+/** Watching the servers takes real time. */
+const watch = { forUs: 1_000_000, maxEvents: Number.POSITIVE_INFINITY } as const;
 const withoutDelays = { latency: { kind: "constant", us: 0 }, lossPpm: 0, duplicatePpm: 0 } as const;
 
 export function runLive(
   setup: Setup,
   plan: Plan,
   seed: number,
-  { beat, script, step }: WorldOptions,
+  { beat, script, step, describes }: WorldOptions,
   staging: Staging,
 ): Recording {
   const { servers, clients, policy, options } = setup.scenario;
@@ -99,8 +105,10 @@ export function runLive(
     });
     remote.runInfo = runInfoOf(setup, run.cluster);
     remote.versions = run.cluster.versions;
+    remote.cluster = run.cluster;
     run.cluster.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
-    const recording = run.perform(() => runPhases(run, probe));
+    const phases = (): Recording => (describes === true ? describe(setup, run, remote) : runPhases(setup, run, remote, probe));
+    const recording = withRemarks(() => run.perform(phases));
     return {
       ...recording,
       overloaded: overloadOf(cluster!),
@@ -112,14 +120,27 @@ export function runLive(
   }
 }
 
-function runPhases(run: Simulation, probe: LiveProbe | undefined): Recording {
+function describe({ scenario }: Setup, run: Simulation, remote: Remote): Recording {
+  run.boot();
+  if (run.cluster.stop !== undefined) return run.record();
+  const servers = describeServers(scenario, run.cluster, [...remote.servers.values()], watch);
+  const responses = run.describeResponses();
+  return { ...run.record(), healthy: { ...servers, responses } };
+}
+
+function runPhases(setup: Setup, run: Simulation, remote: Remote, probe: LiveProbe | undefined): Recording {
   run.boot();
   run.start();
   run.runPlan({ instruments: probe, listens: (node) => probe?.listens(node) ?? true });
   if (run.awaitsHeal) {
     run.heal();
     run.settleMembership();
-    run.probe({ isHosted: true });
+    const isCompared = !legacyOf(setup.format ?? latestFormat).undescribedHealth && !run.isExcused;
+    const servers = (): WatchedServer[] => [...remote.servers.values()];
+    const recovery = isCompared ? new Recovery(setup, run.cluster, servers) : undefined;
+    recovery?.awaitListeners();
+    const hasResponded = run.probe({ isHosted: true });
+    if (hasResponded) recovery?.awaitServers(servers().some(({ stability }) => stability.starts > 1) ? watch : undefined);
   }
   run.end();
   return run.record();

@@ -18,6 +18,8 @@ const flood = { lines: 5_000, times: 100, maxLength: 2_000 } as const;
 class ActivityCounter {
   hasThreads = false;
   usesUdp = false;
+  /** Whether a connection of a server has timed out sooner than on Linux, although the scenario does not ask for that. */
+  hasShortenedTimeout = false;
   readonly assertions = new AssertionTally();
   /** How often each test command has completed. */
   readonly commands = new Map<string, number>();

@@ -3,6 +3,7 @@
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { shortened } from "../../text/data.ts";
 import { type Crash, causeOf } from "./crash.ts";
+import { judgeExit } from "./exit-rule.ts";
 import { describeExit, type Exit, type LifeOfProcess, type ProcessHost } from "./process.ts";
 import { cannotStart, failedStart } from "./restart-invariant.ts";
 
@@ -46,42 +47,48 @@ const maxFailedStarts = 3;
 export const maxEarlyExits = 20;
 
 /**
- * The rules for Node.js roles and for clients, and for Linux servers up to format 5. Today those follow hosts/apps/lifetime/rule.ts.
- *
- * A crash of the first process is a violation, and so is an exit with an error before
- * any fault. A job is not restarted, such as a migration that exits with code 0 and has never listened. Any other process is.
- *
- * Go has no uncaught errors of the kind that a lost connection causes in JavaScript. So a panic is also a violation in a later process,
- * unless the program chose it before it listened, as one does that cannot reach its database, or after a disk error.
- *
- * While `isAppStarting` returns true, a process that gives up is restarted, as one must be that cannot yet join its cluster.
+ * Supervises Node.js roles and clients, and Linux servers up to format 5. Their failed calls are not followed, so an uncaught error after a
+ * restart may be due to a fault, and only a crash loop is a violation then. A job is not restarted, such as a migration that exits with code 0
+ * and has never listened. While `isAppStarting` returns true, a process that gives up is restarted, as one must be that cannot yet join its cluster.
  */
 export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
   let [failedStarts, earlyExits, damagedExits] = [0, 0, 0];
   return (ended, host) => {
-    const { code, crash, thrown } = ended;
+    const { code, crash, thrown, hasListened, wasTerminating } = ended;
     const { ctx } = host;
     ctx.fact(describeExit(ended));
     const hasGivenUp = code !== 0 && crash?.isAccidental !== true;
     if (hasGivenUp && ended.followsDiskError === true) return "restart";
     // A server that finds its files damaged may stop in any way. One that does so again and again is left down.
     if (ctx.isDamaged && code !== 0) return ++damagedExits < maxFailedStarts ? "restart" : "finished";
-    const standing = ctx.roster?.standingOf(host.id);
-    if (standing === "removed" && crash?.isAccidental !== true) return "finished";
-    if (isChanging(host) && (crash === undefined || (hasGivenUp && !ended.hasListened))) return "restart";
-    if (hasGivenUp && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits) return "restart";
-    if (crash === undefined && code !== 0) ctx.exitedWithError(code);
-    if (thrown !== undefined && host.isFirstStart) host.escaped(thrown);
-    if (thrown === undefined && crash !== undefined && (host.isFirstStart || ended.hasListened || crash.isAccidental === true))
-      reportCrash(ctx, crash);
-    if (ended.wasTerminating) return "restart";
-    if (code === 0 && crash === undefined && !ended.hasListened && !host.isClient) return "finished";
+    if (ctx.roster?.standingOf(host.id) === "removed" && crash?.isAccidental !== true) return "finished";
+    const isJoining = isChanging(host) && (crash === undefined || (hasGivenUp && !hasListened));
+    const awaitsPeer = isJoining || (hasGivenUp && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits);
+    const mayHaveUnseenError = !host.isFirstStart && (thrown !== undefined || !hasListened);
+    const isCalm = ctx.isCalm && crash === undefined;
+    if (code !== 0 && judgeExit(withoutCalls(ended), { isCalm, awaitsPeer, mayHaveUnseenError }).kind === "violation")
+      reportExit(host, ended);
+    if (awaitsPeer || wasTerminating) return "restart";
+    if (code === 0 && !hasListened && !host.isClient) return "finished";
     failedStarts = ended.uptimeMs < startingMs ? failedStarts + 1 : 0;
     const reason = crash?.message ?? ended.lastLine;
     if (reason !== undefined && failedStarts >= maxFailedStarts)
       ctx.fact(cannotStart, failedStart(failedStarts, reason, crash?.sourceLine));
     return "restart";
   };
+}
+
+/** What a host knows of an exit if it tells neither assertions from other crashes, nor which call has failed. */
+export function withoutCalls({ code, crash, followsDiskError }: Exit): Exit {
+  const diskError = followsDiskError === true ? "a disk error" : undefined;
+  return { code, crash: crash && { ...crash, isAssertion: false, isException: false }, diskError };
+}
+
+/** Ends the run with the violation that an exit is. */
+export function reportExit(host: ProcessHost, { code, crash, thrown }: Exit): void {
+  if (thrown !== undefined) host.escaped(thrown);
+  else if (crash !== undefined) reportCrash(host.ctx, crash);
+  else host.ctx.exitedWithError(code);
 }
 
 /** Whether a server may exit because it is no member any more, or because the members are not those that it was told to join. */

@@ -6,7 +6,7 @@ import { format } from "node:util";
 import type { AppProcess } from "../nodejs/app-process.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
 import { parameters } from "../nodejs/program.ts";
-import type { NodeRuntime } from "./simulated-node.ts";
+import { mayNodeExit, type NodeRuntime } from "./simulated-node.ts";
 import type { Wire } from "./wire.ts";
 
 interface Streams {
@@ -37,7 +37,8 @@ export function javaScriptNode(optionsNow: () => NodeMachineOptions): NodeRuntim
         return node;
       },
       onExit({ code, thrown }, isTerminating, host) {
-        if (isTerminating) return;
+        // The machine reports an error that is thrown after SIGTERM.
+        if (mayNodeExit({ code }, isTerminating)) return;
         if (thrown === undefined) wire.exited(code);
         else host.escaped(thrown);
       },

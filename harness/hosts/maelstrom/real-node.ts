@@ -5,7 +5,9 @@
 import type { Context, MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { ProcessNode } from "../live/nodes.ts";
+import type { ExitNews } from "../live/orders.ts";
 import type { Remote } from "../live/remote.ts";
+import { mayNodeExit } from "./simulated-node.ts";
 import { type Shared, Wire } from "./wire.ts";
 
 export class RealNode extends ProcessNode {
@@ -46,7 +48,10 @@ export class RealNode extends ProcessNode {
     this.wire.stopped();
   }
 
-  protected override quit(code: number): void {
-    this.wire.exited(code);
+  protected override judge({ code }: ExitNews, isTerminating: boolean): void {
+    if (!mayNodeExit({ code }, isTerminating)) this.wire.exited(code);
   }
+
+  /** A node that has exited by itself is not started again. */
+  protected override quit(): void {}
 }

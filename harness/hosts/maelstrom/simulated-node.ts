@@ -2,8 +2,10 @@
 
 import type { Context, MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import { judgeExit } from "../machine/exit-rule.ts";
 import { Machine, type MachineOptions } from "../machine/machine.ts";
-import type { Process } from "../machine/process.ts";
+import type { Exit, Process } from "../machine/process.ts";
+import { withoutCalls } from "../machine/supervisor.ts";
 import { type Shared, Wire } from "./wire.ts";
 
 /** How a language's process is connected to the wire. */
@@ -72,4 +74,9 @@ export class SimulatedNode<P extends Process> implements MachineNode {
   inspect(): unknown {
     return this.machine.inspect();
   }
+}
+
+/** A node must keep reading its input, so it may end only after SIGTERM or a disk error. */
+export function mayNodeExit(exit: Exit, isTerminating: boolean): boolean {
+  return judgeExit(withoutCalls(exit), { isCalm: false, mustKeepRunning: true, isTerminating }).kind !== "violation";
 }

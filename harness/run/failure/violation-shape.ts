@@ -18,7 +18,8 @@ const shapeKeys = 64;
 /** Under which key a campaign counts a failing run until it is shrunk. */
 export function shapeKey(violation: Violation): string {
   // A cause has no values, so there are few, and two of them must never share a key.
-  if (exitCause(violation) !== undefined) return `${kindOf(violation)}/${exitCause(violation)}`;
+  const causes = causesOf(violation);
+  if (causes.length > 0) return [kindOf(violation), ...causes, violation.cycle ?? []].flat().join("/");
   const shape = crashSite(violation) ?? violation.cycle ?? violationShape(violation);
   return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
 }
@@ -27,6 +28,24 @@ export function shapeKey(violation: Violation): string {
 export function exitCause({ code = "", data }: Violation): string | undefined {
   const cause = ["handler-threw", "error-exit", "cannot-start", ...assertionCodes].includes(code) ? data?.["cause"] : undefined;
   return typeof cause === "string" ? cause : undefined;
+}
+
+/** Begins the cause that says where a server hangs. Baselines store it. */
+const hangCause = "waits in ";
+
+/** The cause of an exit and the place of a hang, as far as a violation has them. */
+export function causesOf(violation: Violation): string[] {
+  const place = violation.waitsIn === undefined ? undefined : `${hangCause}${violation.waitsIn}`;
+  return [exitCause(violation), place].filter((cause) => cause !== undefined);
+}
+
+/** Whether a baseline's entry accepts these causes. One that names no cause, or no place of a hang, accepts any. */
+export function coversCause(known: readonly string[] | undefined, found: readonly string[] = []): boolean {
+  if (known === undefined) return true;
+  const isPlace = (cause: string): boolean => cause.startsWith(hangCause);
+  const compared = known.some(isPlace) ? found : found.filter((cause) => !isPlace(cause));
+  const countIn = (causes: readonly string[], cause: string): number => causes.filter((one) => one === cause).length;
+  return compared.every((cause) => countIn(known, cause) >= countIn(found, cause));
 }
 
 /**

@@ -8,9 +8,9 @@ import { ExecutableProcess } from "../../executables/process.ts";
 import type { SpawnedExit } from "../../executables/tasks/spawned.ts";
 import { remark } from "../../machine/activity.ts";
 import { causeOf } from "../../machine/crash.ts";
+import { judgeCommandExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { describeExit } from "../../machine/process.ts";
-import { judgeCommandExit } from "../lifetime/rule.ts";
 
 /** The timer by which a node learns of work that concerns commands. */
 export const commandTimer = "commands";

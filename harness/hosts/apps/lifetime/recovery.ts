@@ -1,174 +1,145 @@
-/** Waits after the heal until the servers of a run have recovered, and names one that does not. */
+/** Waits after the heal until the processes and ports of the servers match the description of the healthy system, and names one that does not. */
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
+import { describeGroup, type GroupHealth, recoveryLimitUs, shortfallsOf } from "../../../sim/model/health.ts";
 import { formatUs } from "../../../text/units.ts";
-import { slowRecoveryUs } from "../../../worlds/probes.ts";
-import type { Setup, System } from "../../../worlds/world.ts";
+import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
-import type { Machine } from "../../machine/machine.ts";
-import type { Process } from "../../machine/process.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
-import { unrecovered } from "./rule.ts";
-import { type LifeContext, ServerLife } from "./server-life.ts";
+import { ability, groupsOf, isPort, type Watch, type WatchedServer } from "./servers.ts";
+import { probationUs } from "./stability.ts";
 
-const watch = { maxUs: 30_000_000, minEvents: 300, shareOfEvents: 0.1 } as const;
+/** A server and an ability that it lacks. */
+interface Lack {
+  readonly server: WatchedServer;
+  readonly name: string;
+}
 
-export class Recovery implements LifeContext {
-  readonly checksStarts: boolean;
-  readonly isAppStarting: () => boolean;
+export class Recovery {
+  /** The server that was blamed. `isFailing`: it keeps exiting. `isDoubtful`: it lacks a port or a program that may end without any fault. */
+  blamed: { readonly id: NodeId; readonly isFailing: boolean; readonly isDoubtful: boolean } | undefined;
   private readonly setup: Setup;
   private readonly cluster: Cluster;
-  private readonly lives = new Map<NodeId, ServerLife>();
-  /** By role: how many servers listened at once before any fault had an effect. */
-  private readonly usualListeners = new Map<string, number>();
+  private readonly servers: () => readonly WatchedServer[];
   /** Servers that have not recovered, and are not waited for again. */
-  private readonly abandoned = new Set<ServerLife>();
+  private readonly abandoned = new Set<NodeId>();
 
-  constructor(setup: Setup, cluster: Cluster, isAppStarting: () => boolean) {
+  constructor(setup: Setup, cluster: Cluster, servers: () => readonly WatchedServer[]) {
     this.setup = setup;
     this.cluster = cluster;
-    this.isAppStarting = isAppStarting;
-    this.checksStarts = setup.invariants.some(({ name }) => name === starts.name);
-  }
-
-  /** Called for the machine of each server, also after a power cut. */
-  watch(machine: Machine): void {
-    const { workload, protocol } = this.setup;
-    const isTest = workload.runsToEnd === true && machine.ctx.role === protocol.roles[0]!.name;
-    const life = this.lives.get(machine.id) ?? new ServerLife(machine, this, isTest);
-    this.lives.set(machine.id, life);
-    life.machine = machine;
-    machine.life = life;
-  }
-
-  nowUs(): number {
-    return this.cluster.nowUs;
-  }
-
-  processOf(node: NodeId): Process | undefined {
-    return this.lives.get(node)?.machine.process;
-  }
-
-  isUnavailable(node: NodeId, peer: NodeId): boolean {
-    return this.cluster.isUnreachable(node, peer) || this.lives.get(peer)?.isRunning === false;
-  }
-
-  onListening({ machine: { ctx } }: ServerLife): void {
-    const isUndisturbed = this.isAppStarting() || this.cluster.firstEffectsUs.size === 0;
-    if (!isUndisturbed) return;
-    const listeners = this.serversOf(ctx.role).filter(({ isListening }) => isListening).length;
-    this.usualListeners.set(ctx.role, Math.max(listeners, this.usualListeners.get(ctx.role) ?? 0));
-  }
-
-  /** Whether a server has been restarted, and the scenario does not ask for a recovery that is faster than usual. */
-  get mayBeSlow(): boolean {
-    const { scenario, protocol } = this.setup;
-    const isStrict = scenario.settleUs < ((protocol as System).world?.settleUs ?? 0);
-    return !isStrict && [...this.lives.values()].some(({ starts }) => starts > 1);
+    this.servers = servers;
   }
 
   /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
   awaitListeners(): void {
-    this.awaitAll(() => this.unrecovered().filter(({ hasServed, isListening }) => hasServed && !isListening));
+    this.awaitMatch(isPort);
   }
 
-  /** After the final requests, which may have succeeded on other servers: runs until every server has outlived its start. */
-  awaitServers(): void {
-    this.watchRestarted();
-    this.awaitAll(() => this.unrecovered());
-    if (this.cluster.stop !== undefined) return;
-    for (const life of this.lives.values()) {
-      if (!life.hasServed || life.isListening || !this.mustRecover(life)) continue;
-      const { role } = life.machine.ctx;
-      remark(
-        "warning",
-        `a server of ${role} no longer listened at the end; it counts as a standby, since another had taken over`,
-      );
+  /** After the final requests, which may have succeeded on other servers. A server may die long after each start, so it is watched first. */
+  awaitServers(watch: Watch | undefined): void {
+    const { cluster } = this;
+    const lastEvent = cluster.events + (watch?.maxEvents ?? 0);
+    cluster.runWhile(cluster.nowUs + (watch?.forUs ?? 0), () => cluster.events < lastEvent);
+    this.awaitMatch(() => true);
+  }
+
+  private awaitMatch(isAwaited: (name: string) => boolean): void {
+    const { cluster } = this;
+    const fromUs = cluster.nowUs;
+    const limitUs = recoveryLimitUs(this.setup.scenario.settleUs, this.setup.healthy);
+    // Servers that replace their processes need not all be up at the same moment.
+    const seen = new Map<WatchedServer, Set<string>>();
+    const lacks = (): Lack[] => this.findLacks(seen).filter(({ name }) => isAwaited(name));
+    cluster.runWhile(fromUs + limitUs, () => lacks().length > 0);
+    // A process that has begun in time may complete its probation.
+    const isOnProbation = ({ server, name }: Lack): boolean =>
+      name === ability.running && server.hasProcess && (server.stability.failures.at(-1)?.atUs ?? 0) <= fromUs + limitUs;
+    cluster.runWhile(cluster.nowUs + probationUs.max, () => lacks().length > 0 && lacks().every(isOnProbation));
+    while (cluster.stop === undefined) {
+      const [first] = lacks().sort((a, b) => suspicionOf(b, fromUs) - suspicionOf(a, fromUs));
+      if (first === undefined) return;
+      this.blame(first, fromUs, limitUs);
     }
   }
 
-  /** A server may die seconds after each start. Watching costs little while the cluster is quiet, so it is limited by events. */
-  private watchRestarted(): void {
-    const { cluster } = this;
-    if (![...this.lives.values()].some(({ starts, machine }) => starts > 1 && machine.executable !== undefined)) return;
-    const maxEvents = cluster.events + Math.max(watch.minEvents, cluster.events * watch.shareOfEvents);
-    cluster.runWhile(cluster.nowUs + watch.maxUs, () => cluster.events < maxEvents);
-  }
-
-  private awaitAll(pending: () => readonly ServerLife[]): void {
-    const { cluster } = this;
-    const limitUs = Math.max(slowRecoveryUs, this.setup.scenario.settleUs);
-    // Servers that recycle their processes need not all be up at the same moment.
-    let waiting = pending();
-    cluster.runWhile(cluster.nowUs + limitUs, () => {
-      waiting = pending().filter((life) => waiting.includes(life));
-      return waiting.length > 0;
+  private findLacks(seen: Map<WatchedServer, Set<string>>): Lack[] {
+    return [...groupsOf(this.setup.scenario, this.servers())].flatMap(([group, all]) => {
+      const present = all.filter((server) => this.mustRecover(server.id));
+      const abilities = present.map((server) => {
+        const own = new Set([...(seen.get(server) ?? []), ...server.abilities()]);
+        seen.set(server, own);
+        const isRunning = server.isFinished || server.stability.isStable(this.cluster.nowUs);
+        return isRunning ? new Set([...own, ability.running]) : own;
+      });
+      return shortfallsOf(this.requirementsOf(group, all), abilities).flatMap((name) =>
+        present.flatMap((server, i) => (abilities[i]!.has(name) || server.isFinished ? [] : { server, name })),
+      );
     });
-    // One that keeps failing is more likely the cause than those that wait for it.
-    for (const life of waiting.toSorted((a, b) => suspicionOf(b) - suspicionOf(a)))
-      if (cluster.stop === undefined) this.blame(life, limitUs);
   }
 
-  private blame(life: ServerLife, waitedUs: number): void {
-    const { id, failures, machine } = life;
-    this.abandoned.add(life);
-    const recentUs = this.cluster.nowUs - waitedUs / 2;
-    const repeated = life.isRunning ? undefined : life.repeatedFailureSince(recentUs);
-    // Without a request, a server that exits when it is idle looks the same as one that cannot work.
-    if (!life.isRunning && life.recycledUs > recentUs && repeated === undefined) {
-      const advice = "that is correct only if it exits when it is idle";
-      remark("warning", `a server of ${machine.ctx.role} kept exiting soon after it began to listen; ${advice}`);
+  /** The part of the description that applies to this run. */
+  private requirementsOf(group: string, servers: readonly WatchedServer[]): GroupHealth {
+    const { healthy, scenario } = this.setup;
+    const { size, counts } = healthy?.groups[group] ?? describeGroup(servers.map(usualAbilities));
+    const applies = (name: string): boolean => {
+      if (name === ability.running || servers.some(({ clientPort }) => clientPort === name)) return true;
+      // Another version may have other ports and programs, and a port that this run has never seen was chosen at random.
+      return scenario.old === undefined && (!isPort(name) || servers.some(({ openedPorts }) => openedPorts.has(name)));
+    };
+    return { size, counts: Object.fromEntries(Object.entries(counts).filter(([name]) => applies(name))) };
+  }
+
+  private mustRecover(id: NodeId): boolean {
+    const { cluster } = this;
+    const isMember = (cluster.operator?.standingOf(id) ?? "member") === "member";
+    return isMember && !cluster.isGone(id) && !cluster.damagedServers.has(id) && !this.abandoned.has(id);
+  }
+
+  private blame({ server, name }: Lack, fromUs: number, waitedUs: number): void {
+    const { id, role, stability } = server;
+    this.abandoned.add(id);
+    const failures = stability.failures.filter(({ atUs }) => atUs >= fromUs);
+    const subject = `a server of ${role} did not recover`;
+    if (failures.some(({ exit }) => exit.peerError !== undefined && !this.mustRecover(exit.peerError.peer))) {
+      remark("warning", `${subject}, because it needs a peer that stays away`);
       return;
     }
-    const failed = repeated ?? failures?.last;
-    const peer = this.lives.get(failed?.peerError?.peer ?? "");
-    const subject = `a server of ${machine.ctx.role} did not recover`;
-    if (peer !== undefined && !this.mustRecover(peer)) remark("warning", `${subject}, because it needs a peer that stays away`);
-    else if (!this.checksStarts) remark("warning", `${subject}, which passes only because \`check\` lacks \`starts\``);
-    else if (failed !== undefined && !life.isRunning)
-      this.cluster.stateFact(id, cannotRecover, failedRecovery(failed, failures?.count ?? 1, repeated !== undefined));
-    else this.cluster.stateFact(id, cannotRecover, notListening(life, waitedUs));
-  }
-
-  private unrecovered(): ServerLife[] {
-    return this.setup.protocol.roles.flatMap(({ name }) => {
-      const usual = this.usualListeners.get(name) ?? 0;
-      // Without standbys at the start, the spares that have joined since must listen too.
-      const hasStandbys = usual < this.setup.scenario.servers.filter(({ role, spare }) => role === name && spare !== true).length;
-      const servers = this.serversOf(name).filter((life) => this.mustRecover(life));
-      return unrecovered(servers, hasStandbys ? usual : servers.length);
-    });
-  }
-
-  private serversOf(role: string): ServerLife[] {
-    return [...this.lives.values()].filter(({ machine }) => machine.ctx.role === role);
-  }
-
-  private mustRecover(life: ServerLife): boolean {
-    const { cluster } = this;
-    const { id } = life;
-    if (life.machine.isDone) return false;
-    const isMember = (cluster.operator?.standingOf(id) ?? "member") === "member";
-    return isMember && !life.isTest && !cluster.isGone(id) && !cluster.damagedServers.has(id) && !this.abandoned.has(life);
+    if (!this.setup.invariants.some((invariant) => invariant.name === starts.name)) {
+      remark("warning", `${subject}, which passes only because \`check\` lacks \`starts\``);
+      return;
+    }
+    const last = failures.at(-1);
+    const isFailing = last !== undefined && (!stability.isStable(this.cluster.nowUs) || last.atUs > fromUs + waitedUs / 2);
+    this.blamed = { id, isFailing, isDoubtful: !isFailing && name !== ability.running && name !== server.clientPort };
+    const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, name, waitedUs);
+    this.cluster.stateFact(id, cannotRecover, failure);
   }
 }
 
-function suspicionOf({ failures }: ServerLife): number {
-  if (failures === undefined) return 1;
-  return failures.last.peerError === undefined ? 2 : 0;
+/** Without a description, a server must keep running, and listen for clients if it has. */
+function usualAbilities({ clientPort, openedPorts }: WatchedServer): Set<string> {
+  return new Set(clientPort !== undefined && openedPorts.has(clientPort) ? [ability.running, clientPort] : [ability.running]);
 }
 
-function notListening({ machine, lastLine }: ServerLife, waitedUs: number): RecoveryFailure {
-  const port = machine.executable?.port;
-  const { ports } = machine.tcp;
+/** A server that keeps failing by itself is more likely the cause than one that waits for it, or than one that never had this port. */
+function suspicionOf({ server, name }: Lack, fromUs: number): number {
+  const last = server.stability.failures.at(-1);
+  if (last !== undefined && last.atUs >= fromUs) return last.exit.peerError === undefined ? 5 : 1;
+  if (isPort(name) && !server.openedPorts.has(name)) return 0;
+  return 2 + Number(server.stability.starts > 1) + Number(name === server.clientPort);
+}
+
+function missing(server: WatchedServer, name: string, waitedUs: number): RecoveryFailure {
+  const { role, lastLine, hasProcess } = server;
+  const ports = server.abilities().flatMap((one) => /port (\d+)$/.exec(one)?.[1] ?? []);
   const running = ports.length === 0 ? "is running" : `listens on ${ports.join(" and ")}`;
-  const state = `its process ${machine.process === undefined ? "has ended" : running}`;
-  const error = `does not listen ${port === undefined ? "on any port" : `on port ${port}`}`;
+  const error = `does not ${name}`;
   const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
+  const state = `its process ${hasProcess ? running : "has ended"}${quote}`;
   return recoveryFailure(error, {
-    sentence: `does not serve again: ${formatUs(waitedUs)} after the faults have ended, it still ${error}; ${state}${quote}`,
-    cause: `${machine.ctx.role} ${withoutValues(error)}`,
+    sentence: `does not serve again: ${formatUs(waitedUs)} after the faults have ended, it still ${error}, as it does without faults; ${state}`,
+    cause: `${role} ${withoutValues(error)}`,
   });
 }

@@ -1,9 +1,9 @@
 /** Follows the processes of one node through a run, across power cuts, and acts on the verdict on each exit. */
 
 import type { NodeId } from "../../../protocol.ts";
-import { parseLogLine } from "../../../text/log-lines.ts";
-import { remark } from "../../machine/activity.ts";
-import { causeOf, silentExit, withoutValues } from "../../machine/crash.ts";
+import type { Cluster } from "../../../sim/index.ts";
+import { causeOf } from "../../machine/crash.ts";
+import { type Circumstances, countExit, type ExitVerdict, judgeExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { describeExit, type Exit, type Process } from "../../machine/process.ts";
 import { cannotRecover, failedRecovery } from "../../machine/restart-invariant.ts";
@@ -15,25 +15,27 @@ import {
   maxEarlyExits,
   reportCrash,
 } from "../../machine/supervisor.ts";
-import { type Circumstances, type ExitVerdict, judgeExit, type ServerState } from "./rule.ts";
+import { ability, type WatchedServer } from "./servers.ts";
+import { probationUs, Stability } from "./stability.ts";
 
-/** A restarted process counts as running after this long, or after twice the uptime of one that has failed, in µs. */
-const probationUs = { min: 500_000, max: 60_000_000 } as const;
 /** From the third failure in a row, the wait for a restart doubles, up to this factor. It keeps a crash loop cheap to simulate. */
 const maxBackoff = 32;
+/** How often a server is restarted without that wait after the heal, if it may need a peer that is failing too. */
+const maxPromptRestarts = 30;
 
 /** What a node needs to know about its run. */
 export interface LifeContext {
-  nowUs(): number;
+  readonly cluster: Cluster;
+  readonly all: readonly ServerLife[];
   isAppStarting(): boolean;
   /** Whether the scenario checks the invariant `starts`. */
   readonly checksStarts: boolean;
   processOf(node: NodeId): Process | undefined;
   isUnavailable(node: NodeId, peer: NodeId): boolean;
-  onListening(life: ServerLife): void;
+  readonly onListening: ((life: ServerLife) => void) | undefined;
 }
 
-export class ServerLife implements Life, ServerState {
+export class ServerLife implements Life, WatchedServer {
   readonly id: NodeId;
   /** Replaced after each power cut. */
   machine: Machine;
@@ -41,15 +43,17 @@ export class ServerLife implements Life, ServerState {
   hasStoppedAsExpected = false;
   /** How its latest processes have ended, if they failed in a row. */
   failures: { readonly count: number; readonly last: EndedProcess } | undefined;
-  /** Its last two failed processes, the latest first, even if others have succeeded in between. */
-  private lastFailures: readonly { readonly atUs: number; readonly ended: EndedProcess }[] = [];
+  readonly role: string;
+  readonly stability = new Stability();
+  readonly openedPorts = new Set<string>();
   /** When a process that had listened last exited with code 0, or with a code that its role expects. */
   recycledUs = Number.NEGATIVE_INFINITY;
   /** What the running process has printed last. */
   lastLine: string | undefined;
   private readonly run: LifeContext;
   readonly isTest: boolean;
-  starts = 0;
+  private portCount = 0;
+  private promptRestarts = 0;
   private startedUs = 0;
   private earlyExits = 0;
   private hasContactedPeer = false;
@@ -58,9 +62,42 @@ export class ServerLife implements Life, ServerState {
   /** `isTest`: see `Circumstances`. */
   constructor(machine: Machine, run: LifeContext, isTest: boolean) {
     this.id = machine.id;
+    this.role = machine.ctx.role;
     this.machine = machine;
     this.run = run;
     this.isTest = isTest;
+  }
+
+  get isFinished(): boolean {
+    return this.isTest || this.machine.isDone || this.machine.isFinished;
+  }
+
+  get hasProcess(): boolean {
+    return this.machine.process !== undefined;
+  }
+
+  get clientPort(): string | undefined {
+    const port = this.machine.executable?.port;
+    return port === undefined ? undefined : ability.port(port, !this.openedPorts.has(ability.port(port)) && this.hasUdp(port));
+  }
+
+  abilities(): string[] {
+    const programs = this.machine.process?.programs?.() ?? [];
+    const nthOf = (name: string, i: number): number => programs.slice(0, i + 1).filter((other) => other === name).length;
+    return [...this.ports(), ...programs.map((name, i) => ability.program(name, nthOf(name, i)))];
+  }
+
+  /** A port that the kernel has chosen is another one after each start. */
+  private ports(): string[] {
+    const { tcp, udp, hasOnlyTestPorts } = this.machine;
+    if (hasOnlyTestPorts) return [];
+    const isFixed = (port: number): boolean => !tcp.chosenPorts.has(port);
+    const udpPorts = udp.ports.filter(isFixed).map((port) => ability.port(port, true));
+    return [...tcp.ports.filter(isFixed).map((port) => ability.port(port)), ...udpPorts];
+  }
+
+  private hasUdp(port: number): boolean {
+    return this.openedPorts.has(ability.port(port, true));
   }
 
   get isListening(): boolean {
@@ -69,12 +106,14 @@ export class ServerLife implements Life, ServerState {
 
   get isRunning(): boolean {
     if (this.machine.process === undefined) return this.machine.isFinished;
-    return this.starts === 1 || this.hasPassedProbation;
+    return this.stability.starts === 1 || this.hasPassedProbation;
   }
 
   private get hasPassedProbation(): boolean {
     const failedAfterUs = 1_000 * (this.failures?.last.uptimeMs ?? 0);
-    return this.run.nowUs() - this.startedUs >= Math.min(probationUs.max, Math.max(probationUs.min, 2 * failedAfterUs));
+    return (
+      this.run.cluster.nowUs - this.startedUs >= Math.min(probationUs.afterFault, Math.max(probationUs.min, 2 * failedAfterUs))
+    );
   }
 
   /** Servers that wait for each other must be up at the same time, so those are restarted without further delay. */
@@ -83,13 +122,14 @@ export class ServerLife implements Life, ServerState {
     if (failures === undefined || this.machine.executable === undefined) return 1;
     if (this.run.isAppStarting() && (this.hasContactedPeer || failures.last.hasListened)) return 1;
     if (this.hasStoppedAsExpected || failures.last.peerError !== undefined || failures.last.diskError !== undefined) return 1;
+    if (this.mayNeedFailingPeer) return 1;
     return Math.min(maxBackoff, 2 ** Math.max(0, failures.count - 2));
   }
 
-  /** Its latest failed process, if more than one has failed after this virtual time, in µs. */
-  repeatedFailureSince(sinceUs: number): EndedProcess | undefined {
-    const [last, previous] = this.lastFailures;
-    return previous !== undefined && previous.atUs > sinceUs ? last!.ended : undefined;
+  private get mayNeedFailingPeer(): boolean {
+    if (this.machine.ctx.legacy.undescribedHealth || !this.run.cluster.healed) return false;
+    if (!this.hasContactedPeer || this.promptRestarts >= maxPromptRestarts) return false;
+    return this.run.all.some((other) => other !== this && other.failures !== undefined);
   }
 
   processOf(node: NodeId): Process | undefined {
@@ -101,8 +141,9 @@ export class ServerLife implements Life, ServerState {
   }
 
   onStart(): void {
-    this.starts++;
-    this.startedUs = this.run.nowUs();
+    this.stability.onStart(this.run.cluster.nowUs);
+    if (this.run.cluster.healed) this.promptRestarts++;
+    this.startedUs = this.run.cluster.nowUs;
     this.hasContactedPeer = false;
     this.isStartPending = true;
     this.lastLine = undefined;
@@ -113,11 +154,14 @@ export class ServerLife implements Life, ServerState {
   }
 
   onIdle(): void {
+    const portCount = this.machine.tcp.listenerCount + this.machine.udp.open;
+    if (portCount !== this.portCount) for (const port of this.ports()) this.openedPorts.add(port);
+    this.portCount = portCount;
     if (this.isStartPending && this.isListening) {
       this.isStartPending = false;
       this.hasServed = true;
       this.hasStoppedAsExpected = false;
-      this.run.onListening(this);
+      this.run.onListening?.(this);
     }
     if (this.failures !== undefined && (this.isListening || !this.hasServed) && this.isRunning) this.failures = undefined;
   }
@@ -129,7 +173,7 @@ export class ServerLife implements Life, ServerState {
       this.circumstances({ ...exit, wasTerminating: false, hasListened: this.machine.process?.hasListened === true }),
     );
     if (verdict.kind === "violation") reportCrash(ctx, exit.crash!, `${name}, a child process on ${this.id},`);
-    else count(`${name}, a child process of ${ctx.role},`, exit, verdict);
+    else countExit(`${name}, a child process of ${ctx.role},`, exit, verdict);
   }
 
   onExit(ended: EndedProcess): AfterExit | undefined {
@@ -144,11 +188,13 @@ export class ServerLife implements Life, ServerState {
     const isRecycled = !this.isStartPending && (verdict === undefined || this.hasStoppedAsExpected);
     this.failures = isPlanned || isRecycled ? undefined : { count: (this.failures?.count ?? 0) + 1, last: ended };
     const hasCrashed = !isPlanned && ended.crash !== undefined;
-    if (this.failures !== undefined || hasCrashed)
-      this.lastFailures = [{ atUs: this.run.nowUs(), ended }, ...this.lastFailures.slice(0, 1)];
-    else if (!isPlanned) this.recycledUs = this.run.nowUs();
+    const { nowUs, healed } = this.run.cluster;
+    const failureKind = this.hasStoppedAsExpected && !hasCrashed ? "expected" : "failure";
+    const kind = this.failures !== undefined || hasCrashed ? failureKind : "orderly";
+    this.stability.onExit(nowUs, ended, kind, healed);
+    if (kind === "orderly" && !isPlanned) this.recycledUs = nowUs;
     if (executable === undefined) {
-      if (!isClean && !ended.wasTerminating) count(ctx.role, ended, undefined);
+      if (!isClean && !ended.wasTerminating) countExit(ctx.role, ended, undefined);
       return undefined;
     }
 
@@ -157,7 +203,7 @@ export class ServerLife implements Life, ServerState {
     if (this.run.isAppStarting()) this.earlyExits += this.backoff;
     if (this.isTest) return this.endTest(ended, verdict);
     if (verdict?.kind === "violation") this.report(ended, node);
-    else if (!isPlanned || ended.crash !== undefined) count(ctx.role, ended, verdict);
+    else if (!isPlanned || ended.crash !== undefined) countExit(ctx.role, ended, verdict);
     if (node.isRemoved) return "finished";
     return isPlanned && !isChanging(this.machine) ? "finished" : "restart";
   }
@@ -166,7 +212,7 @@ export class ServerLife implements Life, ServerState {
   private endTest(ended: EndedProcess, verdict: ExitVerdict | undefined): AfterExit {
     const { ctx } = this.machine;
     const isInterrupted = verdict?.kind === "legitimate" && (ended.diskError !== undefined || ended.wasTerminating);
-    if (isInterrupted) count(ctx.role, ended, verdict);
+    if (isInterrupted) countExit(ctx.role, ended, verdict);
     else if (verdict?.kind === "violation" && ended.crash !== undefined) reportCrash(ctx, ended.crash);
     return isInterrupted ? "restart" : "finished";
   }
@@ -178,7 +224,7 @@ export class ServerLife implements Life, ServerState {
     const isRestarting = !hasListened && !this.machine.isFirstStart && !ctx.isCalm;
     const missesPeer = peerError !== undefined || ctx.servers.some((peer) => peer !== this.id && this.isUnavailable(peer));
     return {
-      expectedExits: executable?.expectedExits ?? [],
+      expectedExits: executable?.expectedExits,
       isCalm: ctx.isCalm,
       isJoining,
       awaitsPeer: this.hasContactedPeer && (isAppStarting || (isRestarting && (missesPeer || isJoining))),
@@ -197,18 +243,5 @@ export class ServerLife implements Life, ServerState {
     if (crash === undefined) ctx.exitedWithError(ended.code, causeOf(ended));
     else if (isFailedRestart && this.run.checksStarts) ctx.fact(cannotRecover, failedRecovery(ended, 1));
     else reportCrash(ctx, crash);
-  }
-}
-
-/** Adds an exit to those that reports list. */
-function count(who: string, { code, crash, lastLine }: Exit, verdict: ExitVerdict | undefined): void {
-  const how = crash === undefined ? `exited with code ${code}` : `died of ${withoutValues(crash.message)}`;
-  const printed = crash === undefined ? lastLine : crash.printed;
-  const quote = printed === undefined || printed === silentExit(code) ? "" : ` (${withoutValues(parseLogLine(printed).text)})`;
-  if (verdict === undefined) remark("exit", `${who} ${how}${quote}`);
-  else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
-  else {
-    const advice = "if that is intended, add it to the role's `expectedExits`";
-    remark("exit", `${who} ${how} for no reason that its system calls show${quote}`, 1, advice);
   }
 }

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { NodeNews } from "../orders.ts";
+import type { ExpectedExitData, NodeNews } from "../orders.ts";
 import { signal, signalFamily } from "./family.ts";
 
 /** How a process is started. */
@@ -22,6 +22,7 @@ export interface Launch {
   readonly stopSignal?: "SIGINT" | undefined;
   /** What it gets at the end of the run, a moment before SIGKILL, so that it frees what outlasts a process. */
   readonly farewell?: NodeJS.Signals | undefined;
+  readonly expectedExits?: readonly ExpectedExitData[] | undefined;
 }
 
 /** A process that prints more is not recorded further, and a longer line is cut, so that one in a loop cannot fill the memory. */
@@ -57,7 +58,7 @@ export class Child {
 
   /** Settles when the process has ended. */
   start(): Promise<void> {
-    const { command, cwd, env, messageChannel, owner } = this.launch;
+    const { command, cwd, env, messageChannel, owner, expectedExits } = this.launch;
     const child = spawn(command[0]!, command.slice(1), {
       cwd,
       env,
@@ -100,7 +101,7 @@ export class Child {
       this.running = undefined;
       if (running.isKilled) return;
       this.code = code;
-      this.tell({ kind: "exit", node: this.id, code, isDone: false });
+      this.tell({ kind: "exit", node: this.id, code, signal: child.signalCode ?? undefined, isDone: false, expectedExits });
     });
     const running = { process: child, ended, isKilled: false };
     this.running = running;

@@ -6,7 +6,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { formatUs } from "../../../text/units.ts";
-import { remark } from "../activity.ts";
+import { activity, remark } from "../activity.ts";
 import { defaultTimeoutMs, type TrafficWatcher } from "./tcp.ts";
 
 /** A program whose socket options give a shorter timeout than this has taken care of a silent peer. */
@@ -41,6 +41,7 @@ export class StallWatcher implements TrafficWatcher {
 
   onTimeout(peer: NodeId, linuxTimeoutMs: number): void {
     const { ctx, waitingSinceMs } = this;
+    if (activity !== undefined && linuxTimeoutMs > defaultTimeoutMs) activity.hasShortenedTimeout = true;
     if (linuxTimeoutMs < minLinuxTimeoutMs || !ctx.isGone(peer)) return;
     if (waitingSinceMs === undefined || ctx.elapsed() - waitingSinceMs < minStallMs) return;
     this.warning ??=

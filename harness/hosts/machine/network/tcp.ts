@@ -46,6 +46,8 @@ export class TcpStack implements Stack {
   /** False in earlier formats, in which ports grow past 65535. */
   reusesPorts = true;
   watcher: TrafficWatcher | undefined;
+  /** The ports that the kernel has chosen, since no program asked for a particular one. */
+  readonly chosenPorts = new Set<number>();
   private readonly network: Network;
   private readonly listeners = new Map<number | string, Acceptor>();
   private readonly connections = new Map<string, Connection>();
@@ -87,7 +89,9 @@ export class TcpStack implements Stack {
       }
       const port = this.nextPort++;
       const isInUse = isBound?.(port) === true || (this.hasUsedAllPorts && (this.outgoing.has(port) || this.listeners.has(port)));
-      if (!isInUse || tries === ephemeralPortCount) return port;
+      if (isInUse && tries < ephemeralPortCount) continue;
+      this.chosenPorts.add(port);
+      return port;
     }
   }
 
@@ -101,6 +105,10 @@ export class TcpStack implements Stack {
   /** The ports on which the process listens, in the order in which it began to. */
   get ports(): number[] {
     return [...this.listeners.keys()].filter((port) => typeof port === "number");
+  }
+
+  get listenerCount(): number {
+    return this.listeners.size;
   }
 
   listens(port: number): boolean {

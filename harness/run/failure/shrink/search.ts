@@ -44,10 +44,10 @@ const tries = 3;
 /** The steps of shrinking need neither source lines nor states. */
 const bareTrace = { trace: true, sites: false, states: false, reuses: "run" } as const;
 
-/** Two violations of the same kind: the same family, check and cause of an exit. Of alerts, also the same error of the same alert. */
+/** Two violations of the same kind: the same family, check, cause of an exit and place of a hang. Of alerts, also the same error of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
   if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
-  if (exitCause(a) !== exitCause(b)) return false;
+  if (exitCause(a) !== exitCause(b) || (a.waitsIn ?? b.waitsIn) !== (b.waitsIn ?? a.waitsIn)) return false;
   if (a.check === upgradeCheck) return a.code === b.code && a.data?.["field"] === b.data?.["field"];
   return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
 }

@@ -41,6 +41,7 @@ function placeOf(
   const moved = own.map(([name, value]) => [name, value === undefined ? value : movePaths(String(value), folder.path)]);
   return {
     cwd: join(folder.path, entry.directory),
+    expectedExits: fields.expectedExits?.map((one) => (typeof one === "number" ? one : { source: one.source, flags: one.flags })),
     env: { ...launches.plainEnv(node.id, folder.path), HOME: folder.data, ...preset, ...Object.fromEntries(moved) },
   };
 }

@@ -1,28 +1,33 @@
 /**
- * The rule for the life of a server's process.
- *
- * A crash is a violation, in any process and at any time, unless the program chose to stop on an error that a fault gave it. Every other
- * exit is counted, and the server is started again. After the heal, every server must run again, and listen if it did before.
+ * The rule for every exit of a process, on every host. A crash is a violation, in any process and at any time, unless the program chose to
+ * stop on an error that a fault gave it. Every other exit is counted, and the process is started again.
  */
 
-import type { ExpectedExit } from "../../common/define.ts";
-import { type Exit, unmaskedTextsOf } from "../../machine/process.ts";
+import { parseLogLine } from "../../text/log-lines.ts";
+import type { ExpectedExit } from "../common/define.ts";
+import { remark } from "./activity.ts";
+import { silentExit, withoutValues } from "./crash.ts";
+import { type Exit, unmaskedTextsOf } from "./process.ts";
 
-/** What is known about a node when one of its processes ends. */
+/** What is known about a node when one of its processes ends. A host leaves out what does not apply to it. */
 export interface Circumstances {
-  readonly expectedExits: readonly ExpectedExit[];
+  readonly expectedExits?: readonly ExpectedExit[] | undefined;
   /** Whether no fault has begun. */
   readonly isCalm: boolean;
   /** Whether it may find its peers unavailable without any fault, because the app or its own membership is not ready. */
-  readonly isJoining: boolean;
-  /** Whether the process is still starting, and has contacted a peer while some were unavailable. */
-  readonly awaitsPeer: boolean;
-  readonly isDamaged: boolean;
-  readonly isRemoved: boolean;
+  readonly isJoining?: boolean;
+  /** Whether the process is still starting, and may have found a peer unavailable. */
+  readonly awaitsPeer?: boolean;
+  readonly isDamaged?: boolean;
+  readonly isRemoved?: boolean;
   /** Whether it has got SIGTERM. */
-  readonly isTerminating: boolean;
+  readonly isTerminating?: boolean;
   /** Whether it is a program that checks itself, under the workload `exit-status`. */
-  readonly isTest: boolean;
+  readonly isTest?: boolean;
+  /** Whether a fault may have given the process an error, and the host cannot see which calls have failed. */
+  readonly mayHaveUnseenError?: boolean;
+  /** Whether its protocol forbids it to exit, as that of a Maelstrom node does. */
+  readonly mustKeepRunning?: boolean;
 }
 
 /** `why` continues the description of the exit, as in "after fsync failed with EIO". */
@@ -36,7 +41,7 @@ const legitimate = (why: string): ExitVerdict => ({ kind: "legitimate", why });
 export function judgeExit(exit: Exit, node: Circumstances): ExitVerdict {
   const { crash, diskError, peerError } = exit;
   if (crash?.isAssertion === true && node.isTest) return { kind: "violation" };
-  if (node.expectedExits.some((expected) => matches(expected, exit)))
+  if (node.expectedExits?.some((expected) => matches(expected, exit)))
     return { kind: "legitimate", why: "as its role expects", isDeclared: true };
   if (node.isDamaged) return legitimate("after its files were damaged");
   if (crash?.isAccidental === true) return { kind: "violation" };
@@ -49,7 +54,8 @@ export function judgeExit(exit: Exit, node: Circumstances): ExitVerdict {
   if (node.isTerminating && (crash === undefined || crash.isException === true)) return legitimate("after SIGTERM");
   if (node.awaitsPeer || (node.isJoining && crash === undefined)) return legitimate("while it was starting");
   // A server may fence itself when its lease has expired, and no failed call shows that.
-  return { kind: crash !== undefined || node.isCalm ? "violation" : "unexplained" };
+  const isViolation = node.isCalm || node.mustKeepRunning === true || (crash !== undefined && node.mayHaveUnseenError !== true);
+  return { kind: isViolation ? "violation" : "unexplained" };
 }
 
 /** Judges a test command in the same way. Its exit code is its verdict, so an unreachable peer excuses nothing. */
@@ -57,7 +63,7 @@ export function judgeCommandExit(
   exit: Exit,
   node: Pick<Circumstances, "expectedExits" | "isDamaged" | "isTerminating">,
 ): ExitVerdict {
-  return judgeExit(exit, { ...node, isCalm: true, isTest: true, isJoining: false, awaitsPeer: false, isRemoved: false });
+  return judgeExit(exit, { ...node, isCalm: true, isTest: true });
 }
 
 function matches(expected: ExpectedExit, exit: Exit): boolean {
@@ -65,27 +71,15 @@ function matches(expected: ExpectedExit, exit: Exit): boolean {
   return unmaskedTextsOf(exit).some((text) => text.search(expected) >= 0);
 }
 
-/** A server after the heal. Those that are gone, removed or damaged have no state. */
-export interface ServerState {
-  /** Whether its process has outlived its start, or has done its work for good. */
-  readonly isRunning: boolean;
-  readonly isListening: boolean;
-  /** Whether it has listened at any time of the run. */
-  readonly hasServed: boolean;
-  /** Whether it has not listened since an exit that its role expects. */
-  readonly hasStoppedAsExpected?: boolean;
-}
-
-/**
- * The servers of one role that have not recovered. `usualListeners`: how many listened at once before the faults. If that many do so again,
- * another server has taken over, and one that runs without listening, or exits as its role expects, is a standby.
- */
-export function unrecovered<Server extends ServerState>(servers: readonly Server[], usualListeners: number): Server[] {
-  const listeners = servers.filter(({ isListening }) => isListening).length;
-  const lacksListeners = listeners < Math.max(1, usualListeners);
-  const mustAllListen = usualListeners >= servers.length;
-  return servers.filter(({ isRunning, isListening, hasServed, hasStoppedAsExpected }) => {
-    if (!isListening && lacksListeners && (hasServed || mustAllListen)) return true;
-    return !isRunning && hasStoppedAsExpected !== true;
-  });
+/** Adds an exit to those that reports list. */
+export function countExit(who: string, { code, crash, lastLine }: Exit, verdict: ExitVerdict | undefined): void {
+  const how = crash === undefined ? `exited with code ${code}` : `died of ${withoutValues(crash.message)}`;
+  const printed = crash === undefined ? lastLine : crash.printed;
+  const quote = printed === undefined || printed === silentExit(code) ? "" : ` (${withoutValues(parseLogLine(printed).text)})`;
+  if (verdict === undefined) remark("exit", `${who} ${how}${quote}`);
+  else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
+  else {
+    const advice = "if that is intended, add it to the role's `expectedExits`";
+    remark("exit", `${who} ${how} for no reason that its system calls show${quote}`, 1, advice);
+  }
 }

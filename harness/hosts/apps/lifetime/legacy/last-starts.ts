@@ -3,10 +3,10 @@
  * before the invariant `starts` could tell that a server cannot start.
  */
 
-import type { NodeId } from "../../../protocol.ts";
-import type { Cluster } from "../../../sim/index.ts";
-import { startingMs } from "../../machine/supervisor.ts";
-import type { Restarts } from "./restarts.ts";
+import type { NodeId } from "../../../../protocol.ts";
+import type { Cluster } from "../../../../sim/index.ts";
+import { startingMs } from "../../../machine/supervisor.ts";
+import type { Restarts } from "../../startup/restarts.ts";
 
 /** Enough for three failed starts and the delays between them, whatever the scenario's `settle` is. */
 const maxWaitUs = 4_000_000;

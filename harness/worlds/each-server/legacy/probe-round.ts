@@ -1,30 +1,23 @@
-/** Sends the same operations to each server of an app in turn, so that one which hangs or has diverged cannot hide behind the others. */
+/** The probes of each server in format 6, which judges a server by what the run itself has shown. */
 
-import type { Settled } from "../../check/checkers/recording.ts";
-import type { NodeId } from "../../protocol.ts";
-import type { ClientOperation, Cluster } from "../../sim/index.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
-import { isMaintenance } from "../../workloads/servers/maintenance.ts";
-import type { Op } from "../../workloads/workload.ts";
-import type { Setup } from "../world.ts";
+import type { Settled } from "../../../check/checkers/recording.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { ClientOperation, Cluster } from "../../../sim/index.ts";
+import type { Remark } from "../../../sim/model/remarks.ts";
+import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
+import type { Op } from "../../../workloads/workload.ts";
+import type { Setup } from "../../world.ts";
+import { performAt, type Round, type RoundOptions, retryPauseUs } from "../directed.ts";
 import { type Attempt, judgeFailure } from "./expectations.ts";
 
 /** How long a server is retried that can get no more than a warning. */
 const suspectForUs = 3_000_000;
-/** The pause between retries doubles, as each failed write makes the history harder to check. */
-const retryPauseUs = { min: 100_000, max: 8_000_000 } as const;
 /** The first attempt may fail on a connection that a fault has broken. */
 const minAttempts = 2;
 
-export interface ProbeRoundOptions {
-  /** Part of the ids of its operations. */
-  readonly name: string;
+export interface ProbeRoundOptions extends RoundOptions {
   /** What the servers did before this time shows how they behave without faults. */
   readonly firstEffectUs: number;
-  /** Called for each server, and again after a failure, so that no value is written twice. */
-  readonly nextOperations: (server: NodeId) => readonly Op[];
-  /** How long a server is retried before it is blamed, in microseconds. */
-  readonly patienceUs: number;
 }
 
 interface Progress {
@@ -36,7 +29,7 @@ interface Progress {
   lastFailure?: ClientOperation;
 }
 
-export class ProbeRound {
+export class ProbeRound implements Round {
   private readonly setup: Setup;
   private readonly cluster: Cluster;
   private readonly options: ProbeRoundOptions;
@@ -56,12 +49,10 @@ export class ProbeRound {
     this.unfinished = new Set(this.servers.map((server) => ({ server, done: 0, failures: 0 })));
   }
 
-  /** The servers that have not performed every operation. */
   get failingServers(): readonly NodeId[] {
     return [...this.unfinished].map(({ server }) => server);
   }
 
-  /** Runs the cluster until each server has succeeded, or is no longer worth waiting for. */
   run(): void {
     const { cluster } = this;
     let due = [...this.unfinished];
@@ -74,7 +65,6 @@ export class ProbeRound {
     }
   }
 
-  /** The first server that is at fault, or else the warnings. */
   result(): Settled {
     const remarks: Remark[] = [];
     if (this.cluster.stop !== undefined) return { unanswered: [] };
@@ -100,7 +90,8 @@ export class ProbeRound {
 
   private advance(progress: Progress): void {
     for (const op of this.options.nextOperations(progress.server).slice(progress.done)) {
-      const operation = this.perform(op, progress.server);
+      const id = `probe-${this.client}-${this.options.name}-${this.sent++}`;
+      const operation = performAt(this.cluster, progress.server, this.client, id, op);
       if (operation === undefined) return;
       this.attempts.push(attemptOf(operation, progress.server, "final"));
       if (operation.outcome !== "ok") {
@@ -112,23 +103,6 @@ export class ProbeRound {
       progress.failures = 0;
     }
     this.unfinished.delete(progress);
-  }
-
-  /** Undefined if the run has stopped. Otherwise the client's timeout ends the operation. */
-  private perform(op: Op, server: NodeId): ClientOperation | undefined {
-    const { cluster, client } = this;
-    const id = `probe-${client}-${this.options.name}-${this.sent++}`;
-    let ended: ClientOperation | undefined;
-    cluster.onReturn = (operation) => {
-      if (operation.id !== id) return;
-      ended = operation;
-      cluster.finish();
-    };
-    cluster.routes.direct(id, server);
-    cluster.offer(cluster.nowUs, client, id, op);
-    while (ended === undefined && cluster.stop === undefined) cluster.linger(this.options.patienceUs);
-    cluster.goOn();
-    return ended;
   }
 
   private isRetried(progress: Progress): boolean {

@@ -3,8 +3,8 @@
  * may turn a leader into one. So a server is blamed only if the run shows that this system's servers do not behave like that.
  */
 
-import type { NodeId } from "../../protocol.ts";
-import type { Op } from "../../workloads/workload.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { Op } from "../../../workloads/workload.ts";
 
 /** An operation that was sent to a known server, and has ended. */
 export interface Attempt {

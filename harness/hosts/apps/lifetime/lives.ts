@@ -1,0 +1,47 @@
+/** The lives of all servers of a simulated run. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { Cluster } from "../../../sim/index.ts";
+import type { Setup } from "../../../worlds/world.ts";
+import type { Machine } from "../../machine/machine.ts";
+import type { Process } from "../../machine/process.ts";
+import { starts } from "../../machine/restart-invariant.ts";
+import { type LifeContext, ServerLife } from "./server-life.ts";
+
+export class Lives implements LifeContext {
+  readonly byNode = new Map<NodeId, ServerLife>();
+  readonly cluster: Cluster;
+  readonly checksStarts: boolean;
+  readonly isAppStarting: () => boolean;
+  onListening: ((life: ServerLife) => void) | undefined;
+  private readonly setup: Setup;
+
+  constructor(setup: Setup, cluster: Cluster, isAppStarting: () => boolean) {
+    this.setup = setup;
+    this.cluster = cluster;
+    this.isAppStarting = isAppStarting;
+    this.checksStarts = setup.invariants.some(({ name }) => name === starts.name);
+  }
+
+  get all(): ServerLife[] {
+    return [...this.byNode.values()];
+  }
+
+  /** Called for the machine of each server, also after a power cut. */
+  watch(machine: Machine): void {
+    const { workload, protocol } = this.setup;
+    const isTest = workload.runsToEnd === true && machine.ctx.role === protocol.roles[0]!.name;
+    const life = this.byNode.get(machine.id) ?? new ServerLife(machine, this, isTest);
+    this.byNode.set(machine.id, life);
+    life.machine = machine;
+    machine.life = life;
+  }
+
+  processOf(node: NodeId): Process | undefined {
+    return this.byNode.get(node)?.machine.process;
+  }
+
+  isUnavailable(node: NodeId, peer: NodeId): boolean {
+    return this.cluster.isUnreachable(node, peer) || this.byNode.get(peer)?.isRunning === false;
+  }
+}

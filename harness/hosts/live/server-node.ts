@@ -1,0 +1,133 @@
+/** The node of a server that is a real process: its exits are judged as in the simulation, and it must recover. */
+
+import type { Invariant, NodeId } from "../../protocol.ts";
+import type { MachineContext } from "../../sim/contract/machine.ts";
+import { reasonAmong } from "../../text/log-lines.ts";
+import { ability, type WatchedServer } from "../apps/lifetime/servers.ts";
+import { Stability } from "../apps/lifetime/stability.ts";
+import type { Crash } from "../machine/crash.ts";
+import { countExit, judgeExit } from "../machine/exit-rule.ts";
+import type { Exit } from "../machine/process.ts";
+import { starts as simulatedStarts } from "../machine/restart-invariant.ts";
+import { reportCrash } from "../machine/supervisor.ts";
+import { exitFact, ProcessNode } from "./nodes.ts";
+import type { ExitNews } from "./orders.ts";
+
+/** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
+const maxDeaths = 5;
+
+export const starts: Invariant = {
+  name: "starts",
+  never: true,
+  states: "A process that was stopped by a fault can be started again.",
+  monitor(cluster, fail) {
+    const { nodes } = cluster;
+    let deaths: Map<NodeId, number> | undefined;
+    return {
+      facts: simulatedStarts.monitor(cluster, fail).facts!,
+      onHeal() {
+        deaths = new Map();
+      },
+      onFact(name, data, { node }) {
+        const { code } = data as { readonly code?: number };
+        if (deaths === undefined || !nodes.includes(node) || !code || name !== exitFact(code)) return;
+        deaths.set(node, (deaths.get(node) ?? 0) + 1);
+        if (deaths.get(node) === maxDeaths)
+          fail(
+            `${node} cannot be restarted: it exited ${maxDeaths} times after the heal, last with code ${code}`,
+            "cannot-start",
+            { node },
+          );
+      },
+    };
+  },
+};
+
+/** The signals that are evidence of a crash, and whether no program raises them on purpose. */
+const crashSignals: Readonly<Record<string, boolean>> = {
+  SIGSEGV: true,
+  SIGBUS: true,
+  SIGFPE: true,
+  SIGILL: false,
+  SIGABRT: false,
+  SIGTRAP: false,
+};
+
+/** How many of its last lines may say why a process has ended. */
+const keptLines = 40;
+
+function crashOf({ signal = "" }: ExitNews): Crash | undefined {
+  const isAccidental = crashSignals[signal];
+  return isAccidental === undefined ? undefined : { message: signal, sourceLine: undefined, isAccidental };
+}
+
+export class ServerNode extends ProcessNode implements WatchedServer {
+  readonly id = this.ctx.id;
+  readonly role = this.ctx.role;
+  readonly stability = new Stability();
+  /** The proxy shows only whether it listens for clients. */
+  readonly clientPort = ability.port();
+  private lines: string[] = [];
+
+  onStart(): void {
+    this.remote.servers.set(this.id, this);
+    this.stability.onStart(this.remote.cluster!.nowUs);
+  }
+
+  get hasProcess(): boolean {
+    return this.state !== "down";
+  }
+
+  get lastLine(): string | undefined {
+    return this.lines.at(-1);
+  }
+
+  get openedPorts(): ReadonlySet<string> {
+    return new Set(this.remote.listening.has(this.id) ? [this.clientPort] : []);
+  }
+
+  abilities(): string[] {
+    return this.hasProcess && this.remote.listening.get(this.id) === true ? [this.clientPort] : [];
+  }
+
+  protected override start(): void {
+    super.start();
+    this.lines = [];
+    this.stability.onStart(this.remote.cluster!.nowUs);
+  }
+
+  protected override print(line: string): void {
+    super.print(line);
+    this.lines = [...this.lines.slice(-keptLines), line];
+  }
+
+  protected override judge(news: ExitNews, isTerminating: boolean): void {
+    const ctx = this.ctx as MachineContext;
+    if (ctx.legacy.undescribedHealth) {
+      super.judge(news, isTerminating);
+      return;
+    }
+    const { code, isDone, expectedExits = [] } = news;
+    const exit: Exit = { code, crash: crashOf(news), lastLine: reasonAmong(this.lines) };
+    const verdict = judgeExit(exit, {
+      expectedExits: expectedExits.map((one) => (typeof one === "number" ? one : new RegExp(one.source, one.flags))),
+      isCalm: ctx.isCalm && code !== 0,
+      isTerminating,
+      mayHaveUnseenError: true,
+    });
+    const isPlanned = isTerminating || isDone;
+    if (verdict.kind !== "violation") {
+      if (!isPlanned) countExit(this.role, exit, code === 0 ? undefined : verdict);
+    } else if (ctx.isCalm) ctx.exitedWithError(code);
+    else reportCrash(ctx, exit.crash!);
+    const isExpected = exit.crash === undefined && verdict.kind === "legitimate";
+    const hasServed = this.remote.listening.get(this.id) === true && (code === 0 || isExpected);
+    const failureKind = isExpected ? "expected" : "failure";
+    this.stability.onExit(
+      this.remote.cluster!.nowUs,
+      exit,
+      isPlanned || hasServed ? "orderly" : failureKind,
+      this.remote.cluster!.healed,
+    );
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * What a system does without faults, and the comparison with that after the heal. It counts the servers that have each ability and names none,
+ * since a failover makes servers swap places.
+ */
+
+/** What a server does for good, such as "port 5432" or "performs read". */
+export type Abilities = ReadonlySet<string>;
+
+/** Servers that may take each other's place. */
+export interface GroupHealth {
+  readonly size: number;
+  /** By ability: how many of the servers have it. */
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+/** Plain data. */
+export interface Healthy {
+  /** The processes and ports, by the name of the group. */
+  readonly groups: Readonly<Record<string, GroupHealth>>;
+  /** How the servers of the clients' role respond. Absent if there is only one. */
+  readonly responses?: GroupHealth | undefined;
+  /** How long it took from the boot until all of this held, in µs. */
+  readonly startUs: number;
+}
+
+/** How long a system may take to recover at least, in µs. */
+export const slowRecoveryUs = 120_000_000;
+
+/** How long a system may take to recover, in µs. One that is slow to start gets longer. */
+export function recoveryLimitUs(settleUs: number, healthy: Healthy | undefined): number {
+  return Math.max(slowRecoveryUs, settleUs, 4 * (healthy?.startUs ?? 0));
+}
+
+export function describeGroup(servers: readonly Abilities[]): GroupHealth {
+  const counts: Record<string, number> = {};
+  for (const abilities of servers) for (const ability of abilities) counts[ability] = (counts[ability] ?? 0) + 1;
+  return { size: servers.length, counts };
+}
+
+/**
+ * The abilities that too few of `servers` have. What all had, all must have, also those that have joined since. Otherwise each server that is
+ * absent may be one that had it.
+ */
+export function shortfallsOf({ size, counts }: GroupHealth, servers: readonly Abilities[]): string[] {
+  const absent = Math.max(0, size - servers.length);
+  return Object.keys(counts).filter((ability) => {
+    const required = counts[ability] === size ? servers.length : counts[ability]! - absent;
+    return servers.filter((abilities) => abilities.has(ability)).length < required;
+  });
+}
+
+/** `healthy` without the processes and ports that `other` lacks. */
+export function commonHealth(healthy: Healthy, other: Healthy): Healthy {
+  const groups = Object.entries(healthy.groups).map(([name, { size, counts }]) => {
+    const others = other.groups[name]?.counts ?? counts;
+    const common = Object.entries(counts).map(([ability, count]) => [ability, Math.min(count, others[ability] ?? 0)]);
+    return [name, { size, counts: Object.fromEntries(common) }];
+  });
+  return { ...healthy, groups: Object.fromEntries(groups) };
+}
