@@ -7,6 +7,7 @@ import { forgetHashes } from "./contract/plain.ts";
 import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
 import type { Stop } from "./model/budgets.ts";
+import type { ClockError } from "./model/clock-errors.ts";
 import type { StepPass } from "./model/disk-steps.ts";
 import type { FaultId } from "./model/fault-target.ts";
 import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
@@ -316,6 +317,16 @@ export class Cluster extends FaultableCluster {
   /** Whether a crash has lost data while a write from before `endStartUp` was still unsynced. */
   get cutsFirstStart(): boolean {
     return this.parts.membership.nodes.some(({ disk }) => disk.cutsFirstStart);
+  }
+
+  /** How wrong faults have made the clocks. */
+  get clockErrors(): readonly ClockError[] {
+    return this.parts.clockFaults.errors;
+  }
+
+  /** When a client crashed, or its process was ended. */
+  get clientCrashes(): readonly { readonly node: NodeId; readonly atUs: number }[] {
+    return this.parts.crashes.ofClients;
   }
 
   /** The servers whose durable state a fault has wiped, set back or damaged. */

@@ -56,6 +56,7 @@ export interface ClusterParts {
   readonly operations: Operations;
   readonly routes: Routes;
   readonly clockFaults: ClockFaults;
+  readonly crashes: Crashes;
   readonly diskFaults: DiskFaults;
   readonly steps: StepWatches;
   readonly delays: GoroutineDelays;
@@ -235,6 +236,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     membership,
     operations,
     routes,
+    crashes,
     clockFaults,
     diskFaults,
     delays,

@@ -43,6 +43,8 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     ...(cluster.delayCoverage && { delayCoverage: cluster.delayCoverage }),
     ...(cluster.operator && { membership: cluster.operator.counts, unacceptedFaults: cluster.operator.unacceptedFaults }),
     destroyed: cluster.destroyed,
+    ...(cluster.clientCrashes.length > 0 && { clientCrashes: cluster.clientCrashes }),
+    ...(cluster.clockErrors.length > 0 && { clockErrors: cluster.clockErrors }),
     ...(cluster.cutsFirstStart && { cutsFirstStart: true as const }),
     goals:
       performed.length === 0

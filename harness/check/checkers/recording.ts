@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Stop } from "../../sim/model/budgets.ts";
+import type { ClockError } from "../../sim/model/clock-errors.ts";
 import type { CommandResults } from "../../sim/model/commands.ts";
 import type { DelayCoverage } from "../../sim/model/delays.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
@@ -226,6 +227,10 @@ export interface Recording {
   readonly settled?: Settled | undefined;
   /** When a program was started again, after a fault or by its machine. */
   readonly restarts?: readonly { readonly node: NodeId; readonly atUs: number }[];
+  /** When a client crashed, or its process was ended; absent if none did. */
+  readonly clientCrashes?: readonly { readonly node: NodeId; readonly atUs: number }[];
+  /** How wrong faults have made the clocks; absent if none has changed one. */
+  readonly clockErrors?: readonly ClockError[];
   /** What ended the run early: an invariant, a violation of the contract, or a budget. */
   readonly stop?: Stop | undefined;
   /** That more durable state was destroyed than the system tolerates, in a sentence without a stop. */

@@ -1,6 +1,7 @@
 /** Reads the clocks of nodes, changes them for faults, and counts the faults that a node could notice. */
 
 import type { EventLoop } from "../core/loop.ts";
+import { type ClockError, clockErrorAt } from "../model/clock-errors.ts";
 import type { Clocks, FaultId } from "../model/fault-target.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
@@ -28,6 +29,9 @@ interface ArmedJump {
 }
 
 export class ClockFaults {
+  /** An entry for each change of a clock. */
+  readonly errors: ClockError[] = [];
+  private readonly rateErrorsPpm = new Map<SimNode, number>();
   private readonly armed = new Set<ArmedJump>();
   private readonly deps: Dependencies;
 
@@ -76,6 +80,7 @@ export class ClockFaults {
 
   jump(id: FaultId, node: SimNode, byUs: number): void {
     node.clock.jump(byUs);
+    this.addError(byUs);
     node.jumpedBy.set(id, (node.jumpedBy.get(id) ?? 0) + byUs);
     this.deps.recorder.addToDigest(digestKind.jump, node.key, byUs);
     this.record(node, driftOf(node), id);
@@ -116,6 +121,12 @@ export class ClockFaults {
     this.updateRate(node);
   }
 
+  private addError(jumpUs: number): void {
+    const atUs = this.deps.loop.nowUs;
+    const ppm = [...this.rateErrorsPpm.values()].reduce((sum, one) => sum + one, 0);
+    this.errors.push({ atUs, totalUs: clockErrorAt(this.errors, atUs) + Math.abs(jumpUs), ppm });
+  }
+
   private record(node: SimNode, ppm: number, by?: FaultId): void {
     const { loop, recorder } = this.deps;
     if (!recorder.tracing) return;
@@ -132,6 +143,8 @@ export class ClockFaults {
     const frozen = [...node.frozenBy.values()];
     const rateOf = (isWall: boolean): number => (frozen.some((clocks) => concerns(clocks, isWall)) ? standsStill : running);
     node.clock.setRate(loop.nowUs, rateOf(false), rateOf(true));
+    this.rateErrorsPpm.set(node, Math.max(Math.abs(rateOf(false)), Math.abs(rateOf(true))));
+    this.addError(0);
     recorder.addToDigest(digestKind.rate, node.key, ppm);
     this.record(node, ppm, by);
     timers.rateChanged(node);

@@ -51,6 +51,8 @@ interface Dependencies {
 }
 
 export class Crashes {
+  /** When a client crashed, or its process was ended. */
+  readonly ofClients: { readonly node: string; readonly atUs: number }[] = [];
   private readonly deps: Dependencies;
 
   constructor(deps: Dependencies) {
@@ -59,7 +61,7 @@ export class Crashes {
 
   /** Stops the node: drops its object, its timers and what was not synced. */
   crash(node: SimNode, { by, cause = 0, place, site, why }: CrashReason): void {
-    const { recorder, diskFaults, transport, monitors, operations, mutation } = this.deps;
+    const { recorder, diskFaults, transport, operations, mutation } = this.deps;
     mutation?.beforeCrash(node);
     const witness = node.code?.witness;
     const before = witness && node.disk.snapshot();
@@ -91,7 +93,7 @@ export class Crashes {
       const isOperation = node.isClient && event.channel === channelNumber.request;
       if (event.kind === eventKind.deliver && !isOperation) transport.drop(event, "down");
     }
-    if (!node.isMonitor) monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
+    this.announce(node);
     if (node.isClient && !node.isMonitor) operations.onClientCrashed(node, record);
     node.terminating?.ended(by);
   }
@@ -112,8 +114,14 @@ export class Crashes {
     terminating.ended(terminating.by);
   }
 
+  private announce(node: SimNode): void {
+    if (node.isMonitor) return;
+    if (node.isClient) this.ofClients.push({ node: node.id, atUs: this.deps.loop.nowUs });
+    this.deps.monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
+  }
+
   private recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, site }: CrashReason): number {
-    const { recorder, monitors } = this.deps;
+    const { recorder } = this.deps;
     node.killed = true;
     recorder.addToDigest(digestKind.crash, node.key, 0);
     const witness = node.code?.witness;
@@ -122,7 +130,7 @@ export class Crashes {
     const record = recorder.tracing
       ? recorder.record(node.id, cause, { kind: "crash", how, lost: 0, torn: 0, by, ...more }, site)
       : 0;
-    if (!node.isMonitor) monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
+    this.announce(node);
     return record;
   }
 
