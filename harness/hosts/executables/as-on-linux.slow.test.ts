@@ -9,7 +9,7 @@ import type { CallObserver } from "./runner.ts";
 import { compile, simulate } from "./testing/hosted.ts";
 
 /** The C files in testing/. See probe.h there. */
-const probes = ["extremes", "files", "memory", "overlaps", "polling", "processes", "signals"];
+const probes = ["aio", "extremes", "files", "memory", "overlaps", "polling", "processes", "signals"];
 /** Even seeds run a static build, and every fourth is repeated. */
 const seeds = Array.from({ length: process.env["SEEDQUAKE_ALL"] ? 20 : 2 }, (_, i) => i + 1);
 
@@ -18,7 +18,8 @@ const namesIn = (text: string): string[] => text.split(/\s+/);
 const neverFail = namesIn("getpid getppid getpgrp umask sync alarm brk set_tid_address rt_sigreturn exit exit_group fork vfork");
 /** The stub answers it by itself, so no observer sees it. */
 const unobserved = "gettid";
-const neverSucceed = namesIn("pause rt_sigsuspend");
+/** `io_cancel` reports success as EINPROGRESS. */
+const neverSucceed = namesIn("pause rt_sigsuspend io_cancel");
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-probes-")));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,6 +3,7 @@
 import { linuxCalls } from "../../linux/calls.ts";
 import type { CallTable } from "../../linux/support.ts";
 import type { Thread } from "../tasks/tasks.ts";
+import { aioCalls } from "./aio-calls.ts";
 import { memoryCalls } from "./memory-calls.ts";
 import { processCalls } from "./process-calls.ts";
 import { sharedMemoryCalls } from "./shared-memory-calls.ts";
@@ -14,6 +15,7 @@ import { timerCalls } from "./timer-calls.ts";
 export const executableCallGroups: Readonly<Record<string, CallTable<Thread>>> = {
   Memory: { ...memoryCalls, ...sharedMemoryCalls },
   "Processes and threads": { ...processCalls, ...threadCalls },
+  "Asynchronous I/O": aioCalls,
   Signals: { ...signalCalls, ...timerCalls },
 };
 

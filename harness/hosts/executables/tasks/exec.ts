@@ -9,6 +9,7 @@ import { errorNameOf, fail } from "../../linux/failure.ts";
 import type { OpenFile } from "../../linux/open-file.ts";
 import { randomBytesOf } from "../../linux/task.ts";
 import { Tree } from "../../linux/tree/tree.ts";
+import { Contexts } from "../aio/contexts.ts";
 import { Elf, isElf } from "../elf/elf.ts";
 import { backingOfFile, contentsOfFile } from "../memory/backings.ts";
 import { layout } from "../memory/layout.ts";
@@ -67,6 +68,7 @@ function replaceProgram(thread: Thread, launch: Launch): void {
   for (const other of [...process.threads]) if (other !== thread) removeThread(other);
   const old = process.space;
   if (old.isVisibleToOthers) wakeAfterExit(thread);
+  kernel.part(Contexts).onLeave(old);
   old.releaseSlot(thread.slot);
   process.space = process.table.hooks.createSpace();
   old.leave();

@@ -1,6 +1,7 @@
 /** The end of threads and processes. See exit(2) and wait(2). */
 
 import { CLD_EXITED, CLD_KILLED, SA_NOCLDWAIT, SI_USER, SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
+import { Contexts } from "../aio/contexts.ts";
 import { PageCache } from "../memory/page-cache.ts";
 import { wakeAfterExit } from "./futex.ts";
 import type { SignalInfo } from "./signal-state.ts";
@@ -60,6 +61,7 @@ function reportToParent(process: LinuxProcess, status: number): void {
 export function endProcess(thread: Thread, status: number): void {
   const { process, kernel } = thread;
   kernel.part(PageCache).flush();
+  kernel.part(Contexts).onLeave(process.space);
   process.table.hooks.onExit(process, status, thread);
   // The hook has ended the whole kernel if this was the first process.
   if (process.table.hasEnded) return;

@@ -33,7 +33,7 @@ const callsByPattern: Readonly<Record<string, string>> = {
   llli: "mremap",
   lliii: "mmap",
   liilli: "futex",
-  u: "alarm eventfd",
+  u: "alarm eventfd io_setup",
   ui: "eventfd2",
   uui: "close_range",
 };

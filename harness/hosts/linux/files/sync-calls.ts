@@ -21,7 +21,7 @@ import {
 } from "../abi/files.ts";
 import { AssertionSink } from "../assertions/sink.ts";
 import { errorNumber, fail } from "../failure.ts";
-import { typeOf } from "../open-file.ts";
+import { type OpenFile, typeOf } from "../open-file.ts";
 import { type CallTable, each, Flags, full, partial } from "../support.ts";
 import type { Blocked, Result, Task } from "../task.ts";
 import { DiskFile } from "./disk-file.ts";
@@ -71,10 +71,10 @@ export function syncWritten(task: Task, file: DiskFile, at: number, count: numbe
   return syncFile(task, file, count, { isDataOnly, range: [at, at + count] });
 }
 
-function syncDescriptor(task: Task, fd: number, options: SyncOptions): Result {
-  if (task.descriptors.get(fd) instanceof ReadOnlyFile) return 0;
-  if (task.descriptors.get(fd) instanceof AssertionSink) return 0;
-  return syncFile(task, task.descriptors.as(fd, DiskFile, "EINVAL"), 0, options);
+/** What fsync(2) does for any kind of file. */
+export function syncOpenFile(task: Task, file: OpenFile, options: SyncOptions): Result {
+  if (file instanceof ReadOnlyFile || file instanceof AssertionSink) return 0;
+  return syncFile(task, file instanceof DiskFile ? file : fail("EINVAL"), 0, options);
 }
 
 function checkSeekable({ descriptors }: Task, fd: number): void {
@@ -104,8 +104,8 @@ function allocate(task: Task, fd: number, mode: number, offset: number, length: 
 }
 
 export const syncCalls: CallTable = {
-  fsync: full((task, fd) => syncDescriptor(task, fd, {})),
-  fdatasync: full((task, fd) => syncDescriptor(task, fd, { isDataOnly: true })),
+  fsync: full((task, fd) => syncOpenFile(task, task.descriptors.get(fd), {})),
+  fdatasync: full((task, fd) => syncOpenFile(task, task.descriptors.get(fd), { isDataOnly: true })),
   // Unlike syncfs, sync reports no error.
   sync: full((task) => awaitSync(task, task.kernel.host.files.beginSyncOfAll(), 0)),
   syncfs: full((task, fd) => {

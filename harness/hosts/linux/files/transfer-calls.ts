@@ -44,7 +44,8 @@ function fileAt({ descriptors }: Task, fd: number, offset: number | undefined): 
   return offset === undefined || file.isSeekable ? file : fail("ESPIPE");
 }
 
-function read(task: Task, file: OpenFile, buffers: readonly Extent[], offset?: number): Result {
+/** Without `offset`, it reads at the position of the file. */
+export function read(task: Task, file: OpenFile, buffers: readonly Extent[], offset?: number): Result {
   const wanted = lengthOf(buffers);
   if (wanted < 0) fail("EINVAL");
   if (!file.isSeekable)
@@ -58,7 +59,8 @@ function read(task: Task, file: OpenFile, buffers: readonly Extent[], offset?: n
   }
 }
 
-function write(task: Task, file: OpenFile, bytes: Buffer, offset?: number, flags = 0): Result {
+/** Without `offset`, it writes at the position of the file. `flags`: those of pwritev2(2). */
+export function write(task: Task, file: OpenFile, bytes: Buffer, offset?: number, flags = 0): Result {
   if (!file.isSeekable) return writeStream(task, file, bytes, (rest) => file.write(rest));
   if (!(file instanceof DiskFile)) return file.write(bytes, offset);
   const at = file.handle.startOfWrite(offset);
@@ -125,6 +127,8 @@ export const transferCalls: CallTable = {
   splice: absent("As for files that do not support it. Callers then read and write.", "EINVAL"),
   tee: missing(),
   vmsplice: missing(),
-  io_setup: absent("As in a kernel without asynchronous I/O."),
+  io_setup: absent(
+    "For Go roles, as in a kernel without asynchronous I/O. Executables [have it](#asynchronous-io-of-executables).",
+  ),
   io_uring_setup: absent("As in a kernel or container without io_uring."),
 };

@@ -56,6 +56,12 @@ export class EventCounter extends OpenFile {
     return 8;
   }
 
+  /** The kernel counts an event, such as a completion of asynchronous I/O. */
+  increment(): void {
+    if (this.count <= maxCount) this.count++;
+    this.notify(POLLIN);
+  }
+
   status(): Status {
     return { mode: 0o600 };
   }
