@@ -18,6 +18,6 @@ faults:
   - { name: client-down, crash: one client, every: 5s..10s, back-after: 5ms..500ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
 settle: 6s
-check: [linearizable, invariants]
+check: [linearizable, lease-lasts, invariants]
 require: { answered: 75% }
 runs: 300

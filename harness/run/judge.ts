@@ -247,7 +247,7 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
 }
 
 /** The checks and codes that rest on a deadline. */
-const timed = ["liveness", "converges", "bounded-staleness", "starts", "silent-node"];
+const timed = ["liveness", "converges", "replicas-agree", "lease-lasts", "bounded-staleness", "starts", "silent-node"];
 
 function excused(finding: Finding, { overloaded, hostLimit }: Recording): Finding {
   if (hostLimit !== undefined && finding.verdict === "invalid")

@@ -1,8 +1,10 @@
 /** Everything that a scenario can refer to by name. The caller passes it in, so that the harness itself knows no protocol. */
 
+import { legacyOf } from "../compat/formats.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
 import { apiUpgrade } from "../workloads/api/upgrade.ts";
+import { lease, leaseWithConsecutiveTokens } from "../workloads/lease.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { simulated } from "../worlds/simulated.ts";
@@ -32,10 +34,17 @@ export function worldOf({ world = simulated }: System): World {
   return world;
 }
 
-export function workloadOf(scenario: Pick<Scenario, "workload" | "old">, catalogue: Catalogue): Workload {
+export function workloadOf(scenario: Pick<Scenario, "workload" | "old"> & Partial<Scenario>, catalogue: Catalogue): Workload {
   const { name } = scenario.workload;
   if (scenario.old !== undefined && name === apiUpgrade.name) return apiUpgrade as Workload;
-  return findOrThrow(catalogue.workloads, (workload) => workload.name === name, `workload ${name}`);
+  const workload = findOrThrow(catalogue.workloads, (one) => one.name === name, `workload ${name}`);
+  return workload === lease && hasConsecutiveTokens(scenario, catalogue) ? leaseWithConsecutiveTokens : workload;
+}
+
+function hasConsecutiveTokens({ protocol, format, hasPlainFaults }: Partial<Scenario>, catalogue: Catalogue): boolean {
+  const stated = hasPlainFaults === true ? 1 : format;
+  if (protocol === undefined || stated === undefined || !legacyOf(stated).consecutiveTokens) return false;
+  return worldOf(protocolOf({ protocol }, catalogue)).runs !== "protocol";
 }
 
 export function faultOf(word: string, catalogue: Catalogue): Fault {

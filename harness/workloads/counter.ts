@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import { anomalyChecker } from "../check/checkers/consistency.ts";
-import { converges, onRequest, staleness } from "../check/checkers/weak.ts";
+import { onRequest, replicaCheckers, staleness } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { counter as model } from "../check/models/counters.ts";
 import { checkCounterBounds } from "../check/weak/replicas.ts";
@@ -24,7 +24,7 @@ export const counter: Workload<Timed> = {
   probes: (_settings, client, round) => [{ f: "add", value: 1 + (probeNumber(client, round) % 3) }, { f: "read" }],
   model: model as unknown as Model<unknown, Op, unknown>,
   checkers: [
-    converges("counter", (op, result) => counter.describe(op, result)),
+    ...replicaCheckers("counter", (op, result) => counter.describe(op, result)),
     staleness(model as unknown as Model, (op, result) => counter.describe(op, result)),
     anomalyChecker(
       {

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import type { Checker } from "../check/checkers/checker.ts";
 import { anomalyChecker, type Describe } from "../check/checkers/consistency.ts";
 import type { RecordedOperation } from "../check/checkers/recording.ts";
-import { converges } from "../check/checkers/weak.ts";
+import { replicaCheckers, replicasAgree } from "../check/checkers/weak.ts";
 import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
 import { checkLostTail } from "../check/weak/lost-tail.ts";
@@ -16,14 +16,14 @@ export function judgedBy(
   name: string,
   doc: string,
   operations: Readonly<Record<string, (n: number) => Op>>,
-  checker: (describe: Describe) => Checker,
+  checker: (describe: Describe) => Checker | readonly Checker[],
 ): Workload<Timed> {
   const workload = simpleWorkload({ name, doc, operations });
   const describe: Describe = (op, result) => workload.describe(op, op.f === "dequeue" && result === null ? "nothing" : result);
   return {
     ...workload,
     describe,
-    checkers: [checker(describe)],
+    checkers: [checker(describe)].flat(),
     history: ({ replica: _replica, ...op }, result) => workload.history(op, result),
   };
 }
@@ -34,7 +34,7 @@ export const setFull = judgedBy(
   "set-full",
   "Clients `add` a `value` to a set, and `read` all its elements. Reads may lag; judged by `converges`.",
   { add: (value) => ({ f: "add", value }), read },
-  (describe) => converges("set", describe),
+  (describe) => replicaCheckers("set", describe),
 );
 
 /** Removals and repeated additions choose among this many of the latest elements, whose messages may still be in transit. */
@@ -44,7 +44,7 @@ const setWithRemoval = judgedBy(
   "add-remove-set",
   "Clients `add` and `remove` a `value`, and `read` all elements of the set. `remove` returns false if the server did not have the element. Reads may lag; judged by `converges`, which also finds removed elements that come back.",
   { read },
-  (describe) => converges("add-remove-set", describe),
+  (describe) => replicaCheckers("add-remove-set", describe),
 );
 
 export const addRemoveSet: Workload<Timed> = {
@@ -76,14 +76,14 @@ export const broadcast = judgedBy(
   "broadcast",
   "Clients `broadcast` a `value`, and `read` all that a server has received. Reads may lag; judged by `converges`.",
   { broadcast: (value) => ({ f: "broadcast", value }), read },
-  (describe) => converges("set", describe),
+  (describe) => replicaCheckers("set", describe),
 );
 
 export const gCounter = judgedBy(
   "g-counter",
   "Clients `add` a `value` to a counter, and `read` it. Reads may lag; judged by `converges`.",
   { add: (n) => ({ f: "add", value: 1 + (n % 5) }), read },
-  (describe) => converges("counter", describe),
+  (describe) => replicaCheckers("counter", describe),
 );
 
 const duplicatedDelivery = { kind: "warning", text: "a value was delivered more than once, which total-queue allows" } as const;
@@ -172,7 +172,10 @@ const recordsPrefix = anomalyChecker(
   },
 );
 
-export const records: Workload<Timed> = { ...keptRecords, checkers: [...keptRecords.checkers!, recordsPrefix] };
+export const records: Workload<Timed> = {
+  ...keptRecords,
+  checkers: [...keptRecords.checkers!, recordsPrefix, replicasAgree("set", keptRecords.describe)],
+};
 
 const emit = (value: number): Op => ({ f: "emit", key: `k${1 + (value % 5)}`, value });
 

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import { converges, onRequest, registerCheckers, staleness } from "../check/checkers/weak.ts";
+import { onRequest, registerCheckers, replicaCheckers, staleness } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { keyValue as model } from "../check/models.ts";
 import { common, generatePlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
@@ -59,7 +59,7 @@ export const cells: Workload<Timed & Pick<Settings, "keys">> = {
   },
   probes: (settings, client, round) => probeOps(client, round, keyNames(settings.keys)),
   model,
-  checkers: [converges("register", describeCell, readAll), staleness(model as Model, describeCell)].map(onRequest),
+  checkers: [...replicaCheckers("register", describeCell, readAll), staleness(model as Model, describeCell)].map(onRequest),
   simpler: () => [],
   history: common.history,
   describe: describeCell,

@@ -2,6 +2,9 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Operation } from "../check/history.ts";
 import { checkLinearizable } from "../check/index.ts";
+import { latestFormat } from "../compat/formats.ts";
+import { type Catalogue, workloadOf } from "../scenario/catalogue.ts";
+import type { Format } from "../worlds/scenario.ts";
 import { lease } from "./lease.ts";
 import type { Op } from "./workload.ts";
 
@@ -47,9 +50,9 @@ describe("lease: the model", () => {
     ).toBe("invalid");
   });
 
-  test("refuses a token twice, one that is skipped, and one that was never granted", () => {
+  test("refuses a token twice, a smaller one, and one that was never granted", () => {
     expect(verdict(["acquire", { granted: 1 }], ["acquire", { granted: 1 }])).toBe("invalid");
-    expect(verdict(["acquire", { granted: 2 }])).toBe("invalid");
+    expect(verdict(["acquire", { granted: 7 }], ["acquire", { granted: 5 }])).toBe("invalid");
     expect(verdict(["acquire", { taken: 1 }])).toBe("invalid");
     expect(verdict(["release", { token: 1, done: false }])).toBe("invalid");
   });
@@ -63,7 +66,54 @@ describe("lease: the model", () => {
   test("allows an acquire with an unknown outcome to have happened or not", () => {
     expect(verdict(["acquire", undefined], ["acquire", { taken: 1 }])).toBe("valid");
     expect(verdict(["acquire", undefined], ["acquire", { granted: 1 }])).toBe("valid");
-    expect(verdict(["acquire", undefined], ["acquire", { taken: 2 }])).toBe("invalid");
+    expect(verdict(["acquire", undefined], ["acquire", { taken: 2 }], ["holder", 3])).toBe("invalid");
+    expect(verdict(["acquire", undefined], ["holder", 5], ["acquire", { granted: 4 }])).toBe("invalid");
+    expect(verdict(["acquire", { granted: 5 }], ["acquire", undefined], ["holder", 4])).toBe("invalid");
+  });
+
+  test("lets tokens grow by any amount", () => {
+    expect(verdict(["acquire", { granted: 7 }], ["acquire", undefined], ["holder", 30], ["acquire", { granted: 31 }])).toBe(
+      "valid",
+    );
+  });
+
+  test("accepts a history if and only if some tokens for the lost responses explain it", () => {
+    const token = fc.constantFrom(10, 20, 30);
+    const step = fc.oneof(
+      fc.tuple(fc.constantFrom("acquire", "acquire", "release"), fc.constant(undefined)),
+      fc.tuple(fc.constant("acquire"), fc.oneof(fc.record({ granted: token }), fc.record({ taken: token }))),
+      fc.tuple(fc.constant("holder"), fc.option(token)),
+      fc.tuple(fc.constantFrom("extend", "release"), fc.record({ token, done: fc.constant(true) })),
+    );
+    /** `lost`: the operations without a response that have not taken effect yet. */
+    function explains(steps: readonly (readonly [string, unknown])[], last: number, isHeld: boolean, lost: string[]): boolean {
+      if (steps.length === 0) return true;
+      const [[f, output], ...rest] = steps as [[string, Record<string, number> | number | null | undefined]];
+      if (output === undefined) return explains(rest, last, isHeld, [...lost, f]);
+      const late = lost.indexOf("acquire");
+      if (late >= 0 && [10, 20, 30].some((next) => next > last && explains(steps, next, true, lost.toSpliced(late, 1))))
+        return true;
+      if (output === null) return explains(rest, last, false, lost);
+      const { granted, taken, token: own } = typeof output === "number" ? ({ taken: output } as Record<string, number>) : output;
+      if (granted !== undefined) return granted > last && explains(rest, granted, true, lost);
+      return isHeld && (taken ?? own) === last && explains(rest, last, f !== "release", lost);
+    }
+    const verdicts = fc.sample(fc.array(step, { minLength: 2, maxLength: 6 }), { seed: 1, numRuns: 2_000 }).map((steps) => {
+      const expected = explains(steps, 0, false, []) ? "valid" : "invalid";
+      expect(verdict(...steps), JSON.stringify(steps)).toBe(expected);
+      return expected;
+    });
+    expect(verdicts.filter((one) => one === "valid").length).toBeGreaterThan(200);
+  });
+
+  test("demands consecutive tokens only of an app whose counterexample has an earlier format", () => {
+    const protocols = [{ name: "app", world: { runs: "app" } }, { name: "protocol" }];
+    const catalogue = { protocols, workloads: [lease], faults: [] } as unknown as Catalogue;
+    const acceptsGap = (protocol: string, format: Format): boolean => {
+      const { model } = workloadOf({ workload: { name: "lease", settings: {} }, protocol, format }, catalogue);
+      return model!.step(model!.init, { f: "acquire" }, { granted: 2 }) !== undefined;
+    };
+    expect([acceptsGap("app", 6), acceptsGap("app", latestFormat), acceptsGap("protocol", 3)]).toEqual([false, true, true]);
   });
 
   test("allows a release with an unknown outcome to have happened or not", () => {

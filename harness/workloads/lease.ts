@@ -1,7 +1,9 @@
 /** lease: clients acquire, extend and release one lock that expires, and query its holder; every command is checked. */
 
 import { z } from "zod";
+import { anomalyChecker } from "../check/checkers/consistency.ts";
 import type { Model } from "../check/model.ts";
+import { checkLeases } from "../check/weak/leases.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
 import { checkMix, checkTimed, generateKind, generateTimed, type Timed, timed, weight, withinUs } from "./timed.ts";
@@ -22,15 +24,20 @@ export type LeaseResult =
   | number
   | null;
 
-/** The newest token, and whether its grant is over: released, or known to have run out. */
+/** The greatest token that a response has shown, and whether the newest grant is over: released, or known to have run out. */
 interface Lease {
   readonly token: number;
   readonly over: boolean;
+  /** How many later grants there are, whose responses were lost. Absent if none. */
+  readonly unseen?: number;
 }
 
+type Acquired = { readonly granted?: number; readonly taken?: number };
+type Done = { readonly token: number; readonly done: boolean };
+
 /**
- * A lock whose grants are numbered from 1 and may expire at any moment. The model learns of an expiry only from a response,
- * so the response to an extension or a query may end a grant, as a release does.
+ * A lock whose tokens grow, and whose grants may expire at any moment: `lease-lasts` checks when. The model learns of an expiry only from a
+ * response, so the response to an extension or a query may end a grant, as a release does.
  */
 const model: Model<Lease, LeaseOp, LeaseResult> = {
   name: "lease",
@@ -38,47 +45,72 @@ const model: Model<Lease, LeaseOp, LeaseResult> = {
   step(state, { f }, output) {
     switch (f) {
       case "acquire":
-        return applyAcquire(state, output as { readonly granted?: number; readonly taken?: number } | undefined);
+        return applyAcquire(state, output as Acquired | undefined);
       case "extend":
       case "release":
-        return applyExtendOrRelease(state, f, output as { readonly token: number; readonly done: boolean } | undefined);
+        return applyExtendOrRelease(state, f, output as Done | undefined);
       case "holder":
         return applyHolderQuery(state, output as number | null | undefined);
     }
   },
-  key: ({ token, over }) => (over ? -1 - token : token),
+  key: ({ token, over, unseen }) => (unseen === undefined ? (over ? -1 - token : token) : `${token} ${over} ${unseen}`),
+  // Any response may show the token of an unseen grant. Without one, only an acquisition explains anything, as a grant may end anyway.
+  readOnly: ({ f }, output) => f !== "acquire" && output === undefined,
+};
+
+/** The model of earlier formats, in which the tokens are 1, 2, 3 and so on. */
+const consecutiveModel: typeof model = {
+  ...model,
+  step(state, op, output) {
+    if (op.f !== "acquire" || (output as Acquired | undefined)?.taken !== undefined) return model.step(state, op, output);
+    const next = state.token + 1;
+    return ((output as Acquired | undefined)?.granted ?? next) === next ? { token: next, over: false } : undefined;
+  },
   readOnly: ({ f }, output) => f === "holder" && output !== null,
 };
 
-function applyAcquire(
-  state: Lease,
-  output: { readonly granted?: number; readonly taken?: number } | undefined,
-): Lease | undefined {
+const isNewer = (token: unknown, state: Lease): token is number => typeof token === "number" && token > state.token;
+
+function applyAcquire(state: Lease, output: Acquired | undefined): Lease | undefined {
   if (output?.taken !== undefined) return applyHolderQuery(state, output.taken);
+  const token = output?.granted ?? undefined;
   // Its outcome is unknown: had it been refused, it would have changed nothing.
-  const token = output?.granted ?? state.token + 1;
-  return token === state.token + 1 ? { token, over: false } : undefined;
+  if (token === undefined) return { token: state.token, over: false, unseen: (state.unseen ?? 0) + 1 };
+  return isNewer(token, state) ? { token, over: false } : undefined;
 }
 
-function applyExtendOrRelease(
-  state: Lease,
-  f: "extend" | "release",
-  output: { readonly token: number; readonly done: boolean } | undefined,
-) {
+function applyExtendOrRelease(state: Lease, f: "extend" | "release", output: Done | undefined): Lease | undefined {
   // It is unknown which grant this was: at most it ended the newest.
   if (output === undefined) return f === "release" ? { ...state, over: true } : state;
   const { token, done } = output;
-  if (token > state.token) return undefined;
-  const newest = token === state.token;
-  if (done) return newest && !state.over ? { ...state, over: f === "release" } : undefined;
-  return newest ? { ...state, over: true } : state;
+  const { over, unseen = 0 } = state;
+  if (done) {
+    const held = applyHolderQuery(state, token ?? 0);
+    return held && { ...held, over: f === "release" };
+  }
+  if (!isNewer(token, state)) return token === state.token && unseen === 0 ? { token, over: true } : state;
+  // Of several unseen grants it is taken to be the first, which rules out the least.
+  if (unseen > 1) return { token, over, unseen: unseen - 1 };
+  return unseen === 1 ? { token, over: true } : undefined;
 }
 
 function applyHolderQuery(state: Lease, holder: number | null | undefined): Lease | undefined {
   if (holder === undefined) return state;
   if (holder === null) return { ...state, over: true };
-  return holder === state.token && !state.over ? state : undefined;
+  if (state.over) return undefined;
+  if (state.unseen === undefined) return holder === state.token ? state : undefined;
+  return isNewer(holder, state) ? { token: holder, over: false } : undefined;
 }
+
+const lasts = anomalyChecker(
+  {
+    name: "lease-lasts",
+    demands:
+      "A lease lasts as long as it was granted for, from the request that got or last extended it, unless its holder gives it up.",
+  },
+  (op, result) => lease.describe(op, result),
+  (recording) => checkLeases(recording.history, recording),
+);
 
 interface Settings extends Timed {
   readonly lease: string;
@@ -90,7 +122,7 @@ const words = ["acquire", "extend", "release", "holder"] as const;
 
 export const lease: Workload<Settings> = {
   name: "lease",
-  doc: "Clients acquire, extend and release one lock that expires, and ask who holds it. Each command is recorded in the history, with its fencing token.",
+  doc: "Clients acquire, extend and release one lock that expires, and ask who holds it. Each command is recorded in the history, with its fencing token. Tokens must grow, and `lease-lasts` checks that no lease ends early.",
   schema: z.strictObject({
     ...timed,
     lease: duration.default("1s").describe("the length of the lease that a client requests (default 1s)"),
@@ -143,6 +175,13 @@ export const lease: Workload<Settings> = {
   },
 
   model: model as unknown as Model<unknown, Op, unknown>,
+  checkers: [lasts],
+};
+
+/** The workload as apps and programs had it in earlier formats. */
+export const leaseWithConsecutiveTokens: Workload<Settings> = {
+  ...lease,
+  model: consecutiveModel as unknown as Model<unknown, Op, unknown>,
 };
 
 function operation({ lease }: Settings, f: LeaseOp["f"]): LeaseOp {

@@ -2,7 +2,7 @@
 
 import { Anomalies, show } from "../check/anomaly.ts";
 import { anomalyChecker } from "../check/checkers/consistency.ts";
-import { converges } from "../check/checkers/weak.ts";
+import { replicaCheckers } from "../check/checkers/weak.ts";
 import { fingerprint } from "../check/search/fingerprint.ts";
 import { resultOf } from "../check/weak/shared.ts";
 import { judgedBy, setFull } from "./eventual.ts";
@@ -46,7 +46,7 @@ const pnCounter = judgedBy(
   "pn-counter",
   "As `g-counter`, with values below 0 too.",
   { add: (n) => ({ f: "add", value: [3, -5, 1, -2, 4, -1, 2][n % 7]! }), read: () => ({ f: "read" }) },
-  (describe) => converges("counter", describe),
+  (describe) => replicaCheckers("counter", describe),
 );
 
 const gSet: Workload = { ...setFull, name: "g-set", doc: "Maelstrom's name for `set-full`." };

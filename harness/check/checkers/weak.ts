@@ -2,17 +2,18 @@
 
 import type { Model } from "../model.ts";
 import { checkSequential, checkStaleness } from "../weak/orders.ts";
+import { checkAgreement } from "../weak/origins.ts";
 import { checkConvergence, type ReplicatedType } from "../weak/replicas.ts";
 import { checkSessions, type SessionGuarantee, sessionGuarantees } from "../weak/sessions.ts";
 import type { Checker } from "./checker.ts";
 import { anomalyChecker, type Describe } from "./consistency.ts";
 
+type LastReads = NonNullable<Checker["lastReads"]>;
+
+const oneRead: LastReads = () => [{ f: "read" }];
+
 /** `lastReads` is by default one read. */
-export function converges(
-  kind: ReplicatedType,
-  describe: Describe,
-  lastReads: NonNullable<Checker["lastReads"]> = () => [{ f: "read" }],
-): Checker {
+export function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
   const checker = anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
     const result = checkConvergence(
@@ -23,6 +24,38 @@ export function converges(
     // Earlier reads may lag. A missing response to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
   });
+  return notingUnread(checker);
+}
+
+const lostWrites = { kind: "warning", text: "the last reads lack acknowledged updates, which replicas-agree allows" } as const;
+
+/** For a store that may lose writes, as in a failover with asynchronous replication. On request. */
+export function replicasAgree(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
+  const demands =
+    "Updates may be lost, but every read is explained by those that had begun. After the settle time, all replicas return the same value.";
+  const isInitial = (output: unknown): boolean =>
+    kind === "counter" ? output === 0 : output === null || (Array.isArray(output) && output.length === 0);
+  const needs: Checker["needs"] = {
+    what: "a last read that shows an update",
+    isIn: ({ history }) =>
+      history.some(({ input, outcome, output }) => input["replica"] !== undefined && outcome === "ok" && !isInitial(output)),
+  };
+  const checker = anomalyChecker({ name: "replicas-agree", demands, lastReads, needs }, describe, ({ history }) => {
+    const result = checkAgreement(history, kind);
+    const hasLastReads = history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok");
+    const hasLost = result.verdict === "valid" && hasLastReads && checkConvergence(history, kind).verdict === "invalid";
+    return hasLost ? { ...result, remarks: [lostWrites] } : result;
+  });
+  return onRequest(notingUnread(checker));
+}
+
+/** The checkers that compare the replicas at the end of a run. */
+export function replicaCheckers(kind: ReplicatedType, describe: Describe, lastReads?: LastReads): readonly Checker[] {
+  return [converges(kind, describe, lastReads), replicasAgree(kind, describe, lastReads)];
+}
+
+/** Adds a note to a pass for each replica of which no last read succeeded. */
+function notingUnread(checker: Checker): Checker {
   return {
     ...checker,
     judge(recording, ...rest) {
@@ -30,7 +63,9 @@ export function converges(
       const reads = recording.history.filter(({ id, input }) => id.startsWith("probe-") && input["replica"] !== undefined);
       const unread = new Set(reads.map(({ input }) => input["replica"]));
       for (const { input, outcome } of reads) if (outcome === "ok") unread.delete(input["replica"]);
-      const notes = [...unread].map((replica) => `converges did not compare ${replica}, because no last read of it succeeded`);
+      const notes = [...unread].map(
+        (replica) => `${checker.name} did not compare ${replica}, because no last read of it succeeded`,
+      );
       return finding.verdict === "valid" && notes.length > 0 ? { ...finding, notes } : finding;
     },
   };
@@ -73,7 +108,7 @@ export function registerCheckers(model: Model, describe: Describe, lastReads?: C
     ...sessionGuarantees.map((name) =>
       anomalyChecker({ name, demands: demands[name], needs: readValue }, describe, ({ history }) => checkSessions(history, name)),
     ),
-    converges("register", describe, lastReads),
+    ...replicaCheckers("register", describe, lastReads),
     staleness(model, describe),
   ].map(onRequest);
 }

@@ -5,12 +5,16 @@ import type { History } from "../history.ts";
 import { fingerprint } from "../search/fingerprint.ts";
 import { expectNames, grouped, isRead, lastReads, objects, type Placed, refuse, resultOf } from "./shared.ts";
 
-const isAdd = ({ input }: Placed): boolean => input.f === "add" || input.f === "broadcast";
+/** Whether it adds an element to a set, or an amount to a counter. */
+export const isAdd = ({ input }: Placed): boolean => input.f === "add" || input.f === "broadcast" || input.f === "append";
 const elementsOf = (read: Placed): readonly unknown[] =>
   Array.isArray(read.output ?? []) ? ((read.output ?? []) as unknown[]) : refuse(read, "a read to return a list", read.output);
 
 /** Reports elements that nobody added or that are there twice. Returns for each element the first operation to end that shows it is in. */
-function knownElements(operations: readonly Placed[], found: Anomalies): ReadonlyMap<unknown, { by: Placed; value: unknown }> {
+export function knownElements(
+  operations: readonly Placed[],
+  found: Anomalies,
+): ReadonlyMap<unknown, { by: Placed; value: unknown }> {
   const adds = grouped(
     operations.filter((one) => isAdd(one) && one.outcome !== "fail"),
     ({ input }) => fingerprint(input.value),
@@ -62,7 +66,8 @@ export function checkSetFull(history: History): ConsistencyResult {
   });
 }
 
-const amountOf = (add: Placed): number =>
+/** @throws HistoryError */
+export const amountOf = (add: Placed): number =>
   typeof add.input.value === "number" ? add.input.value : refuse(add, "a number to add", add.input.value);
 
 /**
@@ -106,14 +111,14 @@ export function checkCounterBounds(history: History): ConsistencyResult {
 }
 
 /** More sums than this are not listed; the bounds alone judge then. */
-const MAX_SUMS = 10_000;
+export const maxSums = 10_000;
 
 function counterConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
   findOutOfBounds(operations, new Set(last), found);
   const adds = operations.filter(isAdd);
   let sums = new Set([adds.reduce((sum, add) => sum + (add.outcome === "ok" ? amountOf(add) : 0), 0)]);
   for (const add of adds.filter(({ outcome }) => outcome === "info")) {
-    if (sums.size > MAX_SUMS) return;
+    if (sums.size > maxSums) return;
     sums = new Set([...sums].flatMap((sum) => [sum, sum + amountOf(add)]));
   }
   if (found.has("too-low") || found.has("too-high")) return;
@@ -203,26 +208,31 @@ const checks = {
 /** What the replicas hold. In a `set`, any `remove` may or may not take effect; an `add-remove-set` also checks removals. */
 export type ReplicatedType = "set" | "add-remove-set" | "counter" | "register";
 
-/** Eventual consistency: the last reads are all the same, and include every acknowledged update. */
-export function checkConvergence(history: History, kind: ReplicatedType, initial: unknown = null): ConsistencyResult {
-  const found = new Anomalies();
-  let compared = 0;
+/** Reports two of the last reads of an object that differ. */
+export function findDiverged(last: readonly Placed[], kind: ReplicatedType, found: Anomalies): void {
   const stateOf = (read: Placed): unknown =>
     fingerprint(kind.endsWith("set") ? [...new Set(elementsOf(read).map((value) => fingerprint(value)))].sort() : read.output);
   const where = ({ input, output }: Placed): string =>
     show(output) + (input["replica"] === undefined ? "" : ` from ${String(input["replica"])}`);
+  const state = last[0] && stateOf(last[0]);
+  const other = last.find((read) => stateOf(read) !== state);
+  if (other !== undefined)
+    found.add(
+      "diverged",
+      [last[0]!.place, other.place],
+      () => `When all updates were over, T1 read ${where(last[0]!)} and T2 read ${where(other)}.`,
+    );
+}
+
+/** Eventual consistency: the last reads are all the same, and include every acknowledged update. */
+export function checkConvergence(history: History, kind: ReplicatedType, initial: unknown = null): ConsistencyResult {
+  const found = new Anomalies();
+  let compared = 0;
   for (const operations of objects(history)) {
     const last = lastReads(operations);
     compared += last.length;
     checks[kind](operations, last, found, initial);
-    const state = last[0] && stateOf(last[0]);
-    const other = last.find((read) => stateOf(read) !== state);
-    if (other !== undefined)
-      found.add(
-        "diverged",
-        [last[0]!.place, other.place],
-        () => `When all updates were over, T1 read ${where(last[0]!)} and T2 read ${where(other)}.`,
-      );
+    findDiverged(last, kind, found);
   }
   const doubt =
     compared === 0 ? "convergence could not be judged, because no read got a response after the last update." : undefined;

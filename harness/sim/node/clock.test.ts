@@ -2,8 +2,22 @@
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { clockErrorAt } from "../model/clock-errors.ts";
 import { at, boot, type Handlers, ms } from "../testing/world.ts";
 import { NodeClock } from "./clock.ts";
+
+describe("the total error of the clocks", () => {
+  it("adds up jumps, drift and standstill of all nodes, in either direction", () => {
+    const cluster = boot({ n1: {}, n2: {} });
+    at(cluster, 10, () => cluster.jumpClock("jump", "n1", -ms(5)));
+    at(cluster, 20, () => cluster.drift("slow", "n1", -100_000));
+    at(cluster, 30, () => cluster.freeze("frozen", "n2", "wall"));
+    at(cluster, 40, () => cluster.heal());
+    cluster.runUntil(ms(100));
+    const totalsUs = [9, 10, 30, 40, 100].map((atMs) => clockErrorAt(cluster.clockErrors, ms(atMs)));
+    expect(totalsUs).toEqual([0, 5, 6, 17, 17].map((total) => ms(total)));
+  });
+});
 
 describe("a clock", () => {
   it("shows the true time without faults", () => {

@@ -31,7 +31,7 @@ const max = { nodes: 4, repeats: 5 } as const;
 /** `operations`: those that the violation names. Undefined for a violation of another kind. */
 export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]): Stall | undefined {
   const isOverdue = run.trace.some((record) => record.kind === "violation" && record.overdue === true);
-  if (!isOverdue && run.violation?.check !== "liveness" && run.violation?.check !== "converges") return undefined;
+  if (!isOverdue && !["liveness", "converges", "replicas-agree"].includes(run.violation?.check ?? "")) return undefined;
   const activity = activityOf(run, (run.story ?? "protocol") === "protocol");
   const withoutResponse = findMissingResponses(activity);
   const suspect = findSuspect(activity, withoutResponse, operations);
