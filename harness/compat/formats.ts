@@ -130,3 +130,13 @@ export function legacyOf(format: number): Legacy {
   }
   return legacy;
 }
+
+/** The releases up to this format made a server's first disk in the same way for all formats. */
+const firstSetupFormat = 6;
+
+/** The format in which a server's `setup` or a container's first start runs, for a run with these earlier behaviours. */
+export function setupFormatOf(legacy: Legacy): number {
+  let format = latestFormat;
+  while (format > firstSetupFormat && legacyOf(format) !== legacy) format--;
+  return format;
+}

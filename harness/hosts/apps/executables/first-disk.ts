@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
+import { setupFormatOf } from "../../../compat/formats.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError, describeOwnError } from "../../../sim/contract/violation.ts";
 import { configOf } from "../../common/native-roles.ts";
@@ -56,7 +57,8 @@ export class FirstDisks {
     const { setup, env, cpus } = commands;
     const config = this.configFiles(ctx, launch);
     const nodes = ctx.servers;
-    const place = [ctx.id, nodes, ctx.epochMs, launch.directory, ctx.legacy.plainModes];
+    const format = setupFormatOf(ctx.legacy);
+    const place = [ctx.id, nodes, ctx.epochMs, format, launch.directory, ctx.legacy.plainModes];
     const key = JSON.stringify([place, setup, env, cpus, config, goProgram?.hash]);
     return this.remember(launch, key, () => {
       const options = {
@@ -64,6 +66,7 @@ export class FirstDisks {
         role: ctx.role,
         nodes,
         epochMs: ctx.epochMs,
+        format,
         directory: launch.directory,
         image,
         commands,

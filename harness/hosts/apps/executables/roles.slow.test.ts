@@ -88,6 +88,17 @@ describe("a setup", () => {
     expect((await run(scenario, "--runs", "1", "--workers", "1")).said).toContain("the second migration fails");
   });
 
+  it.each([
+    [6, "has ended after it used the system call io_setup"],
+    [7, "exits with code 4"],
+  ])("has the kernel of a counterexample with format %i", async (format, expected) => {
+    // It exits with the error of io_setup, or else with 4.
+    const args = JSON.stringify(["-e", '$id = "\\0" x 8; exit(syscall(206, 1, $id) < 0 ? $! : 4)']);
+    const explicit = [`format: ${format}`, "seed: 1", "heal: 1s", "plan: [{ id: o1, client: c1, at: 1ms, f: read }]"];
+    const { said } = await run(scenarioOf(`${usual}, setup: { executable: "perl", args: ${args} }`, explicit));
+    expect(said).toContain(expected);
+  });
+
   it("that fails leaves no verdict, and its last lines are shown", async () => {
     const { said, status } = await run(withSetup("echo no space for the catalog >&2; exit 4"), "--runs", "1");
     expect(said).toContain("setup.sh in the setup of the role db exits with code 4; it printed: no space for the catalog");

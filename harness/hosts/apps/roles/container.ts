@@ -1,6 +1,7 @@
 /** A role whose nodes are containers: services of a compose file, or a role with `image`. */
 
 import { createHash } from "node:crypto";
+import { setupFormatOf } from "../../../compat/formats.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
@@ -39,7 +40,7 @@ class ContainerNode {
   private readonly stored: StoredTree;
   private readonly image: Image;
   private readonly directory: string;
-  private firstStart: FirstStart | undefined;
+  private readonly firstStarts = new Map<number, FirstStart>();
   /** The runs that begin from it. */
   private readonly runs = new WeakMap<ContainerRun, FirstStart>();
 
@@ -61,8 +62,9 @@ class ContainerNode {
       machineOptions: (run) => this.machineOptions(ctx, run),
       firstDisk: ({ containers }) => {
         if (!containers.view.isFirstStart) {
-          this.firstStart ??= this.rehearse(ctx);
-          this.runs.set(containers, this.firstStart);
+          const format = setupFormatOf(ctx.legacy);
+          if (!this.firstStarts.has(format)) this.firstStarts.set(format, this.rehearse(ctx, format));
+          this.runs.set(containers, this.firstStarts.get(format)!);
         }
         return containers.add(
           this.spec,
@@ -124,11 +126,11 @@ class ContainerNode {
     return { argv, env, volumes: [], cpus: this.fields.cpus, container: containerOf(this.spec, host, shared) };
   }
 
-  private rehearse(ctx: MachineContext): FirstStart {
+  private rehearse(ctx: MachineContext, format: number): FirstStart {
     const { id, epochMs } = ctx;
     const { addressing, hosts = [] } = this.app.machineOptions;
     const servers = ctx.servers.map((server) => ({ id: server, role: ctx.roleOf(server) }));
-    const place = { id, servers, epochMs, hosts };
+    const place = { id, servers, epochMs, format, hosts };
     const sharedFolders = this.spec.mounts.flatMap(({ home, target }) => (home ? target : []));
     const run = (): FirstStart =>
       rehearseFirstStart({
