@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { expectedResponses } from "../check/checkers/expected.ts";
 import type { Operation } from "../check/history.ts";
 import { checkLinearizable } from "../check/index.ts";
 import { latestFormat } from "../compat/formats.ts";
@@ -69,6 +70,12 @@ describe("lease: the model", () => {
     expect(verdict(["acquire", undefined], ["acquire", { taken: 2 }], ["holder", 3])).toBe("invalid");
     expect(verdict(["acquire", undefined], ["holder", 5], ["acquire", { granted: 4 }])).toBe("invalid");
     expect(verdict(["acquire", { granted: 5 }], ["acquire", undefined], ["holder", 4])).toBe("invalid");
+  });
+
+  test("gives a story no response to expect", () => {
+    const input = { f: "extend" };
+    const culprit = { process: 0, input, output: { token: 1, done: true }, outcome: "ok", invoked: 0, returned: 1 } as const;
+    expect(expectedResponses<Operation<Op>>([culprit], lease.model!, culprit)).toBeUndefined();
   });
 
   test("lets tokens grow by any amount", () => {

@@ -54,6 +54,8 @@ const model: Model<Lease, LeaseOp, LeaseResult> = {
     }
   },
   key: ({ token, over, unseen }) => (unseen === undefined ? (over ? -1 - token : token) : `${token} ${over} ${unseen}`),
+  // No response can be predicted. Without this, a story would try true and false, which are none.
+  answer: () => undefined,
   // Any response may show the token of an unseen grant. Without one, only an acquisition explains anything, as a grant may end anyway.
   readOnly: ({ f }, output) => f !== "acquire" && output === undefined,
 };
