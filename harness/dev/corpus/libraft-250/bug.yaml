@@ -17,4 +17,4 @@ aimed:
   faults: [{ remove-others: leader, at: 1500ms, for: 1s }]
   runs: 5
 symptom: 'SIGSEGV'
-story: []
+story: ['remove_server']
