@@ -28,6 +28,7 @@ describe.each([
   ["0.5.0", "names-0.5.0.json"],
   ["0.6.0", "names-0.6.0.json"],
   ["0.7.0", "names-0.7.0.json"],
+  ["0.8.0", "names-0.8.0.json"],
 ])("release %s:", (_version, file) => {
   const released = JSON.parse(readFileSync(join(import.meta.dirname, "released", file), "utf8")) as Names;
 
