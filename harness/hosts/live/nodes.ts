@@ -95,6 +95,11 @@ export class ProcessNode implements MachineNode {
     if (!isDone) ctx.setTimer("restart", ctx.random.integer(restartMs.min, restartMs.max));
   }
 
+  /** Whether its role lists this exit. */
+  protected isExpected(_exit: ExitNews): boolean {
+    return false;
+  }
+
   /** Applies the rule for exits, before the process is started again. */
   protected judge({ code }: ExitNews, isTerminating: boolean): void {
     const ctx = this.ctx as MachineContext;
@@ -115,7 +120,7 @@ export class ProcessNode implements MachineNode {
     const { code } = exit;
     if (state === "down") return;
     this.stopped();
-    this.ctx.fact(exitFact(code), { code });
+    this.ctx.fact(exitFact(code), { code, ...(this.isExpected(exit) && { isExpected: true }) });
     this.judge(exit, state === "terminating");
     if (state === "terminating") this.terminated();
     else this.quit(exit);

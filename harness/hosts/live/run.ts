@@ -129,15 +129,17 @@ function describe({ scenario }: Setup, run: Simulation, remote: Remote): Recordi
 }
 
 function runPhases(setup: Setup, run: Simulation, remote: Remote, probe: LiveProbe | undefined): Recording {
+  const servers = (): WatchedServer[] => [...remote.servers.values()];
   run.boot();
+  // A separate run takes real time, so it is made only to probe replicas. The start of this one shows the processes and ports.
+  const healthy = setup.healthy ?? describeServers(setup.scenario, run.cluster, servers(), { ...watch, forUs: 0 });
   run.start();
   run.runPlan({ instruments: probe, listens: (node) => probe?.listens(node) ?? true });
   if (run.awaitsHeal) {
     run.heal();
     run.settleMembership();
     const isCompared = !legacyOf(setup.format ?? latestFormat).undescribedHealth && !run.isExcused;
-    const servers = (): WatchedServer[] => [...remote.servers.values()];
-    const recovery = isCompared ? new Recovery(setup, run.cluster, servers) : undefined;
+    const recovery = isCompared ? new Recovery({ ...setup, healthy }, run.cluster, servers) : undefined;
     recovery?.awaitListeners();
     const hasResponded = run.probe({ isHosted: true });
     if (hasResponded) recovery?.awaitServers(servers().some(({ stability }) => stability.starts > 1) ? watch : undefined);

@@ -6,14 +6,14 @@ import { reasonAmong } from "../../text/log-lines.ts";
 import { ability, type WatchedServer } from "../apps/lifetime/servers.ts";
 import { Stability } from "../apps/lifetime/stability.ts";
 import type { Crash } from "../machine/crash.ts";
-import { countExit, judgeExit } from "../machine/exit-rule.ts";
+import { countExit, type ExitVerdict, judgeExit } from "../machine/exit-rule.ts";
 import type { Exit } from "../machine/process.ts";
 import { starts as simulatedStarts } from "../machine/restart-invariant.ts";
 import { reportCrash } from "../machine/supervisor.ts";
 import { exitFact, ProcessNode } from "./nodes.ts";
 import type { ExitNews } from "./orders.ts";
 
-/** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
+/** While faults last, a real process may die because another one is down. So only deaths after the heal count, unless its role expects them. */
 const maxDeaths = 5;
 
 export const starts: Invariant = {
@@ -29,8 +29,8 @@ export const starts: Invariant = {
         deaths = new Map();
       },
       onFact(name, data, { node }) {
-        const { code } = data as { readonly code?: number };
-        if (deaths === undefined || !nodes.includes(node) || !code || name !== exitFact(code)) return;
+        const { code, isExpected } = data as { readonly code?: number; readonly isExpected?: true };
+        if (deaths === undefined || !nodes.includes(node) || !code || isExpected || name !== exitFact(code)) return;
         deaths.set(node, (deaths.get(node) ?? 0) + 1);
         if (deaths.get(node) === maxDeaths)
           fail(
@@ -101,33 +101,42 @@ export class ServerNode extends ProcessNode implements WatchedServer {
     this.lines = [...this.lines.slice(-keptLines), line];
   }
 
+  protected override isExpected(news: ExitNews): boolean {
+    if ((this.ctx as MachineContext).legacy.undescribedHealth || crashOf(news) !== undefined) return false;
+    return this.verdictOn(news, false).kind === "legitimate";
+  }
+
   protected override judge(news: ExitNews, isTerminating: boolean): void {
     const ctx = this.ctx as MachineContext;
     if (ctx.legacy.undescribedHealth) {
       super.judge(news, isTerminating);
       return;
     }
-    const { code, isDone, expectedExits = [] } = news;
-    const exit: Exit = { code, crash: crashOf(news), lastLine: reasonAmong(this.lines) };
-    const verdict = judgeExit(exit, {
-      expectedExits: expectedExits.map((one) => (typeof one === "number" ? one : new RegExp(one.source, one.flags))),
-      isCalm: ctx.isCalm && code !== 0,
-      isTerminating,
-      mayHaveUnseenError: true,
-    });
+    const { code, isDone } = news;
+    const exit = this.exitOf(news);
+    const verdict = this.verdictOn(news, isTerminating);
     const isPlanned = isTerminating || isDone;
     if (verdict.kind !== "violation") {
       if (!isPlanned) countExit(this.role, exit, code === 0 ? undefined : verdict);
     } else if (ctx.isCalm) ctx.exitedWithError(code);
     else reportCrash(ctx, exit.crash!);
-    const isExpected = exit.crash === undefined && verdict.kind === "legitimate";
+    const isExpected = this.isExpected(news);
     const hasServed = this.remote.listening.get(this.id) === true && (code === 0 || isExpected);
     const failureKind = isExpected ? "expected" : "failure";
-    this.stability.onExit(
-      this.remote.cluster!.nowUs,
-      exit,
-      isPlanned || hasServed ? "orderly" : failureKind,
-      this.remote.cluster!.healed,
-    );
+    const { nowUs, healed } = this.remote.cluster!;
+    this.stability.onExit(nowUs, exit, isPlanned || hasServed ? "orderly" : failureKind, healed);
+  }
+
+  private exitOf(news: ExitNews): Exit {
+    return { code: news.code, crash: crashOf(news), lastLine: reasonAmong(this.lines) };
+  }
+
+  private verdictOn(news: ExitNews, isTerminating: boolean): ExitVerdict {
+    return judgeExit(this.exitOf(news), {
+      expectedExits: news.expectedExits?.map((one) => (typeof one === "number" ? one : new RegExp(one.source, one.flags))),
+      isCalm: (this.ctx as MachineContext).isCalm && news.code !== 0,
+      isTerminating,
+      mayHaveUnseenError: true,
+    });
   }
 }
