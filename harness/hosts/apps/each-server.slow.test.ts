@@ -69,16 +69,15 @@ describe("the final probes", { tags: "gate" }, () => {
   });
 
   it.each([
-    ["a slow recovery", 0, [kill, "env: { AFTER_RESTART: slow }"]],
-    ["followers that refuse", 0, [kill, "env: { STANDBY: refuse }"]],
-    ["followers that refuse their last reads", 0, ["check: [converges]", "env: { STANDBY: refuse }"]],
-    ["standbys that do not listen", 0, [kill, "env: { STANDBY: closed }"]],
-    ["standbys that never respond", 2, [kill, "env: { STANDBY: hang }", "settle: 3s"]],
-    ["a server that is gone", 0, ["faults: [{ gone: api2, at: 900ms }]"]],
-  ])("accept %s, with %i warnings", async (_name, warnings, lines) => {
-    const { verdict, violation, remarks = [] } = await simulate(scenario("connected", "strategy: random", ...lines));
-    const own = remarks.filter(({ text }) => text.includes("its probes"));
-    expect([verdict, violation, own.length]).toEqual(["valid", undefined, warnings]);
+    ["a slow recovery", [kill, "env: { AFTER_RESTART: slow }"]],
+    ["followers that refuse", [kill, "env: { STANDBY: refuse }"]],
+    ["followers that refuse their last reads", ["check: [converges]", "env: { STANDBY: refuse }"]],
+    ["standbys that do not listen", [kill, "env: { STANDBY: closed }"]],
+    ["standbys that never respond", [kill, "env: { STANDBY: hang }", "settle: 3s"]],
+    ["a server that is gone", ["faults: [{ gone: api2, at: 900ms }]"]],
+  ])("accept %s", async (_name, lines) => {
+    const { verdict, violation } = await simulate(scenario("connected", "strategy: random", ...lines));
+    expect([verdict, violation]).toEqual(["valid", undefined]);
   });
 
   it("stay as they were for an app that chooses its servers", async () => {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Violation } from "../run.ts";
-import { shapeKey, violationShape } from "./violation-shape.ts";
+import { coversCause, shapeKey, violationShape } from "./violation-shape.ts";
 
 const violation = (sentence: string, check = "election safety"): Violation => ({ family: "invariant", check, sentence, atUs: 1 });
 
@@ -81,4 +81,17 @@ it("one error at one line is one bug in whichever handler, and keeps the shapes 
   expect(shapeKey(crash("timer ", "a.js:4"))).toBe(shapeKey(crash("order reset db", "a.js:4")));
   expect(shapeKey(crash("timer ", "a.js:4"))).not.toBe(shapeKey(crash("timer ", "a.js:5")));
   expect(violationShape(crash("order reset db", "a.js:4"))).toBe("contract: api threw in order reset db: TypeError: x is null");
+});
+
+it.each([
+  ["no cause accepts any", undefined, ["SIGSEGV", "waits in f"], true],
+  ["a cause accepts itself", ["SIGSEGV"], ["SIGSEGV"], true],
+  ["a cause accepts no other", ["SIGSEGV"], ["SIGABRT"], false],
+  ["no place accepts a hang anywhere", ["no port"], ["no port", "waits in f"], true],
+  ["a place accepts itself", ["no port", "waits in f"], ["no port", "waits in f"], true],
+  ["a place accepts no other", ["no port", "waits in f"], ["no port", "waits in g"], false],
+  ["a place accepts a hang whose place is unknown", ["no port", "waits in f"], ["no port"], true],
+  ["one conflict does not accept two of it", ["UPDATE a"], ["UPDATE a", "UPDATE a"], false],
+])("a baseline's entry with %s", (_name, known, found, expected) => {
+  expect(coversCause(known, found)).toBe(expected);
 });

@@ -17,6 +17,8 @@ export interface GroupHealth {
 export interface Healthy {
   /** The processes and ports, by the name of the group. */
   readonly groups: Readonly<Record<string, GroupHealth>>;
+  /** By role: the processes and ports that any of its servers has. */
+  readonly roles: Readonly<Record<string, readonly string[]>>;
   /** How the servers of the clients' role respond. Absent if there is only one. */
   readonly responses?: GroupHealth | undefined;
   /** How long it took from the boot until all of this held, in µs. */

@@ -48,7 +48,7 @@ describe("an executable", () => {
 
   const passing = [
     ["slow", kill, /1 as expected/],
-    ["recycles", kill, /ids kept exiting soon after it began to listen/],
+    ["recycles", kill, /ids exited with code 0/],
     ["fails-once", kill, /ids exited with code 3 for no reason/],
     ["asks-at-odd-starts", killAndLosePeer, /needs a peer that stays away/],
     ["asks-at-even-starts", killAndLosePeer, /needs a peer that stays away/],
@@ -67,7 +67,7 @@ describe("an executable", () => {
 
   it("must not abort forever, even if its role expects aborts", { tags: "gate" }, async () => {
     const { said, status } = await runWith("always-aborts", kill, { executable: "./mortal", expectedExits: [134] });
-    expect(said).toContain("ids2 cannot be restarted: it failed repeatedly, last with SIGABRT");
+    expect(said).toMatch(/ids2 cannot be restarted: it crashed \d+ times in a row, last with SIGABRT/);
     expect(status).toBe(1);
   });
 

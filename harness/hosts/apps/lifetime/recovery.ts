@@ -8,7 +8,7 @@ import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
-import { ability, groupsOf, isPort, type Watch, type WatchedServer } from "./servers.ts";
+import { ability, groupsOf, isPort, keepsRunning, type Watch, type WatchedServer } from "./servers.ts";
 import { probationUs } from "./stability.ts";
 
 /** A server and an ability that it lacks. */
@@ -66,17 +66,29 @@ export class Recovery {
 
   private findLacks(seen: Map<WatchedServer, Set<string>>): Lack[] {
     return [...groupsOf(this.setup.scenario, this.servers())].flatMap(([group, all]) => {
-      const present = all.filter((server) => this.mustRecover(server.id));
-      const abilities = present.map((server) => {
+      const abilities = new Map<WatchedServer, ReadonlySet<string>>();
+      for (const server of all.filter(({ id }) => this.mustRecover(id))) {
         const own = new Set([...(seen.get(server) ?? []), ...server.abilities()]);
         seen.set(server, own);
-        const isRunning = server.isFinished || server.stability.isStable(this.cluster.nowUs);
-        return isRunning ? new Set([...own, ability.running]) : own;
+        abilities.set(server, keepsRunning(server, this.cluster.nowUs) ? new Set([...own, ability.running]) : own);
+      }
+      const { size, counts } = this.requirementsOf(group, all);
+      return Object.entries(counts).flatMap(([name, count]) => {
+        // An unrelated server is not blamed for an ability, and its absence excuses nobody.
+        const related = all.filter((server) => abilities.get(server)?.has(name) === true || this.mayHave(server, name));
+        const required = { size: Math.min(size, related.length), counts: { [name]: count } };
+        const present = related.flatMap((server) => abilities.get(server) ?? []);
+        if (shortfallsOf(required, present).length === 0) return [];
+        return related.flatMap((server) =>
+          abilities.get(server)?.has(name) !== false || server.isFinished ? [] : { server, name },
+        );
       });
-      return shortfallsOf(this.requirementsOf(group, all), abilities).flatMap((name) =>
-        present.flatMap((server, i) => (abilities[i]!.has(name) || server.isFinished ? [] : { server, name })),
-      );
     });
+  }
+
+  /** Whether its role has this ability without faults, or it has opened this port itself. */
+  private mayHave({ role, openedPorts }: WatchedServer, name: string): boolean {
+    return name === ability.running || openedPorts.has(name) || this.setup.healthy?.roles[role]?.includes(name) === true;
   }
 
   /** The part of the description that applies to this run. */
@@ -135,7 +147,9 @@ function missing(server: WatchedServer, name: string, waitedUs: number): Recover
   const { role, lastLine, hasProcess } = server;
   const ports = server.abilities().flatMap((one) => /port (\d+)$/.exec(one)?.[1] ?? []);
   const running = ports.length === 0 ? "is running" : `listens on ${ports.join(" and ")}`;
-  const error = `does not ${name}`;
+  // Baselines store the cause, and those of 0.8.0 name only a port that the role declares.
+  const isSilent = isPort(name) && server.clientPort === undefined && ports.length === 0;
+  const error = `does not ${isSilent ? ability.port() : name}`;
   const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
   const state = `its process ${hasProcess ? running : "has ended"}${quote}`;
   return recoveryFailure(error, {

@@ -89,11 +89,14 @@ export class ServerLife implements Life, WatchedServer {
 
   /** A port that the kernel has chosen is another one after each start. */
   private ports(): string[] {
-    const { tcp, udp, hasOnlyTestPorts } = this.machine;
+    const { tcp, udp, hasOnlyTestPorts, executable } = this.machine;
     if (hasOnlyTestPorts) return [];
-    const isFixed = (port: number): boolean => !tcp.chosenPorts.has(port);
-    const udpPorts = udp.ports.filter(isFixed).map((port) => ability.port(port, true));
-    return [...tcp.ports.filter(isFixed).map((port) => ability.port(port)), ...udpPorts];
+    const fixed = (port: number, isUdp: boolean): string[] => {
+      const name = ability.port(port, isUdp);
+      // The kernel may also have chosen the number of a fixed port, for a connection.
+      return !tcp.chosenPorts.has(port) || this.openedPorts.has(name) || port === executable?.port ? [name] : [];
+    };
+    return [...tcp.ports.flatMap((port) => fixed(port, false)), ...udp.ports.flatMap((port) => fixed(port, true))];
   }
 
   private hasUdp(port: number): boolean {

@@ -33,6 +33,10 @@ export const ability = {
 
 export const isPort = (name: string): boolean => name.startsWith("listen ");
 
+/** A job that has finished counts, both without faults and after them, so that it cannot stand in for a server that fails. */
+export const keepsRunning = ({ isFinished, stability }: WatchedServer, nowUs: number): boolean =>
+  isFinished || stability.isStable(nowUs);
+
 /** Servers of one role may swap places. So may all that are alone in their roles, as the services of a compose file mostly are. */
 export function groupsOf({ servers }: Scenario, all: readonly WatchedServer[]): Map<string, WatchedServer[]> {
   const groups = new Map<string, WatchedServer[]>();
@@ -57,8 +61,7 @@ export function describeServers(scenario: Scenario, cluster: Cluster, all: reado
   const sinceUs = new Map(servers.map((server) => [server, new Map<string, number>()]));
   const look = (): boolean => {
     for (const [server, before] of sinceUs) {
-      const isRunning = !server.isFinished && server.stability.isStable(cluster.nowUs);
-      const now = [...server.abilities(), ...(isRunning ? [ability.running] : [])];
+      const now = [...server.abilities(), ...(keepsRunning(server, cluster.nowUs) ? [ability.running] : [])];
       sinceUs.set(server, new Map(now.map((name) => [name, before.get(name) ?? cluster.nowUs])));
     }
     return cluster.events < lastEvent;
@@ -67,9 +70,10 @@ export function describeServers(scenario: Scenario, cluster: Cluster, all: reado
   look();
   const lasting = (server: WatchedServer): [string, number][] =>
     [...sinceUs.get(server)!].filter(([, atUs]) => atUs <= (fromUs + cluster.nowUs) / 2);
-  const groups = [...groupsOf(scenario, servers)].map(([name, members]) => [
-    name,
-    describeGroup(members.map((server) => new Set(lasting(server).map(([name]) => name)))),
-  ]);
-  return { groups: Object.fromEntries(groups), startUs: Math.max(fromUs, ...servers.flatMap(lasting).map(([, atUs]) => atUs)) };
+  const namesOf = (server: WatchedServer): Set<string> => new Set(lasting(server).map(([name]) => name));
+  const groups = [...groupsOf(scenario, servers)].map(([name, members]) => [name, describeGroup(members.map(namesOf))]);
+  const roles: Record<string, string[]> = {};
+  for (const server of servers) roles[server.role] = [...new Set([...(roles[server.role] ?? []), ...namesOf(server)])];
+  const startUs = Math.max(fromUs, ...servers.flatMap(lasting).map(([, atUs]) => atUs));
+  return { groups: Object.fromEntries(groups), roles, startUs };
 }

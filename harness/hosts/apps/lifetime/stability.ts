@@ -18,6 +18,8 @@ export class Stability {
   starts = 0;
   /** Undefined while it is down. */
   private startedUs: number | undefined;
+  /** Set while it waits for its restart after an expected exit. That counts as uptime, since a standby may exit at once. */
+  private standingBySinceUs: number | undefined;
   private upUs = 0;
   private neededUs = 0;
   private failuresInARow = 0;
@@ -29,6 +31,8 @@ export class Stability {
   onStart(nowUs: number): void {
     // A fault has ended the last process.
     if (this.startedUs !== undefined) this.beginProbation(this.isStable(nowUs) ? 0 : this.neededUs);
+    this.upUs += nowUs - (this.standingBySinceUs ?? nowUs);
+    this.standingBySinceUs = undefined;
     this.starts++;
     this.startedUs = nowUs;
   }
@@ -37,6 +41,7 @@ export class Stability {
   onExit(nowUs: number, exit: Exit, kind: "orderly" | "expected" | "failure", hasHealed: boolean): void {
     this.upUs = this.uptimeUs(nowUs);
     this.startedUs = undefined;
+    if (kind === "expected") this.standingBySinceUs = nowUs;
     this.failuresInARow = kind === "orderly" ? 0 : this.failuresInARow + 1;
     if (kind !== "orderly") this.failures.push({ atUs: nowUs, exit, times: this.failuresInARow });
     const maxUs = hasHealed && this.starts > 1 ? probationUs.max : probationUs.afterFault;

@@ -72,8 +72,7 @@ static void tick(int ticks, int is_restart, int file) {
   if (is("recycles") && ticks == 3) exit(0);
   if (is_restart && ticks == 3) {
     if (is("flaps")) exit(count_exit(file) % 2 ? 0 : 3);
-    // A run has about 105 exits, so this one falls in the second half of the wait for a recovery, in which failures count.
-    if (is("fails-once")) exit(count_exit(file) == 70 ? 3 : 0);
+    if (is("fails-once")) exit(count_exit(file) == 3 ? 3 : 0);
     if (is("always-aborts")) abort();
     if (is("asks-at-odd-starts")) exit(count_exit(file) % 2 == 0 || responds("ids3") ? 0 : 3);
     if (is("asks-at-even-starts")) exit(count_exit(file) % 2 == 1 || responds("ids3") ? 0 : 3);

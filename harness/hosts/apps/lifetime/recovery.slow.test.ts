@@ -1,0 +1,158 @@
+/** The comparison of a system after the heal with its description without faults. testing/member.c has the traits of the servers. */
+
+// @module-tag gate
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { runOnce } from "../../../run/simulate.ts";
+import { idProject } from "../../executables/testing/id-servers.ts";
+import { installedFiles, writeArchive } from "../../images/testing/build.ts";
+import { inMacrotask } from "../../nodejs/drain.ts";
+import { prepareFile } from "../../nodejs/testing/project.ts";
+
+const { folder, build, write, run, read } = idProject();
+beforeAll(() => build(`gcc -g -w ${import.meta.dirname}/testing/member.c -o member`));
+
+const role = (traits: string, nodes = 1): object => ({
+  executable: "./member",
+  nodes,
+  args: traits.split(" "),
+  ...(!/job|portless/.test(traits) && { ports: { client: 7000 } }),
+});
+const kill = (node: string): string => `{ kill: ${node}, at: 2s, for: 50ms, between: handlers }`;
+let written = 0;
+
+/** `system`: fields of the app file. `target`: the server that a client uses. Returns the name of the scenario's file. */
+function scenario(system: object, target: string, ...lines: string[]): string {
+  const app = write(
+    `${++written}.app.ts`,
+    `import { connect } from "node:net";
+    import { defineApp } from "seedquake/app";
+    export default defineApp({
+      ...${JSON.stringify(system)},
+      async operate(_, { signal, ...given }) {
+        let text = "";
+        for await (const bytes of connect({ host: ${target}, port: 7000, signal })) text += bytes;
+        if (text === "") throw new Error("no id");
+        return text;
+      },
+    });`,
+  );
+  const workload = "workload: { unique-ids: { operations: 8, within: 3s } }";
+  return write(`${written}.yaml`, `app: ./${app}`, "clients: 1", workload, "strategy: random", ...lines);
+}
+
+async function simulate(file: string) {
+  const prepared = await prepareFile(join(folder, file));
+  const { verdict, violation, remarks = [], digest } = await inMacrotask(() => runOnce(prepared, 1));
+  return { outcome: violation?.sentence ?? verdict, remarks: remarks.map(({ text }) => text).join("\n"), digest };
+}
+
+/** Clients use only the first server, so nothing but the comparison notices what happens to the others. */
+function simulateRoles(roles: object, faults: string, ...lines: string[]) {
+  return simulate(scenario({ roles }, "given.servers[0]", `faults: [${faults}]`, ...lines));
+}
+
+describe("the servers of one role", () => {
+  it.each([
+    ["loses-port", /^ids2 does not serve again.* does not listen on port 7002, as it does without faults/],
+    ["loses-child", /^ids2 does not serve again.* does not run sleep/],
+    ["exits-late", /^ids2 cannot be restarted: .* code 3/],
+    ["admin-port keeps-child recycles-late", /^valid$/],
+  ])("with the traits %s", async (traits, expected) => {
+    expect((await simulateRoles({ ids: role(traits, 2) }, kill("ids2"))).outcome).toMatch(expected);
+  });
+
+  it.each([
+    ["need not reopen a port that they close without faults too", "temporary-port"],
+    ["keep a fixed port whose number an outgoing connection has used", "high-port"],
+  ])("%s", async (_name, trait) => {
+    expect((await simulateRoles({ ids: role(trait) }, kill("ids"))).outcome).toBe("valid");
+  });
+
+  it("may become standbys that exit at once, as their role expects", async () => {
+    const worker = { ...role("portless worker1:loses-port worker1:yields worker2:takes-over", 2), expectedExits: [3] };
+    const { outcome } = await simulateRoles({ ids: role("plain"), worker }, "{ kill: worker1, at: 2s, for: 2s }");
+    expect(outcome).toBe("valid");
+  });
+
+  it("must not return only errors, even if most of them do", async () => {
+    const faults = `faults: [${kill("ids2")}, ${kill("ids3")}]`;
+    const { outcome } = await simulate(scenario({ roles: { ids: role("returns-errors", 3) } }, "given.server", faults));
+    expect(outcome).toMatch(/ids[23] failed .* although all 3 servers succeed without faults; the last error was: no id/);
+  });
+});
+
+describe("servers that are alone in their roles", () => {
+  const ids = role("plain");
+
+  it("are not replaced by a job that has finished", async () => {
+    const { outcome } = await simulateRoles({ ids, job: role("job"), worker: role("portless dies-slowly") }, kill("worker"));
+    expect(outcome).toMatch(/^worker cannot be restarted/);
+  });
+
+  it("are not excused by an unrelated one that is gone", async () => {
+    const roles = { ids, other: role("plain"), admin: role("loses-port") };
+    const { outcome } = await simulateRoles(roles, `${kill("admin")}, { gone: other, at: 2s }`);
+    expect(outcome).toMatch(/^admin does not serve again.* port 7002/);
+  });
+
+  it("are not blamed for the program of another", async () => {
+    const { outcome } = await simulateRoles({ ids, parent: role("loses-child") }, `${kill("ids")}, ${kill("parent")}`);
+    expect(outcome).toMatch(/^parent does not serve again.* does not run sleep/);
+  });
+
+  it.each([
+    ["stands-by", /^valid$/],
+    ["plain", /^first does not serve again.* port 7002/],
+  ])("may hand over a port between compose services: %s", async (trait, expected) => {
+    const member = { name: "member", mode: 0o755, body: readFileSync(join(folder, "member")) };
+    const layers = [installedFiles(["sleep"]), [member, { name: "data", type: "directory" as const }]];
+    await writeArchive(join(folder, `${trait}.tar`), [{ name: "member", layers }]);
+    const service = (name: string, own: string) => ({ image: "member", hostname: name, command: ["/member", own] });
+    const services = { first: service("first", "loses-port"), second: service("second", trait) };
+    const system = { compose: write(`${trait}.compose.yaml`, JSON.stringify({ services })), images: [`./${trait}.tar`] };
+    const { outcome } = await simulate(scenario(system, '"first"', "start: warm", `faults: [${kill("first")}]`));
+    expect(outcome).toMatch(expected);
+  });
+});
+
+describe("a stall", () => {
+  const pair = { ids: role("ids1:leads ids2:follows", 2) };
+  const partition = "{ partition: ids2, at: 2s, for: 7s }";
+
+  it("passes with a warning if only the short TCP timeout has caused it", async () => {
+    const { outcome, remarks } = await simulateRoles(pair, partition);
+    expect(outcome).toBe("valid");
+    expect(remarks).toContain("recovered when the run was repeated with Linux's timeouts");
+  });
+
+  it.each([
+    ["the scenario has chosen that timeout", partition, "network: { stream-timeout: 5s }"],
+    ["it remains with Linux's timeouts", `${partition}, { kill: ids2, at: 2500ms, for: 50ms }`, ""],
+  ])("is a violation if %s", async (_name, faults, line) => {
+    expect((await simulateRoles(pair, faults, line)).outcome).toContain("was not answered");
+  });
+
+  it("is not caused by growing waits between the restarts of servers that need each other", async () => {
+    const isolation = "{ partition: [[ids1], [ids2], [ids3]], at: 2s, for: 60s }";
+    expect((await simulateRoles({ ids: role("needs-quorum", 3) }, isolation)).outcome).toBe("valid");
+  });
+});
+
+it("has a digest that covers the exits after the last response", async () => {
+  const digestOf = async (trait: string) => (await simulateRoles({ ids: role(trait) }, kill("ids"))).digest;
+  expect(await digestOf("exits-late")).not.toBe(await digestOf("recycles-late"));
+});
+
+it("has a baseline entry for each place of a hang", async () => {
+  const gate = (trait: string, ...args: string[]) => {
+    write("hangs.yaml", read(scenario({ roles: { ids: role(trait) } }, "given.servers[0]", `faults: [${kill("ids")}]`)));
+    return run("hangs.yaml", "--runs", "1", "--shrink", "none", "--baseline", "known.json", ...args);
+  };
+  await gate("awaits-lock", "--update-baseline");
+  expect(read("known.json")).toContain("waits in wait_for_lock");
+  expect((await gate("awaits-lock")).status).toBe(0);
+  expect((await gate("loads-snapshot")).status).toBe(1);
+});
