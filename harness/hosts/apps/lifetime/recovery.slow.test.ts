@@ -71,12 +71,6 @@ describe("the servers of one role", () => {
     expect((await simulateRoles({ ids: role(trait) }, kill("ids"))).outcome).toBe("valid");
   });
 
-  it("may become standbys that exit at once, as their role expects", async () => {
-    const worker = { ...role("portless worker1:loses-port worker1:yields worker2:takes-over", 2), expectedExits: [3] };
-    const { outcome } = await simulateRoles({ ids: role("plain"), worker }, "{ kill: worker1, at: 2s, for: 2s }");
-    expect(outcome).toBe("valid");
-  });
-
   it("must not return only errors, even if most of them do", async () => {
     const faults = `faults: [${kill("ids2")}, ${kill("ids3")}]`;
     const { outcome } = await simulate(scenario({ roles: { ids: role("returns-errors", 3) } }, "given.server", faults));
@@ -90,6 +84,11 @@ describe("servers that are alone in their roles", () => {
   it("are not replaced by a job that has finished", async () => {
     const { outcome } = await simulateRoles({ ids, job: role("job"), worker: role("portless dies-slowly") }, kill("worker"));
     expect(outcome).toMatch(/^worker cannot be restarted/);
+  });
+
+  it("may become standbys that exit at once, as their role expects", async () => {
+    const first = { ...role("portless loses-port yields"), expectedExits: [3] };
+    expect((await simulateRoles({ ids, first, second: role("portless stands-by") }, kill("first"))).outcome).toBe("valid");
   });
 
   it("are not excused by an unrelated one that is gone", async () => {

@@ -79,9 +79,8 @@ export class Recovery {
         const required = { size: Math.min(size, related.length), counts: { [name]: count } };
         const present = related.flatMap((server) => abilities.get(server) ?? []);
         if (shortfallsOf(required, present).length === 0) return [];
-        return related.flatMap((server) =>
-          abilities.get(server)?.has(name) !== false || server.isFinished ? [] : { server, name },
-        );
+        const lacking = related.filter((server) => abilities.get(server)?.has(name) === false && !isExempt(server, name));
+        return lacking.map((server) => ({ server, name }));
       });
     });
   }
@@ -128,6 +127,11 @@ export class Recovery {
     const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, name, waitedUs);
     this.cluster.stateFact(id, cannotRecover, failure);
   }
+}
+
+/** A job that has finished needs nothing, and a standby that has exited as its role expects runs no programs. */
+function isExempt({ isFinished, stability }: WatchedServer, name: string): boolean {
+  return isFinished || (stability.isStandingBy && name !== ability.running && !isPort(name));
 }
 
 /** Without a description, a server must keep running, and listen for clients if it has. */

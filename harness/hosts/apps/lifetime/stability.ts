@@ -24,6 +24,10 @@ export class Stability {
   private neededUs = 0;
   private failuresInARow = 0;
 
+  get isStandingBy(): boolean {
+    return this.standingBySinceUs !== undefined;
+  }
+
   isStable(nowUs: number): boolean {
     return this.starts > 0 && this.uptimeUs(nowUs) >= this.neededUs;
   }

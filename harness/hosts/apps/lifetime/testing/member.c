@@ -71,7 +71,7 @@ static void stand_by(void) {
   listen_on(7002);
 }
 
-// Returns whether a peer's heartbeat has arrived. Without one for a second, the server exits.
+// Returns whether a peer's heartbeat has arrived. Without one for 300 ms, the server exits.
 static int exchange_heartbeats(int udp) {
   static long heard_ms, has_heard;
   static const char *peers[] = {"ids1", "ids2", "ids3"};
@@ -79,7 +79,7 @@ static int exchange_heartbeats(int udp) {
   for (int i = 0; i < 3; i++)
     if (strcmp(peers[i], host) != 0) sendto(udp, "h", 1, 0, address_of(peers[i], "7003"), sizeof(struct sockaddr_in));
   while (recv(udp, &(char){0}, 1, MSG_DONTWAIT) > 0) heard_ms = now_ms(), has_heard = 1;
-  if (now_ms() - heard_ms > 1000) exit(1);
+  if (now_ms() - heard_ms > 300) exit(1);
   return has_heard;
 }
 
@@ -89,16 +89,14 @@ static void start(void) {
   if (is_restart && has("loads-snapshot")) load_snapshot();
   if (is_restart && has("dies-slowly")) sleep(5), exit(3);
   if (is_restart && has("yields")) exit(3);
-  if (has("takes-over") && (usleep(100000), connect_to("worker1", "7002") >= 0)) exit(3);
-  if (has("takes-over")) listen_on(7002);
   if (has("admin-port") || (has("loses-port") && !is_restart)) listen_on(7002);
   for (int i = 0; has("high-port") && is_restart && i < 20; i++) connect_to(host, "1");
   if (has("high-port")) listen_on(40010);
   if (has("keeps-child") || (has("loses-child") && !is_restart))
     if (fork() == 0) execlp("sleep", "sleep", "9999", NULL);
-  if (has("portless")) pause();
   if (has("follows")) listen_on(7000), follow();
   if (has("stands-by")) stand_by();
+  if (has("portless")) pause();
 }
 
 static void respond(int listener) {
@@ -119,7 +117,7 @@ static void lead(int listener) {
 static void serve_with_quorum(void) {
   int udp = socket(AF_INET, SOCK_DGRAM, 0), listener = -1;
   bind(udp, (void *)&(struct sockaddr_in){AF_INET, htons(7003)}, sizeof(struct sockaddr_in));
-  for (;; usleep(250000)) {
+  for (;; usleep(100000)) {
     if (exchange_heartbeats(udp) && listener < 0) listener = listen_on(7000);
     while (poll(&(struct pollfd){listener, POLLIN}, 1, 0) == 1) respond(listener);
   }
