@@ -290,7 +290,7 @@ describe("the source tree", () => {
   });
 
   it("has no cycle among the folders of the planner", () => {
-    const order = ["common", "strategies", "profiles"];
+    const order = ["common", "reactive", "strategies", "profiles"];
     const rankOf = (path: string): number => (path.split("/").length > 3 ? order.indexOf(path.split("/")[2]!) : order.length);
     const inPlanner = (path: string): boolean => path.startsWith("harness/planner/");
     const upward = shipped

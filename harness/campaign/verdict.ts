@@ -269,7 +269,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
   const strategy = strategyOf(scenario);
   if (isProfile(strategy) && totals.metrics.metrics().search?.profiles[strategy] === undefined) {
-    const reason = `no run had the profile ${strategy}, which needs simulated Linux servers, ${describeNeeds(strategy)}`;
+    const reason = `no run had the profile ${strategy}, which needs ${strategy === "reactive" ? "a simulation" : "simulated Linux servers"}, ${describeNeeds(strategy)}`;
     return { code: "no-effect", reason };
   }
   if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)
@@ -289,11 +289,25 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (untested !== undefined) return { code: "not-answered", reason: untested };
   const unchecked = uncheckedOf(prepared, totals);
   if (unchecked !== undefined) return { code: "nothing-checked", reason: unchecked };
+  return ineffectiveFaults(prepared, totals);
+}
+
+/** Why the faults prove too little: one that the scenario lists, or all of a kind, had no effect. */
+function ineffectiveFaults(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
+  const { scenario } = prepared;
   // Such a strategy puts other faults in the place of those that recur.
   const replaced = replacesFaults(strategyOf(scenario));
   const optional = new Set(scenario.faults.flatMap(({ id, isOptional }) => (isOptional === true ? id : [])));
   if (optional.size > 0 && [...optional].every((id) => totals.effects.get(id)?.effective === 0))
     return { code: "no-effect", reason: "none of the tolerated faults had an effect: the campaign shows nothing about them" };
+  const crashes = scenario.faults.filter(({ fault, isOptional }) => isOptional && prepared.faults.get(fault)?.traits?.stopsNode);
+  const ofCrashes = crashes.flatMap(({ id }) => totals.effects.get(id) ?? []);
+  const plannedCrashes = ofCrashes.reduce((sum, { planned }) => sum + planned, 0);
+  if (totals.runs > 1 && plannedCrashes > 1 && ofCrashes.every(({ effective }) => effective === 0))
+    return {
+      code: "no-effect",
+      reason: `none of ${plannedCrashes} planned crashes had an effect: the campaign shows nothing about restarts`,
+    };
   const { accepted, refused = 0, open = 0 } = totals.metrics.metrics().membership ?? {};
   if (optional.size > 0 && accepted === 0 && refused + open >= manyRefusals) {
     const reason = `all ${refused + open} membership changes were refused${open === 0 ? "" : " or never confirmed"}: the campaign shows nothing about them; if the members are fixed, write \`supports\` without membership`;

@@ -96,6 +96,10 @@ const lastFormatWith = {
   undescribedHealth: 6,
   /** The digest ends with the last probe. */
   earlyDigest: 6,
+  /** The field `via` of a planned operation belongs to the operation, and names no server. */
+  undirectedOperations: 6,
+  /** A server may not stop because its syncs stall. */
+  unexcusedStalls: 6,
   /** The tokens of the workload `lease` must be 1, 2, 3 and so on. Not for protocols, whose new counterexamples have early formats too. */
   consecutiveTokens: 6,
   /** `io_setup` fails with ENOSYS. */

@@ -52,7 +52,7 @@ describe("the profiles", () => {
 
   test("follow their preconditions", () => {
     const needs = (names: (keyof typeof profiles)[]) => names.flatMap((name) => profiles[name]!.needs);
-    expect(namesOf("complete", "tolerated", 50)).toEqual(expect.arrayContaining(["failovers", "long-outage", "disk-crashes"]));
+    expect(namesOf("complete", "tolerated", 50)).toEqual(expect.arrayContaining(["reactive", "long-outage", "disk-crashes"]));
     expect(needs(namesOf("complete", "tolerated", 50, "nodes: 1"))).not.toContain("peers");
     expect(needs(namesOf("complete", "tolerated", 50, "require: { answered: 50% }"))).not.toContain("openLoad");
     expect(namesOf("complete", "{ pause: any, every: 100ms, for: 10ms }", 2)).toEqual(["listed", "listed"]);
@@ -60,17 +60,23 @@ describe("the profiles", () => {
 
   test("give each kind of fault a turn in 50 runs, but none that cannot have an effect", () => {
     const wordsOf = (...lines: string[]) =>
-      new Set(plans("complete", "tolerated", 50, ...lines).flatMap((plan) => plan.faults.map(({ fault }) => fault)));
+      new Set(
+        plans("complete", "tolerated", 50, ...lines).flatMap(({ faults, reactive }) =>
+          [...faults, ...(reactive?.others ?? [])].map(({ fault }) => fault),
+        ),
+      );
     expect(["bias", ...wordsOf("strategy: random")].filter((word) => word !== "duplicate").sort()).toEqual([...wordsOf()].sort());
     expect(wordsOf("nodes: 1")).not.toContain("hold");
   });
 
-  test("pause a server in the first ten runs, and regularly after that", () => {
-    const pauses = plans("complete", "tolerated", 200).map(({ faults }) =>
-      faults.some(({ fault }) => fault === "pause") ? "p" : "-",
-    );
-    expect(pauses.slice(0, 10)).toContain("p");
-    expect(pauses.join("")).not.toMatch(/-{14}/);
+  test("begin with an outage that is long enough for a failover, and with crashes", () => {
+    expect(namesOf("complete", "tolerated", 3)).toEqual(expect.arrayContaining(["reactive", "disk-crashes"]));
+    expect(namesOf("complete", "tolerated", 3, "nodes: 1")).toContain("disk-crashes");
+  });
+
+  test("keep the names of those that were replaced", () => {
+    for (const name of ["failovers", "rolling-outages", "recovery"])
+      expect(namesOf("complete", "tolerated", 2, `strategy: ${name}`)).toEqual(["reactive", "reactive"]);
   });
 
   test("keep a fault that the scenario lists, and give every fault its own id", () => {
@@ -96,12 +102,17 @@ test("a long outage has requests after its first minute, and after its end", () 
   }
 });
 
-test("rolling outages never take the same server twice in a row", () => {
-  for (const { faults } of ofProfile("rolling-outages")) {
-    const away = faults.filter(({ forUs }) => forUs! >= 50_000).map(({ params }) => onlyTarget(params));
-    expect(away.length).toBeGreaterThan(1);
-    expect(away.filter((node, i) => node === away[i - 1])).toEqual([]);
+test("an idle run has a minute or more without requests, and requests after it", () => {
+  for (const { operations, healAtUs } of ofProfile("idle")) {
+    const gaps = operations.slice(1).map(({ atUs }, i) => atUs - operations[i]!.atUs);
+    expect(Math.max(...gaps)).toBeGreaterThanOrEqual(60e6);
+    expect(healAtUs).toBeGreaterThanOrEqual(operations.at(-1)!.atUs);
   }
+});
+
+test("one crash of a run waits for no step on disk", () => {
+  for (const { faults } of ofProfile("disk-crashes"))
+    expect(faults.filter(({ fault, moment }) => fault === "crash" && moment === undefined)).not.toEqual([]);
 });
 
 test("a crash of a role takes all its servers, just after a burst of requests", () => {

@@ -1,6 +1,8 @@
 /** Plans the runs of Linux servers: each seed gets one of the profiles that apply to the app. */
 
-import type { ProfileName } from "../worlds/scenario.ts";
+import { isCrash } from "../faults/fault.ts";
+import type { Plan, ProfileName } from "../worlds/scenario.ts";
+import { Chance } from "./common/chance.ts";
 import type { PlanContext, Transform } from "./common/context.ts";
 import { rotationOf, turnOf } from "./common/rotation.ts";
 import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
@@ -9,24 +11,69 @@ import { profileNames, profiles } from "./profiles/index.ts";
 import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
 import { shutDownRemoved } from "./strategies/membership/shut-down.ts";
 
-function weightOf(name: ProfileName, { needsOverlap }: PlanContext): number {
-  const { weight, weightWithTransactions = weight } = profiles[name]!;
-  return needsOverlap === true ? weightWithTransactions : weight;
-}
+/** About how many seeds one rotation has, and how many plans of each profile are built to estimate its work. */
+const rotationLength = 100;
+const sampledPlans = 4;
 
-/** `only`: the profile of every run. If it does not apply, the others are used, and the campaign is inconclusive. */
-export function planByProfiles(context: PlanContext, only?: ProfileName): Transform {
+/**
+ * `only`: the profile of every run. If it does not apply, the others are used, and the campaign is inconclusive. `generate` gives the
+ * plan that the scenario generates for a seed.
+ */
+export function planByProfiles(context: PlanContext, generate: (seed: number) => Plan, only?: ProfileName): Transform {
   let app: AppFacts | undefined;
+  let rotation: readonly ProfileName[] | undefined;
   return (plan, chance, seed) => {
     app ??= factsOf(context);
-    const { meets } = app;
-    const applicable = profileNames.filter((name) => profiles[name]!.needs.every((need) => meets[need]));
-    const names = only !== undefined && applicable.includes(only) ? [only] : applicable;
-    const { name, turn } = turnOf(rotationOf(new Map(names.map((one) => [one, weightOf(one, context)]))), seed);
+    rotation ??= rotationFor(context, app, generate, only);
+    const { name, turn } = turnOf(rotation, seed);
     const draft = new Draft(context, app, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
     const built = avoidIdleSpares(context, draft.finish(), chance);
     // The strategy behind `listed` has already decided whether removed servers are shut down.
     return { ...(name === "listed" ? built : shutDownRemoved(built, chance)), profile: name };
   };
+}
+
+/** Whether this profile can plan the runs of the scenario. */
+export function applies(name: ProfileName, { meets }: AppFacts): boolean {
+  return profiles[name]!.needs.every((need) => meets[need]);
+}
+
+/** The weights divide the work, so a profile with costly runs gets fewer seeds. Work is counted and not timed, which is the same everywhere. */
+function rotationFor(context: PlanContext, app: AppFacts, generate: (seed: number) => Plan, only?: ProfileName): ProfileName[] {
+  const names = profileNames.filter((name) => applies(name, app));
+  if (only !== undefined && names.includes(only)) return [only];
+  if (names.length === 1) return names;
+  const rates = names.map((name) => weightOf(name, context, app) / workOf(name, context, app, generate));
+  const total = rates.reduce((sum, rate) => sum + rate, 0);
+  const rotation = rotationOf(
+    new Map(names.map((name, i) => [name, Math.max(1, Math.round((rotationLength * rates[i]!) / total))])),
+  );
+  // The first three runs have an outage that is long enough for a failover, and a crash.
+  const outage = app.replication?.failoverUs === undefined ? "long-outage" : "reactive";
+  const crash = names.includes("disk-crashes") ? "disk-crashes" : "random-crashes";
+  const firsts = [...new Set([0, rotation.indexOf(outage), rotation.indexOf(crash)])].filter((index) => index >= 0);
+  return [...firsts.map((index) => rotation[index]!), ...rotation.filter((_, index) => !firsts.includes(index))];
+}
+
+function weightOf(name: ProfileName, { needsOverlap }: PlanContext, { replication }: AppFacts): number {
+  const { weight, weightWithTransactions = weight, weightWithoutCopies } = profiles[name]!;
+  if (weightWithoutCopies !== undefined && replication?.isReplicated === false) return weightWithoutCopies;
+  return needsOverlap === true ? weightWithTransactions : weight;
+}
+
+/** The mean work of a profile's runs, in µs. */
+function workOf(name: ProfileName, context: PlanContext, app: AppFacts, generate: (seed: number) => Plan): number {
+  const { bootUs, idleUs, operationUs, restartUs } = app.costs;
+  let sumUs = 0;
+  for (let turn = 0; turn < sampledPlans; turn++) {
+    const draft = new Draft(context, app, generate(turn + 1), { chance: new Chance("work", turn), seed: turn + 1, turn });
+    profiles[name]!.build(draft);
+    const { operations, faults, healAtUs } = draft.finish();
+    const restarts = faults.flatMap(({ fault, params }) =>
+      isCrash(context.traits(fault)) ? [params["nodes"]].flat() : [],
+    ).length;
+    sumUs += draft.workUs ?? bootUs + operations.length * operationUs + (healAtUs * idleUs) / 1_000_000 + restarts * restartUs;
+  }
+  return Math.max(1, sumUs / sampledPlans);
 }

@@ -1,10 +1,11 @@
 /** Looks up a scenario's strategy by name, and uses it to make the plan of each seed. */
 
 import type { GeneralStrategyName, Plan, ProfileName, StrategyName } from "../worlds/scenario.ts";
-import { planByProfiles } from "./by-profiles.ts";
+import { applies, planByProfiles } from "./by-profiles.ts";
 import { Chance } from "./common/chance.ts";
 import type { PlanContext, Strategy, Transform } from "./common/context.ts";
 import { isLoadOpen, varyOperations } from "./common/operations.ts";
+import { factsOf } from "./profiles/app-facts.ts";
 import { isProfile } from "./profiles/index.ts";
 import { coverage } from "./strategies/coverage.ts";
 import { crashPoints, pointsOfARun } from "./strategies/crash-points.ts";
@@ -24,8 +25,10 @@ export interface Planner {
   covered?(baseSeed: number, runs: number): string;
 }
 
-function usualTransform(context: PlanContext, profile?: ProfileName): Transform {
-  if (context.planner === "profiles") return planByProfiles(context, profile);
+function usualTransform(context: PlanContext, generate: (seed: number) => Plan, profile?: ProfileName): Transform {
+  if (context.planner === "profiles") return planByProfiles(context, generate, profile);
+  // It needs only messages and responses, so any simulated system can have it.
+  if (profile === "reactive" && applies(profile, factsOf(context))) return planByProfiles(context, generate, profile);
   const mixFaults = mixture(context);
   if (context.usesTcp !== true || !isLoadOpen(context)) return mixFaults;
   return (plan, chance, seed) => mixFaults(varyOperations(context, plan, new Chance("load", seed)), chance, seed);
@@ -38,12 +41,12 @@ const transforms = {
   fates,
   pct,
   pos,
-  mixture: usualTransform,
   "crash-points": crashPoints,
-} satisfies Readonly<Record<Exclude<GeneralStrategyName, "coverage" | "exhaustive">, Strategy>>;
+} satisfies Readonly<Record<Exclude<GeneralStrategyName, "mixture" | "coverage" | "exhaustive">, Strategy>>;
 
-function transformOf(name: StrategyName, context: PlanContext): Transform {
-  return isProfile(name) ? usualTransform(context, name) : transforms[name as keyof typeof transforms](context);
+function transformOf(name: StrategyName, context: PlanContext, generate: (seed: number) => Plan): Transform {
+  if (name === "mixture" || isProfile(name)) return usualTransform(context, generate, isProfile(name) ? name : undefined);
+  return transforms[name as keyof typeof transforms](context);
 }
 
 /** `generate` gives the plan that the scenario itself generates for a seed. */
@@ -54,7 +57,8 @@ export function planner(name: StrategyName, context: PlanContext, generate: (see
     const { plan, covered } = exhaustive(context, () => planOfSeed(exhaustiveRoot));
     return { plan: (seed) => plan(planOfSeed(seed), new Chance(name, seed), seed), covered };
   }
-  const transform = name === "coverage" ? coverage(context, planOfSeed, mixture(context)) : transformOf(name, context);
+  const transform =
+    name === "coverage" ? coverage(context, planOfSeed, mixture(context)) : transformOf(name, context, planOfSeed);
   return {
     plan: (seed) => spreadDelays(context, transform(planOfSeed(seed), new Chance(name, seed), seed), strategyRoot(name, seed)),
   };

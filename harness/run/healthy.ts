@@ -28,7 +28,7 @@ export function healthyOf(prepared: Prepared, record: RecordRun): Healthy | unde
   const key = keyOf(prepared);
   if (known.get(prepared.world)?.has(key) !== true) {
     const plan = { operations: [], faults: [], healAtUs: 0 };
-    const { explicit: _explicit, from: _from, fewest: _fewest, ...scenario } = prepared.scenario;
+    const { explicit: _explicit, from: _from, fewest: _fewest, start: _start, ...scenario } = prepared.scenario;
     const system = withoutPlantedBug(withoutLemmas({ ...prepared, scenario }));
     const describe = (): Pick<Recording, "healthy"> => ({
       healthy: record(system, measuredSeed, { plan, untilReady: true, describes: true }).healthy,

@@ -18,14 +18,16 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
+import { startOf } from "../worlds/first-start.ts";
 import { firstEffects, longestOutageOf } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
+import type { PlayedRecording } from "../worlds/world.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun, Violation } from "./run.ts";
-import { enumerates } from "./seeds.ts";
+import { enumerates, rootSeed } from "./seeds.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
@@ -35,7 +37,7 @@ export function judgeRun(
   prepared: Prepared,
   seed: number,
   plan: Plan,
-  recording: Recording,
+  recording: PlayedRecording,
   reruns: Reruns,
   findingOf = (checker: Checker): Finding => checker.judge(recording, reruns),
 ): Run {
@@ -77,6 +79,7 @@ export function judgeRun(
     ...(finding.verdict === "invalid" && { violation: withPlaceOfHang(finding.violation, recording) }),
     ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
     ...(finding.verdict !== "valid" && recording.brokenSetUp && { setUpEvidence: recording.brokenSetUp.slice(1) }),
+    ...(finding.verdict === "invalid" && recording.playedPlan && { playedPlan: recording.playedPlan }),
     ...(exceeded === undefined ? {} : { exceeded }),
     ...(finding.verdict === "invalid" && recording.destroyed?.length ? { destroyed: recording.destroyed } : {}),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
@@ -90,7 +93,7 @@ export function judgeRun(
     ...(recording.traffic && { traffic: recording.traffic }),
     ...(recording.membership && { membership: recording.membership }),
     ...(recording.delayCoverage && { delaySites: delaySitesOf(recording.delayCoverage, listedLines(prepared.scenario)) }),
-    ...searchOf(prepared, plan, recording),
+    ...searchOf(prepared, seed, plan, recording),
     ...(recording.activity && { activity: recording.activity }),
     ...(recording.serverRequests && { serverRequests: recording.serverRequests }),
     ...(recording.inputs && { inputs: recording.inputs }),
@@ -128,16 +131,29 @@ function withServerNamed(finding: Finding, { history }: Recording): Finding {
   return { ...finding, violation: { ...finding.violation, sentence } };
 }
 
-function searchOf(prepared: Prepared, plan: Plan, recording: Recording): Pick<Run, "search"> {
+function searchOf(prepared: Prepared, seed: number, plan: Plan, recording: Recording): Pick<Run, "search"> {
   const { world, scenario } = prepared;
-  if (!world.policy.hasConnections) return {};
+  if (!world.policy.hasConnections && plan.profile === undefined) return {};
   const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
   if (world.policy.planner !== "profiles" && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
   const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs } = recording;
   const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
   const boots = plan.bootSeed === undefined ? {} : { sharedBoots: { [plan.bootSeed]: 1 } };
+  const counts = {
+    failovers: recording.failovers ?? 0,
+    firstStarts: Number((plan.start ?? startOf(prepared, rootSeed(scenario, seed))) === "first"),
+    losses: Number(
+      plan.faults.some(({ id, fault }) => prepared.faults.get(fault)?.traits?.removesNodes && firstEffectsUs.has(id)),
+    ),
+  };
   return {
-    search: { ...boots, profiles, longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs), steps },
+    search: {
+      ...boots,
+      ...counts,
+      profiles,
+      longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs),
+      steps,
+    },
   };
 }
 

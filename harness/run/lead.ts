@@ -2,14 +2,17 @@
 
 import type { Recording } from "../check/checkers/recording.ts";
 import { withEachCommandOnce } from "../planner/commands.ts";
+import type { Measurements, Replication } from "../planner/common/context.ts";
 import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
+import type { Stage } from "../worlds/stage.ts";
 import { measuredSeed, needsDescription, rememberHealthy } from "./healthy.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
+import { groupsOf, measureFailover } from "./replication.ts";
 import { isBootWorthSharing } from "./shared-boots.ts";
 import { record } from "./simulate.ts";
 
@@ -21,6 +24,8 @@ const margin = 1.25;
 export interface StartUp {
   /** In microseconds. 0 also for a system that never gets ready: its runs say why. */
   readonly leadUs: number;
+  /** When all its servers listen, which may be before it is ready. In µs. */
+  readonly listeningUs?: number | undefined;
   /** Whether the system is a program that ends. Its faults count from its start. */
   readonly ends: boolean;
   /** See shared-boots.ts. */
@@ -61,6 +66,7 @@ export interface SingleDryRun {
   readonly counts: DryRunCounts;
   /** False if its executables each had only one thread. */
   readonly hasThreads: boolean;
+  readonly measurements: Measurements;
 }
 
 /** One run for both the start-up time and the counts of events, in a world that postpones a plan by itself until the system is ready. */
@@ -72,18 +78,33 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const plan = prepared.workload.runsCommands === true ? withEachCommandOnce(whole) : whole;
     // The start of test commands and of a program that ends depends on the plan, and a counterexample must get the same description.
     const describes = needsDescription(prepared) && (prepared.workload.runsCommands ?? prepared.workload.runsToEnd) !== true;
-    let recording = record(prepared, measuredSeed, { plan, observer: census.begin(), ...(describes && { describes }) });
+    let replication: Replication | undefined;
+    const experiment = (stage: Stage, healthy: Healthy | undefined): void => {
+      replication = measureFailover(prepared, plan, stage, groupsOf(prepared, healthy), census.counts());
+    };
+    let recording = record(prepared, measuredSeed, {
+      plan,
+      observer: census.begin(),
+      experiment,
+      ...(describes && { describes }),
+    });
     const { healthy } = recording;
     if (healthy !== undefined && recording.stop !== undefined) {
       // The system may have failed only because it was left idle for so long.
       rememberHealthy(prepared, healthy);
       census = new Census();
-      recording = record(prepared, measuredSeed, { plan, observer: census.begin() });
+      recording = record(prepared, measuredSeed, { plan, observer: census.begin(), experiment });
     }
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
     return {
       startUp: { ...startUp, healthy, brokenSetUp: recording.brokenSetUp },
       counts: census.counts(),
+      measurements: {
+        costs: recording.costs,
+        replication,
+        groups: groupsOf(prepared, healthy),
+        formingUs: (recording.readyAtUs ?? 0) - (recording.listeningAtUs ?? recording.readyAtUs ?? 0),
+      },
       hasThreads: recording.activity?.hasThreads !== false,
       ...(recording.commands && { commandsUs: durationsOfCommands(recording) }),
     };
@@ -106,5 +127,12 @@ function durationsOfCommands({ history, endUs }: Recording): Record<string, numb
 function startUpOf(recording: Recording): StartUp {
   const { readyAtUs = 0, program, brokenSetUp, healthy } = recording;
   const leadUs = readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
-  return { leadUs, ends: program !== undefined, sharesBoot: isBootWorthSharing(recording), brokenSetUp, healthy };
+  return {
+    leadUs,
+    listeningUs: recording.listeningAtUs,
+    ends: program !== undefined,
+    sharesBoot: isBootWorthSharing(recording),
+    brokenSetUp,
+    healthy,
+  };
 }

@@ -120,6 +120,7 @@ export class Plans {
       needsOverlap: workload.needsOverlap === true,
       unharmed,
       hasThreads: () => world.policy.hasGoroutines || this.singleDryRun().hasThreads,
+      measurements: () => (this.hasSingleDryRun ? this.singleDryRun().measurements : undefined),
       startUpUs: () => this.startUp().leadUs,
       allowsReordering: protocol.transport === "datagram",
       ignoresWallClock: protocol.ignoresWallClock === true,
@@ -153,6 +154,7 @@ export class Plans {
   private aimCommands(plan: Plan, seed: number): Plan {
     const { scenario, workload } = this.prepared;
     if (workload.runsCommands !== true || !this.hasSingleDryRun || replacesFaults(strategyOf(scenario))) return plan;
+    if (plan.start === "forming") return plan;
     return this.withCommands(plan, seed, this.singleDryRun().commandsUs ?? {});
   }
 
@@ -169,7 +171,8 @@ export class Plans {
 
   /** Strategies plan as if the system were ready at time 0. */
   private delayUntilReady(plan: Plan, seed: number): Plan {
-    const { ends, leadUs, sharesBoot } = this.startUp();
+    const { ends, leadUs, sharesBoot, listeningUs = 0 } = this.startUp();
+    if (plan.start === "forming") return postponed(plan, listeningUs);
     const counted = ends ? fromStart(this.generators.context, plan, new Chance("from start", seed)) : plan;
     const later = postponed(counted, leadUs);
     return sharesBoot === true ? withSharedBoot(this.prepared, later, seed) : later;

@@ -65,6 +65,8 @@ export interface Run {
   readonly membership?: ChangeCounts;
   /** Only for Go programs. */
   readonly delaySites?: DelaySitesData;
+  /** For a reactive run that has failed: the ordinary plan that repeats it. */
+  readonly playedPlan?: Plan;
   /** Only for Linux servers. */
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */

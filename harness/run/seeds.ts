@@ -1,6 +1,7 @@
 /** What a seed decides: the strategy that searches its schedule, and the seed for its random choices. */
 
 import { strategyRoot } from "../planner/index.ts";
+import { currentName } from "../planner/profiles/index.ts";
 import { isBound, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 
@@ -24,7 +25,7 @@ export function enumeratedEffect(seed: number): number {
 export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
   const hasLimits = !scenario.limits.every(isBound) && scenario.expect.kind === "valid";
-  return scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy);
+  return currentName(scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy));
 }
 
 /** The scenario with the cluster that this seed generates. */

@@ -15,8 +15,10 @@ const seedsPerBlock = 60;
 const minBoot = { workUs: 750_000, share: 0.25 } as const;
 
 /** Judges by a dry run. */
-export function isBootWorthSharing({ reusableBootUs = 0, activity, program }: Recording): boolean {
-  return program === undefined && reusableBootUs >= Math.max(minBoot.workUs, minBoot.share * (activity?.workUs ?? 0));
+export function isBootWorthSharing({ reusableBootUs = 0, activity, costs, program }: Recording): boolean {
+  return (
+    program === undefined && reusableBootUs >= Math.max(minBoot.workUs, minBoot.share * (costs?.runUs ?? activity?.workUs ?? 0))
+  );
 }
 
 /** Consecutive seeds take the boots of their block in turn. Each round begins at a random one, so that no profile always gets the same. */

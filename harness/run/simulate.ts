@@ -2,9 +2,11 @@
 
 import { linearizability } from "../check/checkers/linearizable.ts";
 import type { Recording } from "../check/checkers/recording.ts";
+import { directorOf } from "../planner/reactive/director.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
 import type { Plan } from "../worlds/scenario.ts";
-import type { Heartbeat, WorldOptions } from "../worlds/world.ts";
+import type { Heartbeat, PlayedRecording, WorldOptions } from "../worlds/world.ts";
+import { clientFactsOf } from "./client-facts.ts";
 import { healthyOf, needsDescription } from "./healthy.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
@@ -39,11 +41,12 @@ function isNotLinearizable({ checkers }: Prepared, recording: Recording): boolea
 }
 
 /** Runs a seed and judges nothing. */
-export function record(prepared: Prepared, seed: number, options: RunOptions): Recording {
+export function record(prepared: Prepared, seed: number, options: RunOptions): PlayedRecording {
   const { plan = prepared.plan(seed), observer = options.scout } = options;
   // The catalog takes a run of its own, which cannot be made inside this one.
   prepared.commandCatalog?.();
-  const scenario = scenarioOfSeed(prepared.scenario, seed);
+  const ofSeed = scenarioOfSeed(prepared.scenario, seed);
+  const scenario = plan.start === undefined ? ofSeed : { ...ofSeed, start: plan.start };
   const sized = scenario === prepared.scenario ? prepared : { ...prepared, scenario };
   const isCompared = needsDescription(sized) && (options.describes ?? options.untilReady ?? options.script) === undefined;
   const setup = isCompared ? { ...sized, healthy: healthyOf(sized, record) } : sized;
@@ -53,6 +56,7 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
   const recording = prepared.world.run(setup, plan, rootSeed(prepared.scenario, seed), {
     ...options,
     observer,
+    ...(plan.reactive && { director: directorOf(plan.reactive, clientFactsOf(setup)) }),
     ...(isCompared && { hasViolation: (soFar: Recording) => isNotLinearizable(prepared, soFar) }),
     ...(beat && { beat }),
   });
@@ -62,8 +66,9 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
 
 /** Runs a seed and keeps no trace: the fast way. A run that cannot be repeated keeps it: see `tracedOf`. */
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
-  const plan = options.plan ?? prepared.plan(seed);
-  const recording = record(prepared, seed, { ...options, plan });
+  const given = options.plan ?? prepared.plan(seed);
+  const recording = record(prepared, seed, { ...options, plan: given });
+  const plan = recording.playedPlan ?? given;
   options.onRecording?.(recording);
   const reruns = rerunsOf(prepared, record, { ...options, seed, plan });
   return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording, reruns);
@@ -71,9 +76,15 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
 
 /** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */
 export function runTraced(prepared: Prepared, seed: number, options: RunOptions = {}): TracedRun {
-  const plan = options.plan ?? prepared.plan(seed);
-  const recording = record(prepared, seed, { ...options, plan, trace: true });
+  const given = options.plan ?? prepared.plan(seed);
+  const recording = record(prepared, seed, { ...options, plan: given, trace: true });
+  const plan = recording.playedPlan ?? given;
   return judgeTraced(prepared, seed, plan, recording, rerunsOf(prepared, record, { ...options, seed, plan }));
+}
+
+/** The ordinary plan that repeats a failing run. */
+export function planOf(prepared: Prepared, run: Run): Plan {
+  return run.playedPlan ?? prepared.plan(run.seed);
 }
 
 /** The operations of a seed's run, which is neither traced nor judged. */
@@ -93,8 +104,9 @@ export interface MutatedRun {
 
 /** Runs a seed with a planted bug, and reports whether the run reached it. */
 export function runMutated(prepared: Prepared, seed: number, mutation: Mutation, options: RunOptions = {}): MutatedRun {
-  const plan = options.plan ?? prepared.plan(seed);
-  const recording = record(prepared, seed, { ...options, plan, mutation });
+  const given = options.plan ?? prepared.plan(seed);
+  const recording = record(prepared, seed, { ...options, plan: given, mutation });
+  const plan = recording.playedPlan ?? given;
   const reruns = rerunsOf(prepared, record, { ...options, seed, plan, mutation });
   return { run: judgeRun(prepared, seed, plan, recording, reruns), seen: recording.mutationSeen! };
 }

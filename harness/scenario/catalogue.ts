@@ -8,7 +8,7 @@ import { lease, leaseWithConsecutiveTokens } from "../workloads/lease.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { simulated } from "../worlds/simulated.ts";
-import { hasDamagedFiles, type System, toleranceOf, type World } from "../worlds/world.ts";
+import { hasDamagedFiles, type System, survivalOf, toleranceOf, type World } from "../worlds/world.ts";
 import type { OwnFiles } from "./user-files.ts";
 
 export interface Catalogue {
@@ -55,7 +55,17 @@ export function faultOf(word: string, catalogue: Catalogue): Fault {
 export function clusterOf(
   scenario: Pick<
     Scenario,
-    "protocol" | "servers" | "clients" | "zones" | "policy" | "options" | "observe" | "old" | "membership" | "toleratesDamage"
+    | "protocol"
+    | "servers"
+    | "clients"
+    | "zones"
+    | "policy"
+    | "options"
+    | "observe"
+    | "old"
+    | "membership"
+    | "toleratesDamage"
+    | "toleratesFailover"
   >,
   catalogue: Catalogue,
 ): Cluster {
@@ -98,11 +108,14 @@ export function clusterOf(
 /** By role: how many of these servers may stay away for good. */
 export function survivesWithout(
   protocol: Protocol,
-  { servers, options }: Pick<Scenario, "servers" | "options">,
+  scenario: Pick<Scenario, "servers" | "options" | "toleratesFailover">,
 ): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
-  for (const { role, spare } of servers) if (spare === undefined) counts[role] = (counts[role] ?? 0) + 1;
-  return protocol.survivesWithout?.(counts, options) ?? {};
+  for (const { role, spare } of scenario.servers) if (spare === undefined) counts[role] = (counts[role] ?? 0) + 1;
+  const survival = survivalOf(protocol, scenario, counts);
+  if (worldOf(protocol).runs !== "app") return survival;
+  // Two servers of an app may have all copies of a shard.
+  return Object.fromEntries(Object.entries(survival).map(([role, count]) => [role, Math.min(1, count)]));
 }
 
 function findOrThrow<T>(list: readonly T[], is: (item: T) => boolean, what: string): T {

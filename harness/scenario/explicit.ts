@@ -1,6 +1,7 @@
 /** Explicit scenarios (`format: 1`): one run with its whole plan written out. */
 
 import type * as fc from "fast-check";
+import { legacyOf } from "../compat/formats.ts";
 import type { Params } from "../faults/fault.ts";
 import { flow } from "../text/flow.ts";
 import { parseDuration } from "../text/units.ts";
@@ -60,12 +61,27 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
         `there is no client "${planned.client}"; expected one of ${scenario.clients.join(", ")}`,
       );
     }
-    const op = readOperation((raw as object[])[i]!, path, report);
+    const written = (raw as Record<string, unknown>[])[i]!;
+    const { via, ...withoutVia } = written;
+    const hasVia = via !== undefined && !legacyOf(file.format ?? 1).undirectedOperations;
+    if (hasVia && !scenario.servers.some(({ id }) => id === via))
+      report(
+        [...path, "via"],
+        "unknown-name",
+        `there is no server ${describeValue(via)}; expected one of ${scenario.servers.map(({ id }) => id).join(", ")}`,
+      );
+    const op = readOperation(hasVia ? withoutVia : written, path, report);
     for (const issue of operationSchema?.safeParse(op, { reportInput: true }).error?.issues ?? []) {
       const found = issue.code === "unrecognized_keys" ? `the key ${describeValue(issue.keys[0])}` : describeValue(issue.input);
       report([...path, ...issue.path.map(String)], "explicit", `${issue.message}, found ${found}`);
     }
-    return { id: planned.id, client: planned.client, atUs: parseDuration(planned.at)!, op };
+    return {
+      id: planned.id,
+      client: planned.client,
+      atUs: parseDuration(planned.at)!,
+      op,
+      ...(hasVia && { via: via as string }),
+    };
   });
   const cluster = clusterOf(scenario, catalogue);
   const faults = scenario.faults.map((item, i) => {
@@ -168,9 +184,13 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     hasExtraClients: _extra,
     ...own
   } = sized(scenario, seed);
-  const { options = scenario.options, profile: _profile, ...planned } = plan;
+  const { options = scenario.options, profile: _profile, reactive, start: ownStart, ...rest } = plan;
+  // Shrinking may have removed a server. A reactive plan that was not played only has operations to choose from.
+  const directed = ({ via, ...one }: PlannedOperation): PlannedOperation =>
+    via !== undefined && own.servers.some(({ id }) => id === via) ? { ...one, via } : one;
+  const planned = { ...rest, operations: reactive === undefined ? rest.operations.map(directed) : [] };
   const format = formatOf(scenario, catalogue);
-  const start = startOf({ scenario, protocol: protocolOf(scenario, catalogue), format }, seed);
+  const start = ownStart ?? startOf({ scenario, protocol: protocolOf(scenario, catalogue), format }, seed);
   return {
     ...own,
     ...(start && { start }),
@@ -188,5 +208,5 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
 
 /** Whether a field of the operation has the same name as a field of the plan. Such an operation is written under `op:`. */
 export function isHidden({ op }: PlannedOperation): boolean {
-  return ["id", "client", "at", "op"].some((key) => Object.hasOwn(op, key));
+  return ["id", "client", "at", "via", "op"].some((key) => Object.hasOwn(op, key));
 }

@@ -387,8 +387,8 @@ test("every key of a file", () => {
       3:7: disk: expected one of strict, ext4, found a list.
       3:1: disk: a protocol has records instead of files, and no file system; remove the key.
     start
-      3:8: start: expected one of first, warm, found the text "cold".
-      3:8: start: expected one of first, warm, found a list.
+      3:8: start: expected one of first, warm, forming, found the text "cold".
+      3:8: start: expected one of first, warm, forming, found a list.
       3:1: start: only Linux servers can have a warm start; remove the key.
     date
       3:7: date: expected a date from 1980 to 2199, such as 2027-03-01 or 2027-03-01T12:00:00Z, found "2027-02-30".

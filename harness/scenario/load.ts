@@ -289,6 +289,7 @@ function compile(
     protocol: protocol.name,
     servers: [...members, ...compileSpares(file, protocol, members, changing, report)],
     ...(file.supports?.includes("damaged-files") && { toleratesDamage: true as const }),
+    ...(file.supports?.includes("failover") && { toleratesFailover: true as const }),
     ...(changing && { membership: changing.name }),
     clients: compileClients(file, report),
     policy: compilePolicy(file, protocol, members, report),

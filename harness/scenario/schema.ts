@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { Fault } from "../faults/fault.ts";
-import { profileNames } from "../planner/profiles/index.ts";
+import { allProfileNames } from "../planner/profiles/index.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { duration, durations, share } from "../text/units-schema.ts";
 import { caseName } from "./cases.ts";
@@ -135,8 +135,10 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "sha256:3f9a1c5e77b04d21",
     ).optional(),
     supports: doc(
-      z.array(z.enum(["persistence", "membership", "overlapping-changes", "disk-errors", "clock-jumps", "damaged-files"])),
-      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
+      z.array(
+        z.enum(["persistence", "failover", "membership", "overlapping-changes", "disk-errors", "clock-jumps", "damaged-files"]),
+      ),
+      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts. failover: a minority of the servers stays away for good. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(
@@ -172,8 +174,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "ext4",
     ).optional(),
     start: doc(
-      z.enum(["first", "warm"]),
-      "For Linux servers. warm: what they wrote before they were ready is on disk, as in a cluster that has been up for a while. first: a power cut can lose it. Default: first for every seventh seed. With either value, no seeds share a boot.",
+      z.enum(["first", "warm", "forming"]),
+      "For Linux servers. warm: what they wrote before they were ready is on disk, as in a cluster that has been up for a while. first: a power cut can lose it. Default: first for every seventh seed. With either value, no seeds share a boot. forming, only in an explicit scenario: its faults strike while `ready` forms the cluster, and only a server that crashes or cannot start is a violation.",
       "warm",
     ).optional(),
     date: doc(
@@ -231,10 +233,10 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     limits: limits.optional(),
     runs: doc(count, "The number of runs, each with its own seed (default: 100).", 500).optional(),
     strategy: doc(
-      z.enum([...strategyNames, ...profileNames], {
+      z.enum([...strategyNames, ...allProfileNames], {
         error: ({ input }) =>
           typeof input === "string"
-            ? `there is no strategy "${input}"; ${didYouMean(input, [...strategyNames, ...profileNames])}`
+            ? `there is no strategy "${input}"; ${didYouMean(input, [...strategyNames, ...allProfileNames])}`
             : `expected one of ${strategyNames.join(", ")}`,
       }),
       `How the schedules are searched: ${strategyNames.join(", ")} (default: ${usualStrategy}), or one profile for Linux servers.`,

@@ -165,6 +165,16 @@ export class Cluster extends FaultableCluster {
     this.parts.operations.onReturn = listener;
   }
 
+  /** Called for each message when it is sent. It must not act on the cluster, except by `finish`. */
+  set onTransmit(listener: ((from: NodeId, to: NodeId, message: unknown) => void) | undefined) {
+    this.parts.transport.onTransmit = listener;
+  }
+
+  /** When the next event is due, in µs; Infinity if there is none. */
+  get nextEventUs(): number {
+    return this.loop.queue.firstTime;
+  }
+
   /** Completes each operation when its client begins it. */
   set resolveOperation(resolve: (op: unknown, client: NodeId) => unknown) {
     this.parts.operations.resolve = resolve;

@@ -23,7 +23,7 @@ import type {
   ProcessOnly,
   Versions,
 } from "./model/fault-target.ts";
-import { EarlierFaultNames } from "./model/fault-target.ts";
+import { EarlierFaultNames, minStallUs } from "./model/fault-target.ts";
 import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
 import type { ClusterParts } from "./parts.ts";
@@ -44,6 +44,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   /** Servers that stay away after the heal. */
   protected readonly abandoned = new Map<NodeId, { readonly by: FaultId; readonly how: "down" | "cut-off" }>();
   private readonly hasStreams: boolean;
+  private readonly stalls: { readonly id: FaultId; readonly node: NodeId; readonly extraUs: number; untilUs: number }[] = [];
 
   constructor(parts: ClusterParts, options: ClusterOptions) {
     super();
@@ -198,10 +199,22 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
 
   addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void {
     this.parts.diskFaults.addDiskFault(id, this.find(node), defect);
+    if (defect.kind === "slow" && defect.extraUs >= minStallUs)
+      this.stalls.push({ id, node, extraUs: defect.extraUs, untilUs: Number.POSITIVE_INFINITY });
   }
 
   removeDiskFault(id: FaultId, node: NodeId): void {
     this.parts.diskFaults.removeDiskFault(id, this.find(node));
+    // A sync that has just begun still takes its time, and the server may notice that only afterwards.
+    for (const stall of this.stalls)
+      if (stall.id === id && stall.node === node) stall.untilUs = this.nowUs + stall.extraUs + minStallUs;
+  }
+
+  /** Whether a fault makes the syncs of this node stall, or has just done so. */
+  hasStalledSyncs(node: NodeId): boolean {
+    return this.stalls.some(
+      (stall) => stall.node === node && stall.untilUs >= this.nowUs && this.parts.faultEffects.counts.has(stall.id),
+    );
   }
 
   rot(id: FaultId, node: NodeId, beyond: boolean, record?: string): void {

@@ -2,7 +2,7 @@
 
 import type { MembershipOptions } from "../sim/membership/limits.ts";
 import type { Plan } from "./scenario.ts";
-import { memberCount, type Setup, type System, toleranceDuring } from "./world.ts";
+import { memberCount, type Setup, type System, survivalOf, toleranceDuring } from "./world.ts";
 
 /** Undefined if the scenario has no membership changes. */
 export function membershipOf(setup: Setup, plan: Plan): MembershipOptions | undefined {
@@ -13,7 +13,7 @@ export function membershipOf(setup: Setup, plan: Plan): MembershipOptions | unde
   for (const { role, spare } of scenario.servers) if (spare === undefined) counts[role] = (counts[role] ?? 0) + 1;
   const initial = counts[role.name] ?? 0;
   const harmless = new Set(
-    plan.faults
+    [...plan.faults, ...scenario.faults]
       .filter(({ fault }) => faults.get(fault)?.ordinary === true || faults.get(fault)?.traits?.changesMembers === true)
       .map(({ id }) => id),
   );
@@ -23,8 +23,7 @@ export function membershipOf(setup: Setup, plan: Plan): MembershipOptions | unde
     min: role.min,
     max: role.max ?? Number.POSITIVE_INFINITY,
     tolerates: (members) => toleranceDuring(setup, plan, memberCount(scenario) - initial + members),
-    survivesWithout: (members) =>
-      protocol.survivesWithout?.({ ...counts, [role.name]: members }, scenario.options)[role.name] ?? 0,
-    isDisruptive: (id) => !harmless.has(id),
+    survivesWithout: (members) => survivalOf(protocol, scenario, { ...counts, [role.name]: members })[role.name] ?? 0,
+    isDisruptive: (id) => !harmless.has(id) && !harmless.has(id.replace(/\.\d+$/, "")),
   };
 }

@@ -161,6 +161,8 @@ export interface Scenario {
   readonly membership?: string;
   /** Set by `supports: [damaged-files]`. */
   readonly toleratesDamage?: true;
+  /** Set by `supports: [failover]`. */
+  readonly toleratesFailover?: true;
   /** For the roles whose size is generated: the fewest members. `servers` has the most. */
   readonly fewest?: Readonly<Record<string, number>>;
   /** Further clients, which only some runs have. `fewest` is then present too, even if it is empty. */
@@ -178,8 +180,11 @@ export interface Scenario {
   readonly streamTimeoutUs?: number;
   /** The disk model of all machines. Absent: each has its default. */
   readonly disk?: DiskModelName;
-  /** warm: what the servers wrote before they were ready is durable. Absent: the seed decides, for Linux servers. */
-  readonly start?: "first" | "warm";
+  /**
+   * warm: what the servers wrote before they were ready is durable. Absent: the seed decides, for Linux servers.
+   * forming: the run ends when the app is ready, and judges only whether its servers crash or cannot start.
+   */
+  readonly start?: "first" | "warm" | "forming";
   /** The key `date`, and what machines add to their clocks so that a run begins then. */
   readonly date?: { readonly written: string; readonly epochMs: number };
   /** The keys `observe` and `alerts`, with the rules of their files. */
@@ -256,6 +261,44 @@ export interface Plan {
   readonly bootSeed?: number | undefined;
   /** When all faults end. */
   readonly healAtUs: number;
+  /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */
+  readonly reactive?: ReactivePlan | undefined;
+  /** The faults begin when the servers listen, while `ready` has yet to form the cluster. See `Scenario.start`. */
+  readonly start?: "forming" | undefined;
+}
+
+/** What a run that reacts to its cluster may do. Times are in µs. */
+export interface ReactivePlan {
+  readonly seed: number;
+  /** How many outages it has. */
+  readonly moveCount: number;
+  /** The name of a move that makes up most of the run. */
+  readonly repeatedMove?: string | undefined;
+  /** The servers that get outages, with the spares, and those that only pass requests on. */
+  readonly servers: readonly NodeId[];
+  readonly proxies: readonly NodeId[];
+  /** Those that write files, which are preferred for restarts. */
+  readonly writers: readonly NodeId[];
+  /** Servers of one kind, of which a minority may be out at once. */
+  readonly groups: readonly (readonly NodeId[])[];
+  readonly spares: readonly NodeId[];
+  /** A removal leaves at least this many members. */
+  readonly minMembers: number;
+  /** By the word of each fault that is tolerated: an item of the scenario, and the servers that such a fault may strike. */
+  readonly items: Readonly<Record<string, { readonly id: string; readonly nodes: readonly NodeId[] }>>;
+  /** Some occurrences of the tolerated faults that no other move uses, such as a jump of a clock. */
+  readonly others: readonly Pick<PlannedFault, "id" | "fault" | "params" | "forUs">[];
+  readonly usesTcp: boolean;
+  /** The first guess of the time of a failover, the longest usual time from a message to its response, and the time of a start. */
+  readonly failoverUs: number;
+  readonly roundTripUs: number;
+  readonly startUs: number;
+  readonly minStallUs: number;
+  readonly longestOutageUs?: number | undefined;
+  /** The work of a restart, as a multiple of that of an outage. At least 1. */
+  readonly restartCost: number;
+  /** If the run ends with servers gone: the candidates of each group, and how many of them may go. */
+  readonly losses?: readonly { readonly nodes: readonly NodeId[]; readonly max: number }[] | undefined;
 }
 
 export type { Params };

@@ -1,6 +1,6 @@
 /** Begins and ends the planned faults of a run, at their times or at the moments that they wait for. */
 
-import { isCrash, type Params, type PlannedMoment, type Traits } from "../faults/fault.ts";
+import { type Fault, isCrash, type Params, type PlannedFault, type PlannedMoment, type Traits } from "../faults/fault.ts";
 import { selectNodes } from "../faults/target.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
@@ -9,63 +9,96 @@ import { inWords } from "../text/flow.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
 
-/** Schedules the begin and end of each planned fault. The function that it returns ends those that are still active. */
-export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () => void {
-  cluster.plannedHealUs = plan.healAtUs;
-  const active = new Map<string, () => void>();
-  const endFault = (id: string, word: string, what = word): void => {
-    const undo = active.get(id);
-    if (undo === undefined) return;
-    active.delete(id);
-    undo();
-    cluster.faultRecord(id, "end", word, what);
-  };
-  for (const { id, fault: word, atUs, forUs, moment, params } of plan.faults) {
-    const fault = setup.faults.get(word);
-    if (fault === undefined) throw new Error(`no fault is called "${word}"`);
-    const end = (): void => endFault(id, word);
-    const begin = (step?: StepPass): void => {
-      if (cluster.healed) return;
-      // Only a trace shows the words, and a run has hundreds of faults.
-      cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word, step);
-      active.set(id, fault.begin(cluster, id, params, forUs));
-      if (fault.lasts === "moment" && fault.traits?.removesNodes !== true) cluster.endPeriod(id);
-      if (fault.lasts === "moment") active.delete(id);
-      else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, end);
-    };
+/** The faults of a run. */
+export class FaultSchedule {
+  private readonly setup: Setup;
+  private readonly cluster: Cluster;
+  private readonly planned: PlannedFault[] = [];
+  /** By id: what undoes each fault that has begun and not ended. */
+  private readonly active = new Map<string, () => void>();
+
+  constructor(setup: Setup, cluster: Cluster) {
+    this.setup = setup;
+    this.cluster = cluster;
+  }
+
+  addAll({ faults, healAtUs }: Plan): void {
+    this.cluster.plannedHealUs = healAtUs;
+    for (const fault of faults) this.add(fault);
+  }
+
+  /** Schedules the begin of a fault, and with `forUs` its end. */
+  add(planned: PlannedFault): void {
+    const { cluster } = this;
+    const { id, atUs, moment, params } = planned;
+    const fault = this.faultOf(planned);
+    const begin = (step?: StepPass): void => this.begin(planned, step);
+    this.planned.push(planned);
     fault.prepare?.(cluster, params);
     if (moment === undefined) cluster.at(atUs, begin);
     else if (moment.what === "start") {
       if (moment.delayUs === undefined) begin();
       else cluster.at(moment.delayUs, begin);
-    } else if (moment.what === "step") {
-      const { traits = {} } = fault;
-      const changesCall = traits.failsCalls !== undefined || traits.stallsSyncs === true;
-      const kind = changesCall ? "call" : isCrash(traits) && fault.pin !== undefined ? "crash" : "other";
-      const counts = nodesOfMoment(cluster, id, moment, params);
-      const { fromUs = 0 } = moment;
-      // What an error or a stall has done shows only later, so it cannot wait for its step until the heal.
-      const untilUs = changesCall ? fromUs + Math.ceil(plan.healAtUs / 20) : plan.healAtUs;
-      cluster.steps.add({
-        ...moment,
-        id,
-        fromUs,
-        untilUs,
-        kind,
-        call: affectedCall(traits),
-        counts,
-        begin,
-      });
-    } else {
+    } else if (moment.what === "step") this.awaitStep(planned, moment, begin);
+    else {
       // A restart is part of the end of another fault, which must finish first.
       const delayUs = moment.delayUs ?? (moment.what === "restart" ? 0 : undefined);
       const then = delayUs === undefined ? begin : () => cluster.later(delayUs, begin);
       cluster.watch(id, moment, occurrenceFilter(cluster, id, moment, params), then);
     }
   }
-  return () => {
-    for (const { id, fault } of plan.faults) endFault(id, fault, "");
-  };
+
+  /** Ends a fault that was added without `forUs`, exactly as `forUs` would have. A crash must have had its effect when it began. */
+  endAt(atUs: number, planned: PlannedFault): void {
+    const endsByItself = this.faultOf(planned).forFrom === "effect";
+    this.cluster.at(atUs, () => (endsByItself ? this.active.get(planned.id)?.() : this.end(planned)));
+  }
+
+  /** Ends the faults that are still active. */
+  endAll(): void {
+    for (const planned of this.planned) this.end(planned, "");
+  }
+
+  private faultOf({ fault: word }: PlannedFault): Fault {
+    const fault = this.setup.faults.get(word);
+    if (fault === undefined) throw new Error(`no fault is called "${word}"`);
+    return fault;
+  }
+
+  private begin(planned: PlannedFault, step?: StepPass): void {
+    const { cluster } = this;
+    const { id, fault: word, forUs, params } = planned;
+    const fault = this.faultOf(planned);
+    if (cluster.healed) return;
+    // Only a trace shows the words, and a run has hundreds of faults.
+    cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word, step);
+    this.active.set(id, fault.begin(cluster, id, params, forUs));
+    if (fault.lasts === "moment" && fault.traits?.removesNodes !== true) cluster.endPeriod(id);
+    if (fault.lasts === "moment") this.active.delete(id);
+    else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, () => this.end(planned));
+  }
+
+  private end({ id, fault: word }: PlannedFault, what = word): void {
+    const undo = this.active.get(id);
+    if (undo === undefined) return;
+    this.active.delete(id);
+    undo();
+    this.cluster.faultRecord(id, "end", word, what);
+  }
+
+  private awaitStep(planned: PlannedFault, moment: PlannedMoment, begin: (step?: StepPass) => void): void {
+    const { cluster } = this;
+    const { id, params } = planned;
+    const { traits = {}, pin } = this.faultOf(planned);
+    const changesCall = traits.failsCalls !== undefined || traits.stallsSyncs === true;
+    const kind = changesCall ? "call" : isCrash(traits) && pin !== undefined ? "crash" : "other";
+    const counts = nodesOfMoment(cluster, id, moment, params);
+    const { fromUs = 0 } = moment;
+    const healAtUs = cluster.plannedHealUs!;
+    // What an error or a stall has done shows only later, so it cannot wait for its step until the heal.
+    const untilUs = changesCall ? fromUs + Math.ceil(healAtUs / 20) : healAtUs;
+    cluster.steps.add({ ...moment, id, fromUs, untilUs, kind, call: affectedCall(traits), counts, begin });
+  }
 }
 
 function affectedCall({ failsCalls, stallsSyncs }: Traits): "sync" | "write" | undefined {

@@ -9,6 +9,7 @@ import { legacyOf } from "../compat/formats.ts";
 import { type Cluster, setGuards } from "../sim/index.ts";
 import type { GroupHealth } from "../sim/model/health.ts";
 import type { ClusterOptions } from "../sim/options.ts";
+import { ClusterStage, offerOperation } from "./cluster-stage.ts";
 import { createCluster, halted, rootsOf } from "./create-cluster.ts";
 import { startOf } from "./first-start.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
@@ -17,12 +18,13 @@ import { beginningOf, postponed } from "./postponed.ts";
 import { Probes } from "./probes.ts";
 import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
 import type { Plan } from "./scenario.ts";
-import { scheduleFaults, withStartFaults } from "./schedule-faults.ts";
+import { FaultSchedule, withStartFaults } from "./schedule-faults.ts";
 import { type Direction, playScript } from "./scripted-run.ts";
 import { type Settlement, type SettleOptions, settle } from "./settle.ts";
+import type { Director, Stage } from "./stage.ts";
 import type { Deployment, Rollouts } from "./upgrades/rollouts.ts";
 import { attachRollouts, finishRollouts, pacing, withVersions } from "./upgrades/versioned-run.ts";
-import type { Setup, WorldOptions } from "./world.ts";
+import type { PlayedRecording, Setup, WorldOptions } from "./world.ts";
 
 /** What the cluster of a run is made of, where a world has its own parts. */
 export interface SimulationParts {
@@ -63,8 +65,9 @@ export class Simulation {
   private readonly parts: SimulationParts;
   private readonly monitoring: Monitoring | undefined;
   private readonly rollouts: Rollouts | undefined;
-  /** Each ends the faults of one call of `scheduleFaults` that are still active. */
-  private readonly faultEnds: (() => void)[] = [];
+  private readonly faults: FaultSchedule;
+  private stage: ClusterStage | undefined;
+  private failovers: number | undefined;
   /** With the times at which it really runs. */
   private plan: Plan;
   private firstFaultUs: number;
@@ -83,6 +86,7 @@ export class Simulation {
     // While the system starts, a plan that will be postponed has no timed fault yet.
     this.firstFaultUs = firstFaultOf(setup, parts.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
     this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, parts.createCluster);
+    this.faults = new FaultSchedule(setup, this.cluster);
     this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);
   }
 
@@ -107,7 +111,7 @@ export class Simulation {
 
   /** Starts every node, under the faults that count from the start of the run. */
   boot(): void {
-    this.faultEnds.push(scheduleFaults(this.setup, this.cluster, withStartFaults(this.plan, true)));
+    this.faults.addAll(withStartFaults(this.plan, true));
     this.cluster.boot();
   }
 
@@ -124,7 +128,7 @@ export class Simulation {
     const { setup, cluster, seed } = this;
     if (this.plan.bootSeed !== undefined) cluster.reroot(rootsOf(seed, this.options));
     const start = startOf(setup, seed);
-    if (start !== undefined) cluster.endStartUp(start === "warm");
+    if (start !== undefined) cluster.endStartUp(start !== "first");
     if (this.parts.postponesPlan === true) this.postponedUs = Math.max(0, cluster.nowUs - beginningOf(this.plan));
     this.plan = postponed(this.plan, this.postponedUs);
     this.firstFaultUs = firstFaultOf(setup, this.plan);
@@ -135,13 +139,15 @@ export class Simulation {
   runPlan(forScript: Partial<Pick<Direction, "listens" | "instruments">> = {}): void {
     const { setup, cluster, plan, rollouts } = this;
     const script = this.options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
-    if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
-    this.faultEnds.push(scheduleFaults(setup, cluster, withStartFaults(plan, false)));
+    const { director } = this.options;
+    if ((script ?? director) === undefined) for (const operation of plan.operations) offerOperation(cluster, operation);
+    this.faults.addAll(withStartFaults(plan, false));
     if (script !== undefined) {
       this.settled = this.play(script, forScript);
       return;
     }
-    cluster.runUntil(plan.healAtUs);
+    if (director !== undefined) this.direct(director, forScript.listens);
+    cluster.runUntil(this.plan.healAtUs);
     if (rollouts !== undefined) finishRollouts(rollouts, cluster);
     this.awaitsHeal = cluster.stop === undefined;
   }
@@ -194,18 +200,46 @@ export class Simulation {
   }
 
   /** What has happened so far. */
-  record(): Recording {
-    const { setup, plan, monitoring, postponedUs } = this;
+  record(): PlayedRecording {
+    const { setup, monitoring, postponedUs, stage, failovers } = this;
+    const plan = this.plan.reactive === undefined || stage === undefined ? this.plan : this.playedPlan(stage);
     return {
       ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
-      ...(postponedUs > 0 && { postponedUs }),
+      ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan }),
+      ...(failovers !== undefined && { failovers }),
       ...(monitoring && { monitored: monitoring.resultOf(plan) }),
     };
   }
 
+  /** Lets a search act on the cluster outside the plan. Nothing of that is recorded, so the run only serves to measure the system. */
+  experiment(direct: (stage: Stage) => void, listens: Direction["listens"]): void {
+    const stage = new ClusterStage(this.cluster, new FaultSchedule(this.setup, this.cluster), listens);
+    this.firstFaultUs = Math.min(this.firstFaultUs, this.cluster.nowUs);
+    stage.play(() => direct(stage));
+  }
+
+  private direct(director: Director, listens: Direction["listens"] = () => true): void {
+    const stage = new ClusterStage(this.cluster, this.faults, listens);
+    this.stage = stage;
+    stage.onFault = (fault) => {
+      this.firstFaultUs = Math.min(this.firstFaultUs, firstFaultOf(this.setup, { ...this.plan, faults: [fault] }));
+    };
+    stage.play(() => {
+      this.failovers = director(stage, this.plan.operations).failovers;
+    });
+    this.plan = this.playedPlan(stage);
+  }
+
+  /** A run that has ended early keeps its faults for a moment, so that the plan does not heal at the time of the violation. */
+  private playedPlan({ operations, faults }: ClusterStage): Plan {
+    const { reactive: _reactive, ...plan } = this.plan;
+    const healAtUs = Math.max(plan.healAtUs, this.cluster.nowUs + (this.failovers === undefined ? 1 : 0));
+    return { ...plan, operations, faults: [...plan.faults, ...faults], healAtUs };
+  }
+
   private endFaults(): void {
     if (this.rollouts !== undefined) this.plan = { ...this.plan, healAtUs: this.cluster.nowUs };
-    for (const end of this.faultEnds) end();
+    this.faults.endAll();
     this.cluster.heal();
   }
 

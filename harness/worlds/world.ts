@@ -15,6 +15,7 @@ import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { Format, OldVersion, Plan, Scenario } from "./scenario.ts";
+import type { Director, Stage } from "./stage.ts";
 
 /** See `OldVersion`. */
 export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
@@ -85,7 +86,12 @@ export interface World {
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */
   refuses(fault: string, role: string): string | undefined;
   /** Runs a plan. `seed` decides what the plan leaves open, such as delays. A world that must wait blocks its thread. */
-  run(setup: Setup, plan: Plan, seed: number, options: WorldOptions): Recording;
+  run(setup: Setup, plan: Plan, seed: number, options: WorldOptions): PlayedRecording;
+}
+
+export interface PlayedRecording extends Recording {
+  /** For a reactive plan: the ordinary one that repeats its run, with the times at which things really happened. */
+  readonly playedPlan?: Plan;
 }
 
 /**
@@ -183,6 +189,10 @@ export interface WorldOptions {
   readonly lingersUs?: number;
   /** Directs the clients, in the place of the plan's operations. */
   readonly script?: Script;
+  /** Chooses the operations and further faults of a plan with `reactive`. */
+  readonly director?: Director | undefined;
+  /** Called after the probes of Linux servers, to try faults that the recording does not show. */
+  readonly experiment?: ((stage: Stage, healthy: Healthy | undefined) => void) | undefined;
   /** Whether the instruments record what the project's own code does. */
   readonly measuresCode?: boolean;
   readonly budgets?: Budgets;
@@ -237,4 +247,14 @@ export function hasDamagedFiles(
 ): boolean {
   const isSimulatedApp = world?.runs === "app" && world.isLive !== true;
   return isSimulatedApp && (world.hasCompleteServers ?? toleratesDamage) === true && !legacyOf(format).unreadableRot;
+}
+
+/** By role: how many servers may stay away for good. `counts`: the members of each role. `supports: [failover]` claims a minority. */
+export function survivalOf(
+  protocol: Protocol,
+  { options, toleratesFailover }: Pick<Scenario, "options" | "toleratesFailover">,
+  counts: Readonly<Record<string, number>>,
+): Readonly<Record<string, number>> {
+  if (toleratesFailover !== true) return protocol.survivesWithout?.(counts, options) ?? {};
+  return Object.fromEntries(Object.entries(counts).map(([role, count]) => [role, Math.max(0, Math.floor((count - 1) / 2))]));
 }

@@ -340,7 +340,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);
     // A run that does not repeat has kept its trace.
     const isSlow = run.verdict === "invalid" && tookMs >= minSlowMs && prepared.world.repeats;
-    runs.push(isSlow ? { ...run, slow: { tookMs, plan } } : run);
+    runs.push(isSlow ? { ...run, slow: { tookMs, plan: run.playedPlan ?? plan } } : run);
     if (run.brokenSetUp !== undefined && task.opens === true && i === 0) return;
     if (run.verdict === "invalid" && run.brokenSetUp === undefined) outside.found?.(run);
     if (task.twice) repeat(i);

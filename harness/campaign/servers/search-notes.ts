@@ -14,6 +14,7 @@ export function searchNotes(search: SearchFigures): string[] {
       `crashed at ${crashed.length} of the ${ran.length < maxSteps ? "" : "first "}${countOf(ran.length, "step")} on disk that ran`,
     );
   if (longestOutageUs >= 1_000) reach.push(`the longest outage lasted ${formatUs(longestOutageUs - (longestOutageUs % 1_000))}`);
+  if (profiles["reactive"] !== undefined) reach.push(`saw ${countOf(search.failovers ?? 0, "failover")}`);
   const notes = reach.length === 0 ? [] : [reach.join("; ")];
   if (counts.some(([name]) => name !== "listed"))
     notes.unshift(`runs by profile: ${counts.map(([name, runs]) => `${runs} ${name}`).join(", ")}`);

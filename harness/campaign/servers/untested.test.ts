@@ -8,7 +8,13 @@ import { untestedNotes } from "./untested.ts";
 it("lists the duplicates of `tolerated` as untested only if some run has used UDP", () => {
   const scenario = { servers: [], faults: [{ id: "d", fault: "duplicate", isOptional: true }] } as unknown as Scenario;
   const totals = new ServerTotals();
-  const notes = () => untestedNotes(scenario, [], { effects: {}, valid: 1, metrics: totals.counts() as Campaign["metrics"] });
+  const notes = () =>
+    untestedNotes(scenario, [], {
+      effects: {},
+      operations: { asked: 0, ok: 0, fail: 0, info: 0 },
+      valid: 1,
+      metrics: totals.counts() as Campaign["metrics"],
+    });
   const run = { facts: {}, logPatterns: [], workUs: 0 };
   totals.add(run, true);
   expect(notes()).toEqual([]);

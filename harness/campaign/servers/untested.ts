@@ -1,5 +1,6 @@
 /** What the passing runs of Linux servers did not test, from what happened in them. */
 
+import type { SearchFigures } from "../../run/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -12,7 +13,7 @@ const basicFaults = ["kill", "power-cut", "pause", "partition"];
 export function untestedNotes(
   scenario: Scenario,
   maintenance: readonly string[],
-  { effects, metrics, valid }: Pick<Campaign, "effects" | "metrics" | "valid">,
+  { effects, metrics, valid, operations: sent }: Pick<Campaign, "effects" | "metrics" | "valid" | "operations">,
 ): string[] {
   if (metrics.facts === undefined || valid === 0) return [];
   const { faults, servers, outOfReach = {}, promises = [] } = scenario;
@@ -43,5 +44,33 @@ export function untestedNotes(
     ...(ineffective.length === 0 ? [] : [`faults that had no effect in any run: ${ineffective.join(", ")}`]),
     ...(facts.length === 0 ? [] : [`facts that never occurred: ${facts.join(", ")}`]),
     ...(operations.length === 0 ? [] : [`maintenance operations that never succeeded: ${withAttempts.join(", ")}`]),
+    ...unsentOperations(sent),
+    ...(metrics.search === undefined ? [] : untestedRuns(scenario, metrics.search)),
   ].map(notTested);
+}
+
+function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): string[] {
+  const unsent = asked - ok - fail - info;
+  if (unsent <= asked / 2) return [];
+  const advice = "give the workload a longer `within`, more `clients`, or the app a shorter `timeoutMs`";
+  return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
+}
+
+function untestedRuns({ faults, servers, start, toleratesFailover }: Scenario, search: SearchFigures): string[] {
+  const { failovers = 0, firstStarts = 1, losses = 0 } = search;
+  const notes: string[] = [];
+  if (
+    servers.length > 1 &&
+    losses === 0 &&
+    (toleratesFailover === true || faults.some(({ isOptional }) => isOptional === true))
+  ) {
+    const needs =
+      "that needs `faults: [tolerated]`, replicas that take part in each write, and clients that can use another server";
+    const hint =
+      failovers > 0 ? "another server has been seen to take over, so add `supports: [failover]`" : "`supports: [failover]`";
+    notes.push(`a server that stays down (${toleratesFailover === true ? needs : hint})`);
+  }
+  if (firstStarts === 0 && start === undefined && faults.some(({ fault }) => fault === "power-cut"))
+    notes.push("a power cut after a first start (make more runs, or set `start: first`)");
+  return notes;
 }

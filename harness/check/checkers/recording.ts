@@ -11,7 +11,7 @@ import type { Healthy } from "../../sim/model/health.ts";
 import type { RunInputs } from "../../sim/model/inputs.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
-import type { ServerActivity } from "../../sim/model/servers.ts";
+import type { Costs, ServerActivity } from "../../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
 import type { SilentCheck } from "../../sim/trace/monitors.ts";
@@ -212,6 +212,12 @@ export interface Recording {
   readonly goroutines?: readonly NodeGoroutines[];
   /** Only in a run that has settled, of servers whose threads can be listed. */
   readonly deadlock?: Deadlock;
+  /** How often a reactive run has seen another server take over. */
+  readonly failovers?: number;
+  /** In a run of Linux servers that describes them: the work of its parts. */
+  readonly costs?: Costs;
+  /** When all awaited servers listened, if the run waited for the app. */
+  readonly listeningAtUs?: number;
   /** Only with the option `describes`. */
   readonly healthy?: Healthy | undefined;
   /** For a server that hangs at the end: the function in which it waits. */

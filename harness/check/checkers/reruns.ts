@@ -14,6 +14,8 @@ export interface PlannedOperation {
   /** Earliest virtual time; later when the client is still busy. */
   readonly atUs: number;
   readonly op: Op;
+  /** The server that an app is given for it. Default: the seed chooses. */
+  readonly via?: NodeId;
 }
 
 /** A fault at a step of a request. `restartedAtUs`: when the killed process was started again. */

@@ -73,7 +73,7 @@ export class ClientMachine extends Machine<NodeProcess> {
     const nodes = (role?: string): readonly string[] => client.nodes(role);
     const asked = { servers: nodes(policy.role), client: this.id, nodes, timeoutMs: policy.timeoutMs };
     getReady(proc, (this.process?.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
-      this.escaped(new CannotHostError(error.message)),
+      readiness.mayFail ? undefined : this.escaped(new CannotHostError(error.message)),
     );
   }
 

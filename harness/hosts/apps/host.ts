@@ -68,11 +68,9 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
   };
 }
 
-function refusalOf({ hosted, firstRole }: BundledApp, fault: string, role: string): string | undefined {
+function refusalOf({ hosted }: BundledApp, fault: string, role: string): string | undefined {
   if (fault === "fail-over" && !hosted.roles.some((one) => one.name === role && "hasReplica" in one && one.hasReplica))
     return `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`;
-  if (fault === "gone" && hosted.nativeClient !== undefined && role === firstRole)
-    return "such a client keeps asking the server that it is given, so it would never get a response; use partition or kill, which end";
   return undefined;
 }
 

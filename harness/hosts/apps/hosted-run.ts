@@ -29,6 +29,7 @@ import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
 import type { CommandRun } from "./commands/command-run.ts";
 import { warnOfFailures } from "./containers/client-problems.ts";
+import { costsOf, type Marks } from "./costs.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { endSharedBoot, listThreads } from "./executables/launch.ts";
 import { runningGoProcesses } from "./go/machines.ts";
@@ -100,6 +101,8 @@ export class HostedRun {
   private stacks: ReturnType<typeof recordStacks>;
   private seenActs: ReturnType<typeof watchActs> | undefined;
   private readyAtUs: number | undefined;
+  private listeningAtUs: number | undefined;
+  private readonly marks: Marks = {};
   private reusableBootUs: number | undefined;
 
   constructor(setup: Setup, plan: Plan, seed: number, options: WorldOptions, hosting: Hosting | undefined) {
@@ -129,22 +132,52 @@ export class HostedRun {
     this.begin(cluster);
     run.boot();
     this.awaitReadiness(cluster);
-    const { describes, untilReady } = this.options;
+    this.mark("ready", cluster);
+    const { describes, untilReady, experiment } = this.options;
     if (describes === true) this.describe(run);
     if (untilReady === true) return run.record();
     run.start();
+    this.mark("begun", cluster);
     run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node) });
     if (run.awaitsHeal) {
       run.heal();
       this.app?.ends?.awaitEnd();
       run.settleMembership();
       if (typeof describes === "object") this.describeEnd(cluster, describes.atUs);
+      else if (this.isForming) this.finishForming(cluster);
       else this.recover(run);
     }
     run.end();
     // A scripted run only serves to judge or plan another.
     const awaitsRequests = run.settled !== undefined && this.options.script === undefined;
-    return this.withThreads(cluster, awaitsRequests ? withHungRequests(cluster, run.record()) : run.record());
+    this.mark("ended", cluster);
+    const recording = awaitsRequests ? withHungRequests(cluster, run.record()) : run.record();
+    if (experiment === undefined || cluster.stop !== undefined || run.settled?.unanswered.length !== 0)
+      return this.withThreads(cluster, recording);
+    this.isDescribing = true;
+    run.experiment(
+      (stage) => experiment(stage, this.healthy),
+      (node) => this.listens(node),
+    );
+    return recording;
+  }
+
+  private mark(name: keyof Marks, { nowUs: atUs, events, operations }: Cluster): void {
+    if (this.activity !== undefined)
+      this.marks[name] = { atUs, workUs: this.activity.workAt(events), operations: operations.length };
+  }
+
+  private get isForming(): boolean {
+    return this.setup.scenario.start === "forming";
+  }
+
+  /** A crash may keep the cluster from forming, which is no violation. But its servers must be able to start. */
+  private finishForming(cluster: Cluster): void {
+    const { readiness } = this.app!;
+    cluster.runWhile(readiness.longestStartMs * 1_000, () => !readiness.areClientsReady);
+    this.readyAtUs = cluster.nowUs;
+    this.recovery = new Recovery({ ...this.setup, healthy: undefined }, cluster, () => this.lives!.all);
+    this.recovery.awaitServers(undefined);
   }
 
   private createSimulation(): Simulation {
@@ -206,8 +239,12 @@ export class HostedRun {
   private awaitReadiness(cluster: Cluster): void {
     const { app, activity, plan } = this;
     app?.awaitTest?.();
-    if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
-    else if (app !== undefined && (app.waits || this.options.untilReady === true)) this.readyAtUs = runUntilReady(cluster, app);
+    if (app !== undefined && this.isForming) {
+      app.readiness.mayFail = true;
+      runUntilReady(cluster, { readiness: app.readiness, waits: false });
+    } else if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
+    else if (app !== undefined && (app.waits || this.options.untilReady === true))
+      this.readyAtUs = runUntilReady(cluster, app, () => (this.listeningAtUs ??= cluster.nowUs));
     if (this.readyAtUs !== undefined && activity?.fitsTape === true) this.reusableBootUs = activity.result(cluster.events).workUs;
     if (plan.bootSeed !== undefined) endSharedBoot();
   }
@@ -219,8 +256,10 @@ export class HostedRun {
     this.isDescribing = true;
     const watch = { forUs: watchUs, maxEvents: Math.max(describingEvents, cluster.events / 4) };
     const servers = describeServers(this.setup.scenario, cluster, this.lives.all, watch);
+    this.mark("idle", cluster);
+    const programs = this.lives.all.map(({ id, machine }) => [id, [...new Set(machine.process?.programs?.())].sort()]);
     const responses = cluster.stop === undefined ? run.describeResponses() : undefined;
-    this.healthy = { ...servers, responses };
+    this.healthy = { ...servers, responses, programs: Object.fromEntries(programs) };
     this.isDescribing = false;
   }
 
@@ -315,14 +354,18 @@ export class HostedRun {
     for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
     const mayEnd = this.checksEnd || this.setup.workload.runsToEnd === true;
     const program = mayEnd ? app?.ends?.resultOf(this.plan, recording.firstEffectsUs) : undefined;
-    const diagnosis = this.hasServers && app?.waits === true && program === undefined ? app.readiness.diagnosis : undefined;
+    const diagnosis =
+      this.hasServers && app?.waits === true && program === undefined && !this.isForming ? app.readiness.diagnosis : undefined;
     const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask);
+    const costs = this.options.experiment && costsOf(this.marks, this.setup.scenario.servers.length);
     if (brokenSetUp !== undefined) printing.onStage(brokenSetUp[0]!);
     return {
       ...recording,
       ...(brokenSetUp && { brokenSetUp }),
       ...(program && { program }),
       ...(this.healthy && { healthy: this.healthy }),
+      ...(costs && { costs }),
+      ...(this.listeningAtUs !== undefined && { listeningAtUs: this.listeningAtUs }),
       ...(app?.commands && { commands: app.commands.results() }),
       restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
       ...(readyAtUs !== undefined && { readyAtUs }),
@@ -354,7 +397,11 @@ function observationsOf({
 }
 
 /** Returns when that was, or undefined if never. Where the run waits, a client ends it if the app takes too long. */
-function runUntilReady(cluster: Cluster, { readiness, waits }: ReturnType<Hosting["begin"]>): number | undefined {
+function runUntilReady(
+  cluster: Cluster,
+  { readiness, waits }: Pick<ReturnType<Hosting["begin"]>, "readiness" | "waits">,
+  onListening?: () => void,
+): number | undefined {
   let shownUp = -1;
   const lastUs = (waits ? 4 : 1) * readiness.longestStartMs * 1_000;
   for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
@@ -363,6 +410,7 @@ function runUntilReady(cluster: Cluster, { readiness, waits }: ReturnType<Hostin
     shownUp = Math.max(shownUp, up);
     cluster.runUntil(atUs);
     if (cluster.stop !== undefined) break;
+    if (readiness.deaf.length === 0) onListening?.();
     if (waits ? readiness.areClientsReady : readiness.deaf.length === 0) {
       printing.onStage("the app is ready, and the clients have begun");
       return atUs;

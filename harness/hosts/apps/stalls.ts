@@ -3,14 +3,14 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import { commonHealth } from "../../sim/model/health.ts";
 import type { Plan } from "../../worlds/scenario.ts";
-import type { Setup, WorldOptions } from "../../worlds/world.ts";
+import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
 import type { HostedRun } from "./hosted-run.ts";
 
 export type RunOnce = (
   setup: Setup,
   plan: Plan,
   options: WorldOptions,
-) => Pick<HostedRun, "doubts"> & { readonly recording: Recording };
+) => Pick<HostedRun, "doubts"> & { readonly recording: PlayedRecording };
 
 /** How long Linux retransmits before a connection fails. */
 const linuxTimeoutUs = 900_000_000;
@@ -21,9 +21,18 @@ const recoveredWithLinuxTimeouts = {
 } as const;
 
 /** Makes a run, and further ones if it stalls in a way that is in doubt. */
-export function confirmStall(runOnce: RunOnce, given: Setup, plan: Plan, options: WorldOptions): Recording {
+export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, options: WorldOptions): PlayedRecording {
+  const first = runOnce(setup, plan, options);
+  const { playedPlan, failovers } = first.recording;
+  if (playedPlan === undefined) return confirm(runOnce, first, setup, plan, options);
+  // The further runs are those that the counterexample would get.
+  const confirmed = confirm(runOnce, first, setup, playedPlan, { ...options, director: undefined });
+  return { ...confirmed, playedPlan, ...(failovers !== undefined && { failovers }) };
+}
+
+function confirm(runOnce: RunOnce, first: ReturnType<RunOnce>, given: Setup, plan: Plan, options: WorldOptions): Recording {
   let setup = given;
-  let { recording, doubts } = runOnce(setup, plan, options);
+  let { recording, doubts } = first;
   // These callbacks have a state, and their runs only plan or explain others.
   if ((options.observer ?? options.step ?? options.survey ?? options.describes) !== undefined) return recording;
   if (doubts.description && setup.healthy !== undefined) {

@@ -74,6 +74,11 @@ class ActivityCounter {
     return this.blocks.get(program)!;
   }
 
+  /** The work so far, in µs. */
+  workAt(events: number): number {
+    return this.workUs + events * costUs.event;
+  }
+
   result(events: number): ServerActivity {
     const reached = [...this.blocks].map(([program, bits]) => [program, bits.toString("base64")] as const);
     return {
@@ -85,7 +90,7 @@ class ActivityCounter {
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
       ...(this.usesUdp && { usesUdp: true }),
-      workUs: this.workUs + events * costUs.event,
+      workUs: this.workAt(events),
     };
   }
 }

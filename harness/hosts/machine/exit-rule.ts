@@ -19,6 +19,8 @@ export interface Circumstances {
   /** Whether the process is still starting, and may have found a peer unavailable. */
   readonly awaitsPeer?: boolean;
   readonly isDamaged?: boolean;
+  /** Whether a fault makes its syncs stall. */
+  readonly isStalled?: boolean;
   readonly isRemoved?: boolean;
   /** Whether it has got SIGTERM. */
   readonly isTerminating?: boolean;
@@ -46,6 +48,7 @@ export function judgeExit(exit: Exit, node: Circumstances): ExitVerdict {
   if (node.isDamaged) return legitimate("after its files were damaged");
   if (crash?.isAccidental === true) return { kind: "violation" };
   if (diskError !== undefined) return legitimate(`after ${diskError}`);
+  if (node.isStalled) return legitimate("while its syncs stalled");
   if (node.isRemoved) return legitimate("after it was removed");
   if (crash?.isAssertion === true) return { kind: "violation" };
   // Under faults some peer is nearly always unreachable, so that explains a crash only in the thread that has just noticed it.

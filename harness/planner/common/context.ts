@@ -9,6 +9,7 @@
 import type { Params, Traits } from "../../faults/fault.ts";
 import type { NodeId, Order } from "../../protocol.ts";
 import type { Observer } from "../../sim/index.ts";
+import type { Costs } from "../../sim/model/servers.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Policy } from "../../worlds/policy.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
@@ -27,6 +28,33 @@ export interface PlanSource {
   without(item: string, params: Params, nodes: ReadonlySet<NodeId>): Params | undefined;
   /** Generates another duration for it. Undefined for a fault without a duration. */
   lasting(next: () => number, item: string): number | undefined;
+}
+
+/** What the dry run has shown of how the servers work together. Times are in µs. */
+export interface Replication {
+  /** The server that writes depend on most. */
+  readonly leader: NodeId | undefined;
+  /** How long writes fail when it is cut off. Undefined if they do for good. */
+  readonly failoverUs: number | undefined;
+  readonly writeUs: number;
+  /** The servers that clients have contacted, and those of them that only pass requests on. */
+  readonly entries: readonly NodeId[];
+  readonly proxies: readonly NodeId[];
+  /** Whether several servers take part in each write, and which take part in all. */
+  readonly isReplicated: boolean;
+  readonly holdersOfAll: readonly NodeId[];
+  /** The servers without which the others have been seen to serve. */
+  readonly dispensable: readonly NodeId[];
+}
+
+/** What the single dry run of Linux servers has shown. */
+export interface Measurements {
+  readonly costs?: Costs | undefined;
+  readonly replication?: Replication | undefined;
+  /** The servers that run the same programs. */
+  readonly groups: readonly (readonly NodeId[])[];
+  /** The time from when all servers listened until the app was ready, in µs. */
+  readonly formingUs: number;
 }
 
 /** What a strategy may know of the scenario. */
@@ -52,6 +80,8 @@ export interface PlanContext {
   readonly needsOverlap?: boolean;
   /** For Linux servers: whether any has had several threads or processes in the dry run. */
   hasThreads?(): boolean;
+  /** Undefined unless the system has a single dry run. */
+  measurements?(): Measurements | undefined;
   /** How long the system takes until it is ready, in µs. */
   startUpUs(): number;
   /** Whether a message may overtake an earlier one on the same link. */

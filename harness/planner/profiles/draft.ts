@@ -7,7 +7,7 @@ import { rareStep } from "../../sim/model/disk-steps.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
-import { withFaults, withoutTolerated } from "../common/groups.ts";
+import { itemOf, withFaults, withoutTolerated } from "../common/groups.ts";
 import { dedicateClients, multiplyOperations } from "../common/operations.ts";
 import type { AppFacts, Item } from "./app-facts.ts";
 
@@ -47,6 +47,8 @@ export class Draft {
   /** How many earlier seeds have the same profile. */
   readonly turn: number;
   plan: Plan;
+  /** The expected work of the run, in µs, if its plan does not show that. */
+  workUs: number | undefined;
   private readonly added: PlannedFault[] = [];
 
   constructor(context: PlanContext, app: AppFacts, plan: Plan, run: Pick<Draft, "chance" | "seed" | "turn">) {
@@ -139,6 +141,13 @@ export class Draft {
   }
 
   finish(): Plan {
+    // A step may never come, so one crash does not wait for any.
+    const crashes = this.added.filter(({ fault }) => isCrash(this.context.traits(fault)));
+    const last = crashes.at(-1);
+    if (last !== undefined && crashes.every(({ moment }) => moment !== undefined)) {
+      const { moment: _moment, ...timed } = last;
+      this.added.push({ ...timed, id: `${itemOf(last.id)}.${this.added.length + 1}`, atUs: this.share(80, 98) });
+    }
     return withFaults(this.plan, [...this.plan.faults, ...this.added]);
   }
 }

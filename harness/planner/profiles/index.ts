@@ -8,59 +8,66 @@ import { diskCrashes } from "./disk-crashes.ts";
 import { diskErrors } from "./disk-errors.ts";
 import { diskStalls } from "./disk-stalls.ts";
 import type { ProfileBuilder } from "./draft.ts";
-import { failovers } from "./failovers.ts";
+import { forming } from "./forming.ts";
+import { idle } from "./idle.ts";
 import { listed } from "./listed.ts";
 import { longOutage } from "./long-outage.ts";
 import { membership } from "./membership.ts";
 import { mixed } from "./mixed.ts";
 import { randomCrashes } from "./random-crashes.ts";
-import { recovery } from "./recovery.ts";
+import { reactive } from "./reactive.ts";
 import { roleCrashes } from "./role-crashes.ts";
-import { rollingOutages } from "./rolling-outages.ts";
 import { threadRaces } from "./thread-races.ts";
 
 export interface ProfileEntry {
   readonly build: ProfileBuilder;
-  /** Its share of the runs, among the profiles whose preconditions hold. */
+  /** Its share of the work, among the profiles whose preconditions hold. */
   readonly weight: number;
   /** Its weight under a workload of transactions, whose anomalies need overlapping operations, or a crash between the phases of a commit. */
   readonly weightWithTransactions?: number;
+  /** Its weight if a write reaches only one server. */
+  readonly weightWithoutCopies?: number;
   /** If all its runs have maintenance: how many operations of one kind they may have for 100 of the workload. */
   readonly maintenancePercents?: readonly number[];
+  /** The names of earlier profiles that it has replaced. */
+  readonly aliases?: readonly string[];
   readonly needs: readonly Precondition[];
   /** What its runs have. */
   readonly description: string;
 }
 
 export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
+  reactive: {
+    build: reactive,
+    weight: 120,
+    weightWithTransactions: 90,
+    weightWithoutCopies: 12,
+    aliases: ["failovers", "rolling-outages", "recovery"],
+    needs: ["links", "peers", "openLoad", "openEnd"],
+    description: "a chain of short outages, each of which ends when the cluster has [reacted](#the-reactive-search)",
+  },
   "disk-crashes": {
     build: diskCrashes,
-    weight: 12,
+    weight: 30,
     needs: ["crashes", "writes", "openLoad"],
     description: "many quick crashes at the steps on disk, the rare steps first, also during recovery",
   },
-  failovers: {
-    build: failovers,
-    weight: 14,
-    needs: ["tolerated", "peers", "openLoad"],
-    description: "one outage after another, mostly of the selector `likely-leader`, which is the server that sends to all others",
-  },
   "thread-races": {
     build: threadRaces,
-    weight: 8,
+    weight: 14,
     maintenancePercents: [10, 30, 60],
     needs: ["threads", "delays", "openLoad"],
     description: "only delays of threads or goroutines, with more requests and frequent maintenance",
   },
   "disk-errors": {
     build: diskErrors,
-    weight: 10,
+    weight: 16,
     needs: ["diskErrors", "writes", "openLoad"],
     description: "short disk errors at the steps on disk, and later a crash that shows what they have left",
   },
   "disk-stalls": {
     build: diskStalls,
-    weight: 3,
+    weight: 5,
     needs: ["crashes", "writes", "threads", "openLoad"],
     description: "syncs that stall from a step on disk on, and a crash meanwhile",
   },
@@ -72,53 +79,54 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   },
   "damaged-files": {
     build: damagedFiles,
-    weight: 16,
+    weight: 24,
     needs: ["damage"],
     description: "repeated damage to the files of one server",
   },
   membership: {
     build: membership,
-    weight: 12,
+    weight: 8,
     needs: ["membership"],
     description: "a few kinds of membership change, beside one other fault",
-  },
-  "rolling-outages": {
-    build: rollingOutages,
-    weight: 3,
-    needs: ["tolerated", "majority"],
-    description: "outages of one minority after another, often with a crash of a server that stays",
-  },
-  recovery: {
-    build: recovery,
-    weight: 3,
-    needs: ["tolerated", "peers"],
-    description: "one server that falls far behind, and further faults while it catches up",
   },
   "role-crashes": {
     build: roleCrashes,
     weight: 3,
-    weightWithTransactions: 20,
+    weightWithTransactions: 60,
     needs: ["crashes", "replicas", "openLoad"],
     description: "crashes of all servers of one role at once, while requests are under way",
   },
   busy: {
     build: busy,
-    weight: 2,
-    weightWithTransactions: 28,
+    weight: 3,
+    weightWithTransactions: 90,
     needs: ["tolerated", "openLoad"],
     description: "up to eight times the operations, in bursts, with late packets and no outage",
   },
   "random-crashes": {
     build: randomCrashes,
-    weight: 1,
+    weight: 2,
     needs: ["crashes", "openLoad"],
     description: "many quick crashes at random times",
   },
   "long-outage": {
     build: longOutage,
-    weight: 1,
+    weight: 3,
     needs: ["tolerated", "peers", "openLoad"],
     description: "one outage of 75 s, or of `longest-outage`, with requests near its end",
+  },
+  forming: {
+    build: forming,
+    weight: 2,
+    needs: ["crashes", "forming"],
+    description:
+      "crashes while `ready` forms the cluster, and no operations. Only a server that crashes or cannot start is a violation",
+  },
+  idle: {
+    build: idle,
+    weight: 2,
+    needs: ["tolerated", "openLoad"],
+    description: "one to ten idle minutes in the middle of the workload, in which slow timers fire",
   },
   listed: {
     build: listed,
@@ -130,8 +138,16 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
 
 export const profileNames: readonly ProfileName[] = Object.keys(profiles);
 
+/** With the aliases. */
+export const allProfileNames: readonly string[] = profileNames.flatMap((name) => [name, ...(profiles[name]!.aliases ?? [])]);
+
 export function isProfile(name: string): boolean {
-  return Object.hasOwn(profiles, name);
+  return allProfileNames.includes(name);
+}
+
+/** The profile that has this name or alias. Any other name is returned as it is. */
+export function currentName<Name extends string>(name: Name): Name | ProfileName {
+  return profileNames.find((one) => profiles[one]!.aliases?.includes(name)) ?? name;
 }
 
 export function describeNeeds(name: ProfileName): string {

@@ -15,6 +15,6 @@ export function longOutage(draft: Draft): void {
   draft.plan = { ...plan, operations, healAtUs: plan.healAtUs + pauseUs };
   // A split brain needs clients on both sides.
   const cuts = draft.items(isCut).filter(({ item }) => Object(item).clients === "keep");
-  const node = draft.inTurn(app.roles.flat());
+  const node = draft.inTurn([...new Set([app.replication?.leader ?? [], app.roles].flat(2))]);
   draft.add(draft.aim(node, cuts) ?? draft.quickCrash([node]), atUs, forUs);
 }

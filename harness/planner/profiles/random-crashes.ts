@@ -14,6 +14,7 @@ export function crashCount(draft: Draft): number {
 
 export function randomCrashes(draft: Draft): void {
   const { chance, app } = draft;
+  const targets = [...app.writers, ...app.roles.flat()];
   for (let left = crashCount(draft); left > 0; left--)
-    draft.add(draft.quickCrash([chance.pick(app.roles.flat())]), draft.share(0, 100), chance.between(1, maxDowntimeUs));
+    draft.add(draft.quickCrash([chance.pick(targets)]), draft.share(0, 100), chance.between(1, maxDowntimeUs));
 }

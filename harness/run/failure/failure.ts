@@ -7,7 +7,7 @@ import { prepare } from "../prepare.ts";
 import { asCounterexample, type Prepared } from "../prepared.ts";
 import type { Run, TracedRun, Violation } from "../run.ts";
 import { rootSeed } from "../seeds.ts";
-import { runOnce, runTraced, tracedOf, watchingRuns } from "../simulate.ts";
+import { planOf, runOnce, runTraced, tracedOf, watchingRuns } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
 import { withDiskModel } from "./disk-model.ts";
 import { withFirstStart } from "./first-start.ts";
@@ -101,7 +101,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
   const violation = run.violation!;
   // What is not repeatable, or happened after the run, cannot be searched for.
   if ((budget === 0 && task.from === undefined) || violation.check === "determinism" || violation.check === "async") {
-    const plan = prepared.plan(run.seed);
+    const plan = planOf(prepared, run);
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
@@ -117,7 +117,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const shown = violation.check === "determinism" ? withoutViolation : traced;
     return { ...asFound(run, scenario, shown), minimal: prepared.workload.isMinimal?.(plan.operations) === true };
   }
-  if (prepared.workload.isMinimal?.(prepared.plan(run.seed).operations) === true) {
+  if (prepared.workload.isMinimal?.(planOf(prepared, run).operations) === true) {
     const found = failure(prepared, catalogue, { ...task, budget: 0, from: undefined }, watch);
     return { ...found, signature: signature(found.scenario, found.run) };
   }
@@ -184,7 +184,7 @@ export function why(
   if (run.violation === undefined || !prepared.world.repeats) return {};
   // An alert goes wrong over minutes of traffic: no single operation or moment decides it.
   if (run.violation.check === alertsCheck) return {};
-  const { operations, faults } = prepared.plan(run.seed);
+  const { operations, faults } = planOf(prepared, run);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
   const { analysisRuns, shrinkWorkUs } = prepared.world.policy;

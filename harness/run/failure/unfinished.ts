@@ -41,7 +41,8 @@ export function unfinishedFailure(prepared: Prepared, catalogue: Catalogue, { sc
   const explicit = asExplicit(own, rootSeed(scenario, seed), plan, catalogue);
   if (event === 0) return asFound(run, explicit, withoutTrace(run, plan));
   const traced = { ...runTraced(begun.prepared, seed, { plan, halt: { event, check, sentence, code, data } }), seed: run.seed };
-  return asFound({ ...traced, violation: run.violation! }, explicit, traced);
+  const played = plan.reactive && asExplicit(own, rootSeed(scenario, seed), traced.plan, catalogue);
+  return asFound({ ...traced, violation: run.violation! }, played ?? explicit, traced);
 }
 
 /** The failure of a run that cannot be made again. */

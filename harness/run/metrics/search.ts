@@ -8,6 +8,11 @@ export interface SearchFigures {
   /** The longest time for which a server was down or cut off, in µs. */
   readonly longestOutageUs: number;
   readonly steps: StepCoverage;
+  /** How often reactive runs saw another server take over. This and the next two are absent in older journals. */
+  readonly failovers?: number;
+  /** The number of runs that were a first start, and of those that ended with a server gone. */
+  readonly firstStarts?: number;
+  readonly losses?: number;
   /** The number of runs of each shared boot, by its seed. */
   readonly sharedBoots?: Readonly<Record<string, number>>;
 }
@@ -31,6 +36,9 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
     ...(Object.keys(sharedBoots).length > 0 && { sharedBoots }),
     profiles: Object.fromEntries(names.map((name) => [name, (sum?.profiles[name] ?? 0) + (more.profiles[name] ?? 0)])),
     longestOutageUs: Math.max(sum?.longestOutageUs ?? 0, more.longestOutageUs),
+    failovers: (sum?.failovers ?? 0) + (more.failovers ?? 0),
+    firstStarts: (sum?.firstStarts ?? 0) + (more.firstStarts ?? 0),
+    losses: (sum?.losses ?? 0) + (more.losses ?? 0),
     steps: { ran, crashed: ran.filter((step) => crashed.has(step)) },
   };
 }

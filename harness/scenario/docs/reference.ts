@@ -2,7 +2,8 @@
 
 import { z } from "zod";
 import { targetDoc } from "../../faults/target.ts";
-import { describeNeeds, profiles } from "../../planner/profiles/index.ts";
+import { describeNeeds, type ProfileEntry, profiles } from "../../planner/profiles/index.ts";
+import { moves } from "../../planner/reactive/moves.ts";
 import type { Protocol } from "../../protocol.ts";
 import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
@@ -240,17 +241,39 @@ ${Object.entries(strategies)
 
 ### Profiles
 
-For Linux servers, \`mixture\` divides the seeds among the profiles whose preconditions hold, in proportion to their weights. A pass counts the runs of each, and \`--strategy\` can name one.
+For Linux servers, \`mixture\` divides the CPU time among the profiles whose preconditions hold, in proportion to their weights. It estimates that time from the work counted in a run without faults, so a seed has the same profile on every machine. The first three runs include a crash, and an outage that is long enough for a failover. A pass counts the runs of each profile, and \`--strategy\` can name one.
 Profiles choose the targets, times and durations of the faults of \`tolerated\` themselves, and no outage of theirs is longer than \`longest-outage\`. A run has at most 3,000 operations, unless the workload has more.
 
 | profile | weight | needs | its runs have |
 |---|---|---|---|
 ${Object.entries(profiles)
-  .map(
-    ([name, profile]) =>
-      `| \`${name}\` | ${[profile.weight, profile.weightWithTransactions ?? []].flat().join(", or with transactions ")} | ${describeNeeds(name)} | ${profile.description} |`,
-  )
-  .join("\n")}`;
+  .map(([name, profile]) => `| \`${name}\` | ${weightsOf(profile)} | ${describeNeeds(name)} | ${profile.description} |`)
+  .join("\n")}
+
+### The reactive search
+
+A cluster repairs most of what one fault has done, so \`reactive\` begins each fault at the moment at which the last one has ended. It knows no protocol, and sees only who sends how much to whom, and which requests succeed.
+
+- **Times come from the system.** The run without faults ends by cutting off the busiest servers, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. Each run goes on learning that time. It has 3 to 24 outages, fewer for costly servers, and ignores the workload's \`within\`.
+- **Requests are aimed.** The leader is taken to be the server that sends most during a write. A server that is cut off gets writes at once, and a read just after the others have acknowledged one. An aimed operation gets that server as \`server\`; an app that chooses its servers itself keeps doing so.
+- **An outage** is a partition, a hold, a pause or a crash of a minority. It ends when the others serve again, or at one of the first messages of their reaction.
+- **A failure is saved as an ordinary plan**, which repeats the run exactly and is shrunk like any other. Its story says after which message or response a fault came.
+
+| move | what happens |
+|---|---|
+${Object.entries(moves)
+  .map(([name, { description }]) => `| \`${name}\` | ${description} |`)
+  .join("\n")}
+
+Every third run mostly repeats one move. With \`supports: [failover]\`, another third ends with a minority gone for good, preferably with the leader. A lone proxy is never removed, nor every server that has a copy of a write.
+
+\`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`. The names ${profiles["reactive"]!.aliases!.map((name) => `\`${name}\``).join(", ")} stand for it.`;
+
+function weightsOf({ weight, weightWithTransactions, weightWithoutCopies }: ProfileEntry): string {
+  const withTransactions = weightWithTransactions === undefined ? "" : `; with transactions ${weightWithTransactions}`;
+  const withoutCopies = weightWithoutCopies === undefined ? "" : `; ${weightWithoutCopies} if a write reaches only one server`;
+  return `${weight}${withTransactions}${withoutCopies}`;
+}
 
 const userFiles = `
 A path such as \`./mine.ts\`, relative to the scenario, can replace the name of a protocol, a workload, a fault, a target (selector) or a check (invariant):

@@ -51,7 +51,7 @@ export function writeExplicit(
   };
   for (const [key, value] of Object.entries(composeOf(scenario.protocol) ?? { [runs]: scenario.protocol })) add(key, value);
   add("program-hash", programHash);
-  const supports = [scenario.membership && "membership", scenario.toleratesDamage && "damaged-files"].filter(Boolean);
+  const supports = supportsOf(scenario);
   if (supports.length > 0) add("supports", supports);
   if (scenario.args !== undefined) lines.push(`args: ${flow(scenario.args)}`);
   add("mutant", scenario.mutant);
@@ -84,6 +84,11 @@ export function writeExplicit(
   list("plan", plan.operations.map(explicitOperation));
   if (scenario.inputs !== undefined) lines.push(...inputLines(scenario.inputs));
   return `${lines.join("\n")}\n`;
+}
+
+/** The entries of `supports` that a single run depends on. */
+function supportsOf({ membership, toleratesDamage, toleratesFailover }: Scenario): unknown[] {
+  return [membership && "membership", toleratesDamage && "damaged-files", toleratesFailover && "failover"].filter(Boolean);
 }
 
 /** One file a line, so that a diff of two counterexamples shows what has changed. */
@@ -141,8 +146,8 @@ function explicitFaults(plan: Explicit, scenario: Scenario, catalogue: Catalogue
 }
 
 function explicitOperation(planned: Explicit["operations"][number]): unknown {
-  const { id, client, atUs, op } = planned;
-  return { id, client, at: formatUs(atUs), ...(isHidden(planned) ? { op } : op) };
+  const { id, client, atUs, op, via } = planned;
+  return { id, client, at: formatUs(atUs), ...(via !== undefined && { via }), ...(isHidden(planned) ? { op } : op) };
 }
 
 /** `rules` is a list of files, or else the rules themselves. */

@@ -18,9 +18,11 @@ export function diskModel({ disk }: ScenarioFile, world: World, report: Report):
 }
 
 /** Real processes have no power cuts, so a live replay ignores the key. */
-export function firstStart({ start }: ScenarioFile, world: World, report: Report): Pick<Scenario, "start"> {
+export function firstStart({ start, format }: ScenarioFile, world: World, report: Report): Pick<Scenario, "start"> {
   if (start === undefined || world.isLive === true) return {};
   if (world.hasCompleteServers !== true)
     report(["start"], "does-not-go-together", "only Linux servers can have a warm start; remove the key", "key");
+  if (start === "forming" && format === undefined)
+    report(["start"], "explicit", "only an explicit scenario can have this value; write `strategy: forming` instead");
   return { start };
 }

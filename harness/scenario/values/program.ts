@@ -8,6 +8,7 @@ import type { ScenarioFile } from "../schema.ts";
 /** Why a value of `supports` does not apply. */
 const forProtocols: Readonly<Record<string, string>> = {
   persistence: "`tolerated` crashes the nodes of a protocol without this; remove it",
+  failover: "a protocol declares this in its definition; write `survivesWithout` there",
   "disk-errors": "a protocol declares this in its definition; write `toleratesDiskErrors: true` there",
   "clock-jumps": "a protocol declares this in its definition; write `ignoresWallClock: true` there",
 };

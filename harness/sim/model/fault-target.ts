@@ -268,3 +268,6 @@ export abstract class EarlierFaultNames {
     this.stopLying(id, node);
   }
 }
+
+/** A sync that a fault makes at least this slow has stalled, in µs. A server may stop on purpose then, as after a disk error. */
+export const minStallUs = 1_000_000;

@@ -21,6 +21,8 @@ export interface Healthy {
   readonly roles: Readonly<Record<string, readonly string[]>>;
   /** How the servers of the clients' role respond. Absent if there is only one. */
   readonly responses?: GroupHealth | undefined;
+  /** By server: the names of its programs, which tell the planner which servers are of one kind. */
+  readonly programs?: Readonly<Record<string, readonly string[]>>;
   /** How long it took from the boot until all of this held, in µs. */
   readonly startUs: number;
 }

@@ -93,3 +93,15 @@ export interface CodeMap {
   readonly program: string;
   readonly files: readonly CodeFile[];
 }
+
+/** The counted work of the parts of a run without faults, in µs. */
+export interface Costs {
+  readonly bootUs: number;
+  /** For one second of virtual time without requests. */
+  readonly idleUs: number;
+  readonly operationUs: number;
+  /** For the start of one server. */
+  readonly restartUs: number;
+  /** For the boot, the operations and the probes. */
+  readonly runUs: number;
+}

@@ -32,6 +32,8 @@ export class Transport {
   messages = 0;
   /** Undefined until a fault makes a server byzantine, or copies messages. */
   byzantine: ByzantineFaults | undefined = undefined;
+  /** Sees each message when it is sent, whatever becomes of it. */
+  onTransmit: ((from: string, to: string, message: unknown) => void) | undefined = undefined;
   private calmed = false;
   private readonly deps: Dependencies;
   readonly network: Network<ScheduledEvent>;
@@ -111,6 +113,7 @@ export class Transport {
     )
       return;
     this.messages++;
+    this.onTransmit?.(from.id, to.id, message);
     const { network, streams } = this;
     const { loop, recorder, faultEffects } = this.deps;
     const betweenServers = channel === channelNumber.message && !from.isClient && !to.isClient;

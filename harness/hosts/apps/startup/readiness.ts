@@ -35,6 +35,8 @@ export class Readiness {
   onMachine: ((machine: Machine) => void) | undefined;
   /** Set while something other than the clients keeps the app from being ready. */
   isHeld = false;
+  /** Set if faults strike before the app is ready, so that `ready` and `setup` need not succeed. */
+  mayFail = false;
   /** The latest machine of each server that runs a program of the user. */
   readonly machines = new Map<NodeId, Machine>();
   /** How long this app may take until all clients are ready, in virtual ms. */

@@ -25,6 +25,8 @@ export class MaelstromClient implements Node<Body> {
   private readonly all: Clients;
   private readonly send: (to: NodeId, body: Body) => void;
   private readonly memory: Memory;
+  /** For a client that fails over: whether a server stays away for good. */
+  isGone: (server: NodeId) => boolean = () => false;
   private open: { readonly request: Request; readonly talk: Talk; readonly server: NodeId; call?: Call | undefined } | undefined;
   private messages = 0;
   private successes = 0;
@@ -82,7 +84,9 @@ export class MaelstromClient implements Node<Body> {
   /** Clients share the servers among them. One that has several moves on only after a success, so a server that hangs is noticed. */
   private chooseServer(): NodeId {
     const { ctx, all } = this;
-    const servers = ctx.nodes(this.policy.role);
+    const listed = ctx.nodes(this.policy.role);
+    const left = listed.filter((server) => !this.isGone(server));
+    const servers = left.length > 0 ? left : listed;
     if (this.policy.target === "any") return ctx.random.pick(servers);
     const nth = all.names.indexOf(ctx.id) % servers.length;
     const own = servers.filter((_, i) => i % all.names.length === nth);

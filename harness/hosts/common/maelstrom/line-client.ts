@@ -29,6 +29,7 @@ export class LineClient {
     this.ctx = ctx;
     this.options = options;
     this.client = new MaelstromClient(ctx, options.policy, options.clients, (to, body) => this.send(to, body));
+    this.client.isGone = (server) => (ctx as unknown as MachineContext).isGone(server);
   }
 
   /** The first line. `addresses`: where each server is reached, for those whose role has `ports`. */

@@ -12,6 +12,7 @@ import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
 import { describeCrash, durationText, endOfStop } from "./crash.ts";
 import { effectsOfFaults, type FaultEffects } from "./effects.ts";
+import { occasionText } from "./occasion.ts";
 
 /** Up to `few` faults are all shown. Of more that shrinking has not shown to be needed, only the `ofMany` most relevant are. */
 const max = { few: 8, ofMany: 5, effectsAtNodes: 4, names: 3, pairs: 4 } as const;
@@ -65,10 +66,12 @@ export function faultSteps(
     // The beginning of a crash says nothing that the crash itself does not.
     const hasOwnSteps = atNodes.some((record) => !("isRefusal" in record));
     const isToldByEffects = hasOwnSteps && atNodes.length === fault.atNodes.length && fault.messages.length === 0;
-    return [
+    const own = [
       ...(fault.begin === undefined || isToldByEffects ? [] : [beginStep(run, fault, fault.begin, atNodes.length, operations)]),
       ...atNodes.map((record) => effectStep(run, record, operations)),
     ];
+    const occasion = fault.begin === undefined ? "" : occasionText(run, fault.begin, operations);
+    return own.map((step, i) => (i === 0 ? { ...step, text: `${step.text}${occasion}` } : step));
   });
   const omitted = all.filter((fault) => !shown.includes(fault));
   if (omitted.length === 0) return steps;
@@ -83,7 +86,7 @@ export function endSteps(run: TracedRun, operations: OperationWords, steps: read
     if (begin === undefined || end === undefined || end.atUs - begin.atUs < minDurationUs) return [];
     const isShown = steps.some(({ n }) => n === begin.n);
     if (!isShown || !steps.some(({ n }) => begin.n < n && n < end.n) || !steps.some(({ n }) => n > end.n)) return [];
-    const { text } = eventWords(withoutFaultIds(run, end), operations);
+    const text = `${eventWords(withoutFaultIds(run, end), operations).text}${occasionText(run, end, operations)}`;
     return [{ n: end.n, atUs: end.atUs, who: "fault", text, changes: [], weight: "fault" }];
   });
 }

@@ -91,7 +91,7 @@ export function openSearch(
 ): Search {
   const networkSeed = rootSeed(prepared.scenario, seed);
   // With the times at which things really happened, which the steps of shrinking read from the trace.
-  const plan = postponed(prepared.plan(seed), first.postponedUs ?? 0);
+  const plan = postponed(first.playedPlan ?? prepared.plan(seed), first.postponedUs ?? 0);
   const scenario = withStartOf({ ...prepared, scenario: scenarioOfSeed(prepared.scenario, seed) }, networkSeed);
   const original = { scenario, plan, networkSeed };
   const search = new Search(prepared, catalogue, original, first, budget, watch, maxWorkUs);

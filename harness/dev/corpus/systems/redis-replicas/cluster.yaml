@@ -1,4 +1,4 @@
 app: ./cluster.app.ts
 workload: { requests: { operations: 80, within: 15s } }
-supports: [persistence]
+supports: [persistence, failover]
 faults: [tolerated]

@@ -1,0 +1,109 @@
+/** A chain of short outages that reacts to the cluster. The plan only says what the run may do; planner/reactive/ directs it. */
+
+import { isCrash } from "../../faults/fault.ts";
+import type { NodeId } from "../../protocol.ts";
+import { minStallUs } from "../../sim/model/fault-target.ts";
+import type { ReactivePlan } from "../../worlds/scenario.ts";
+import type { Replication } from "../common/context.ts";
+import { multiplyOperations } from "../common/operations.ts";
+import type { Draft } from "./draft.ts";
+
+const moveCounts = { min: 3, max: 24 } as const;
+/** The run is sized to take this much work, in µs, or so many ordinary runs if those take more. */
+const target = { workUs: 1_500_000, runs: 3 } as const;
+/** An ordinary move lasts this many failover times, and has so many operations. Twice as many are generated. */
+const perMove = { failovers: 1.3, operations: 6 } as const;
+const others = { kinds: 4, ofEachKind: 4 } as const;
+const usualFailoverUs = 500_000;
+/** Every third run repeats one of these moves, in turn. */
+const repeatedMoves = ["interrupt", "interrupt", "reconfigure", "interrupt", "interrupt", "catch-up", "interrupt", "interrupt"];
+
+export function reactive(draft: Draft): void {
+  const { app, context, plan, chance } = draft;
+  const { scenario } = context;
+  const { replication, costs } = app;
+  const failoverUs = Math.max(
+    replication?.failoverUs ?? 0,
+    replication?.failoverUs === undefined ? usualFailoverUs : usualFailoverUs / 2,
+  );
+  const moveUs = (perMove.failovers * failoverUs * costs.idleUs) / 1_000_000 + perMove.operations * costs.operationUs;
+  const fitting = Math.floor(Math.max(target.workUs, target.runs * costs.runUs) / Math.max(1, moveUs));
+  const moveCount = Math.max(moveCounts.min, Math.min(moveCounts.max, fitting));
+  const factor = Math.max(1, (3 * perMove.operations * moveCount) / Math.max(1, plan.operations.length));
+  const operations = multiplyOperations(context, plan, factor, chance).operations.map((one) => ({ ...one, atUs: 0 }));
+  const proxies = replication?.proxies ?? [];
+  const spares = scenario.servers.flatMap(({ id, role, spare }) => (spare === true && role === scenario.membership ? id : []));
+  const reactive: ReactivePlan = {
+    seed: draft.seed,
+    moveCount,
+    repeatedMove: draft.turn % 3 === 2 ? repeatedMoveOf(draft) : undefined,
+    servers: [...app.roles.flat().filter((node) => !proxies.includes(node)), ...spares],
+    proxies,
+    writers: app.writers,
+    groups: app.groups.map((group) =>
+      scenario.servers.some(({ id, role }) => id === group[0] && role === scenario.membership) ? [...group, ...spares] : group,
+    ),
+    spares,
+    minMembers: Math.max(
+      1,
+      scenario.servers.filter(({ role, spare }) => role === scenario.membership && spare !== true).length - 1,
+    ),
+    items: app.targets,
+    others: draft.turn % 3 === 1 ? otherFaultsOf(draft) : [],
+    usesTcp: context.usesTcp === true,
+    failoverUs,
+    roundTripUs: Math.max(10_000, replication?.writeUs === undefined ? 0 : Math.min(replication.writeUs / 2, failoverUs / 10)),
+    startUs: context.startUpUs(),
+    minStallUs,
+    longestOutageUs: scenario.longestOutageUs,
+    restartCost: Math.max(1, Math.round(costs.restartUs / Math.max(1, 2 * moveUs))),
+    losses: draft.turn % 3 === 0 && scenario.toleratesFailover === true ? lossesOf(draft, replication) : undefined,
+  };
+  // The faults that the scenario lists keep their time.
+  draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };
+  draft.workUs = costs.bootUs + moveCount * (moveUs + costs.restartUs / 2 / reactive.restartCost);
+}
+
+/** A few kinds in turn. Faults of disks, delays of threads and changes of members have their own profiles or moves. */
+function otherFaultsOf(draft: Draft): ReactivePlan["others"] {
+  const { chance, context } = draft;
+  const items = draft.items(
+    (is) => !(isCrash(is) || is.destroysState || is.failsCalls || is.delaysGoroutines || is.changesMembers),
+  );
+  const words = [...new Set(items.map(({ fault }) => fault))];
+  const stride = Math.ceil(words.length / others.kinds);
+  const chosen = words.filter((_, i) => i % stride === Math.floor(draft.turn / 3) % stride);
+  return chosen.flatMap((fault) =>
+    Array.from({ length: others.ofEachKind }, () => {
+      const { item, params } = draft.strike(chance.pick(items.filter((one) => one.fault === fault)));
+      const forUs = context.source.lasting(chance.next, item.id);
+      const maxUs = context.scenario.longestOutageUs ?? Number.POSITIVE_INFINITY;
+      return { id: item.id, fault, params, ...(forUs !== undefined && { forUs: Math.min(forUs, maxUs) }) };
+    }),
+  );
+}
+
+function repeatedMoveOf({ turn, app }: Draft): string {
+  const name = repeatedMoves[Math.floor(turn / 3) % repeatedMoves.length]!;
+  return name === "reconfigure" && !app.meets.membership ? "interrupt" : name;
+}
+
+/**
+ * The servers that may stay away for good. That needs another copy of each write, and another server for the clients. More than one may go only
+ * if every server has all data, and of two servers only one without which the other has been seen to serve.
+ */
+function lossesOf({ app, context }: Draft, replication: Replication | undefined): ReactivePlan["losses"] {
+  if (replication?.isReplicated !== true) return undefined;
+  const { entries, holdersOfAll, dispensable } = replication;
+  const isOnlyEntry = (node: NodeId): boolean => entries.length === 1 && entries[0] === node;
+  const roleOf = (node: NodeId): string => context.scenario.servers.find(({ id }) => id === node)!.role;
+  return app.groups.flatMap((group) => {
+    const isOneRole = group.every((node) => roleOf(node) === roleOf(group[0]!));
+    const areReplicas = group.length > 2 && (isOneRole || group.some((node) => dispensable.includes(node)));
+    const nodes = group.filter(
+      (node) => !isOnlyEntry(node) && (areReplicas || (group.length === 2 && dispensable.includes(node))),
+    );
+    const max = group.every((node) => holdersOfAll.includes(node)) ? Math.max(1, Math.floor((group.length - 1) / 2)) : 1;
+    return nodes.length === 0 ? [] : { nodes, max };
+  });
+}

@@ -1,0 +1,66 @@
+/** The reactive search on a protocol, whose runs are cheap. director.slow.test.ts has real servers. */
+
+import { expect, test } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { faults } from "../../faults/index.ts";
+import { occasionText } from "../../report/cause/faults/occasion.ts";
+import { prepare } from "../../run/prepare.ts";
+import type { Prepared } from "../../run/prepared.ts";
+import type { TracedRun } from "../../run/run.ts";
+import { rootSeed } from "../../run/seeds.ts";
+import { runOnce, runTraced } from "../../run/simulate.ts";
+import { asExplicit, loadScenario, writeExplicit } from "../../scenario/index.ts";
+import { workloads } from "../../workloads/index.ts";
+
+const catalogue = { protocols, workloads, faults };
+
+function raft(...lines: string[]) {
+  const head = ["protocol: raft", "workload: { key-value: { operations: 60, within: 5s, keys: 2 } }", "faults: [tolerated]"];
+  return prepare(loadScenario([...head, "strategy: reactive", ...lines].join("\n"), "x.yaml", catalogue), catalogue);
+}
+const seeds = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
+
+test.each([3, 5])("with %i nodes, the saved plan repeats a run event for event", (nodes) => {
+  const prepared = raft(`nodes: ${nodes}`);
+  for (const seed of seeds(5)) {
+    const first = runTraced(prepared, seed);
+    expect(first.verdict).toBe("valid");
+    expect(first.plan.reactive).toBeUndefined();
+    expect(first.plan.faults.length).toBeGreaterThan(10);
+    const text = writeExplicit(
+      asExplicit(prepared.scenario, rootSeed(prepared.scenario, seed), first.plan, catalogue),
+      catalogue,
+    );
+    const again = runTraced(prepare(loadScenario(text, "saved.yaml", catalogue), catalogue), 1);
+    const eventsOf = ({ trace }: TracedRun) => trace.map(({ atUs, kind, node }) => `${atUs} ${kind} ${node}`);
+    expect(eventsOf(again)).toEqual(eventsOf(first));
+  }
+});
+
+test("it makes the leader change many times in a run", () => {
+  const prepared = raft("nodes: 3");
+  let failovers = 0;
+  for (const seed of seeds(6)) runOnce(prepared, seed, { onRecording: (recording) => (failovers += recording.failovers!) });
+  expect(failovers).toBeGreaterThan(18);
+});
+
+test("no outage is longer than longest-outage", () => {
+  const longestOf = (prepared: Prepared) =>
+    Math.max(
+      ...seeds(5)
+        .flatMap((seed) => runTraced(prepared, seed).plan.faults)
+        .flatMap(({ fault, forUs }) => (["partition", "hold", "pause", "crash"].includes(fault) ? (forUs ?? 0) : [])),
+    );
+  expect(longestOf(raft("nodes: 3"))).toBeGreaterThan(500_000);
+  expect(longestOf(raft("nodes: 3", "longest-outage: 200ms"))).toBeLessThanOrEqual(200_000);
+});
+
+test("a story can say after which message or response a fault came", () => {
+  const run = runTraced(raft("nodes: 3"), 3);
+  const words = { asked: (op: string) => op, outcome: () => "" };
+  const textsOf = (one: TracedRun) =>
+    one.trace.flatMap((record) => (record.kind === "fault" ? occasionText(one, record, words) : []));
+  expect(textsOf(run)).toContainEqual(expect.stringMatching(/^; just after n\d sends \w+ to n\d$/));
+  expect(textsOf(run)).toContainEqual(expect.stringMatching(/^; just after c\d's \S+ is acknowledged$/));
+  expect(textsOf(run)).toContain("");
+});

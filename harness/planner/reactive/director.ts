@@ -1,0 +1,99 @@
+/** Directs a reactive run: a chain of short outages, each of which ends when the cluster has reacted. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { ReactivePlan } from "../../worlds/scenario.ts";
+import type { Director } from "../../worlds/stage.ts";
+import { Chance } from "../common/chance.ts";
+import { type Move, moves } from "./moves.ts";
+import { type Outage, outages } from "./outages.ts";
+import { type ClientFacts, Requests } from "./requests.ts";
+import { Scene } from "./scene.ts";
+
+/** A bug may need the same move several times in a row. So in some runs one move has this many times its weight. */
+const repeatedWeight = 40;
+
+export function directorOf(plan: ReactivePlan, facts: ClientFacts): Director {
+  return (stage, operations) => {
+    const scene = new Scene(stage, plan, new Requests(stage, facts, operations), new Chance("reactive", plan.seed));
+    scene.awaitService();
+    // The usual messages become known.
+    scene.wait(scene.failoverUs / 2);
+    disturbNetwork(scene);
+    playMoves(scene);
+    if (plan.losses !== undefined) loseServers(scene, plan.losses);
+    return { failovers: scene.failovers };
+  };
+}
+
+function weighted<Choice>(chance: Chance, choices: readonly Choice[], weightOf: (choice: Choice) => number): Choice {
+  let left = chance.between(0, choices.reduce((sum, choice) => sum + weightOf(choice), 0) - 1);
+  for (const choice of choices) {
+    left -= weightOf(choice);
+    if (left < 0) return choice;
+  }
+  return choices[0]!;
+}
+
+/** Some runs have late copies of datagrams, or late packets, throughout. */
+function disturbNetwork(scene: Scene): void {
+  const { chance, plan } = scene;
+  const everywhere = { nodes: plan.servers, direction: "both", clients: false };
+  if (chance.odds(30) && scene.allows("duplicate"))
+    scene.begin("duplicate", { ...everywhere, ppm: chance.between(50_000, 300_000), lateUs: Math.min(5_000_000, scene.upTo(3)) });
+  if (chance.odds(50) && scene.allows("slow-lane")) {
+    const extraUs = chance.odds(50) ? chance.between(1, 30_000) : Math.min(1_000_000, scene.upTo(1));
+    scene.begin("slow-lane", { ...everywhere, ppm: chance.between(20_000, 220_000), extraUs });
+  }
+}
+
+/** Each run has only some kinds of outage, and its own weights of the moves, as in swarm testing. */
+function playMoves(scene: Scene): void {
+  const { chance, plan, requests } = scene;
+  const allowed = outages.filter(({ word }) => scene.allows(word));
+  const isRepetitive = plan.repeatedMove !== undefined;
+  if (isRepetitive) scene.habit = { nth: chance.pick([1, 2, 2, 3]), isOfSecond: false };
+  const some = allowed.filter(({ links }) => (isRepetitive ? links === "both" && chance.odds(80) : chance.odds(50)));
+  // A restart of a real server may cost as much as many outages.
+  const costOf = ({ word, links }: Outage): number => (links === undefined && word !== "pause" ? plan.restartCost : 1);
+  const pickOutage = (nodes: readonly NodeId[]): Outage => {
+    const fits = ({ word, links }: Outage): boolean => links !== undefined || nodes.every((node) => scene.allows(word, node));
+    const choices = some.some(fits) ? some.filter(fits) : allowed.filter(fits);
+    return weighted(chance, choices, (outage) => Math.ceil((100 * outage.weight) / costOf(outage)));
+  };
+  const weights = new Map<Move, number>();
+  for (const [name, move] of Object.entries<Move>(moves)) {
+    const factor = move === moves.failover || move === moves.interrupt ? 1 : chance.between(0, 2);
+    const share = name === plan.repeatedMove ? repeatedWeight : factor;
+    weights.set(move, Math.ceil((100 * share * move.weight) / (move === moves.restart ? plan.restartCost : 1)));
+  }
+  // The first outage lasts for a whole failover.
+  let move: Move = moves.failover;
+  for (let left = plan.moveCount; left > 0 && !requests.isExhausted && scene.members.length > 1; ) {
+    scene.endOutage();
+    move.play(scene, pickOutage);
+    if (move.isPrelude !== true) left--;
+    const next = [...weights.keys()].filter((one) => (one.applies?.(scene) ?? true) && (one !== move || !one.isPrelude));
+    move = weighted(chance, next, (one) => weights.get(one)!);
+  }
+}
+
+/** A minority stays away for good, preferably with the leader. */
+function loseServers(scene: Scene, losses: NonNullable<ReactivePlan["losses"]>): void {
+  const { chance, requests, members } = scene;
+  scene.endOutage();
+  // The cluster is whole again first, and shows who leads it.
+  scene.awaitStart(members);
+  if (scene.awaitService() === undefined) scene.awaitService();
+  scene.wait(scene.failoverUs + scene.upTo(1));
+  const groups = losses.filter(({ nodes }) => nodes.some((node) => members.includes(node)));
+  if (groups.length === 0) return;
+  const ofLeader = groups.find(({ nodes }) => nodes.includes(requests.leader ?? ""));
+  const { nodes, max } = ofLeader !== undefined && chance.odds(80) ? ofLeader : chance.pick(groups);
+  const candidates = chance.shuffled(nodes.filter((node) => members.includes(node)));
+  const [first] = candidates.filter((node) => node === requests.leader && chance.odds(80));
+  // Members may have been removed.
+  const count = chance.between(1, Math.max(1, Math.min(max, Math.floor((candidates.length - 1) / 2))));
+  const lost = [...new Set([first ?? [], candidates].flat())].slice(0, count);
+  const how = chance.pick(["down", "cut-off"]);
+  scene.stage.begin({ id: "failover-gone", fault: "gone", params: { nodes: lost, how } });
+}

@@ -1,0 +1,146 @@
+/** Aims the operations of a workload at chosen servers, and learns from their responses who leads. */
+
+import type { NodeId } from "../../protocol.ts";
+import { isMaintenance } from "../../workloads/servers/maintenance.ts";
+import type { Op, PlannedOperation } from "../../workloads/workload.ts";
+import type { Stage, StageListener } from "../../worlds/stage.ts";
+import { Traffic } from "./traffic.ts";
+
+export type RequestKind = "read" | "write" | "maintenance";
+
+/** What a search knows of the clients. */
+export interface ClientFacts {
+  readonly clients: readonly NodeId[];
+  readonly usesTcp: boolean;
+  isRead(op: Op): boolean;
+}
+
+export interface Request {
+  readonly id: string;
+  readonly kind: RequestKind;
+  /** The server that it was meant for. */
+  readonly server: NodeId;
+  readonly sentUs: number;
+  readonly sendsBefore: ReadonlyMap<NodeId, number>;
+}
+
+export class Requests implements StageListener {
+  readonly traffic: Traffic;
+  /** Whoever orders a write sends the most for it, even if another server has forwarded it. */
+  leader: NodeId | undefined;
+  /** How many writes have succeeded at another server than the leader. */
+  forwards = 0;
+  /** The latest successful request of each kind, with the server that its client has used. */
+  readonly successes: Partial<Record<RequestKind, Request>> = {};
+  private readonly stage: Stage;
+  private readonly facts: ClientFacts;
+  /** By client: the operations that it has not sent, in their order. */
+  private readonly unsent: Map<NodeId, PlannedOperation[]>;
+  /** How often a request has first gone to the server that it was meant for, and how often to another. */
+  private readonly aims = { hit: 0, missed: 0 };
+  private readonly open = new Map<NodeId, Request>();
+
+  constructor(stage: Stage, facts: ClientFacts, operations: readonly PlannedOperation[]) {
+    this.stage = stage;
+    this.facts = facts;
+    this.traffic = new Traffic(facts.clients, facts.usesTcp);
+    this.unsent = new Map(facts.clients.map((client) => [client, operations.filter((one) => one.client === client)]));
+    stage.listener = this;
+  }
+
+  has(kind: RequestKind): boolean {
+    return [...this.unsent.values()].some((own) => own.some(({ op }) => this.kindOf(op) === kind));
+  }
+
+  get isExhausted(): boolean {
+    return !this.has("write") && !this.has("read");
+  }
+
+  get openCount(): number {
+    return this.open.size;
+  }
+
+  /** How many clients wait for this server. */
+  openAt(server: NodeId): number {
+    return [...this.open.keys()].filter((client) => this.serverOf(client) === server).length;
+  }
+
+  /** Has an idle client send its next operation of this kind, unless half of the clients already wait for this server. */
+  send(server: NodeId, kind: RequestKind): void {
+    const { clients } = this.facts;
+    if (this.openAt(server) >= clients.length / 2) return;
+    const idle = [...this.unsent.keys()].filter((client) => !this.open.has(client) && this.nextOf(client, kind) >= 0);
+    const client = this.aims.missed > this.aims.hit / 4 ? this.stickyClientFor(server, kind, idle) : idle[0];
+    if (client === undefined) return;
+    const own = this.unsent.get(client)!;
+    const { id, op } = own.splice(this.nextOf(client, kind), 1)[0]!;
+    // The clients take turns.
+    this.unsent.delete(client);
+    this.unsent.set(client, own);
+    this.open.set(client, {
+      id,
+      kind: this.kindOf(op),
+      server,
+      sentUs: this.stage.nowUs,
+      sendsBefore: new Map(this.traffic.sends),
+    });
+    this.traffic.contacts.delete(client);
+    this.stage.offer({ id, client, op, ...(this.facts.usesTcp && { via: server }) });
+  }
+
+  onSend(from: NodeId, to: NodeId, message: unknown): void {
+    const { contacts } = this.traffic;
+    const aimedAt = contacts.has(from) ? undefined : this.open.get(from)?.server;
+    this.traffic.onSend(from, to, message, this.stage.nowUs);
+    if (aimedAt !== undefined && contacts.has(from)) this.aims[to === aimedAt ? "hit" : "missed"]++;
+  }
+
+  onReturn({ id, client, outcome }: Parameters<StageListener["onReturn"]>[0]): void {
+    const request = this.open.get(client.id);
+    if (request?.id !== id) return;
+    const server = this.serverOf(client.id);
+    this.open.delete(client.id);
+    if (outcome !== "ok" || this.traffic.ignored.includes(server)) return;
+    this.successes[request.kind] = { ...request, server };
+    if (request.kind === "write") this.findLeader(request, server);
+  }
+
+  /**
+   * An app that chooses its servers itself keeps doing so, and mostly stays with the one that has last responded. So a request is aimed by
+   * the choice of its client. A client leaves a server that is out after one timeout, and the last of them is kept for a read from it.
+   */
+  private stickyClientFor(server: NodeId, kind: RequestKind, idle: readonly NodeId[]): NodeId | undefined {
+    const { contacts, ignored } = this.traffic;
+    const misled = idle.filter((client) => ignored.includes(contacts.get(client) ?? ""));
+    const isOut = ignored.includes(server);
+    const spare = misled.length > 1 || (isOut && kind === "read") || (this.open.size === 0 && idle.length === 1) ? misled[0] : undefined;
+    return isOut ? spare : (idle.find((client) => !misled.includes(client)) ?? spare);
+  }
+
+  private findLeader({ sendsBefore }: Request, server: NodeId): void {
+    const { sends, ignored } = this.traffic;
+    const counts = [...sends].flatMap(([node, count]) =>
+      ignored.includes(node) ? [] : { node, count: count - (sendsBefore.get(node) ?? 0) },
+    );
+    const [first, second] = counts.sort((a, b) => b.count - a.count);
+    if (first === undefined || first.count === (second?.count ?? 0)) return;
+    this.leader = first.node;
+    if (first.node !== server) this.forwards++;
+  }
+
+  private serverOf(client: NodeId): NodeId {
+    return this.traffic.contacts.get(client) ?? this.open.get(client)!.server;
+  }
+
+  private kindOf(op: Op): RequestKind {
+    if (isMaintenance(op)) return "maintenance";
+    return this.facts.isRead(op) ? "read" : "write";
+  }
+
+  /** The index of a client's next operation of this kind. A workload without reads or without writes uses the others in their place. */
+  private nextOf(client: NodeId, kind: RequestKind): number {
+    const own = this.unsent.get(client)!;
+    const index = own.findIndex(({ op }) => this.kindOf(op) === kind);
+    return index >= 0 || kind === "maintenance" ? index : own.findIndex(({ op }) => !isMaintenance(op));
+  }
+}

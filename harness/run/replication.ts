@@ -1,0 +1,57 @@
+/** Sets up the measurement of a failover at the end of a dry run. */
+
+import type { Replication } from "../planner/common/context.ts";
+import type { DryRunCounts } from "../planner/common/dry-run-counts.ts";
+import { measureReplication } from "../planner/reactive/measure.ts";
+import type { NodeId } from "../protocol.ts";
+import type { Healthy } from "../sim/model/health.ts";
+import type { Plan } from "../worlds/scenario.ts";
+import type { Stage } from "../worlds/stage.ts";
+import { clientFactsOf } from "./client-facts.ts";
+import type { Prepared } from "./prepared.ts";
+
+/** The rounds of probes that it may use. The end of the run has used the first ones. */
+const rounds = { first: 500, count: 100 } as const;
+
+/** The members that faults may strike, by their kind: they run the same programs, and have one role or are each alone in theirs. */
+export function groupsOf({ scenario, world }: Prepared, healthy: Healthy | undefined): NodeId[][] {
+  const isSpared = (id: NodeId, role: string): boolean =>
+    world.unharmed?.includes(id) === true || world.testerRoles?.includes(role) === true;
+  const members = scenario.servers.filter(({ id, role, spare }) => spare !== true && !isSpared(id, role));
+  const groups = new Map<string, NodeId[]>();
+  for (const { id, role } of members) {
+    const programs = healthy?.programs?.[id] ?? [];
+    const isAlone = programs.length > 0 && members.filter((other) => other.role === role).length === 1;
+    const kind = JSON.stringify([isAlone || role, programs]);
+    groups.set(kind, [...(groups.get(kind) ?? []), id]);
+  }
+  return [...groups.values()];
+}
+
+/** Undefined unless the scenario has several servers and tolerates partitions. `plan`: that of the dry run. */
+export function measureFailover(
+  prepared: Prepared,
+  plan: Plan,
+  stage: Stage,
+  groups: readonly (readonly NodeId[])[],
+  { kinds }: DryRunCounts,
+): Replication | undefined {
+  const { scenario, workload } = prepared;
+  const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
+  if (!isolates || groups.flat().length < 2) return undefined;
+  const operations = Array.from({ length: rounds.count }, (_, i) =>
+    scenario.clients.flatMap((client) => {
+      const probes = workload.probes(scenario.workload.settings, client, rounds.first + i);
+      const ops = probes.length > 0 ? probes : plan.operations.slice(0, 1).map(({ op }) => op);
+      return ops.map((op, nth) => ({ id: `probe-${client}-failover-${i}-${nth}`, client, atUs: 0, op }));
+    }),
+  ).flat();
+  const role = scenario.policy.role ?? scenario.servers[0]!.role;
+  return measureReplication(stage, clientFactsOf(prepared), operations, {
+    groups,
+    servers: scenario.servers.map(({ id }) => id),
+    asked: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
+    writers: groups.flat().filter((node) => kinds.some(({ what, at }) => what === "write" && at.has(node))),
+    longestOutageUs: scenario.longestOutageUs,
+  });
+}

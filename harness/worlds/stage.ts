@@ -1,0 +1,33 @@
+/** What a search that directs a run can see and do while the run happens. */
+
+import type { PlannedFault } from "../faults/fault.ts";
+import type { NodeId } from "../protocol.ts";
+import type { ClientOperation } from "../sim/index.ts";
+import type { PlannedOperation } from "../workloads/workload.ts";
+
+/** What a search sees of a run. The listeners may only take notes. */
+export interface StageListener {
+  /** A node has sent a message, whatever becomes of it. */
+  onSend(from: NodeId, to: NodeId, message: unknown): void;
+  onReturn(operation: Pick<ClientOperation, "id" | "client" | "outcome">): void;
+}
+
+export interface Stage {
+  readonly nowUs: number;
+  listener: StageListener | undefined;
+  /** Whether the server runs, and has not been told to stop. */
+  isUp(node: NodeId): boolean;
+  /** Whether it has also finished its start. */
+  isReady(node: NodeId): boolean;
+  /** False for a spare, and for a server that was removed or is gone. */
+  isMember(node: NodeId): boolean;
+  /** Runs for this long, in µs, or until `isOver` returns true after a message or a response. */
+  wait(forUs: number, isOver?: () => boolean): void;
+  /** Begins a fault, and appends a number to its id. Without `forUs`, it lasts until the returned function is called. */
+  begin(fault: Pick<PlannedFault, "id" | "fault" | "params" | "forUs">): () => void;
+  /** Gives an idle client an operation. */
+  offer(operation: Omit<PlannedOperation, "atUs">): void;
+}
+
+/** Gets the operations that it may use, and returns how many failovers it has seen. The faults end then. */
+export type Director = (stage: Stage, operations: readonly PlannedOperation[]) => { readonly failovers: number };
