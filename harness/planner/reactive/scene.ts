@@ -15,7 +15,7 @@ export interface Depth {
 }
 
 /** The cluster gets this many failover times to serve again. */
-const patience = 2;
+const patience = 3;
 /** How many requests look for a working server in each failover time. */
 const pollsPerFailover = 4;
 
