@@ -214,6 +214,8 @@ export class Simulation {
   /** Lets a search act on the cluster outside the plan. Nothing of that is recorded, so the run only serves to measure the system. */
   experiment(direct: (stage: Stage) => void, listens: Direction["listens"]): void {
     const stage = new ClusterStage(this.cluster, new FaultSchedule(this.setup, this.cluster), listens);
+    // No fault begins in a cluster that has healed.
+    this.cluster.healed = false;
     this.firstFaultUs = Math.min(this.firstFaultUs, this.cluster.nowUs);
     stage.play(() => direct(stage));
   }

@@ -47,6 +47,8 @@ it("counts the failovers of a pass, and suggests testing a server that stays dow
   expect(status, said).toBe(0);
   expect(said).toMatch(/saw [1-9]\d* failovers/);
   expect(said).toContain("so add `supports: [failover]`");
+  // The dry run has seen a failover, so the first runs need no outage of a fixed length.
+  expect(said).not.toContain("long-outage");
 });
 
 it("passes a correct cluster whose leader stays down", { tags: "gate" }, async () => {
