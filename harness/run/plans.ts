@@ -121,6 +121,10 @@ export class Plans {
       unharmed,
       hasThreads: () => world.policy.hasGoroutines || this.singleDryRun().hasThreads,
       measurements: () => (this.hasSingleDryRun ? this.singleDryRun().measurements : undefined),
+      losses:
+        world.runs === "app" && scenario.toleratesFailover === true
+          ? () => this.singleDryRun().measurements.replication?.losses ?? []
+          : undefined,
       startUpUs: () => this.startUp().leadUs,
       allowsReordering: protocol.transport === "datagram",
       ignoresWallClock: protocol.ignoresWallClock === true,

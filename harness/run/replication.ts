@@ -11,7 +11,7 @@ import { clientFactsOf } from "./client-facts.ts";
 import type { Prepared } from "./prepared.ts";
 
 /** The rounds of probes that it may use. The end of the run has used the first ones. */
-const rounds = { first: 500, count: 100 } as const;
+const rounds = { first: 500, count: 200 } as const;
 
 /** The members that faults may strike, by their kind: they run the same programs, and have one role or are each alone in theirs. */
 export function groupsOf({ scenario, world }: Prepared, healthy: Healthy | undefined): NodeId[][] {
@@ -28,7 +28,7 @@ export function groupsOf({ scenario, world }: Prepared, healthy: Healthy | undef
   return [...groups.values()];
 }
 
-/** Undefined unless the scenario has several servers and tolerates partitions. `plan`: that of the dry run. */
+/** Undefined unless the scenario has several servers and tolerates partitions or a failover. `plan`: that of the dry run. */
 export function measureFailover(
   prepared: Prepared,
   plan: Plan,
@@ -38,7 +38,8 @@ export function measureFailover(
 ): Replication | undefined {
   const { scenario, workload } = prepared;
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
-  if (!isolates || groups.flat().length < 2) return undefined;
+  const toleratesFailover = scenario.toleratesFailover === true;
+  if (!(isolates || toleratesFailover) || groups.flat().length < 2) return undefined;
   const operations = Array.from({ length: rounds.count }, (_, i) =>
     scenario.clients.flatMap((client) => {
       const probes = workload.probes(scenario.workload.settings, client, rounds.first + i);
@@ -49,9 +50,10 @@ export function measureFailover(
   const role = scenario.policy.role ?? scenario.servers[0]!.role;
   return measureReplication(stage, clientFactsOf(prepared), operations, {
     groups,
-    servers: scenario.servers.map(({ id }) => id),
+    roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
     asked: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
     writers: groups.flat().filter((node) => kinds.some(({ what, at }) => what === "write" && at.has(node))),
     longestOutageUs: scenario.longestOutageUs,
+    toleratesFailover,
   });
 }

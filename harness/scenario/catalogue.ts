@@ -112,10 +112,7 @@ export function survivesWithout(
 ): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const { role, spare } of scenario.servers) if (spare === undefined) counts[role] = (counts[role] ?? 0) + 1;
-  const survival = survivalOf(protocol, scenario, counts);
-  if (worldOf(protocol).runs !== "app") return survival;
-  // Two servers of an app may have all copies of a shard.
-  return Object.fromEntries(Object.entries(survival).map(([role, count]) => [role, Math.min(1, count)]));
+  return survivalOf(protocol, scenario, counts);
 }
 
 function findOrThrow<T>(list: readonly T[], is: (item: T) => boolean, what: string): T {

@@ -191,7 +191,7 @@ export interface WorldOptions {
   readonly script?: Script;
   /** Chooses the operations and further faults of a plan with `reactive`. */
   readonly director?: Director | undefined;
-  /** Called after the probes of Linux servers, to try faults that the recording does not show. */
+  /** Called after the probes of an app, to try faults that the recording does not show. */
   readonly experiment?: ((stage: Stage, healthy: Healthy | undefined) => void) | undefined;
   /** Whether the instruments record what the project's own code does. */
   readonly measuresCode?: boolean;

@@ -15,7 +15,10 @@ export function untestedNotes(
   maintenance: readonly string[],
   { effects, metrics, valid, operations: sent }: Pick<Campaign, "effects" | "metrics" | "valid" | "operations">,
 ): string[] {
-  if (metrics.facts === undefined || valid === 0) return [];
+  if (valid === 0) return [];
+  // Of other systems, only a claim that was never tried is noted.
+  if (metrics.facts === undefined)
+    return scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search).map(notTested) : [];
   const { faults, servers, outOfReach = {}, promises = [] } = scenario;
   const effective = faults.filter(({ id }) => (effects[id]?.effective ?? 0) > 0);
   // A delay may end with a kill or a power cut.
@@ -45,7 +48,9 @@ export function untestedNotes(
     ...(facts.length === 0 ? [] : [`facts that never occurred: ${facts.join(", ")}`]),
     ...(operations.length === 0 ? [] : [`maintenance operations that never succeeded: ${withAttempts.join(", ")}`]),
     ...unsentOperations(sent),
-    ...(metrics.search === undefined ? [] : untestedRuns(scenario, metrics.search)),
+    ...(metrics.search === undefined
+      ? []
+      : [...untestedLoss(scenario, metrics.search), ...untestedStart(scenario, metrics.search)]),
   ].map(notTested);
 }
 
@@ -56,21 +61,17 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
 }
 
-function untestedRuns({ faults, servers, start, toleratesFailover }: Scenario, search: SearchFigures): string[] {
-  const { failovers = 0, firstStarts = 1, losses = 0 } = search;
-  const notes: string[] = [];
-  if (
-    servers.length > 1 &&
-    losses === 0 &&
-    (toleratesFailover === true || faults.some(({ isOptional }) => isOptional === true))
-  ) {
-    const needs =
-      "that needs `faults: [tolerated]`, replicas that take part in each write, and clients that can use another server";
-    const hint =
-      failovers > 0 ? "another server has been seen to take over, so add `supports: [failover]`" : "`supports: [failover]`";
-    notes.push(`a server that stays down (${toleratesFailover === true ? needs : hint})`);
-  }
-  if (firstStarts === 0 && start === undefined && faults.some(({ fault }) => fault === "power-cut"))
-    notes.push("a power cut after a first start (make more runs, or set `start: first`)");
-  return notes;
+function untestedLoss({ faults, servers, toleratesFailover }: Scenario, { failovers = 0, losses = 0 }: SearchFigures): string[] {
+  if (servers.length < 2 || losses > 0) return [];
+  const needs =
+    "that needs a few runs under `faults: [tolerated]`, replicas that take part in each write, and clients that can use another server";
+  if (toleratesFailover === true) return [`a server that stays down (${needs})`];
+  if (!faults.some(({ isOptional }) => isOptional === true)) return [];
+  const seen = failovers > 0 ? "another server has been seen to take over, so add " : "";
+  return [`a server that stays down (${seen}\`supports: [failover]\`)`];
+}
+
+function untestedStart({ faults, start }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {
+  if (firstStarts > 0 || start !== undefined || !faults.some(({ fault }) => fault === "power-cut")) return [];
+  return ["a power cut after a first start (make more runs, or set `start: first`)"];
 }

@@ -12,7 +12,7 @@ import type { Observer } from "../../sim/index.ts";
 import type { Costs } from "../../sim/model/servers.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Policy } from "../../worlds/policy.ts";
-import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Losses, Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Chance } from "./chance.ts";
 import type { DryRunCounts } from "./dry-run-counts.ts";
 
@@ -37,14 +37,12 @@ export interface Replication {
   /** How long writes fail when it is cut off. Undefined if they do for good. */
   readonly failoverUs: number | undefined;
   readonly writeUs: number;
-  /** The servers that clients have contacted, and those of them that only pass requests on. */
-  readonly entries: readonly NodeId[];
+  /** The servers that only pass the requests of clients on. */
   readonly proxies: readonly NodeId[];
-  /** Whether several servers take part in each write, and which take part in all. */
+  /** Whether several servers take part in each write. */
   readonly isReplicated: boolean;
-  readonly holdersOfAll: readonly NodeId[];
-  /** The servers without which the others have been seen to serve. */
-  readonly dispensable: readonly NodeId[];
+  /** Empty without `supports: [failover]`. */
+  readonly losses: Losses;
 }
 
 /** What the single dry run of Linux servers has shown. */
@@ -82,6 +80,8 @@ export interface PlanContext {
   hasThreads?(): boolean;
   /** Undefined unless the system has a single dry run. */
   measurements?(): Measurements | undefined;
+  /** Only for an app with `supports: [failover]`: the servers that may stay away, which replaces `survivesWithout`. */
+  readonly losses?: (() => Losses) | undefined;
   /** How long the system takes until it is ready, in µs. */
   startUpUs(): number;
   /** Whether a message may overtake an earlier one on the same link. */

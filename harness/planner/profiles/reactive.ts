@@ -1,10 +1,8 @@
 /** A chain of short outages that reacts to the cluster. The plan only says what the run may do; planner/reactive/ directs it. */
 
 import { isCrash } from "../../faults/fault.ts";
-import type { NodeId } from "../../protocol.ts";
 import { minStallUs } from "../../sim/model/fault-target.ts";
 import type { ReactivePlan } from "../../worlds/scenario.ts";
-import type { Replication } from "../common/context.ts";
 import { multiplyOperations } from "../common/operations.ts";
 import type { Draft } from "./draft.ts";
 
@@ -57,7 +55,7 @@ export function reactive(draft: Draft): void {
     minStallUs,
     longestOutageUs: scenario.longestOutageUs,
     restartCost: Math.max(1, Math.round(costs.restartUs / Math.max(1, 2 * moveUs))),
-    losses: draft.turn % 3 === 0 && scenario.toleratesFailover === true ? lossesOf(draft, replication) : undefined,
+    losses: draft.turn % 3 === 0 && replication?.losses.length ? replication.losses : undefined,
   };
   // The faults that the scenario lists keep their time.
   draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };
@@ -86,24 +84,4 @@ function otherFaultsOf(draft: Draft): ReactivePlan["others"] {
 function repeatedMoveOf({ turn, app }: Draft): string {
   const name = repeatedMoves[Math.floor(turn / 3) % repeatedMoves.length]!;
   return name === "reconfigure" && !app.meets.membership ? "interrupt" : name;
-}
-
-/**
- * The servers that may stay away for good. That needs another copy of each write, and another server for the clients. More than one may go only
- * if every server has all data, and of two servers only one without which the other has been seen to serve.
- */
-function lossesOf({ app, context }: Draft, replication: Replication | undefined): ReactivePlan["losses"] {
-  if (replication?.isReplicated !== true) return undefined;
-  const { entries, holdersOfAll, dispensable } = replication;
-  const isOnlyEntry = (node: NodeId): boolean => entries.length === 1 && entries[0] === node;
-  const roleOf = (node: NodeId): string => context.scenario.servers.find(({ id }) => id === node)!.role;
-  return app.groups.flatMap((group) => {
-    const isOneRole = group.every((node) => roleOf(node) === roleOf(group[0]!));
-    const areReplicas = group.length > 2 && (isOneRole || group.some((node) => dispensable.includes(node)));
-    const nodes = group.filter(
-      (node) => !isOnlyEntry(node) && (areReplicas || (group.length === 2 && dispensable.includes(node))),
-    );
-    const max = group.every((node) => holdersOfAll.includes(node)) ? Math.max(1, Math.floor((group.length - 1) / 2)) : 1;
-    return nodes.length === 0 ? [] : { nodes, max };
-  });
 }

@@ -5,7 +5,7 @@
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { isCrash, isOutage } from "../../faults/fault.ts";
-import type { Plan } from "../../worlds/scenario.ts";
+import type { Losses, Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
 import { groupFaults, withFaults } from "../common/groups.ts";
@@ -91,7 +91,7 @@ const goneName = "gone";
  * orders shrink the group.
  */
 export function keepServersAway(context: PlanContext, plan: Plan, chance: Chance): Plan {
-  const { scenario, survivesWithout, orders, traits } = context;
+  const { scenario, orders, traits } = context;
   const spoiled = scenario.faults.some(({ fault }) => {
     const { destroysState, keepsSchedule, byzantine } = traits(fault);
     return destroysState === true || (keepsSchedule === true && !givesOrders(fault)) || byzantine !== undefined;
@@ -103,11 +103,10 @@ export function keepServersAway(context: PlanContext, plan: Plan, chance: Chance
     ...(findRepeatingItems(context, isCrash).length > 0 ? ["down"] : []),
     ...(findRepeatingItems(context, ({ isolatesNode }) => isolatesNode === true).length > 0 ? ["cut-off"] : []),
   ];
-  const roles = Object.keys(survivesWithout).filter((role) => survivesWithout[role]! > 0);
-  if (spoiled || shrinks || ways.length === 0 || roles.length === 0) return plan;
-  const role = chance.pick(roles);
-  const max = survivesWithout[role]!;
-  const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
+  if (spoiled || shrinks || ways.length === 0) return plan;
+  const losses = context.losses?.() ?? claimedLosses(context);
+  if (losses.length === 0) return plan;
+  const { nodes: servers, max } = chance.pick(losses);
   const nodes = chance.some(servers, chance.odds(50) ? max : chance.between(1, max));
   // Just before the heal, the servers have all taken part in the work. Earlier, the remaining ones must make progress
   // under faults.
@@ -116,4 +115,11 @@ export function keepServersAway(context: PlanContext, plan: Plan, chance: Chance
     ...plan.faults,
     { id: `${goneName}.1`, fault: "gone", atUs, params: { nodes, how: chance.pick(ways) } },
   ]);
+}
+
+function claimedLosses({ scenario, survivesWithout }: PlanContext): Losses {
+  const members = scenario.servers.filter(({ spare }) => spare !== true);
+  return Object.entries(survivesWithout).flatMap(([name, max]) =>
+    max > 0 ? { nodes: members.flatMap(({ id, role }) => (role === name ? id : [])), max } : [],
+  );
 }

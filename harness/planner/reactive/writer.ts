@@ -1,0 +1,119 @@
+/** Sends the requests with which the end of the dry run measures the servers. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Stage } from "../../worlds/stage.ts";
+import type { Request, RequestKind, Requests } from "./requests.ts";
+
+/** The time that the whole cluster gets for a write, also when a server has just returned. */
+export const maxWriteUs = 30_000_000;
+/** The pause between two requests doubles, since each may keep its client waiting until the timeout. */
+export const pauseUs = { min: 100_000, max: 4_000_000 } as const;
+/** Enough requests to reach every shard. */
+const series = Array.from({ length: 24 }, (_, i): RequestKind => (i % 2 === 0 ? "read" : "write"));
+
+export class Writer {
+  hasFailed = false;
+  /** By server: its messages during the sampled writes. */
+  readonly sends = new Map<NodeId, number>();
+  private readonly stage: Stage;
+  private readonly requests: Requests;
+  private readonly asked: readonly NodeId[];
+  private readonly nodes: readonly NodeId[];
+  private turn = 0;
+
+  /** `asked`: the servers to which clients send. `nodes`: all servers and clients. */
+  constructor(stage: Stage, requests: Requests, asked: readonly NodeId[], nodes: readonly NodeId[]) {
+    this.stage = stage;
+    this.requests = requests;
+    this.asked = asked;
+    this.nodes = nodes;
+  }
+
+  /** Makes one write, and returns the servers that have sent or received anything for it. */
+  sample(): { readonly involved: NodeId[]; readonly tookUs: number } {
+    const { stage } = this;
+    const { traffic } = this.requests;
+    const write = this.write(maxWriteUs);
+    this.hasFailed ||= write === undefined;
+    const { sentUs = stage.nowUs, sendsBefore } = write ?? {};
+    const tookUs = stage.nowUs - sentUs;
+    // The replicas beyond a majority may get it after the response.
+    stage.wait(tookUs);
+    const sentBy = (node: NodeId): number => (traffic.sends.get(node) ?? 0) - (sendsBefore?.get(node) ?? 0);
+    const nodes = new Set([...traffic.sends.keys(), ...traffic.addressedUs.keys()]);
+    for (const node of nodes) this.sends.set(node, (this.sends.get(node) ?? 0) + sentBy(node));
+    return { involved: [...nodes].filter((node) => sentBy(node) > 0 || traffic.addressedUs.get(node)! >= sentUs), tookUs };
+  }
+
+  /** How long it takes until a write succeeds while this server is cut off, in µs. Undefined if none does. */
+  timeWithout(node: NodeId, limitUs: number): number | undefined {
+    const fromUs = this.stage.nowUs;
+    return this.without(node, () => this.write(limitUs) && this.stage.nowUs - fromUs);
+  }
+
+  /** Whether everything works while this server is cut off. One write says little, since it may be for another shard. */
+  servesWithout(node: NodeId, limitUs: number): boolean {
+    const { stage } = this;
+    const untilUs = stage.nowUs + limitUs;
+    const serves = this.without(node, () => {
+      for (let waitUs: number = pauseUs.min; stage.nowUs < untilUs; waitUs *= 2) {
+        const server = this.write(untilUs - stage.nowUs)?.server;
+        if (server === undefined) return false;
+        if (series.every((kind) => this.ask(server, kind) !== undefined)) return true;
+        stage.wait(Math.min(waitUs, untilUs - stage.nowUs));
+      }
+      return false;
+    });
+    this.write(maxWriteUs);
+    return serves;
+  }
+
+  /** The server that gets every read, whichever it is meant for. */
+  onlyReader(): NodeId | undefined {
+    const readers = new Set(this.asked.flatMap((server) => this.ask(server, "read")?.server ?? []));
+    return readers.size === 1 ? [...readers][0] : undefined;
+  }
+
+  /** Sends writes to the servers in turn until one succeeds. */
+  write(limitUs: number): Request | undefined {
+    const { stage, requests } = this;
+    const fromUs = stage.nowUs;
+    const servers = this.asked.filter((server) => !requests.traffic.ignored.includes(server));
+    const done = (): Request | undefined =>
+      (requests.successes.write?.sentUs ?? -1) >= fromUs ? requests.successes.write : undefined;
+    for (let waitUs: number = pauseUs.min; done() === undefined && stage.nowUs < fromUs + limitUs; ) {
+      const untilUs = stage.nowUs + waitUs;
+      // A refusal comes at once, and then the next server is asked.
+      for (let left = Math.max(1, servers.length); left > 0 && done() === undefined && stage.nowUs < untilUs; left--) {
+        const server = servers[++this.turn % servers.length] ?? this.asked[0]!;
+        const before = requests.openCount;
+        requests.send(server, "write");
+        stage.wait(untilUs - stage.nowUs, () => requests.openCount <= before);
+      }
+      stage.wait(untilUs - stage.nowUs, () => done() !== undefined);
+      waitUs = Math.min(2 * waitUs, pauseUs.max);
+    }
+    return done();
+  }
+
+  /** Sends one request. Undefined unless it succeeds. */
+  private ask(server: NodeId, kind: RequestKind): Request | undefined {
+    const { stage, requests } = this;
+    stage.wait(maxWriteUs, () => requests.openCount === 0);
+    const fromUs = stage.nowUs;
+    requests.send(server, kind);
+    stage.wait(maxWriteUs, () => requests.openCount === 0);
+    return Object.values(requests.successes).find(({ sentUs }) => sentUs >= fromUs);
+  }
+
+  private without<Result>(node: NodeId, act: () => Result): Result {
+    const { traffic } = this.requests;
+    const groups = [[node], this.nodes.filter((other) => other !== node)];
+    const end = this.stage.begin({ id: "measure", fault: "partition", params: { groups, direction: "both" } });
+    traffic.ignored = [node];
+    const result = act();
+    traffic.ignored = [];
+    end();
+    return result;
+  }
+}
