@@ -55,7 +55,7 @@ export function reactive(draft: Draft): void {
     minStallUs,
     longestOutageUs: scenario.longestOutageUs,
     restartCost: Math.max(1, Math.round(costs.restartUs / Math.max(1, 2 * moveUs))),
-    losses: draft.turn % 3 === 0 && replication?.losses.length ? replication.losses : undefined,
+    losses: draft.turn % 3 !== 2 && replication?.losses.length ? replication.losses : undefined,
   };
   // The faults that the scenario lists keep their time.
   draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };

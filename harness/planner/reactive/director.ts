@@ -4,6 +4,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { ReactivePlan } from "../../worlds/scenario.ts";
 import type { Director } from "../../worlds/stage.ts";
 import { Chance } from "../common/chance.ts";
+import { loseServer } from "./lose-server.ts";
 import { type Move, moves } from "./moves.ts";
 import { type Outage, outages } from "./outages.ts";
 import { type ClientFacts, Requests } from "./requests.ts";
@@ -20,7 +21,11 @@ export function directorOf(plan: ReactivePlan, facts: ClientFacts): Director {
     scene.wait(scene.failoverUs / 2);
     disturbNetwork(scene);
     playMoves(scene);
-    if (plan.losses !== undefined) loseServers(scene, plan.losses);
+    if (plan.losses !== undefined)
+      loseServer(
+        scene,
+        plan.losses.flatMap(({ nodes }) => nodes),
+      );
     return { failovers: scene.failovers };
   };
 }
@@ -75,25 +80,4 @@ function playMoves(scene: Scene): void {
     const next = [...weights.keys()].filter((one) => (one.applies?.(scene) ?? true) && (one !== move || !one.isPrelude));
     move = weighted(chance, next, (one) => weights.get(one)!);
   }
-}
-
-/** A minority stays away for good, preferably with the leader. */
-function loseServers(scene: Scene, losses: NonNullable<ReactivePlan["losses"]>): void {
-  const { chance, requests, members } = scene;
-  scene.endOutage();
-  // The cluster is whole again first, and shows who leads it.
-  scene.awaitStart(members);
-  if (scene.awaitService() === undefined) scene.awaitService();
-  scene.wait(scene.failoverUs + scene.upTo(1));
-  const groups = losses.filter(({ nodes }) => nodes.some((node) => members.includes(node)));
-  if (groups.length === 0) return;
-  const ofLeader = groups.find(({ nodes }) => nodes.includes(requests.leader ?? ""));
-  const { nodes, max } = ofLeader !== undefined && chance.odds(80) ? ofLeader : chance.pick(groups);
-  const candidates = chance.shuffled(nodes.filter((node) => members.includes(node)));
-  const [first] = candidates.filter((node) => node === requests.leader && chance.odds(80));
-  // Members may have been removed.
-  const count = chance.between(1, Math.max(1, Math.min(max, Math.floor((candidates.length - 1) / 2))));
-  const lost = [...new Set([first ?? [], candidates].flat())].slice(0, count);
-  const how = chance.pick(["down", "cut-off"]);
-  scene.stage.begin({ id: "failover-gone", fault: "gone", params: { nodes: lost, how } });
 }

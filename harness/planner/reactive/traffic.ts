@@ -34,6 +34,8 @@ export class Traffic {
   pauseUs = 10_000;
   /** By server: its messages to other servers, and half of those to clients. */
   readonly sends = new Map<NodeId, number>();
+  /** By sender and receiver, with a space between them: the messages from one server to another. */
+  readonly sendsOnLinks = new Map<string, number>();
   /** By server: when another one last sent it data, in µs. */
   readonly addressedUs = new Map<NodeId, number>();
   /** By client: the server to which it has sent last. */
@@ -67,10 +69,12 @@ export class Traffic {
     this.sends.set(from, (this.sends.get(from) ?? 0) + (isResponse ? 0.5 : 1));
     if (isResponse) return;
     this.addressedUs.set(to, nowUs);
+    const link = `${from} ${to}`;
+    this.sendsOnLinks.set(link, (this.sendsOnLinks.get(link) ?? 0) + 1);
     // A follower that calls an election may send no other lengths than before, but it is not replying.
     const isReply = nowUs - (this.lastSeenUs.get(`${to} ${from}`) ?? Number.NEGATIVE_INFINITY) < 2 * this.pauseUs;
-    this.lastSeenUs.set(`${from} ${to}`, nowUs);
-    const key = `${from} ${to} ${kind} ${isReply}`;
+    this.lastSeenUs.set(link, nowUs);
+    const key = `${link} ${kind} ${isReply}`;
     const isUnusual = nowUs - (this.lastSeenUs.get(key) ?? Number.NEGATIVE_INFINITY) > this.unusualUs;
     this.lastSeenUs.set(key, nowUs);
     if (!this.ignored.includes(from) && !this.ignored.includes(to)) this.addToReaction(from, to, isUnusual, nowUs);
