@@ -265,7 +265,7 @@ ${Object.entries(moves)
   .map(([name, { description }]) => `| \`${name}\` | ${description} |`)
   .join("\n")}
 
-Every third run mostly repeats one move. With \`supports: [failover]\`, another third ends with a minority gone for good, preferably with the leader. A lone proxy is never removed, nor every server that has a copy of a write.
+Every third run mostly repeats one move. With \`supports: [failover]\`, the others end with [one server gone for good](machine.md#a-server-that-stays-down).
 
 \`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`. The names ${profiles["reactive"]!.aliases!.map((name) => `\`${name}\``).join(", ")} stand for it.`;
 
