@@ -3,10 +3,12 @@
 import type { Recording } from "../check/checkers/recording.ts";
 import { legacyOf } from "../compat/formats.ts";
 import type { Healthy } from "../sim/model/health.ts";
-import type { Plan } from "../worlds/scenario.ts";
+import { startOf } from "../worlds/first-start.ts";
+import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { World, WorldOptions } from "../worlds/world.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
+import { rootSeed } from "./seeds.ts";
 
 type RecordRun = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => Recording;
 
@@ -25,30 +27,62 @@ export function needsDescription({ scenario, world, workload, format = 1 }: Prep
 
 /** Undefined if the system does not get ready. The first call for a cluster may make a run, so it must not be made inside one. */
 export function healthyOf(prepared: Prepared, record: RecordRun): Healthy | undefined {
-  const key = keyOf(prepared);
-  if (known.get(prepared.world)?.has(key) !== true) {
+  const system = systemOf(prepared);
+  const [descriptions, key] = [descriptionsOf(prepared.world), keyOf(system)];
+  if (!descriptions.has(key)) {
     const plan = { operations: [], faults: [], healAtUs: 0 };
-    const { explicit: _explicit, from: _from, fewest: _fewest, start: _start, ...scenario } = prepared.scenario;
-    const system = withoutPlantedBug(withoutLemmas({ ...prepared, scenario }));
     const describe = (): Pick<Recording, "healthy"> => ({
       healthy: record(system, measuredSeed, { plan, untilReady: true, describes: true }).healthy,
     });
     const { keepsStartUp } = prepared.world.policy;
-    rememberHealthy(
-      prepared,
-      keptOnDisk(system, "healthy", describe, keepsStartUp, ({ healthy }) => healthy !== undefined).healthy,
-    );
+    descriptions.set(key, keptOnDisk(system, "healthy", describe, keepsStartUp, ({ healthy }) => healthy !== undefined).healthy);
   }
-  return known.get(prepared.world)!.get(key);
+  return descriptions.get(key);
 }
 
-/** Keeps the description that a dry run has made, which saves a start. */
+/** Keeps the description that a dry run has made, which saves a start. It is used only where `healthyOf` would make the same run. */
 export function rememberHealthy(prepared: Prepared, healthy: Healthy | undefined): void {
-  const ofWorld = known.get(prepared.world) ?? new Map<string, Healthy | undefined>();
-  known.set(prepared.world, ofWorld.set(keyOf(prepared), healthy));
+  descriptionsOf(prepared.world).set(keyOf(prepared), healthy);
 }
 
-/** Shrinking removes clients and changes the network, which does not change what the servers are. */
-function keyOf({ scenario: { servers, options, args, workload, old, policy, date } }: Prepared): string {
-  return JSON.stringify([servers, options, args, workload.name, old, policy, date]);
+function descriptionsOf(world: World): Map<string, Healthy | undefined> {
+  if (!known.has(world)) known.set(world, new Map());
+  return known.get(world)!;
+}
+
+/** What is described. A counterexample states the start of its seed, and must get the description of its campaign. */
+function systemOf(prepared: Prepared): Prepared {
+  const { explicit: _explicit, from: _from, fewest: _fewest, start: _start, ...scenario } = prepared.scenario;
+  return withoutPlantedBug(withoutLemmas({ ...prepared, scenario }));
+}
+
+/** The fields that only name, plan or judge runs. Every other one is part of the key, so that a new field cannot be forgotten. */
+const unusedFields: ReadonlySet<string> = new Set<keyof Scenario>([
+  ...([
+    "file",
+    "line",
+    "name",
+    "case",
+    "aliases",
+    "description",
+    "notes",
+    "notesOnPass",
+    "claim",
+    "regression",
+    "inputs",
+  ] as const),
+  ...(["faults", "zones", "longestOutageUs", "fewest", "extraClients", "hasExtraClients", "openOptions"] as const),
+  ...(["openWithSteadyTimers", "runs", "check", "promises", "expect", "require", "reach", "outOfReach", "limits"] as const),
+  // The key has what follows from these.
+  ...(["explicit", "from", "strategy", "start", "format", "mutant", "mutation"] as const),
+]);
+
+/** Everything that the describing run depends on. Otherwise the order of a worker's runs would decide their verdicts. */
+function keyOf(prepared: Prepared): string {
+  const { scenario, format, invariants, mutant, mutation } = prepared;
+  const seed = rootSeed(scenario, measuredSeed);
+  const fields = Object.entries(scenario).filter(([name, value]) => value !== undefined && !unusedFields.has(name));
+  fields.sort(([a], [b]) => (a < b ? -1 : 1));
+  const checked = invariants.map(({ name }) => name);
+  return JSON.stringify([fields, seed, startOf(prepared, seed), format, checked, mutant?.name, mutation]);
 }
