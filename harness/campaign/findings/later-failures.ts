@@ -47,7 +47,8 @@ function isSameBug(a: Failure, b: Pick<Failure, "signature" | "violation">): boo
   return a.signature === b.signature && exitCause(a.violation) === exitCause(b.violation);
 }
 
-async function failingRuns(executor: Executor, scenario: Scenario, seeds: readonly number[]): Promise<Run[]> {
+/** Runs these seeds again, and returns those with an unexpected violation. */
+export async function failingRuns(executor: Executor, scenario: Scenario, seeds: readonly number[]): Promise<Run[]> {
   const batches = seeds.map((firstSeed) => runBatch(executor, { kind: "batch", scenario, firstSeed, count: 1, once: true }));
   const runs = (await Promise.all(batches)).flatMap((batch) => batch ?? []);
   return runs.filter(({ violation }) => violation !== undefined && !isExpected(scenario, violation));

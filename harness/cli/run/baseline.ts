@@ -3,9 +3,11 @@
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
+import { withHiddenStalls } from "../../campaign/findings/hidden-stalls.ts";
 import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { withLaterFailures } from "../../campaign/findings/later-failures.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
+import { linearizability } from "../../check/checkers/linearizable.ts";
 import {
   type BaselineEntry,
   baselineText,
@@ -58,7 +60,9 @@ export class BaselineGate {
     if (this.file === undefined) return campaign;
     const known = this.entriesOf(fullName(campaign.scenario));
     const isKnownCause = (cause: string): boolean => this.updates || known.some((entry) => entry.cause?.[0] === cause);
-    const whole = await withLaterFailures(executor, catalogue, campaign, isKnownCause);
+    let whole = await withLaterFailures(executor, catalogue, campaign, isKnownCause);
+    if (this.updates || known.some(({ check }) => check === linearizability))
+      whole = await withHiddenStalls(executor, catalogue, whole);
     return withSearches(executor, catalogue, await withEvidence(executor, catalogue, whole, known, this.updates), known);
   }
 
