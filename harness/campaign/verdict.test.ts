@@ -70,6 +70,7 @@ describe("a campaign", () => {
       "inconclusive",
       true,
     ]);
+    expect(idle.reason).toContain("; it is `pause: any` in line 5, and counts only if ");
     const never = campaign([run(1, { effects: {} })]);
     expect(never.reason).toContain("the fault nap was never planned");
   });

@@ -317,7 +317,9 @@ function ineffectiveFaults(prepared: Prepared, totals: CampaignTotals): Pick<Cam
     if (optional.has(id)) continue;
     if (effective > 0 || (replaced && scenario.faults.some((item) => item.id === id && "every" in item.when))) continue;
     const item = scenario.faults.find((one) => one.id === id);
-    const hint = missedMoment(item?.when) || (planned > 0 && item !== undefined ? whyNoEffect(prepared, item, totals) : "");
+    const hint =
+      missedMoment(item?.when) ||
+      (planned > 0 && item !== undefined ? whyNoEffect(prepared, item, totals) || whatCounts(prepared, item) : "");
     const why =
       planned === 0 ? "was never planned" : `was planned ${planned === 1 ? "once" : `${planned} times`}, but never had an effect`;
     const more = planned === 0 && totals.runs < fewRuns ? "; try more runs, as each run generates different times" : "";
@@ -356,6 +358,14 @@ function whyNoEffect({ faults }: Prepared, { fault, item }: FaultItem, totals: C
   return isolatesNode === true && traffic !== undefined
     ? "; the nodes that it separated sent each other no messages meanwhile"
     : "";
+}
+
+/** The item of the scenario that a fault is, and what would have been its effect. */
+function whatCounts({ faults }: Prepared, { fault, item, line }: FaultItem): string {
+  const target: unknown = Object(item)[fault];
+  const written = typeof target === "string" ? `${fault}: ${target}` : fault;
+  const effect = faults.get(fault)?.effect;
+  return effect === undefined ? "" : `; it is \`${written}\` in line ${line}, and counts only if ${effect}`;
 }
 
 /** The moment that a fault waits for, as it may never have come. */

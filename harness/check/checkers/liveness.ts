@@ -55,7 +55,7 @@ function describeFailedProbe({ unanswered, failedProbe }: Settled, history: read
   const { server, asking } = unanswered[0]!;
   const { timedOut, reason = "" } = history.findLast(({ id }) => id === failedProbe.id)!;
   const request = `"${asking}" for ${formatUs(failedProbe.forUs)} after everything had healed`;
-  const error = `the last error was: ${shortened(reason, 200)}`;
+  const error = `the last error was: ${shortened(reason.trimEnd(), 200)}`;
   const { healthy } = failedProbe;
   if (healthy !== undefined && timedOut)
     return `${server} did not respond to ${request}, although ${healthy} servers do without faults`;

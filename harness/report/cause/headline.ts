@@ -246,6 +246,6 @@ function lastError({ history }: TracedRun, clients: readonly string[], sinceUs: 
   );
   const last = failed.sort((a, b) => ended(a) - ended(b)).at(-1);
   if (last === undefined) return undefined;
-  const reason = visible(last.reason!).replace(/\.$/, "");
+  const reason = visible(last.reason!.trimEnd()).replace(/\.$/, "");
   return reason.length > longestError ? `${reason.slice(0, longestError)}...` : reason;
 }

@@ -41,7 +41,7 @@ export function judgeUnended(recording: Recording, reruns: Reruns): Finding | un
   const overdue = unendedIn(whole);
   const { timeout } = reruns.settings as { readonly timeout: string };
   const describe = ({ name, node, isWaiting }: UnendedCommand): string =>
-    `the command ${name} on ${node} has not ended after ${timeout} without faults${isWaiting ? ", and still waits for a response" : ""}`;
+    `the command ${name} on ${node} has not ended within ${timeout} after the faults ended${isWaiting ? ", and still waits for a response" : ""}`;
   const stuck = overdue.find((one) => habitOf(one, reruns) === "ends" && (one.isWaiting || isDueToFaults(one, reruns)));
   if (stuck !== undefined) {
     const sentence = `${describe(stuck)}; it ends when it runs alone in a healthy system`;

@@ -189,7 +189,9 @@ export class CommandRun {
   private endJobs(deadlineUs: number): void {
     const { cluster } = this.options;
     const overdue = cluster.nowUs < deadlineUs ? [] : this.jobs.open;
-    for (const { command } of overdue) remark("warning", `${this.describeTimeout(command)}, and was killed`);
+    const within = `within ${this.options.settings.timeout} after the faults ended`;
+    for (const { name, node } of overdue.map(({ command }) => command))
+      remark("warning", `the command ${name} on ${node} has not ended ${within}, and was killed`);
     this.jobs.cancelAll();
     this.awaitJobs();
   }

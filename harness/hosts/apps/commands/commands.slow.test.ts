@@ -150,7 +150,7 @@ describe("a driver that does not end", { tags: "gate" }, () => {
     await expectResult(
       check(db({ MUTE: "after a restart" }), restart),
       1,
-      /driver_a on tester has not ended.*waits for a response/,
+      /driver_a on tester has not ended within \S+ after the faults ended.*waits for a response/,
     );
     await expectResult(check(db(), restart), 0);
     const retry = "#!/bin/bash\nuntil exec 3<>/dev/tcp/db/7000 && echo >&3 && read -t 1 -u 3 reply; do sleep 1; done";

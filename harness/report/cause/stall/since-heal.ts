@@ -68,7 +68,7 @@ function errorLines(problems: readonly Problem[], verb: string, maxLines: number
   const lines = groups.slice(0, maxLines).map((same) => {
     const { text } = same[0]!;
     const often = same.every((one) => one.text === text) ? times(same.length) : `${same.length} errors such as`;
-    return `${listOf(same.map(({ node }) => node))} ${verb} ${often}: ${cut(visible(text), max.length)}`;
+    return `${listOf(same.map(({ node }) => node))} ${verb} ${often}: ${cut(visible(text.trimEnd()), max.length)}`;
   });
   if (groups.length > maxLines) lines.push(`and ${count(groups.length - maxLines, "other error")}, which ${file} has`);
   return lines;
