@@ -202,11 +202,12 @@ export class ExecutableProcess implements Process {
   }
 
   /** Workers that were only forked come and go with the load, and test commands and health checks are no part of the server. */
-  programs(): string[] {
+  programs(withoutHandlers = false): string[] {
     const isSpawned = (one: LinuxProcess | undefined): boolean =>
       one !== undefined && (this.spawned.has(one) || isSpawned(one.parent));
     const running = [...this.table.processes.values()].filter((one) => one.exitStatus === undefined && !isSpawned(one));
-    return running.flatMap((one) => (one === this.first || one.hasExecuted ? basename(one.executable) : []));
+    const listed = withoutHandlers ? running.filter((one) => !one.mayServeConnection) : running;
+    return listed.flatMap((one) => (one === this.first || one.hasExecuted ? basename(one.executable) : []));
   }
 
   /** Adds text to the standard input. The process reads it in the next `runDue`. */

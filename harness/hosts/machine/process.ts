@@ -42,8 +42,8 @@ export interface Process {
   exitIfIdle?(): void;
   /** Sends SIGTERM. Returns false if the process does not handle it, and the machine then kills it. */
   terminate(): boolean;
-  /** The names of the programs that it has started and that still run. */
-  programs?(): string[];
+  /** The names of the programs that it has started and that still run. `withoutHandlers`: not those that may serve one connection. */
+  programs?(withoutHandlers?: boolean): string[];
   /** Ends the process at once, without running any more of its code. */
   kill(): void;
   /**

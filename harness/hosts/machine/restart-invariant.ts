@@ -1,8 +1,10 @@
 /** The invariant of every app: its processes can restart, whatever a fault has left on their disks. */
 
 import type { Invariant, NodeId } from "../../protocol.ts";
+import { formatUs } from "../../text/units.ts";
 import { causeOf, silentExit } from "./crash.ts";
 import type { Exit } from "./process.ts";
+import type { EndedProcess } from "./supervisor.ts";
 
 /** The fact that a machine states when its process has died at several starts in a row. */
 export const cannotStart = "cannot start";
@@ -46,18 +48,24 @@ export function failedStart(times: number, error: string, line: string | undefin
   return failure;
 }
 
+/** A process that has listened and has lasted this long did start. */
+const startedAfterMs = 5_000;
+
 /** `exit`: how the last of `times` processes in a row has ended. `hasFailedBefore`: it is not the only recent failure. */
-export function failedRecovery(exit: Exit, times: number, hasFailedBefore = false): RecoveryFailure {
-  const { code, crash, lastLine } = exit;
+export function failedRecovery(exit: Exit & Partial<EndedProcess>, times: number, hasFailedBefore = false): RecoveryFailure {
+  const { code, crash, lastLine, hasListened, uptimeMs = 0 } = exit;
+  const hasStarted = hasListened === true && uptimeMs >= startedAfterMs;
   const printed = crash === undefined ? lastLine : crash.printed;
   const ending = crash?.message ?? `code ${code}`;
   const error = printed === undefined || printed === silentExit(code) ? ending : `${ending}: ${printed}`;
   const verb = crash === undefined ? "exited" : "crashed";
-  let how = `${verb} on startup`;
+  let how = hasStarted ? verb : `${verb} on startup`;
   if (times > 1) how = `${verb} ${times} times in a row, last`;
   else if (hasFailedBefore) how = "failed repeatedly, last";
   const place = crash?.sourceLine === undefined ? "" : ` (${crash.sourceLine})`;
-  return recoveryFailure(error, { sentence: `cannot be restarted: it ${how} with ${error}${place}`, cause: causeOf(exit) });
+  if (hasStarted) how += ` after ${formatUs(Math.round(uptimeMs / 1_000) * 1_000_000)}`;
+  const headline = hasStarted ? "does not keep running" : "cannot be restarted";
+  return recoveryFailure(error, { sentence: `${headline}: it ${how} with ${error}${place}`, cause: causeOf(exit) });
 }
 
 /**

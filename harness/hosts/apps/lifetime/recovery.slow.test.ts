@@ -34,7 +34,7 @@ function scenario(system: object, target: string, ...lines: string[]): string {
       async operate(_, { signal, ...given }) {
         let text = "";
         for await (const bytes of connect({ host: ${target}, port: 7000, signal })) text += bytes;
-        if (text === "") throw new Error("no id");
+        if (text === "") throw new Error("no id\\n");
         return text;
       },
     });`,
@@ -54,11 +54,27 @@ function simulateRoles(roles: object, faults: string, ...lines: string[]) {
   return simulate(scenario({ roles }, "given.servers[0]", `faults: [${faults}]`, ...lines));
 }
 
+/** Two compose services with these traits, of which the first is killed. `restart`: the policy of the second. */
+async function simulateServices(first: string, second: string, restart = "no") {
+  const name = `services-${++written}`;
+  const member = { name: "member", mode: 0o755, body: readFileSync(join(folder, "member")) };
+  const layers = [installedFiles(["sleep"]), [member, { name: "data", type: "directory" as const }]];
+  await writeArchive(join(folder, `${name}.tar`), [{ name: "member", layers }]);
+  const service = (hostname: string, traits: string) => ({
+    image: "member",
+    hostname,
+    command: ["/member", ...traits.split(" ")],
+  });
+  const services = { first: service("first", first), second: { ...service("second", second), restart } };
+  const system = { compose: write(`${name}.compose.yaml`, JSON.stringify({ services })), images: [`./${name}.tar`] };
+  return simulate(scenario(system, '"first"', "start: warm", `faults: [${kill("first")}]`));
+}
+
 describe("the servers of one role", () => {
   it.each([
-    ["loses-port", /^ids2 does not serve again.* does not listen on port 7002, as it does without faults/],
-    ["loses-child", /^ids2 does not serve again.* does not run sleep/],
-    ["exits-late", /^ids2 cannot be restarted: .* code 3/],
+    ["loses-port", /^ids2 has not recovered.* does not listen on port 7002, as it does without faults/],
+    ["loses-child", /^ids2 has not recovered.* does not run sleep/],
+    ["exits-late", /^ids2 does not keep running: .* code 3/],
     ["admin-port keeps-child recycles-late", /^valid$/],
   ])("with the traits %s", async (traits, expected) => {
     expect((await simulateRoles({ ids: role(traits, 2) }, kill("ids2"))).outcome).toMatch(expected);
@@ -71,10 +87,21 @@ describe("the servers of one role", () => {
     expect((await simulateRoles({ ids: role(trait) }, kill("ids"))).outcome).toBe("valid");
   });
 
+  it("are blamed only for a program that they have run themselves", async () => {
+    const { outcome } = await simulateRoles({ ids: role("ids2:loses-child", 2) }, `${kill("ids1")}, ${kill("ids2")}`);
+    expect(outcome).toMatch(/^ids2 .* does not run sleep/);
+  });
+
+  it("pass with a warning if a port opens long after the one for clients", async () => {
+    const { outcome, remarks } = await simulateRoles({ ids: role("late-port") }, kill("ids"));
+    expect(outcome).toBe("valid");
+    expect(remarks).toContain("longer than `settle`");
+  });
+
   it("must not return only errors, even if most of them do", async () => {
     const faults = `faults: [${kill("ids2")}, ${kill("ids3")}]`;
     const { outcome } = await simulate(scenario({ roles: { ids: role("returns-errors", 3) } }, "given.server", faults));
-    expect(outcome).toMatch(/ids[23] failed .* although all 3 servers succeed without faults; the last error was: no id/);
+    expect(outcome).toMatch(/ids[23] failed .* although all 3 servers succeed without faults; the last error was: no id$/);
   });
 });
 
@@ -94,27 +121,37 @@ describe("servers that are alone in their roles", () => {
   it("are not excused by an unrelated one that is gone", async () => {
     const roles = { ids, other: role("plain"), admin: role("loses-port") };
     const { outcome } = await simulateRoles(roles, `${kill("admin")}, { gone: other, at: 2s }`);
-    expect(outcome).toMatch(/^admin does not serve again.* port 7002/);
+    expect(outcome).toMatch(/^admin has not recovered.* port 7002/);
   });
 
   it("are not blamed for the program of another", async () => {
     const { outcome } = await simulateRoles({ ids, parent: role("loses-child") }, `${kill("ids")}, ${kill("parent")}`);
-    expect(outcome).toMatch(/^parent does not serve again.* does not run sleep/);
+    expect(outcome).toMatch(/^parent has not recovered.* does not run sleep/);
   });
 
   it.each([
     ["stands-by", /^valid$/],
-    ["plain", /^first does not serve again.* port 7002/],
+    ["plain", /^first has not recovered.* port 7002/],
   ])("may hand over a port between compose services: %s", async (trait, expected) => {
-    const member = { name: "member", mode: 0o755, body: readFileSync(join(folder, "member")) };
-    const layers = [installedFiles(["sleep"]), [member, { name: "data", type: "directory" as const }]];
-    await writeArchive(join(folder, `${trait}.tar`), [{ name: "member", layers }]);
-    const service = (name: string, own: string) => ({ image: "member", hostname: name, command: ["/member", own] });
-    const services = { first: service("first", "loses-port"), second: service("second", trait) };
-    const system = { compose: write(`${trait}.compose.yaml`, JSON.stringify({ services })), images: [`./${trait}.tar`] };
-    const { outcome } = await simulate(scenario(system, '"first"', "start: warm", `faults: [${kill("first")}]`));
-    expect(outcome).toMatch(expected);
+    expect((await simulateServices("loses-port", trait)).outcome).toMatch(expected);
   });
+
+  it("need not run a program that served one connection", async () => {
+    const roles = { first: role("streams"), second: role("subscribes portless") };
+    expect((await simulateRoles(roles, kill("first"))).outcome).toBe("valid");
+  });
+
+  it.each([
+    ["streams loses-child", "subscribes quits", "on-failure", /^second does not serve again.* its process has ended/],
+    ["streams", "subscribes quits", "always", /^valid$/],
+    ["plain", "works-long", "on-failure", /^valid$/],
+  ])("may exit with 0 only if they do so without faults or are restarted: %s, %s, %s", async (first, second, restart, expected) => {
+    expect((await simulateServices(first, second, restart)).outcome).toMatch(expected);
+  });
+});
+
+it("advises an init process for a container that is full of zombies", async () => {
+  expect((await simulateServices("plain", "leaves-orphans portless")).remarks).toContain("`init: true`");
 });
 
 describe("a stall", () => {
@@ -154,4 +191,21 @@ it("has a baseline entry for each place of a hang", async () => {
   expect(read("known.json")).toContain("waits in wait_for_lock");
   expect((await gate("awaits-lock")).status).toBe(0);
   expect((await gate("loads-snapshot")).status).toBe(1);
+});
+
+it("has a new stall although a known history is not linearizable", async () => {
+  const gate = (traits: string, ...args: string[]) => {
+    const file = scenario({ roles: { ids: role(traits) } }, "given.servers[0]", `faults: [${kill("ids")}]`);
+    const register = "register: { operations: 8, within: 1s, mix: { read: 1, write: 1 } }";
+    write("both.yaml", read(file).replace(/unique-ids: \{.*?\}/, register));
+    return run("both.yaml", "--runs", "1", "--shrink", "none", "--baseline", "both.json", ...args);
+  };
+  await gate("plain", "--update-baseline");
+  expect(read("both.json")).toContain("linearizable");
+  expect((await gate("plain")).status).toBe(0);
+  const { status, said } = await gate("returns-errors");
+  expect(said).toContain("liveness is violated");
+  expect(status).toBe(1);
+  await gate("returns-errors", "--update-baseline");
+  expect((await gate("returns-errors")).status).toBe(0);
 });

@@ -8,7 +8,7 @@ import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
-import { ability, groupsOf, isPort, keepsRunning, type Watch, type WatchedServer } from "./servers.ts";
+import { ability, groupsOf, isPort, isProgram, vitalsOf, type Watch, type WatchedServer } from "./servers.ts";
 import { probationUs } from "./stability.ts";
 
 /** A server and an ability that it lacks. */
@@ -34,7 +34,16 @@ export class Recovery {
 
   /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
   awaitListeners(): void {
-    this.awaitMatch(isPort);
+    const { cluster, setup } = this;
+    let servingSinceUs: number | undefined;
+    this.awaitMatch(isPort, (lacks) => {
+      if (lacks.some(({ server, name }) => !server.hasProcess || name === server.clientPort)) servingSinceUs = undefined;
+      else servingSinceUs ??= cluster.nowUs;
+    });
+    // Clients send nothing meanwhile, so they cannot show that the recovery was slow.
+    const isSlow = cluster.nowUs - (servingSinceUs ?? cluster.nowUs) > setup.scenario.settleUs + (setup.healthy?.startUs ?? 0);
+    if (isSlow && this.abandoned.size === 0 && cluster.stop === undefined)
+      remark("warning", "a running server took longer than `settle` to open all its ports again");
   }
 
   /** After the final requests, which may have succeeded on other servers. A server may die long after each start, so it is watched first. */
@@ -45,14 +54,18 @@ export class Recovery {
     this.awaitMatch(() => true);
   }
 
-  private awaitMatch(isAwaited: (name: string) => boolean): void {
+  private awaitMatch(isAwaited: (name: string) => boolean, onLook?: (lacks: readonly Lack[]) => void): void {
     const { cluster } = this;
     const fromUs = cluster.nowUs;
     const limitUs = recoveryLimitUs(this.setup.scenario.settleUs, this.setup.healthy);
     // Servers that replace their processes need not all be up at the same moment.
     const seen = new Map<WatchedServer, Set<string>>();
     const lacks = (): Lack[] => this.findLacks(seen).filter(({ name }) => isAwaited(name));
-    cluster.runWhile(fromUs + limitUs, () => lacks().length > 0);
+    cluster.runWhile(fromUs + limitUs, () => {
+      const found = lacks();
+      onLook?.(found);
+      return found.length > 0;
+    });
     // A process that has begun in time may complete its probation.
     const isOnProbation = ({ server, name }: Lack): boolean =>
       name === ability.running && server.hasProcess && (server.stability.failures.at(-1)?.atUs ?? 0) <= fromUs + limitUs;
@@ -70,7 +83,7 @@ export class Recovery {
       for (const server of all.filter(({ id }) => this.mustRecover(id))) {
         const own = new Set([...(seen.get(server) ?? []), ...server.abilities()]);
         seen.set(server, own);
-        abilities.set(server, keepsRunning(server, this.cluster.nowUs) ? new Set([...own, ability.running]) : own);
+        abilities.set(server, new Set([...own, ...vitalsOf(server, this.cluster.nowUs)]));
       }
       const { size, counts } = this.requirementsOf(group, all);
       return Object.entries(counts).flatMap(([name, count]) => {
@@ -130,7 +143,8 @@ export class Recovery {
 }
 
 /** A job that has finished needs nothing, and a standby that has exited as its role expects runs no programs. */
-function isExempt({ isFinished, stability }: WatchedServer, name: string): boolean {
+function isExempt({ role, isFinished, hasQuit, stability }: WatchedServer, name: string): boolean {
+  if (name === ability.unfinished(role)) return hasQuit !== true;
   return isFinished || (stability.isStandingBy && name !== ability.running && !isPort(name));
 }
 
@@ -139,12 +153,18 @@ function usualAbilities({ clientPort, openedPorts }: WatchedServer): Set<string>
   return new Set(clientPort !== undefined && openedPorts.has(clientPort) ? [ability.running, clientPort] : [ability.running]);
 }
 
-/** A server that keeps failing by itself is more likely the cause than one that waits for it, or than one that never had this port. */
+/**
+ * How likely a lack is the cause of the others. In descending order: the server keeps failing by itself, is down, lacks a port or does not
+ * last, fails because of a peer, lacks a program, or lacks what it never had.
+ */
 function suspicionOf({ server, name }: Lack, fromUs: number): number {
   const last = server.stability.failures.at(-1);
-  if (last !== undefined && last.atUs >= fromUs) return last.exit.peerError === undefined ? 5 : 1;
+  if (last !== undefined && last.atUs >= fromUs) return last.exit.peerError === undefined ? 8 : 3;
+  if (!server.hasProcess && !server.stability.isStandingBy) return 7;
+  const hasRestarted = server.stability.starts > 1;
+  if (isProgram(name)) return server.startedPrograms?.has(name) === true ? 1 + Number(hasRestarted) : 0;
   if (isPort(name) && !server.openedPorts.has(name)) return 0;
-  return 2 + Number(server.stability.starts > 1) + Number(name === server.clientPort);
+  return 4 + Number(hasRestarted) + Number(name === server.clientPort);
 }
 
 function missing(server: WatchedServer, name: string, waitedUs: number): RecoveryFailure {
@@ -156,8 +176,10 @@ function missing(server: WatchedServer, name: string, waitedUs: number): Recover
   const error = `does not ${isSilent ? ability.port() : name}`;
   const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
   const state = `its process ${hasProcess ? running : "has ended"}${quote}`;
+  const mayServe = hasProcess && name !== server.clientPort && ports.length > 0;
+  const headline = mayServe ? "has not recovered" : "does not serve again";
   return recoveryFailure(error, {
-    sentence: `does not serve again: ${formatUs(waitedUs)} after the faults have ended, it still ${error}, as it does without faults; ${state}`,
+    sentence: `${headline}: ${formatUs(waitedUs)} after the faults have ended, it still ${error}, as it does without faults; ${state}`,
     cause: `${role} ${withoutValues(error)}`,
   });
 }

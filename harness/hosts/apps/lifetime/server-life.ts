@@ -46,6 +46,8 @@ export class ServerLife implements Life, WatchedServer {
   readonly role: string;
   readonly stability = new Stability();
   readonly openedPorts = new Set<string>();
+  readonly startedPrograms = new Set<string>();
+  hasQuit = false;
   /** When a process that had listened last exited with code 0, or with a code that its role expects. */
   recycledUs = Number.NEGATIVE_INFINITY;
   /** What the running process has printed last. */
@@ -81,10 +83,16 @@ export class ServerLife implements Life, WatchedServer {
     return port === undefined ? undefined : ability.port(port, !this.openedPorts.has(ability.port(port)) && this.hasUdp(port));
   }
 
-  abilities(): string[] {
-    const programs = this.machine.process?.programs?.() ?? [];
-    const nthOf = (name: string, i: number): number => programs.slice(0, i + 1).filter((other) => other === name).length;
-    return [...this.ports(), ...programs.map((name, i) => ability.program(name, nthOf(name, i)))];
+  abilities(withoutHandlers = false): string[] {
+    return [...this.ports(), ...this.programs(withoutHandlers)];
+  }
+
+  private programs(withoutHandlers: boolean): string[] {
+    const counts = new Map<string, number>();
+    return (this.machine.process?.programs?.(withoutHandlers) ?? []).map((name) => {
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+      return ability.program(name, counts.get(name)!);
+    });
   }
 
   /** A port that the kernel has chosen is another one after each start. */
@@ -160,6 +168,7 @@ export class ServerLife implements Life, WatchedServer {
     const portCount = this.machine.tcp.listenerCount + this.machine.udp.open;
     if (portCount !== this.portCount) for (const port of this.ports()) this.openedPorts.add(port);
     this.portCount = portCount;
+    for (const program of this.programs(true)) this.startedPrograms.add(program);
     if (this.isStartPending && this.isListening) {
       this.isStartPending = false;
       this.hasServed = true;
@@ -183,6 +192,8 @@ export class ServerLife implements Life, WatchedServer {
     const { ctx, executable } = this.machine;
     const isClean = ended.code === 0 && ended.crash === undefined;
     if (ended.isDone === true) this.hasServed = false;
+    // Only a compose file says that a process is meant to stay down. A job that was restarted may have had less left to do.
+    this.hasQuit = ended.isDone === true && !ctx.isCalm && this.stability.starts === 1 && !executable?.expectedExits?.includes(0);
     const isPlanned = ended.wasTerminating || ended.isDone === true || (isClean && !ended.hasListened && !this.hasServed);
     const node = this.circumstances(ended);
     const verdict = isClean ? undefined : judgeExit(ended, node);

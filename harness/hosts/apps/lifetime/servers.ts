@@ -12,6 +12,8 @@ export interface WatchedServer {
   readonly stability: Stability;
   /** Whether it is a job that has done its work, or a test. */
   readonly isFinished: boolean;
+  /** Whether it has finished under faults, although none had stopped it. It may be a worker that has taken a lost connection for the end of its work. */
+  readonly hasQuit?: boolean;
   readonly hasProcess: boolean;
   /** What it has printed last. */
   readonly lastLine: string | undefined;
@@ -19,8 +21,10 @@ export interface WatchedServer {
   readonly clientPort: string | undefined;
   /** Every port that it has opened in this run, as an ability. */
   readonly openedPorts: ReadonlySet<string>;
-  /** Its open ports and its programs now, as abilities. */
-  abilities(): string[];
+  /** Every program that it has run in this run, as an ability. */
+  readonly startedPrograms?: ReadonlySet<string>;
+  /** Its open ports and its programs now, as abilities. `withoutHandlers`: not the programs that may serve one connection. */
+  abilities(withoutHandlers?: boolean): string[];
 }
 
 /** The abilities of a server. Each continues "it does not". */
@@ -29,13 +33,22 @@ export const ability = {
   port: (port?: number, isUdp = false): string =>
     port === undefined ? "listen on any port" : `listen on ${isUdp ? "UDP " : ""}port ${port}`,
   program: (name: string, nth: number): string => `run ${name}${nth > 1 ? ` ${nth} times` : ""}`,
+  /** It names the role, so that one job cannot stand in for another. */
+  unfinished: (role: string): string => `go on working as ${role}`,
 } as const;
 
+export const isProgram = (name: string): boolean => name.startsWith("run ");
 export const isPort = (name: string): boolean => name.startsWith("listen ");
 
 /** A job that has finished counts, both without faults and after them, so that it cannot stand in for a server that fails. */
-export const keepsRunning = ({ isFinished, stability }: WatchedServer, nowUs: number): boolean =>
+const keepsRunning = ({ isFinished, stability }: WatchedServer, nowUs: number): boolean =>
   isFinished || stability.isStable(nowUs);
+
+/** The abilities that say whether a server is up. Unlike ports and programs, they count only while it has them. */
+export function vitalsOf(server: WatchedServer, nowUs: number): string[] {
+  const running = keepsRunning(server, nowUs) ? [ability.running] : [];
+  return server.isFinished ? running : [...running, ability.unfinished(server.role)];
+}
 
 /** Servers of one role may swap places. So may all that are alone in their roles, as the services of a compose file mostly are. */
 export function groupsOf({ servers }: Scenario, all: readonly WatchedServer[]): Map<string, WatchedServer[]> {
@@ -61,7 +74,8 @@ export function describeServers(scenario: Scenario, cluster: Cluster, all: reado
   const sinceUs = new Map(servers.map((server) => [server, new Map<string, number>()]));
   const look = (): boolean => {
     for (const [server, before] of sinceUs) {
-      const now = [...server.abilities(), ...(keepsRunning(server, cluster.nowUs) ? [ability.running] : [])];
+      // A peer may do without a connection that it once had, so the programs that serve one are not required.
+      const now = [...server.abilities(true), ...vitalsOf(server, cluster.nowUs)];
       sinceUs.set(server, new Map(now.map((name) => [name, before.get(name) ?? cluster.nowUs])));
     }
     return cluster.events < lastEvent;

@@ -35,9 +35,11 @@ import { integers, wordIn } from "../../linux/abi/structures.ts";
 import { decodeText } from "../../linux/abi/text.ts";
 import { fail } from "../../linux/failure.ts";
 import { rusageBytes } from "../../linux/process-calls.ts";
+import { Socket } from "../../linux/sockets/socket.ts";
 import { absent, type CallTable, Choices, Flags, full, partial } from "../../linux/support.ts";
 import { giveOptional, type Result } from "../../linux/task.ts";
 import { pathAt } from "../../linux/tree/tree.ts";
+import { remark } from "../../machine/activity.ts";
 import { maxProcesses } from "../limits.ts";
 import { commands, registers } from "../stub/protocol.ts";
 import { execute } from "../tasks/exec.ts";
@@ -75,8 +77,8 @@ const waitIdTypes = new Choices("waitid", { P_ALL, P_PID, P_PGID }, { absent: { 
 const executeFlags = new Flags("execveat", { AT_EMPTY_PATH });
 
 function forkProcess(parent: LinuxProcess, sharesMemory: boolean): LinuxProcess {
-  const { table, kernel } = parent;
-  if (table.processes.size >= maxProcesses) kernel.unsupported(`more than ${maxProcesses} processes`, "EAGAIN");
+  const { table } = parent;
+  if (table.processes.size >= maxProcesses) refuseProcess(parent);
   if (sharesMemory) parent.space.users++;
   const child = new LinuxProcess(table, sharesMemory ? parent.space : parent.space.fork(), parent.descriptors.fork(), parent);
   child.umask = parent.umask;
@@ -85,7 +87,22 @@ function forkProcess(parent: LinuxProcess, sharesMemory: boolean): LinuxProcess 
   child.argv = parent.argv;
   child.environment = parent.environment;
   child.actions = [...parent.actions];
+  child.mayServeConnection = parent.mayServeConnection || hasAcceptedConnection(parent);
   return child;
+}
+
+function refuseProcess({ table, kernel }: LinuxProcess): never {
+  const zombies = [...table.processes.values()].filter(({ isOrphan, exitStatus }) => isOrphan && exitStatus !== undefined);
+  if (kernel.container?.hasInit === false && zombies.length > maxProcesses / 2)
+    remark(
+      "warning",
+      "a container is full of zombies, because its first process does not wait for orphans; give its service `init: true`",
+    );
+  return kernel.unsupported(`more than ${maxProcesses} processes`, "EAGAIN");
+}
+
+function hasAcceptedConnection({ descriptors }: LinuxProcess): boolean {
+  return descriptors.numbers.map((fd) => descriptors.find(fd)).some((file) => file instanceof Socket && file.isAccepted);
 }
 
 function clone(thread: Thread, flags: number, stack = 0, parentTidAt = 0, childTidAt = 0, tls = 0): Result {

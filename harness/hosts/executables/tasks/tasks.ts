@@ -192,6 +192,8 @@ export class LinuxProcess implements ProcessState {
   environment: readonly string[] = [];
   /** Whether it has replaced the program that it was forked with. */
   hasExecuted = false;
+  /** Whether it or an ancestor was forked with an accepted connection, so that it may last only as long as that. */
+  mayServeConnection = false;
 
   /** By the number of the signal. Undefined is SIG_DFL. */
   actions: (SignalAction | undefined)[] = [];

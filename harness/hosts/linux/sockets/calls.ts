@@ -131,6 +131,7 @@ function accept(task: Task, fd: number, at: number, lengthAt: number, flags: num
   task.descriptors.checkRoom();
   return attempt(task, listener, "read", () => {
     const socket = listener.accept();
+    socket.isAccepted = true;
     task.kernel.missing.onAccept(task.kernel.nowMs);
     const accepted = task.descriptors.add(socket, flags);
     if (at !== 0) giveAddress(task, at, lengthAt, socket.peerAddress!);

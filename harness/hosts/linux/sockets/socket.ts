@@ -65,6 +65,8 @@ export abstract class Socket extends OpenFile {
   readonly inode: number;
   /** The values that the program has set, by `optionKey`. */
   readonly options = new Map<number, Buffer>();
+  /** Whether `accept` has returned it. */
+  isAccepted = false;
   /** An error that the next call reports. */
   protected error: ErrorName | undefined;
 

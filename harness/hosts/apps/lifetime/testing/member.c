@@ -83,6 +83,36 @@ static int exchange_heartbeats(int udp) {
   return has_heard;
 }
 
+static void run_helper(void) {
+  if (fork() == 0) execlp("sleep", "sleep", "9999", NULL);
+}
+
+// Starts a program for the first connection to port 7004, and goes on if none comes within a second.
+static void serve_stream(void) {
+  int listener = listen_on(7004);
+  if (poll(&(struct pollfd){listener, POLLIN}, 1, 1000) != 1) return;
+  int link = accept(listener, NULL, NULL);
+  run_helper();
+  close(link);
+}
+
+// Returns when the stream of the first server has ended.
+static void subscribe(void) {
+  int link;
+  while ((link = connect_to("first", "7004")) < 0) usleep(100000);
+  read(link, &(char){0}, 1);
+}
+
+// Fills the table of processes with orphans that have ended.
+static void leave_orphans(void) {
+  if (fork() == 0) {
+    while (fork() > 0) continue;
+    _exit(0);
+  }
+  sleep(1);
+  if (fork() == 0) _exit(0);
+}
+
 static void start(void) {
   if (has("job")) exit(0);
   if (is_restart && has("awaits-lock")) wait_for_lock();
@@ -92,8 +122,13 @@ static void start(void) {
   if (has("admin-port") || (has("loses-port") && !is_restart)) listen_on(7002);
   for (int i = 0; has("high-port") && is_restart && i < 20; i++) connect_to(host, "1");
   if (has("high-port")) listen_on(40010);
-  if (has("keeps-child") || (has("loses-child") && !is_restart))
-    if (fork() == 0) execlp("sleep", "sleep", "9999", NULL);
+  if (has("keeps-child") || (has("loses-child") && !is_restart)) run_helper();
+  if (has("leaves-orphans")) leave_orphans();
+  if (has("streams")) serve_stream();
+  if (has("subscribes")) subscribe();
+  if (has("quits")) exit(0);
+  if (has("works-long")) sleep(200), exit(0);
+  if (has("late-port") && fork() == 0) sleep(is_restart ? 80 : 0), listen_on(7002), pause();
   if (has("follows")) listen_on(7000), follow();
   if (has("stands-by")) stand_by();
   if (has("portless")) pause();
