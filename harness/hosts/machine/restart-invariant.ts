@@ -4,7 +4,6 @@ import type { Invariant, NodeId } from "../../protocol.ts";
 import { formatUs } from "../../text/units.ts";
 import { causeOf, silentExit } from "./crash.ts";
 import type { Exit } from "./process.ts";
-import type { EndedProcess } from "./supervisor.ts";
 
 /** The fact that a machine states when its process has died at several starts in a row. */
 export const cannotStart = "cannot start";
@@ -48,11 +47,14 @@ export function failedStart(times: number, error: string, line: string | undefin
   return failure;
 }
 
+/** Only a simulated machine knows how far the process had got. */
+type KnownExit = Exit & { readonly hasListened?: boolean; readonly uptimeMs?: number };
+
 /** A process that has listened and has lasted this long did start. */
 const startedAfterMs = 5_000;
 
 /** `exit`: how the last of `times` processes in a row has ended. `hasFailedBefore`: it is not the only recent failure. */
-export function failedRecovery(exit: Exit & Partial<EndedProcess>, times: number, hasFailedBefore = false): RecoveryFailure {
+export function failedRecovery(exit: KnownExit, times: number, hasFailedBefore = false): RecoveryFailure {
   const { code, crash, lastLine, hasListened, uptimeMs = 0 } = exit;
   const hasStarted = hasListened === true && uptimeMs >= startedAfterMs;
   const printed = crash === undefined ? lastLine : crash.printed;
