@@ -36,12 +36,18 @@ static int has(const int *values, int length, int value) {
   return 0;
 }
 
+static long now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
 static void store(int value) {
-  time_t from = time(NULL);
+  long from_ms = now_ms();
   pwrite(file, &value, sizeof value, count * sizeof value);
   fsync(file);
   records[count++] = value;
-  if (time(NULL) - from < 2) return;
+  if (now_ms() - from_ms < 1000) return;
   if (is("ON_STALL", "exit")) fputs("the disk is too slow\n", stderr), abort();
   if (is("ON_STALL", "segv")) *(volatile int *)0 = 1;
 }

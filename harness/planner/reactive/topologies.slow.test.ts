@@ -1,0 +1,145 @@
+/** The search of replicated servers on systems of several shapes, made of one small quorum store. */
+
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { hasPrograms, idProject } from "../../hosts/executables/testing/id-servers.ts";
+
+const { build, folder, write, run, read, replay, counterexampleIn } = idProject();
+
+beforeAll(() => {
+  copyFileSync(join(import.meta.dirname, "../../hosts/executables/testing/copies.c"), join(folder, "copies.c"));
+  build("gcc -w -O1 -pthread copies.c -o copies");
+  write(
+    "ask.ts",
+    'import { connect } from "node:net";',
+    "export async function ask(host: string, line: string, signal: AbortSignal) {",
+    "  const socket = connect({ host, port: 7000, signal });",
+    '  socket.write(line + "\\n");',
+    '  let text = "";',
+    "  for await (const bytes of socket) text += bytes;",
+    '  if (!/^ok.*\\n$/.test(text)) throw new Error("unknown");',
+    '  return text.trim().split(" ").slice(1).map(Number);',
+    "}",
+  );
+});
+
+interface System {
+  /** By role: its number of servers. Clients use the first. */
+  readonly nodes: Readonly<Record<string, number>>;
+  readonly shards: readonly string[];
+  /** The expression for the server that gets the operation `op`. */
+  readonly host?: string;
+  /** Further fields of the app. */
+  readonly fields?: string;
+}
+
+function scenarioOf({ nodes, shards, host = "server", fields }: System, ...lines: string[]): string {
+  const role = { executable: "./copies", ports: { client: 7000 }, args: shards };
+  const roles = Object.fromEntries(Object.entries(nodes).map(([name, count]) => [name, { ...role, nodes: count }]));
+  write(
+    "copies.app.ts",
+    'import { defineApp } from "seedquake/app";',
+    'import { ask } from "./ask.ts";',
+    `export default defineApp({ roles: ${JSON.stringify(roles)}, timeoutMs: 600, ${fields ?? ""}`,
+    fields?.startsWith("client")
+      ? ""
+      : `operate: (op, { server, signal }) => ask(${host}, op.f === "read" ? "read" : "append " + op.value, signal),`,
+    "});",
+  );
+  return write("copies.yaml", "app: ./copies.app.ts", "workload: { records: { operations: 30, within: 2s } }", ...lines);
+}
+
+const replicas = { nodes: { n: 3 }, shards: ["n1,n2,n3"] };
+const failover = ["supports: [persistence, failover]", "faults: [tolerated]"];
+const reactively = ["--strategy", "reactive", "--bail", "--shrink", "none"];
+const lossCount = (): number => JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search.losses;
+
+describe("a server that stays down", () => {
+  it("is a replica behind a lone proxy", { tags: "gate" }, async () => {
+    const { said, status } = await run(scenarioOf({ ...replicas, nodes: { p: 1, n: 3 } }, ...failover), "--runs", "1", ...reactively);
+    expect(status, said).toBe(0);
+    expect(lossCount()).toBe(1);
+  });
+
+  it("is no copy that its shard needs", { tags: "gate" }, async () => {
+    const pairs = { nodes: { p: 1, n: 4 }, shards: ["n1,n2", "n3,n4"] };
+    const { said, status } = await run(scenarioOf(pairs, ...failover), "--runs", "1", ...reactively);
+    expect(status, said).toBe(0);
+    expect(said).toContain("not tested: a server that stays down");
+  });
+
+  it("is not the only one for writes, or for reads", async () => {
+    const split = { ...replicas, host: 'op.f === "read" ? "n2" : "n1"' };
+    const { said, status } = await run(scenarioOf(split, ...failover), "--runs", "4", ...reactively);
+    expect(status, said).toBe(0);
+    expect(lossCount()).toBe(2);
+  });
+
+  it("is not the only one that clients use, if the scenario lists its faults", async () => {
+    const listed = ["supports: [failover]", "faults: [{ kill: any, every: 1s, back-after: 100ms }]"];
+    const { said, status } = await run(scenarioOf({ ...replicas, host: '"n1"' }, ...listed), "--runs", "30", "--bail");
+    expect(status, said).toBe(0);
+    expect(lossCount()).toBeGreaterThan(2);
+  });
+
+  it.runIf(hasPrograms("bash"))("is left by clients that are executables", { tags: "gate" }, async () => {
+    write(
+      "client.sh",
+      "#!/bin/bash",
+      'field() { [[ $line =~ \\"$1\\":\\"?([a-z0-9_]+) ]] && found=${BASH_REMATCH[1]}; }',
+      "while read -r line; do",
+      '  field dest; dest=$found; field msg_id; id=$found; field type; type=$found; found=; field value; words=(ok)',
+      '  [ $type = init ] || { words=(); exec 3<>/dev/tcp/$dest/7000 && echo $type $found >&3 && read -t 0.5 -a words <&3; exec 3>&-; }',
+      '  printf -v values "%s," "${words[@]:1}"',
+      '  body="\\"type\\":\\"${type}_ok\\",\\"value\\":[${values%,}]"',
+      '  [ "$words" = ok ] || body=\'"type":"error","code":13\'',
+      '  echo "{\\"src\\":\\"$dest\\",\\"dest\\":\\"c\\",\\"body\\":{$body,\\"in_reply_to\\":$id}}"',
+      "done",
+    );
+    const system = { ...replicas, fields: 'client: { executable: "./client.sh" },' };
+    const { said, status } = await run(scenarioOf(system, ...failover), "--runs", "1", ...reactively);
+    expect(status, said).toBe(0);
+    expect(lossCount()).toBe(1);
+  });
+});
+
+describe("syncs that stall", { tags: "gate" }, () => {
+  const stall = "faults: [{ slow-sync: n2, extra: 1200ms, at: 0s, for: 1500ms }]";
+
+  it("excuse a server that stops on purpose", async () => {
+    const { said, status } = await run(scenarioOf(replicas, stall, "env: { ON_STALL: exit }"), "--runs", "1");
+    expect(status, said).toBe(0);
+    expect(said).toContain("while its syncs stalled");
+  });
+
+  it("do not excuse an accident", async () => {
+    const { said, status } = await run(scenarioOf(replicas, stall, "env: { ON_STALL: segv }"), "--runs", "1", "--shrink", "none");
+    expect(status, said).toBe(1);
+    expect(said).toContain("SIGSEGV");
+  });
+});
+
+describe("crashes while the cluster forms", () => {
+  const joining = {
+    ...replicas,
+    fields: 'ready: async ({ servers, signal }) => !!(await Promise.all(servers.map((one) => ask(one, "join", signal)))),',
+  };
+  const forming = (kind: string) =>
+    scenarioOf(joining, "supports: [persistence]", "faults: [tolerated]", "strategy: forming", `env: { JOIN: ${kind} }`);
+
+  it("find a server that cannot start, and the counterexample repeats that", { tags: "gate" }, async () => {
+    const { said, status } = await run(forming("fragile"), "--runs", "6", "--bail", "--shrink", "none");
+    expect(status, said).toBe(1);
+    expect(said).toContain("the file `stage` is corrupt");
+    expect(read(counterexampleIn(said))).toContain("start: forming");
+    const again = await replay(counterexampleIn(said));
+    expect(again.said).toContain("starts is violated");
+    expect(again.said).not.toContain("differs");
+  });
+
+  it("do not accuse a correct server", async () => {
+    const { said, status } = await run(forming("robust"), "--runs", "6");
+    expect(status, said).toBe(0);
+  });
+});
