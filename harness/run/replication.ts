@@ -40,6 +40,8 @@ export function measureFailover(
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
   const toleratesFailover = scenario.toleratesFailover === true;
   if (!(isolates || toleratesFailover) || groups.flat().length < 2) return undefined;
+  // A test command may do many things, and mostly succeeds although its requests have failed.
+  if (workload.runsCommands === true) return undefined;
   const operations = Array.from({ length: rounds.count }, (_, i) =>
     scenario.clients.flatMap((client) => {
       const probes = workload.probes(scenario.workload.settings, client, rounds.first + i);

@@ -61,11 +61,15 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
 }
 
-function untestedLoss({ faults, servers, toleratesFailover }: Scenario, { failovers = 0, losses = 0 }: SearchFigures): string[] {
+function untestedLoss(
+  { faults, servers, toleratesFailover, workload }: Scenario,
+  { failovers = 0, losses = 0 }: SearchFigures,
+): string[] {
   if (servers.length < 2 || losses > 0) return [];
   const needs =
     "that needs a few runs under `faults: [tolerated]`, replicas that take part in each write, and clients that can use another server";
-  if (toleratesFailover === true) return [`a server that stays down (${needs})`];
+  const advice = workload.name === "commands" ? "with test commands, list the fault `gone` for a server that may be lost" : needs;
+  if (toleratesFailover === true) return [`a server that stays down (${advice})`];
   if (!faults.some(({ isOptional }) => isOptional === true)) return [];
   const seen = failovers > 0 ? "another server has been seen to take over, so add " : "";
   return [`a server that stays down (${seen}\`supports: [failover]\`)`];

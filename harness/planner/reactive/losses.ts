@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Losses } from "../../worlds/scenario.ts";
-import type { Writer } from "./writer.ts";
+import { maxWriteUs, type Writer } from "./writer.ts";
 
 /** Of each group. Each trial may last as long as the slowest failover. */
 const maxTried = 2;
@@ -20,7 +20,8 @@ export interface LossFacts {
 export function findLosses(writer: Writer, { groups, roles, holders, entries, limitUs }: LossFacts): Losses {
   const reader = writer.onlyReader();
   const isOnlyEntry = (node: NodeId): boolean => (entries.includes(node) ? entries.length === 1 : node === reader);
-  const isDispensable = (node: NodeId): boolean => writer.servesWithout(node, limitUs);
+  const isDispensable = (node: NodeId): boolean =>
+    writer.write(maxWriteUs) !== undefined && writer.timeUntilAllWithout(node, limitUs) !== undefined;
   return groups.flatMap((group) => {
     if (group.length < 2) return [];
     const hasAllData = group.length > 2 && group.every((node) => holders.includes(node));

@@ -42,6 +42,7 @@ export function measureReplication(
   const isAlone = (node: NodeId): boolean => groups.some((group) => group.length === 1 && group[0] === node);
   const proxies = [...entries].filter((node) => writers.length > 0 && !writers.includes(node) && isAlone(node));
   const holders = writes.map(({ involved }) => involved.filter((node) => !proxies.includes(node)));
+  const holdersOfAll = holders.reduce((all, some) => all.filter((node) => some.includes(node)));
   const ranked = groups
     .flat()
     .filter((node) => !proxies.includes(node))
@@ -50,7 +51,10 @@ export function measureReplication(
   const peer = groups.find((group) => group.includes(ranked[0]!))?.find((node) => node !== ranked[0]);
   const outages = new Map<NodeId, number | undefined>();
   for (const node of [...new Set([ranked[0], peer, ...ranked])].filter((one) => one !== undefined).slice(0, maxIsolated)) {
-    outages.set(node, writer.timeWithout(node, limitUs));
+    outages.set(
+      node,
+      holdersOfAll.includes(node) ? writer.timeWithout(node, limitUs) : writer.timeUntilAllWithout(node, limitUs),
+    );
     const isEnough = outages.size > 1 && [...outages.values()].some((us) => us === undefined || us > 2 * pauseUs.min);
     if (isEnough || writer.write(maxWriteUs) === undefined) break;
   }
@@ -60,7 +64,7 @@ export function measureReplication(
   const lossFacts = {
     groups: groups.map((group) => ranked.filter((node) => group.includes(node))),
     roles,
-    holders: holders.reduce((all, some) => all.filter((node) => some.includes(node))),
+    holders: holdersOfAll,
     entries: [...entries],
     limitUs,
   };

@@ -8,7 +8,8 @@ import { hasPrograms, idProject } from "../../hosts/executables/testing/id-serve
 const { build, folder, write, run, read, replay, counterexampleIn } = idProject();
 
 beforeAll(() => {
-  copyFileSync(join(import.meta.dirname, "../../hosts/executables/testing/copies.c"), join(folder, "copies.c"));
+  for (const file of ["copies.c", "copies-client.sh"])
+    copyFileSync(join(import.meta.dirname, "../../hosts/executables/testing", file), join(folder, file));
   build("gcc -w -O1 -pthread copies.c -o copies");
   write(
     "ask.ts",
@@ -51,19 +52,24 @@ function scenarioOf({ nodes, shards, host = "server", fields }: System, ...lines
 }
 
 const replicas = { nodes: { n: 3 }, shards: ["n1,n2,n3"] };
+const pairs = { nodes: { p: 1, n: 4 }, shards: ["n1,n2", "n3,n4"] };
 const failover = ["supports: [persistence, failover]", "faults: [tolerated]"];
 const reactively = ["--strategy", "reactive", "--bail", "--shrink", "none"];
 const lossCount = (): number => JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search.losses;
 
 describe("a server that stays down", () => {
   it("is a replica behind a lone proxy", { tags: "gate" }, async () => {
-    const { said, status } = await run(scenarioOf({ ...replicas, nodes: { p: 1, n: 3 } }, ...failover), "--runs", "1", ...reactively);
+    const { said, status } = await run(
+      scenarioOf({ ...replicas, nodes: { p: 1, n: 3 } }, ...failover),
+      "--runs",
+      "1",
+      ...reactively,
+    );
     expect(status, said).toBe(0);
     expect(lossCount()).toBe(1);
   });
 
   it("is no copy that its shard needs", { tags: "gate" }, async () => {
-    const pairs = { nodes: { p: 1, n: 4 }, shards: ["n1,n2", "n3,n4"] };
     const { said, status } = await run(scenarioOf(pairs, ...failover), "--runs", "1", ...reactively);
     expect(status, said).toBe(0);
     expect(said).toContain("not tested: a server that stays down");
@@ -84,24 +90,17 @@ describe("a server that stays down", () => {
   });
 
   it.runIf(hasPrograms("bash"))("is left by clients that are executables", { tags: "gate" }, async () => {
-    write(
-      "client.sh",
-      "#!/bin/bash",
-      'field() { [[ $line =~ \\"$1\\":\\"?([a-z0-9_]+) ]] && found=${BASH_REMATCH[1]}; }',
-      "while read -r line; do",
-      '  field dest; dest=$found; field msg_id; id=$found; field type; type=$found; found=; field value; words=(ok)',
-      '  [ $type = init ] || { words=(); exec 3<>/dev/tcp/$dest/7000 && echo $type $found >&3 && read -t 0.5 -a words <&3; exec 3>&-; }',
-      '  printf -v values "%s," "${words[@]:1}"',
-      '  body="\\"type\\":\\"${type}_ok\\",\\"value\\":[${values%,}]"',
-      '  [ "$words" = ok ] || body=\'"type":"error","code":13\'',
-      '  echo "{\\"src\\":\\"$dest\\",\\"dest\\":\\"c\\",\\"body\\":{$body,\\"in_reply_to\\":$id}}"',
-      "done",
-    );
-    const system = { ...replicas, fields: 'client: { executable: "./client.sh" },' };
+    const system = { ...replicas, fields: 'client: { executable: "./copies-client.sh" },' };
     const { said, status } = await run(scenarioOf(system, ...failover), "--runs", "1", ...reactively);
     expect(status, said).toBe(0);
     expect(lossCount()).toBe(1);
   });
+});
+
+it("takes no write to another shard for a failover, so that the first runs have a long outage", async () => {
+  const { said, status } = await run(scenarioOf(pairs, "supports: [persistence]", "faults: [tolerated]"), "--runs", "3");
+  expect(status, said).toBe(0);
+  expect(said).toContain("1 long-outage");
 });
 
 describe("syncs that stall", { tags: "gate" }, () => {

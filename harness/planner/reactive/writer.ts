@@ -51,21 +51,20 @@ export class Writer {
     return this.without(node, () => this.write(limitUs) && this.stage.nowUs - fromUs);
   }
 
-  /** Whether everything works while this server is cut off. One write says little, since it may be for another shard. */
-  servesWithout(node: NodeId, limitUs: number): boolean {
+  /** Like `timeWithout`, but until all requests succeed. One write says little, since it may be for another shard. */
+  timeUntilAllWithout(node: NodeId, limitUs: number): number | undefined {
     const { stage } = this;
-    const untilUs = stage.nowUs + limitUs;
-    const serves = this.without(node, () => {
-      for (let waitUs: number = pauseUs.min; stage.nowUs < untilUs; waitUs *= 2) {
-        const server = this.write(untilUs - stage.nowUs)?.server;
-        if (server === undefined) return false;
-        if (series.every((kind) => this.ask(server, kind) !== undefined)) return true;
-        stage.wait(Math.min(waitUs, untilUs - stage.nowUs));
+    const fromUs = stage.nowUs;
+    const leftUs = (): number => fromUs + limitUs - stage.nowUs;
+    return this.without(node, () => {
+      for (let waitUs: number = pauseUs.min; leftUs() > 0; waitUs = Math.min(2 * waitUs, pauseUs.max)) {
+        const server = this.write(leftUs())?.server;
+        const tookUs = stage.nowUs - fromUs;
+        if (server !== undefined && series.every((kind) => this.ask(server, kind) !== undefined)) return tookUs;
+        stage.wait(Math.min(waitUs, leftUs()));
       }
-      return false;
+      return undefined;
     });
-    this.write(maxWriteUs);
-    return serves;
   }
 
   /** The server that gets every read, whichever it is meant for. */
