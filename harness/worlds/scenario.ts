@@ -272,6 +272,8 @@ export interface ReactivePlan {
   readonly seed: number;
   /** How many outages it has. */
   readonly moveCount: number;
+  /** How many writes come before the first outage, so that logs have been compacted. */
+  readonly firstWrites: number;
   /** The name of a move that makes up most of the run. */
   readonly repeatedMove?: string | undefined;
   /** The servers that get outages, with the spares, and those that only pass requests on. */

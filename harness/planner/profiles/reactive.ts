@@ -12,9 +12,10 @@ const target = { workUs: 1_500_000, runs: 3 } as const;
 /** An ordinary move lasts this many failover times, and has so many operations. Twice as many are generated. */
 const perMove = { failovers: 1.3, operations: 6 } as const;
 const others = { kinds: 4, ofEachKind: 4 } as const;
+const maxFirstWrites = 300;
 const usualFailoverUs = 500_000;
 /** Every third run repeats one of these moves, in turn. */
-const repeatedMoves = ["interrupt", "interrupt", "reconfigure", "interrupt", "interrupt", "catch-up", "interrupt", "interrupt"];
+const repeatedMoves = ["reconfigure", "stall", "interrupt", "interrupt", "reconfigure", "catch-up", "interrupt", "interrupt"];
 
 export function reactive(draft: Draft): void {
   const { app, context, plan, chance } = draft;
@@ -27,13 +28,16 @@ export function reactive(draft: Draft): void {
   const moveUs = (perMove.failovers * failoverUs * costs.idleUs) / 1_000_000 + perMove.operations * costs.operationUs;
   const fitting = Math.floor(Math.max(target.workUs, target.runs * costs.runUs) / Math.max(1, moveUs));
   const moveCount = Math.max(moveCounts.min, Math.min(moveCounts.max, fitting));
-  const factor = Math.max(1, (3 * perMove.operations * moveCount) / Math.max(1, plan.operations.length));
+  // Users size their snapshots and segments by the workload.
+  const firstWrites = draft.turn % 2 === 0 ? Math.min(maxFirstWrites, Math.floor(plan.operations.length / 3)) : 0;
+  const factor = Math.max(1, (3 * perMove.operations * moveCount + 2 * firstWrites) / Math.max(1, plan.operations.length));
   const operations = multiplyOperations(context, plan, factor, chance).operations.map((one) => ({ ...one, atUs: 0 }));
   const proxies = replication?.proxies ?? [];
   const spares = scenario.servers.flatMap(({ id, role, spare }) => (spare === true && role === scenario.membership ? id : []));
   const reactive: ReactivePlan = {
     seed: draft.seed,
     moveCount,
+    firstWrites,
     repeatedMove: draft.turn % 3 === 2 ? repeatedMoveOf(draft) : undefined,
     servers: [...app.roles.flat().filter((node) => !proxies.includes(node)), ...spares],
     proxies,
@@ -59,7 +63,8 @@ export function reactive(draft: Draft): void {
   };
   // The faults that the scenario lists keep their time.
   draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };
-  draft.workUs = costs.bootUs + moveCount * (moveUs + costs.restartUs / 2 / reactive.restartCost);
+  draft.workUs =
+    costs.bootUs + firstWrites * costs.operationUs + moveCount * (moveUs + costs.restartUs / 2 / reactive.restartCost);
 }
 
 /** A few kinds in turn. Faults of disks, delays of threads and changes of members have their own profiles or moves. */
@@ -83,5 +88,6 @@ function otherFaultsOf(draft: Draft): ReactivePlan["others"] {
 
 function repeatedMoveOf({ turn, app }: Draft): string {
   const name = repeatedMoves[Math.floor(turn / 3) % repeatedMoves.length]!;
-  return name === "reconfigure" && !app.meets.membership ? "interrupt" : name;
+  const applies = name === "reconfigure" ? app.meets.membership : name !== "stall" || "slow-sync" in app.targets;
+  return applies ? name : "interrupt";
 }

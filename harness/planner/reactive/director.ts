@@ -16,7 +16,8 @@ const repeatedWeight = 40;
 export function directorOf(plan: ReactivePlan, facts: ClientFacts): Director {
   return (stage, operations) => {
     const scene = new Scene(stage, plan, new Requests(stage, facts, operations), new Chance("reactive", plan.seed));
-    scene.awaitService();
+    const server = scene.awaitService();
+    for (let left = plan.firstWrites; left > 0 && server !== undefined; left -= 2) scene.askAndWait(server, "write", 2);
     // The usual messages become known.
     scene.wait(scene.failoverUs / 2);
     disturbNetwork(scene);

@@ -21,6 +21,7 @@ export interface Move {
 type PickOutage = Parameters<Move["play"]>[1];
 
 const maxDepth = 5;
+const requestsInStall = 24;
 
 export const moves = {
   failover: {
@@ -76,7 +77,7 @@ export const moves = {
   },
   reconfigure: {
     description: "a membership change is requested just before or after an outage begins",
-    weight: 4,
+    weight: 10,
     applies: (scene) => scene.allows("remove-server"),
     play: reconfigure,
   },
@@ -226,7 +227,9 @@ function reconfigure(scene: Scene, pickOutage: PickOutage): void {
     if (adds) scene.begin("add-server", { nodes: [chance.pick(spares)] });
     else if (removable.length > 0) scene.begin("remove-server", { nodes: [chance.pick(removable)], min: plan.minMembers });
   };
-  const when = chance.pick(["before", "after", "served"]);
+  // The operator asks the server that seems to lead, as one that was just cut off still does.
+  scene.awaitService();
+  const when = chance.pick(["before", "after", "after", "served"]);
   if (when === "before") {
     change();
     scene.wait(chance.between(1, 2 * plan.roundTripUs));
@@ -236,7 +239,7 @@ function reconfigure(scene: Scene, pickOutage: PickOutage): void {
     scene.setOut([leader]);
     scene.untilEnd(scene.begin("remove-others", { nodes: [leader] }));
   } else {
-    beginOutage(scene, pickOutage);
+    beginOutage(scene, pickOutage, leader !== undefined && scene.members.includes(leader) ? leader : undefined);
     if (when === "after") change();
   }
   const server = scene.awaitService();
@@ -247,8 +250,9 @@ function reconfigure(scene: Scene, pickOutage: PickOutage): void {
 /** The syncs of a server stall for longer than a failover, and then resume. Its network works meanwhile. */
 function stall(scene: Scene): void {
   const { chance, plan } = scene;
+  scene.awaitService();
   const target = scene.chooseTarget();
-  const extraUs = Math.max(plan.minStallUs, Math.ceil(1.5 * scene.failoverUs) + scene.upTo(3));
+  const extraUs = Math.max(plan.minStallUs, Math.ceil(1.5 * scene.failoverUs)) + scene.upTo(6);
   if (!scene.allows("slow-sync", target) || extraUs > (plan.longestOutageUs ?? extraUs)) return;
   const untilUs = scene.stage.nowUs + extraUs;
   const end = scene.begin("slow-sync", { nodes: [target], extraUs });
@@ -256,9 +260,8 @@ function stall(scene: Scene): void {
   // Clients keep using all servers, since no other server may notice anything.
   while (scene.stage.nowUs < untilUs) {
     scene.ask(chance.pick(scene.members), chance.odds(50) ? "read" : "write");
-    scene.wait(extraUs / 8);
+    scene.wait(extraUs / requestsInStall);
   }
   end();
-  scene.interrupted = undefined;
   scene.ask(target, "read");
 }
