@@ -299,11 +299,8 @@ export interface ReactivePlan {
   readonly longestOutageUs?: number | undefined;
   /** The work of a restart, as a multiple of that of an outage. At least 1. */
   readonly restartCost: number;
-  /** Present if the run ends with servers gone. */
-  readonly losses?: Losses | undefined;
+  /** If the run ends with a server gone: the candidates. */
+  readonly losses?: readonly NodeId[] | undefined;
 }
-
-/** The servers that may stay away for good: the candidates of each group, and how many of them may go. */
-export type Losses = readonly { readonly nodes: readonly NodeId[]; readonly max: number }[];
 
 export type { Params };

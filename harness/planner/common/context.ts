@@ -12,7 +12,7 @@ import type { Observer } from "../../sim/index.ts";
 import type { Costs } from "../../sim/model/servers.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Policy } from "../../worlds/policy.ts";
-import type { Losses, Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Chance } from "./chance.ts";
 import type { DryRunCounts } from "./dry-run-counts.ts";
 
@@ -41,8 +41,8 @@ export interface Replication {
   readonly proxies: readonly NodeId[];
   /** Whether several servers take part in each write. */
   readonly isReplicated: boolean;
-  /** Empty without `supports: [failover]`. */
-  readonly losses: Losses;
+  /** The servers of which one may stay away for good. Empty without `supports: [failover]`. */
+  readonly losses: readonly NodeId[];
 }
 
 /** What the single dry run of Linux servers has shown. */
@@ -80,8 +80,8 @@ export interface PlanContext {
   hasThreads?(): boolean;
   /** Undefined unless the system has a single dry run. */
   measurements?(): Measurements | undefined;
-  /** Only for an app with `supports: [failover]`: the servers that may stay away, which replaces `survivesWithout`. */
-  readonly losses?: (() => Losses) | undefined;
+  /** Only for an app with `supports: [failover]`: the servers of which one may stay away. It replaces `survivesWithout`. */
+  readonly losses?: (() => readonly NodeId[]) | undefined;
   /** How long the system takes until it is ready, in µs. */
   startUpUs(): number;
   /** Whether a message may overtake an earlier one on the same link. */

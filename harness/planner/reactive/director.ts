@@ -22,11 +22,7 @@ export function directorOf(plan: ReactivePlan, facts: ClientFacts): Director {
     scene.wait(scene.failoverUs / 2);
     disturbNetwork(scene);
     playMoves(scene);
-    if (plan.losses !== undefined)
-      loseServer(
-        scene,
-        plan.losses.flatMap(({ nodes }) => nodes),
-      );
+    if (plan.losses !== undefined) loseServer(scene, plan.losses);
     return { failovers: scene.failovers };
   };
 }

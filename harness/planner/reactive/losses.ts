@@ -1,7 +1,6 @@
 /** Finds the servers that may stay away for good under `supports: [failover]`. A correct system needs a copy of each shard, and a server for its clients. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { Losses } from "../../worlds/scenario.ts";
 import { maxWriteUs, type Writer } from "./writer.ts";
 
 /** Of each group. Each trial may last as long as the slowest failover. */
@@ -17,7 +16,7 @@ export interface LossFacts {
   readonly limitUs: number;
 }
 
-export function findLosses(writer: Writer, { groups, roles, holders, entries, limitUs }: LossFacts): Losses {
+export function findLosses(writer: Writer, { groups, roles, holders, entries, limitUs }: LossFacts): NodeId[] {
   const reader = writer.onlyReader();
   const isOnlyEntry = (node: NodeId): boolean => (entries.includes(node) ? entries.length === 1 : node === reader);
   const isDispensable = (node: NodeId): boolean =>
@@ -29,9 +28,7 @@ export function findLosses(writer: Writer, { groups, roles, holders, entries, li
     const isOneRole = new Set(group.map((node) => roles.get(node))).size === 1;
     const candidates = group.filter((node) => !isOnlyEntry(node));
     // Replicas are taken at the scenario's word, so that a cluster which never fails over is found.
-    if (hasAllData && (isOneRole || isDispensable(group.at(-1)!)))
-      return { nodes: candidates.toSorted(), max: Math.floor((group.length - 1) / 2) };
-    const nodes = candidates.slice(0, maxTried).filter(isDispensable);
-    return nodes.length === 0 ? [] : { nodes, max: 1 };
+    if (hasAllData && (isOneRole || isDispensable(group.at(-1)!))) return candidates.toSorted();
+    return candidates.slice(0, maxTried).filter(isDispensable);
   });
 }

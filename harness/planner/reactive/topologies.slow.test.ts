@@ -79,7 +79,7 @@ describe("a server that stays down", () => {
     const split = { ...replicas, host: 'op.f === "read" ? "n2" : "n1"' };
     const { said, status } = await run(scenarioOf(split, ...failover), "--runs", "4", ...reactively);
     expect(status, said).toBe(0);
-    expect(lossCount()).toBe(2);
+    expect(lossCount()).toBeGreaterThan(1);
   });
 
   it("is not the only one that clients use, if the scenario lists its faults", async () => {

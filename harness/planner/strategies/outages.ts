@@ -5,7 +5,7 @@
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { isCrash, isOutage } from "../../faults/fault.ts";
-import type { Losses, Plan } from "../../worlds/scenario.ts";
+import type { Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
 import { groupFaults, withFaults } from "../common/groups.ts";
@@ -104,7 +104,7 @@ export function keepServersAway(context: PlanContext, plan: Plan, chance: Chance
     ...(findRepeatingItems(context, ({ isolatesNode }) => isolatesNode === true).length > 0 ? ["cut-off"] : []),
   ];
   if (spoiled || shrinks || ways.length === 0) return plan;
-  const losses = context.losses?.() ?? claimedLosses(context);
+  const losses = groupsToLose(context);
   if (losses.length === 0) return plan;
   const { nodes: servers, max } = chance.pick(losses);
   const nodes = chance.some(servers, chance.odds(50) ? max : chance.between(1, max));
@@ -117,7 +117,10 @@ export function keepServersAway(context: PlanContext, plan: Plan, chance: Chance
   ]);
 }
 
-function claimedLosses({ scenario, survivesWithout }: PlanContext): Losses {
+/** The candidates of each group, and how many of them may go. */
+function groupsToLose({ scenario, survivesWithout, losses }: PlanContext): { nodes: readonly string[]; max: number }[] {
+  const measured = losses?.();
+  if (measured !== undefined) return measured.length === 0 ? [] : [{ nodes: measured, max: 1 }];
   const members = scenario.servers.filter(({ spare }) => spare !== true);
   return Object.entries(survivesWithout).flatMap(([name, max]) =>
     max > 0 ? { nodes: members.flatMap(({ id, role }) => (role === name ? id : [])), max } : [],
