@@ -122,7 +122,7 @@ export class Plans {
       hasThreads: () => world.policy.hasGoroutines || this.singleDryRun().hasThreads,
       measurements: () => (this.hasSingleDryRun ? this.singleDryRun().measurements : undefined),
       losses:
-        world.runs === "app" && scenario.toleratesFailover === true
+        world.policy.hasConnections && scenario.toleratesFailover === true
           ? () => this.singleDryRun().measurements.replication?.losses ?? []
           : undefined,
       startUpUs: () => this.startUp().leadUs,
