@@ -126,7 +126,8 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     build: idle,
     weight: 2,
     needs: ["tolerated", "openLoad"],
-    description: "one to ten idle minutes in the middle of the workload, in which slow timers fire; less for servers that are busy when idle",
+    description:
+      "one to ten idle minutes in the middle of the workload, in which slow timers fire; less for servers that are busy when idle",
   },
   listed: {
     build: listed,

@@ -113,7 +113,8 @@ export class Requests implements StageListener {
     const { contacts, ignored } = this.traffic;
     const misled = idle.filter((client) => ignored.includes(contacts.get(client) ?? ""));
     const isOut = ignored.includes(server);
-    const spare = misled.length > 1 || (isOut && kind === "read") || (this.open.size === 0 && idle.length === 1) ? misled[0] : undefined;
+    const spare =
+      misled.length > 1 || (isOut && kind === "read") || (this.open.size === 0 && idle.length === 1) ? misled[0] : undefined;
     return isOut ? spare : (idle.find((client) => !misled.includes(client)) ?? spare);
   }
 
