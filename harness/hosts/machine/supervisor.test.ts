@@ -8,7 +8,10 @@ function firstReported(count: number, isAppStarting: boolean, how: Partial<Ended
   const reported: number[] = [];
   for (let i = 1; i <= count; i++) {
     const report = () => reported.push(i);
-    const host = { isFirstStart: i === 1, ctx: { id: "n1", legacy: {}, fact() {}, exitedWithError: report, breach: report } };
+    const host = {
+      isFirstStart: i === 1,
+      ctx: { id: "n1", isCalm: true, legacy: {}, fact() {}, exitedWithError: report, breach: report },
+    };
     supervise(
       { code: 1, hasListened: true, uptimeMs: 5, wasTerminating: false, ...how } as EndedProcess,
       host as unknown as ProcessHost,

@@ -7,7 +7,8 @@ import { register } from "../../check/models.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { stormy } from "../../sim/testing/stormy.ts";
-import { workloads } from "../../workloads/index.ts";
+import { leaseWithConsecutiveTokens } from "../../workloads/lease.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { reportedFailures, reportedRun } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
@@ -35,7 +36,7 @@ it("shows an order of operations some of which were still open when the contradi
     op(3, 4, 5, { granted: 3 }),
     op(4, 6, 7, { granted: 9 }),
   ];
-  const leases = workloads.find(({ name }) => name === "lease")!;
+  const leases = leaseWithConsecutiveTokens as Workload;
   const { judged } = runHistory(judgedBy(leases.model!, { ...run, history }), leases);
   expect(judged).toMatchObject({ verdict: "invalid", culprit: 3 });
   expect(judged!.order.map(({ operation, state }) => [operation, state])).toEqual([

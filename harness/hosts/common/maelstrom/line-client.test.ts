@@ -5,7 +5,14 @@ import { LineClient } from "./line-client.ts";
 
 function begin() {
   const [reply, onReady] = [vi.fn(), vi.fn()];
-  const ctx = { id: "c1", nodes: () => ["n1"], reply, setTimer() {}, cancelTimer() {} } as unknown as ClientContext;
+  const ctx = {
+    id: "c1",
+    nodes: () => ["n1"],
+    reply,
+    setTimer() {},
+    cancelTimer() {},
+    isGone: () => false,
+  } as unknown as ClientContext;
   const client = new LineClient(ctx, {
     policy: { target: "home", tryMs: 100, timeoutMs: 100, retry: false } as never,
     clients: { workload: "register", names: ["c1"], asked: new Map(), committed: new Map() },
