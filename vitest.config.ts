@@ -66,8 +66,9 @@ export default defineConfig({
   test: {
     projects: groups.map(selectPart).map((test) => ({ extends: true, test, plugins: test.isolate ? [] : plugins })),
     tags: [{ name: "gate", description: "A slow test that `.ci/run` runs too. The others run only in `.ci/run --full`." }],
-    // Most of a small file's time would go into loading everything anew; nothing here keeps state in modules.
+    // Most of a small file's time would go into loading everything anew; the setup file resets what modules keep.
     isolate: false,
+    setupFiles: ["./harness/dev/testing/before-each-file.ts"],
     // Transformed sources are kept between runs: a single test file starts in half the time.
     experimental: { fsModuleCache: true },
     sequence: { sequencer: LongestFirst },

@@ -42,6 +42,11 @@ export function markFilesLoaded(): void {
   threadData.set(loadedKey, Date.now() + 1);
 }
 
+/** Stops watching, until the next app is loaded. */
+export function forgetLoadedFiles(): void {
+  threadData.set(loadedKey, undefined);
+}
+
 /** The time of `markFilesLoaded`. What was read for an earlier one is out of date. */
 export function filesLoadedMs(): number | undefined {
   const loadedMs = threadData.get(loadedKey) as number | undefined;
