@@ -58,7 +58,7 @@ const reactively = ["--strategy", "reactive", "--bail", "--shrink", "none"];
 const lossCount = (): number => JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search.losses;
 
 describe("a server that stays down", () => {
-  it("is a replica behind a lone proxy", { tags: "gate" }, async () => {
+  it("is a replica behind a lone proxy", async () => {
     const { said, status } = await run(
       scenarioOf({ ...replicas, nodes: { p: 1, n: 3 } }, ...failover),
       "--runs",
@@ -89,7 +89,7 @@ describe("a server that stays down", () => {
     expect(lossCount()).toBeGreaterThan(2);
   });
 
-  it.runIf(hasPrograms("bash"))("is left by clients that are executables", { tags: "gate" }, async () => {
+  it.runIf(hasPrograms("bash"))("is left by clients that are executables", async () => {
     const system = { ...replicas, fields: 'client: { executable: "./copies-client.sh" },' };
     const { said, status } = await run(scenarioOf(system, ...failover), "--runs", "1", ...reactively);
     expect(status, said).toBe(0);
@@ -103,7 +103,7 @@ it("takes no write to another shard for a failover, so that the first runs have 
   expect(said).toContain("1 long-outage");
 });
 
-describe("syncs that stall", { tags: "gate" }, () => {
+describe("syncs that stall", () => {
   const stall = "faults: [{ slow-sync: n2, extra: 1200ms, at: 0s, for: 1500ms }]";
 
   it("excuse a server that stops on purpose", async () => {

@@ -1,7 +1,5 @@
 /** The comparison of a system after the heal with its description without faults. testing/member.c has the traits of the servers. */
 
-// @module-tag gate
-
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
