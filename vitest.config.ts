@@ -66,7 +66,7 @@ export default defineConfig({
   test: {
     projects: groups.map(selectPart).map((test) => ({ extends: true, test, plugins: test.isolate ? [] : plugins })),
     tags: [{ name: "gate", description: "A slow test that `.ci/run` runs too. The others run only in `.ci/run --full`." }],
-    // Most of a small file's time would go into loading everything anew; the setup file resets what modules keep.
+    // Loading every module again would take most of a small file's time; the setup file resets what modules keep.
     isolate: false,
     setupFiles: ["./harness/dev/testing/before-each-file.ts"],
     // Transformed sources are kept between runs: a single test file starts in half the time.

@@ -48,12 +48,12 @@ function mayGiveUp(operation: Placed, grant: Placed): boolean {
  */
 export function checkLeases(history: History, { clockErrors = [], clientCrashes = [] }: LeaseExcuses = {}): ConsistencyResult {
   const operations = placed(history);
-  const answered = operations.filter(({ outcome }) => outcome === "ok");
-  const byReturn = answered.toSorted((a, b) => a.returned - b.returned);
-  const byToken = grouped(answered, (one) => responseOf(one).token);
+  const succeeded = operations.filter(({ outcome }) => outcome === "ok");
+  const byReturn = succeeded.toSorted((a, b) => a.returned - b.returned);
+  const byToken = grouped(succeeded, (one) => responseOf(one).token);
   const found = new Anomalies();
   let first = 0;
-  for (const grant of answered) {
+  for (const grant of succeeded) {
     const { granted } = responseOf(grant);
     if (granted === undefined) continue;
     while (byReturn[first]!.returned < grant.invoked) first++;

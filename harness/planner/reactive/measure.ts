@@ -35,8 +35,11 @@ export function measureReplication(
   const requests = new Requests(stage, facts, operations);
   const { entries } = requests.traffic;
   const writer = new Writer(stage, requests, options.asked, [...options.roles.keys(), ...facts.clients]);
-  const writes = Array.from({ length: sampledWrites }, () => writer.hasFailed || writer.sample()).filter((one) => one !== true);
-  if (writer.hasFailed) return undefined;
+  const writes: ReturnType<Writer["sample"]>[] = [];
+  while (writes.length < sampledWrites) {
+    writes.push(writer.sample());
+    if (writer.hasFailed) return undefined;
+  }
   const { groups, writers, roles, longestOutageUs = maxFailoverUs } = options;
   const limitUs = Math.min(maxFailoverUs, longestOutageUs);
   const isAlone = (node: NodeId): boolean => groups.some((group) => group.length === 1 && group[0] === node);

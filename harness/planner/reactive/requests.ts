@@ -26,7 +26,7 @@ export interface Request {
 
 export class Requests implements StageListener {
   readonly traffic: Traffic;
-  /** Whoever orders a write sends the most for it, even if another server has forwarded it. */
+  /** The server that has sent the most messages during the last write, even if another server forwarded that write. */
   leader: NodeId | undefined;
   /** How many writes have succeeded at another server than the leader. */
   forwards = 0;
