@@ -69,7 +69,14 @@ export async function bundleProgram(): Promise<readonly string[]> {
     { in: "harness/hosts/wasi/guest/main.ts", out: "wasi-guest" },
     { in: "harness/hosts/wasi/guest/stack-reader.ts", out: "wasi-stack-reader" },
   );
-  await build({ ...common, entryPoints, external, outdir: "dist/bundle", outExtension: { ".js": ".cjs" } });
+  await build({
+    ...common,
+    entryPoints,
+    external,
+    outdir: "dist/bundle",
+    outExtension: { ".js": ".cjs" },
+    plugins: [englishOnly],
+  });
   return Object.keys(metafile.inputs);
 }
 
