@@ -4,6 +4,7 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, normalize } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { edition } from "../../../campaign/journal/journal.ts";
 import { readPage } from "../../testing/transcripts.ts";
 import { aliases, bugsOfAlias } from "./aliases.ts";
 import { type Bug, readBugs, selectBugs } from "./bugs.ts";
@@ -114,6 +115,16 @@ describe("results", () => {
   it("are what the manual shows", () => {
     const page = readPage("docs/internals/corpus.md");
     expect(withTables(page, bugs, readResults(join(corpusFolder, "results.jsonl")))).toBe(page);
-    expect(withTables(page, bugs, [resultOf("torn-commit", "new", 8)])).toContain("| run 1, 5 s | 8 of 100, 60 s | not run |");
+  });
+
+  it("are shown for the latest label only, with a warning unless that is this edition", () => {
+    const page = "<!-- results: begin -->\n<!-- results: end -->";
+    const old = [resultOf("torn-commit", "edition 1", 0), resultOf("raft-late-sync", "edition 1", 1)];
+    expect(withTables(page, bugs, old)).toMatch(
+      /edition 1, and not of this version's search.*\n.*0 of 1 bugs .* \*\*1 of 1\*\* that/,
+    );
+    const current = withTables(page, bugs, [...old, resultOf("torn-commit", `edition ${edition}`, 8)]);
+    expect(current).toContain("| `torn-commit` | run 1, 5 s | 8 of 100, 60 s |");
+    expect(current).not.toMatch(/raft-late-sync|not of this version/);
   });
 });

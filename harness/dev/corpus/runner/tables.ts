@@ -1,5 +1,6 @@
 /** The corpus and its results as tables in Markdown. */
 
+import { edition } from "../../../campaign/journal/journal.ts";
 import { countOf } from "../../../text/count.ts";
 import type { Bug } from "./bugs.ts";
 import type { Result } from "./results.ts";
@@ -46,8 +47,8 @@ function latest(results: readonly Result[], bug: Bug, label: string, release = "
   return results.findLast((one) => one.bug === bug.name && one.label === label && one.release === release);
 }
 
-/** A row for each bug that has a result with this label. `isBrief` leaves out the rate and the effective faults. */
-export function searchTable(bugs: readonly Bug[], results: readonly Result[], label: string, isBrief = false): string {
+/** A row for each bug that has a result with this label. */
+export function searchTable(bugs: readonly Bug[], results: readonly Result[], label: string): string {
   const rows: string[][] = [];
   for (const bug of bugs) {
     const faulty = latest(results, bug, label);
@@ -57,8 +58,7 @@ export function searchTable(bugs: readonly Bug[], results: readonly Result[], la
     rows.push([nameOf(bug), ...(cells ?? ["not run", "", "", ""]), corrected ? describeCounts(corrected) : "not run"]);
   }
   const heads = ["bug", "first found", "failing runs", "per minute", "effective faults", "corrected release"];
-  const shown = (cells: string[]): string[] => (isBrief ? cells.toSpliced(heads.indexOf("per minute"), 2) : cells);
-  return table(shown(heads), rows.map(shown));
+  return table(heads, rows);
 }
 
 /** The ratio of failing runs per CPU minute. It is 1 if neither search found the bug; otherwise a count of zero stands as a half. */
@@ -137,13 +137,44 @@ export function comparisonTable(bugs: readonly Bug[], results: readonly Result[]
   ].join("\n");
 }
 
-/** Fills the page between its markers. The first label of the results is compared with the last one on the quick tier. */
+function describeFound(results: readonly Result[]): string {
+  const found = results.filter((result) => result.found.length > 0);
+  return `${found.length} of ${results.length}`;
+}
+
+function describeCorrected(results: readonly Result[]): string {
+  if (results.length === 0) return "No corrected release was run.";
+  const runs = results.reduce((sum, result) => sum + result.runs, 0);
+  const violations = results.reduce((sum, { found, others }) => sum + found.length + others.length, 0);
+  return `The corrected releases of ${countOf(results.length, "bug")} had ${countOf(violations, "violation")} in ${countOf(runs, "run")}.`;
+}
+
+function describeEdition(label: string): string {
+  if (label === `edition ${edition}`) return `These results are of ${label}, which is this version's search.`;
+  return `**These results are of ${label}, and not of this version's search,** which is edition ${edition}.`;
+}
+
+/** The totals, and a row for each bug, of the results with this label. */
+function describeResults(bugs: readonly Bug[], results: readonly Result[], label: string): string {
+  const resultsOf = (some: readonly Bug[], release?: string): Result[] =>
+    some.flatMap((bug) => latest(results, bug, label, release) ?? []);
+  const tuning = resultsOf(bugs.filter((bug) => !bug.setAside));
+  const setAside = resultsOf(bugs.filter((bug) => bug.setAside));
+  const rows = bugs.flatMap((bug) =>
+    resultsOf([bug]).map((result) => [nameOf(bug), describeFirst(result), describeCounts(result)]),
+  );
+  return [
+    describeEdition(label),
+    `The search found ${describeFound(tuning)} bugs that were used for tuning, and **${describeFound(setAside)}** that were set aside.`,
+    describeCorrected(resultsOf(bugs, "corrected")),
+    "",
+    table(["bug", "first found", "failing runs"], rows),
+  ].join("\n");
+}
+
+/** Fills the page between its markers, with the results that have the latest label. */
 export function withTables(page: string, bugs: readonly Bug[], results: readonly Result[]): string {
-  const labels = [...new Set(results.map(({ label }) => label))];
-  const quick = bugs.filter(({ tier }) => tier === "quick");
-  const parts: string[] = [];
-  if (labels.length > 1) parts.push(comparisonTable(quick, results, [labels[0]!, labels.at(-1)!]));
-  if (labels.length > 0) parts.push(`With ${labels.at(-1)}:`, searchTable(bugs, results, labels.at(-1)!, true));
-  const text = parts.join("\n\n") || "No results are recorded.";
+  const label = results.at(-1)?.label;
+  const text = label === undefined ? "No results are recorded." : describeResults(bugs, results, label);
   return page.replace(/(?<=<!-- results: begin -->\n).*(?=<!-- results: end -->)/s, () => `${text}\n`);
 }
