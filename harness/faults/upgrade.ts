@@ -15,7 +15,8 @@ import { grace } from "./terminate.ts";
 const usual = { down: "10ms..200ms", pace: "50ms..500ms" };
 const minUs = 1_000;
 
-interface Options {
+/** The options of an upgrade, as a scenario writes them. */
+export interface Options {
   readonly down?: string | undefined;
   readonly pace?: string | undefined;
   readonly grace?: string | undefined;

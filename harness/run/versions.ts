@@ -4,8 +4,9 @@ import type { Finding } from "../check/checkers/checker.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns, Script, UpgradeReruns } from "../check/checkers/reruns.ts";
 import { defaultExercisedPpm } from "../check/coverage.ts";
+import type { Options as UpgradeOptions } from "../faults/upgrade.ts";
 import type { Version } from "../sim/model/rollout.ts";
-import type { Plan } from "../worlds/scenario.ts";
+import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { Prepared } from "./prepared.ts";
 
 /** The same scenario, in which an upgrade restarts the nodes without changing them. */
@@ -44,6 +45,15 @@ export function precedesMigration({ scenario: { old } }: Prepared, { versionChan
 /** A plan has requests for at most this many steps of its rollouts, and for the state after the last. */
 const maxSteps = 10;
 
+/** How often a fault takes the servers through a change of version. One that recurs counts as an upgrade and a rollback. */
+function countRollouts({ item, when }: Scenario["faults"][number]): number {
+  const { rollback, again } = (item ?? {}) as UpgradeOptions;
+  let rollouts = 1;
+  if (rollback || "every" in when) rollouts++;
+  if (again) rollouts++;
+  return rollouts;
+}
+
 /** `plan`: that of the run which is judged. `record` and `rerunsOf` make the runs. */
 export function upgradeReruns(
   prepared: Prepared,
@@ -54,9 +64,7 @@ export function upgradeReruns(
   const { scenario, faults } = prepared;
   const { servers, policy, old, require } = scenario;
   const changesVersion = ({ fault }: { readonly fault: string }): boolean => faults.get(fault)?.traits?.changesVersion === true;
-  const passes = scenario.faults
-    .filter(changesVersion)
-    .reduce((sum, { item, when }) => sum + (Object(item).rollback || "every" in when ? 2 : 1) + (Object(item).again ? 1 : 0), 0);
+  const passes = scenario.faults.filter(changesVersion).reduce((sum, fault) => sum + countRollouts(fault), 0);
   return {
     isAlone: old!.only !== undefined,
     steps: Math.min(maxSteps, old!.migrated.length + passes * (servers.length - old!.services.length)),

@@ -25,9 +25,10 @@ const CORE_STEPS = 2_000_000;
 const PROVABLE = 8;
 /** A witness up to this size is searched for a smaller core. */
 const SEARCHABLE = 400;
-/** What a search may take that finds out where a history goes wrong; and one that only helps to explain. */
-const THOROUGH = { steps: 2_000_000, configurations: 200_000 };
-const HELP = { steps: 20_000, configurations: 10_000 };
+/** The budget for locating the violation. */
+const LOCATING_BUDGET = { steps: 2_000_000, configurations: 200_000 };
+/** The budget for a search that only improves the explanation. */
+const EXPLAINING_BUDGET = { steps: 20_000, configurations: 10_000 };
 /** Up to this length, a search locates the contradiction if the closed form cannot. */
 const SHORT = 200;
 
@@ -132,8 +133,8 @@ function locateContradiction<O extends Operation>(
   model: Model,
   rest: readonly (readonly number[])[],
 ): Location<O> {
-  const known = found ?? findContradictionIn(rest, createSearch(part, model, THOROUGH)(columns));
-  const site = locate(form, columns, known, createSearch(part, model, HELP), found === undefined);
+  const known = found ?? findContradictionIn(rest, createSearch(part, model, LOCATING_BUDGET)(columns));
+  const site = locate(form, columns, known, createSearch(part, model, EXPLAINING_BUDGET), found === undefined);
   const { finding, culprit: at, order } = site;
   const culprit = part[at]!;
   if (order === undefined && part.length <= SHORT) {
@@ -188,8 +189,8 @@ function createSearch(part: readonly Operation[], model: Model, limits: Limits):
 function searchUpToCulprit<O extends Operation>(part: readonly O[], culprit: O, model: Model): Location<O> | undefined {
   const until = part.filter(({ invoked }) => invoked < culprit.returned);
   const frontier = new Frontier();
-  if (frontier.judge(until, model, HELP) !== "invalid") return undefined;
-  const firstInvalid = findFirstInvalidReturn(frontier, until, model, HELP);
+  if (frontier.judge(until, model, EXPLAINING_BUDGET) !== "invalid") return undefined;
+  const firstInvalid = findFirstInvalidReturn(frontier, until, model, EXPLAINING_BUDGET);
   if (firstInvalid.order === undefined) return undefined;
   return { ...firstInvalid, says: describeContradiction(until, firstInvalid, model), among: until, final: false };
 }

@@ -37,7 +37,8 @@ export function stateChanges(
   for (const { n, node, first, changed, gone = [] } of states) {
     const before = nodes.get(node);
     const now: typeof before = new Map(first ? [] : before);
-    const all = first && before !== undefined ? [...before.keys()].filter((field) => !Object.hasOwn(changed, field)) : gone;
+    const isRestart = first && before !== undefined;
+    const removedFields = isRestart ? [...before.keys()].filter((field) => !Object.hasOwn(changed, field)) : gone;
     const found: StateChange[] = [];
     const note = (field: string, after: unknown): void => {
       const was = before?.get(field);
@@ -48,12 +49,12 @@ export function stateChanges(
       note(field, value);
       now.set(field, { value, setAt: n });
     }
-    for (const field of all) {
+    for (const field of removedFields) {
       note(field, undefined);
       now.set(field, { value: undefined, setAt: n });
     }
     nodes.set(node, now);
-    if (first && before !== undefined) {
+    if (isRestart) {
       const survivors = kept(node);
       const only = found.filter(
         ({ field, before: was }) => Object.hasOwn(survivors, field) && formatData(survivors[field]) === formatData(was),

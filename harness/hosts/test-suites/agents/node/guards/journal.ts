@@ -15,8 +15,10 @@ const { copyFileSync, lstatSync, readdirSync, readlinkSync } = fs;
 const realpath = fs.realpathSync.native;
 
 const unrecorded = new RegExp(settings.seal?.unrecorded ?? "");
-/** The paths that have been saved, each with whether only its length was. Attempts have their own, since each is undone by itself. */
-const saved = { byAttempt: new Map<string, boolean>(), otherwise: new Map<string, boolean>() };
+/** How much of a path has been saved. Its length is enough for a file that is only appended to. */
+type Extent = "length" | "content";
+/** The paths that have been saved. Attempts have their own, since each is undone by itself. */
+const saved = { byAttempt: new Map<string, Extent>(), otherwise: new Map<string, Extent>() };
 let copies = 0;
 
 export const forgetAttemptPaths = (): void => saved.byAttempt.clear();
@@ -52,8 +54,10 @@ const statOf = (path: string): fs.BigIntStats | undefined =>
 function save(path: string, onlyLength = false): void {
   const isOfAttempt = currentRequest()?.isAttempt === true;
   const known = isOfAttempt ? saved.byAttempt : saved.otherwise;
-  if (known.get(path) === false || known.get(path) === onlyLength || unrecorded.test(path)) return;
-  const [stat, common] = [statOf(path), { path, isOfAttempt }];
+  const isSaved = onlyLength ? known.has(path) : known.get(path) === "content";
+  if (isSaved || unrecorded.test(path)) return;
+  const stat = statOf(path);
+  const common = { path, isOfAttempt };
   if (stat === undefined) {
     if (statOf(dirname(path)) === undefined) save(dirname(path));
     addToJournal({ ...common, kind: "absent" });
@@ -69,7 +73,7 @@ function save(path: string, onlyLength = false): void {
       addToJournal({ ...common, kind: "file", copy, mode, mtimeMs, inode: String(stat.ino) });
     }
   }
-  known.set(path, onlyLength && stat?.isFile() === true);
+  known.set(path, onlyLength && stat?.isFile() ? "length" : "content");
 }
 
 /**
@@ -107,7 +111,7 @@ export function saveAsAbsent(path: string): void {
 
 /** Before a change through a descriptor, which may be one that was opened for appending. */
 export function saveAppendedFiles(): void {
-  for (const [path, onlyLength] of [...saved.otherwise, ...saved.byAttempt]) if (onlyLength) save(path);
+  for (const [path, extent] of [...saved.otherwise, ...saved.byAttempt]) if (extent === "length") save(path);
 }
 
 /**
