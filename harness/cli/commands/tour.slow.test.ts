@@ -10,8 +10,8 @@ const root = join(import.meta.dirname, "../../..");
 
 /** What each stop must print. Seeds, times and node names are left open, as they change with the edition. */
 const findings: readonly (readonly RegExp[])[] = [
+  [/failover linearizable violated/, /write \d+ -> ok .* db1 is killed.* db2 promoted .* read -> /],
   [/redis\.every-second linearizable violated/, /redis loses power.*\.aof/],
-  [/counter\.synced 20 runs/, /counter\.not-synced linearizable violated/],
   [/charged-twice linearizable violated/, /insert into charges .* COMMIT .* insert into charges/],
   [/oversold as-if-serial violated/, /check then insert: both requests POST \/events\/1\/tickets got 201/],
   [/raft-partitioned-leader\.right 40 runs/, /1 of 1 fault had an effect/],

@@ -36,17 +36,17 @@ export interface Stop {
 /** Each shows another use of the product, and takes a few seconds. */
 export const stops: readonly Stop[] = [
   {
+    title: "A failover loses a write",
+    says: "Two Node.js servers run unchanged on a simulated network, disk and clock. The primary acknowledges a write before its standby has it. seedquake kills the primary, notices that the write is gone, and removes everything from the run that the failure does not need.",
+    args: ["run", "scenarios/apps/failover", "--futures", "1"],
+    status: exit.asExpected,
+  },
+  {
     title: "A real server runs unchanged in the simulator",
     says: "This is the redis-server on your PATH, with a simulated disk, network and clock. It syncs its file once a second, so a power cut loses writes that it has acknowledged, as its documentation says.",
     args: ["run", "scenarios/live/redis", "--case", "every-second", "--futures", "1"],
     status: exit.asExpected,
     executable: "redis-server",
-  },
-  {
-    title: "A Node.js server fails, and its fix passes",
-    says: "A counter that does not sync its file loses additions in a power cut. The fixed version of the program passes.",
-    args: ["run", "scenarios/apps/counter"],
-    status: exit.asExpected,
   },
   {
     title: "An app is tested together with a real PostgreSQL",
@@ -119,7 +119,7 @@ async function tour(folder: string): Promise<number> {
   // They belong to the output above; only a tour that fails needs an explanation.
   if (status === exit.asExpected) takeProblems();
   out(`\n${await describeFullSuite(`${home}scenarios`)}`);
-  out("To test your own server, run `npx seedquake init --app <executable>`, and see docs/guides/server.md.");
+  out("To test your own servers, run `npx seedquake init --app compose.yaml` or `--app <executable>`, and see README.md.");
   return status;
 }
 

@@ -4,7 +4,7 @@ import { defineApp, NotDone } from "seedquake/app";
 
 export default defineApp({
   roles: { db: { entry: "./server.ts", nodes: 2, env: ({ id }) => ({ NAME: id }) } },
-  facts: { leader: /^promoted to primary$/ },
+  facts: { promoted: /^promoted to primary$/ },
   async operate(op, { servers, signal }) {
     for (const server of servers.toReversed()) {
       const response = await fetch(`http://${server}:3000/${op.f}?${op["value"] ?? null}`, { signal });
