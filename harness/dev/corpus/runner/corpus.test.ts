@@ -117,14 +117,15 @@ describe("results", () => {
     expect(withTables(page, bugs, readResults(join(corpusFolder, "results.jsonl")))).toBe(page);
   });
 
-  it("are shown for the latest label only, with a warning unless that is this edition", () => {
+  it("show the latest search for each bug, and count those of an earlier edition", () => {
     const page = "<!-- results: begin -->\n<!-- results: end -->";
-    const old = [resultOf("torn-commit", "edition 1", 0), resultOf("raft-late-sync", "edition 1", 1)];
-    expect(withTables(page, bugs, old)).toMatch(
-      /edition 1, and not of this version's search.*\n.*0 of 1 bugs .* \*\*1 of 1\*\* that/,
-    );
-    const current = withTables(page, bugs, [...old, resultOf("torn-commit", `edition ${edition}`, 8)]);
-    expect(current).toContain("| `torn-commit` | run 1, 5 s | 8 of 100, 60 s |");
-    expect(current).not.toMatch(/raft-late-sync|not of this version/);
+    const old = [resultOf("torn-commit", "edition 1", 0), resultOf("raft-late-sync", "edition 1", 0)];
+    const text = withTables(page, bugs, [...old, resultOf("torn-commit", `edition ${edition}`, 8)]);
+    expect(text).toContain("found 1 of 1 bugs that were used for tuning, and **0 of 1** that were set aside");
+    expect(text).toContain("The other 1 used an earlier search");
+    expect(text.match(/^\| `.*/gm)).toEqual([
+      "| `raft-late-sync` (set aside) | **missed** | 0 of 100, 60 s | 1 |",
+      `| \`torn-commit\` | run 1, 5 s | 8 of 100, 60 s | ${edition} |`,
+    ]);
   });
 });

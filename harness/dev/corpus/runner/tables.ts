@@ -2,7 +2,7 @@
 
 import { edition } from "../../../campaign/journal/journal.ts";
 import { countOf } from "../../../text/count.ts";
-import type { Bug } from "./bugs.ts";
+import type { Bug, Release } from "./bugs.ts";
 import type { Result } from "./results.ts";
 
 function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -146,35 +146,33 @@ function describeCorrected(results: readonly Result[]): string {
   if (results.length === 0) return "No corrected release was run.";
   const runs = results.reduce((sum, result) => sum + result.runs, 0);
   const violations = results.reduce((sum, { found, others }) => sum + found.length + others.length, 0);
-  return `The corrected releases of ${countOf(results.length, "bug")} had ${countOf(violations, "violation")} in ${countOf(runs, "run")}.`;
+  const labels = [...new Set(results.map(({ label }) => label))].join(" and ");
+  return `With ${labels}, the corrected releases of ${countOf(results.length, "bug")} had ${countOf(violations, "violation")} in ${countOf(runs, "run")}.`;
 }
 
-function describeEdition(label: string): string {
-  if (label === `edition ${edition}`) return `These results are of ${label}, which is this version's search.`;
-  return `**These results are of ${label}, and not of this version's search,** which is edition ${edition}.`;
+/** How many of the results are of this version's search. Their label says so. */
+function describeEditions(results: readonly Result[]): string {
+  const current = results.filter(({ label }) => label === `edition ${edition}`);
+  const text = `Of these searches, ${current.length} used this version's [edition](../reference/glossary.md), which is ${edition}.`;
+  const earlier = results.length - current.length;
+  return earlier === 0 ? text : `${text} **The other ${earlier} used an earlier search.**`;
 }
 
-/** The totals, and a row for each bug, of the results with this label. */
-function describeResults(bugs: readonly Bug[], results: readonly Result[], label: string): string {
-  const resultsOf = (some: readonly Bug[], release?: string): Result[] =>
-    some.flatMap((bug) => latest(results, bug, label, release) ?? []);
-  const tuning = resultsOf(bugs.filter((bug) => !bug.setAside));
-  const setAside = resultsOf(bugs.filter((bug) => bug.setAside));
-  const rows = bugs.flatMap((bug) =>
-    resultsOf([bug]).map((result) => [nameOf(bug), describeFirst(result), describeCounts(result)]),
-  );
-  return [
-    describeEdition(label),
-    `The search found ${describeFound(tuning)} bugs that were used for tuning, and **${describeFound(setAside)}** that were set aside.`,
-    describeCorrected(resultsOf(bugs, "corrected")),
-    "",
-    table(["bug", "first found", "failing runs"], rows),
-  ].join("\n");
-}
-
-/** Fills the page between its markers, with the results that have the latest label. */
+/** Fills the page between its markers with the totals, and the latest search for each bug. */
 export function withTables(page: string, bugs: readonly Bug[], results: readonly Result[]): string {
-  const label = results.at(-1)?.label;
-  const text = label === undefined ? "No results are recorded." : describeResults(bugs, results, label);
-  return page.replace(/(?<=<!-- results: begin -->\n).*(?=<!-- results: end -->)/s, () => `${text}\n`);
+  const latestOf = (some: readonly Bug[], release: Release = "faulty"): Result[] =>
+    some.flatMap(({ name }) => results.findLast((one) => one.bug === name && one.release === release) ?? []);
+  const tuning = latestOf(bugs.filter((bug) => !bug.setAside));
+  const setAside = latestOf(bugs.filter((bug) => bug.setAside));
+  const rows = bugs.flatMap((bug) =>
+    latestOf([bug]).map((one) => [nameOf(bug), describeFirst(one), describeCounts(one), one.label.replace("edition ", "")]),
+  );
+  const lines = [
+    `The latest searches found ${describeFound(tuning)} bugs that were used for tuning, and **${describeFound(setAside)}** that were set aside.`,
+    describeEditions(latestOf(bugs)),
+    describeCorrected(latestOf(bugs, "corrected")),
+    "",
+    table(["bug", "first found", "failing runs", "edition"], rows),
+  ];
+  return page.replace(/(?<=<!-- results: begin -->\n).*(?=<!-- results: end -->)/s, () => `${lines.join("\n")}\n`);
 }

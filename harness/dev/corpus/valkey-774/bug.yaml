@@ -1,3 +1,4 @@
+# `--strategy forming` finds it.
 title: a restart soon after the set-up finds nodes.conf corrupt
 system: redis-replicas
 origin: released
