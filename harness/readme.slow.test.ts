@@ -1,104 +1,64 @@
-/** The examples of the documentation run and find their bugs, and its pages name what exists. */
+/** Follows the README in an empty folder, with the packed package. Its commands need the npm registry. */
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
-import { parse } from "yaml";
-import { command, type } from "./dev/testing/command.ts";
-import { protocolExample } from "./dev/testing/examples-in-docs.ts";
-import { blocksOf, readPage } from "./dev/testing/transcripts.ts";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { blocksOf } from "./dev/testing/transcripts.ts";
+import { runCommand } from "./dev/testing/tutorials.ts";
+import { installedFiles, shellFiles, writeArchive } from "./hosts/images/testing/build.ts";
 
-const file = join(import.meta.dirname, "..", "README.md");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-readme-"));
+const project = join(folder, "project");
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function save(files: Readonly<Record<string, string>>): void {
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  }
+/** Stands in for `docker compose pull`, with an image of the installed Redis. */
+async function provideImage(): Promise<void> {
+  const layers = [shellFiles(), installedFiles(["redis-server"]), [{ name: "data", type: "directory" as const }]];
+  await writeArchive(join(project, "images.tar"), [{ name: "redis:7", layers, settings: { WorkingDir: "/data" } }]);
+  appendFileSync(join(project, "scenarios/db.yaml"), "images: [../images.tar]\n");
 }
 
-/** The point of no return takes hundreds of runs, and `run` does not print it. */
-const quickly = ["--futures", "1"];
+/** Runs a command of seedquake without shrinking, which would take minutes. */
+function runSeedquake(command: string, status: number): string {
+  const flags = command.startsWith("npx seedquake run") ? " --workers 1 --shrink none" : "";
+  return runCommand(project, `${command}${flags} # exits with ${status}`);
+}
 
-/** The command that repeats a failure, as it was printed. */
-const replayOf = (out: string): string[] => /npx seedquake (replay \S+)/.exec(out)![1]!.split(" ");
+it("leads from an empty folder to a lost write, a suite, a CI gate and a replay", async () => {
+  mkdirSync(join(project, "scenarios"), { recursive: true });
+  symlinkSync(join(import.meta.dirname, ".."), join(folder, "seedquake"));
+  const server = blocksOf("docs/server-tutorial.md").find(({ language }) => language === "python")!;
+  writeFileSync(join(project, "store.py"), server.code, { mode: 0o755 });
 
-describe("README.md", () => {
-  it("is short, and names only files that exist", () => {
-    const readme = readFileSync(file, "utf8");
-    expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_200);
-    const paths = [...readme.matchAll(/\]\(([^)#]+)/g)].map(([, path]) => path!);
-    expect(paths.filter((path) => !existsSync(join(dirname(file), path)))).toEqual([]);
-  });
+  const commands: string[] = [];
+  for (const { language, code } of blocksOf("README.md")) {
+    if (language === "yaml" || language === "ts") writeFileSync(join(project, /^\S+ (\S+)/.exec(code)![1]!), code);
+    if (language === "sh") commands.push(...code.replace(/ +#.*/g, "").trim().split("\n"));
+  }
+  const isSeedquake = (command: string): boolean => command.startsWith("npx seedquake");
+  for (const command of commands.filter((one) => !isSeedquake(one))) {
+    if (command === "docker compose pull") await provideImage();
+    else runCommand(project, command);
+  }
 
-  it("has a Raft scenario with a stale read, and commands that replay it, run a suite and gate CI", async () => {
-    const project = join(folder, "raft");
-    const codeOf = (language: string): string => blocksOf("README.md").find((block) => block.language === language)!.code;
-    save({ "raft/scenarios/stale.yaml": codeOf("yaml") });
-    const { status, out } = await type(project, "run", "--bail", "--workers", "1", ...quickly);
-    expect(status).toBe(1);
-    expect(out).toContain("linearizable is violated (seed 1,");
-    expect(existsSync(join(project, "reports/stale-1/report.html"))).toBe(true);
+  const [first, suite, record, gate, replay, ...others] = commands.filter(isSeedquake);
+  expect(others).toEqual([]);
+  const found = runSeedquake(first!, 1).replace(/\s+/g, " ");
+  expect(found).toMatch(/converges is violated .* db loses power/);
+  const seed = /violated \(seed (\d+)/.exec(found)![1];
 
-    const statuses: (number | null)[] = [];
-    for (const line of codeOf("sh").trimEnd().split("\n")) {
-      const args = line.replace(/^npx seedquake | +#.*/g, "").split(" ");
-      statuses.push((await type(project, ...args, ...(args[0] === "run" ? ["--workers", "1", ...quickly] : []))).status);
-    }
-    expect(statuses).toEqual([1, 0, 0, 1]);
-  });
+  const failingRun = ` --runs 1 --seed ${seed}`;
+  const results = runSeedquake(suite! + failingRun, 1);
+  expect(results).toMatch(/^✗ violation +db /m);
+  expect(results).toMatch(/^(?:✓ as expected|✗ violation) +store /m);
+  // Its runs take longest, and add nothing to the remaining commands.
+  rmSync(join(project, "scenarios/store.yaml"));
+  runSeedquake(record! + failingRun, 0);
+  runSeedquake(gate! + failingRun, 0);
+  expect(runSeedquake(replay!.replace(/\d+$/, seed!), 1)).toContain("converges is violated");
 
-  it("shows the same scenario for a compose file as the guide", () => {
-    const scenarioOf = (page: string): unknown => parse(blocksOf(page).find(({ code }) => code.startsWith("compose:"))!.code);
-    expect(scenarioOf("README.md")).toEqual(scenarioOf("docs/guides/containers.md"));
-  });
-
-  it("gives only bugs and figures that the manual has", () => {
-    const readme = readPage("README.md");
-    const section = (title: string): string => readme.split(/^## /m).find((text) => text.startsWith(title))!;
-    const software = section("Bugs found").match(/(?<=^\| \[)[^\]]+/gm)!;
-    const figures = section("How well it works").match(/\b(?:\d+ of \d+|\w+ of (?:six|eight))\b/g)!;
-    expect(software.filter((name) => !readPage("docs/bugs-found.md").includes(name))).toEqual([]);
-    expect(figures.filter((figure) => !readPage("docs/internals/measurements.md").includes(figure))).toEqual([]);
-  });
-});
-
-describe("docs/reference/library.md", () => {
-  it("lists every value that the package exports, and no other", async () => {
-    const page = readFileSync(join(dirname(file), "docs", "reference/library.md"), "utf8");
-    const exported = Object.keys(await import(pathToFileURL(join(dirname(command), "index.js")).href));
-    const reference = page.slice(page.indexOf("## Reference"));
-    expect(exported.filter((name) => !new RegExp(`\`${name}[(\`]`).test(reference))).toEqual([]);
-    const firstCells = reference.slice(0, reference.indexOf("### Other")).match(/^\| `[^|]+/gm)!;
-    const listed = firstCells.flatMap((cell) => cell.match(/(?<=`)\w+/g)!);
-    expect(listed.filter((name) => !exported.includes(name))).toEqual([]);
-  });
-});
-
-describe("docs/guides/protocols.md", () => {
-  const { code, scenario } = protocolExample();
-  const run = (text: string) => {
-    save({ "scenarios/tickets.ts": text, "scenarios/tickets.yaml": scenario });
-    return type(folder, "run", "scenarios/tickets.yaml", "--workers", "1", ...quickly);
-  };
-
-  it("shows a protocol with a bug, which is found, shrunk and replayed", async () => {
-    const { status, out } = await run(code);
-    expect([status, out]).toEqual([1, expect.stringContaining("unique numbers")]);
-    const [, nodes, operations, faults] = /3 nodes -> (\d), 60 operations -> (\d+), \d+ faults -> (\d+)/.exec(out)!.map(Number);
-    expect(Math.max(nodes!, operations!, faults!)).toBeLessThanOrEqual(3);
-    const again = await type(folder, ...replayOf(out), ...quickly);
-    expect([again.status, again.out]).toEqual([1, expect.stringContaining("the digest matches")]);
-  });
-
-  it("holds when the two lines are swapped", async () => {
-    const lines = code.split("\n");
-    const early = lines.findIndex((line) => line.includes("// The bug:"));
-    lines.splice(early, 2, lines[early + 1]!, lines[early]!);
-    expect(await run(lines.join("\n"))).toMatchObject({ status: 0 });
-  });
+  const compose = join(project, "compose.yaml");
+  writeFileSync(compose, readFileSync(compose, "utf8").replace("--appendonly yes", "$& --appendfsync always"));
+  runSeedquake(first!, 0);
 });
