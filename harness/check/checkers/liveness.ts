@@ -50,6 +50,13 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
   };
 }
 
+/** "both servers do", "1 of 3 servers does". */
+function healthyServers({ count, size }: { count: number; size: number }, singular: string, plural: string): string {
+  if (count < size) return `${count} of ${size} servers ${count === 1 ? singular : plural}`;
+  if (size === 1) return `it ${singular}`;
+  return `${size === 2 ? "both" : `all ${size}`} servers ${plural}`;
+}
+
 function describeFailedProbe({ unanswered, failedProbe }: Settled, history: readonly RecordedOperation[]): string | undefined {
   if (failedProbe === undefined) return undefined;
   const { server, asking } = unanswered[0]!;
@@ -58,8 +65,9 @@ function describeFailedProbe({ unanswered, failedProbe }: Settled, history: read
   const error = `the last error was: ${shortened(reason.trimEnd(), 200)}`;
   const { healthy } = failedProbe;
   if (healthy !== undefined && timedOut)
-    return `${server} did not respond to ${request}, although ${healthy} servers do without faults`;
-  if (healthy !== undefined) return `${server} failed ${request}, although ${healthy} servers succeed without faults; ${error}`;
+    return `${server} did not respond to ${request}, although ${healthyServers(healthy, "does", "do")} without faults`;
+  if (healthy !== undefined)
+    return `${server} failed ${request}, although ${healthyServers(healthy, "succeeds", "succeed")} without faults; ${error}`;
   if (timedOut) return `${server} did not respond to ${request}, although it had responded before and other servers do`;
   return `${server} failed ${request}, although all servers had succeeded before the faults and the others still do; ${error}`;
 }

@@ -69,9 +69,13 @@ export interface Traffic {
 export interface Settled {
   /**
    * Given if only the server that `unanswered` names has failed: the id of its last probe, for how long it was retried, and how many
-   * servers succeed without faults, as in "all 3".
+   * of the servers succeed without faults.
    */
-  readonly failedProbe?: { readonly id: string; readonly forUs: number; readonly healthy?: string };
+  readonly failedProbe?: {
+    readonly id: string;
+    readonly forUs: number;
+    readonly healthy?: { readonly count: number; readonly size: number };
+  };
   /** On servers that failed their probes, and may be correct. */
   readonly remarks?: readonly Remark[];
   /** From the first probe until the last client got a response; absent when not all did. */

@@ -54,7 +54,7 @@ export class ProgramEnds {
       this.lastExitsUs.set(node, this.cluster.nowUs);
       if (exit.code === 0 || isTerminating || exit.followsDiskError === true) return;
       const hasLine = exit.crash === undefined && exit.lastLine && exit.lastLine !== silentExit(exit.code);
-      const what = hasLine ? `${describeExit(exit)}: ${exit.lastLine}` : describeExit(exit);
+      const what = hasLine ? `${describeExit(exit)}: ${exit.lastMessage ?? exit.lastLine}` : describeExit(exit);
       this.failure ??= { node, what, atUs: this.cluster.nowUs };
     };
     const machine = create({ onExit, ...(this.isDeclared && { supervisor: runOnce }) });

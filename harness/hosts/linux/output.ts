@@ -53,7 +53,8 @@ export class Output {
         `${this.host.id} has printed more than ${maxOutputBytes / 2 ** 20} MiB, which is the limit for a simulated process; lower its log level, or run the app with --live`,
       );
     const masked = this.host.mask?.(line) ?? line;
-    if (this.lastLines.push({ masked, unmasked: line }) > 2 * maxKeptLines) {
+    const isContinuation = this.stdout.isContinuation || this.stderr.isContinuation;
+    if (this.lastLines.push({ masked, unmasked: line, isContinuation }) > 2 * maxKeptLines) {
       this.lastLines.splice(0, maxKeptLines);
       this.earlierCount = 0;
     }

@@ -7,6 +7,8 @@ import { parseLogLine, patternOf } from "../../text/log-lines.ts";
 export interface Crash {
   /** Such as "panic: assignment to entry in nil map". */
   readonly message: string;
+  /** What reports show in place of `message`, which baselines store, if it happened inside a library: "SIGSEGV in rollback, reached from main". */
+  readonly description?: string | undefined;
   /** What a failed assertion has printed. It is apart from the message, by which baselines know a crash, since it may have varying values. */
   readonly printed?: string | undefined;
   /** Such as "raft/log.go:88". */

@@ -7,6 +7,7 @@ import { parseLogLine } from "../../text/log-lines.ts";
 import type { ExpectedExit } from "../common/define.ts";
 import { remark } from "./activity.ts";
 import { silentExit, withoutValues } from "./crash.ts";
+import { printedAt } from "./printed.ts";
 import { type Exit, unmaskedTextsOf } from "./process.ts";
 
 /** What is known about a node when one of its processes ends. A host leaves out what does not apply to it. */
@@ -75,9 +76,10 @@ function matches(expected: ExpectedExit, exit: Exit): boolean {
 }
 
 /** Adds an exit to those that reports list. */
-export function countExit(who: string, { code, crash, lastLine }: Exit, verdict: ExitVerdict | undefined): void {
+export function countExit(who: string, exit: Exit, verdict: ExitVerdict | undefined): void {
+  const { code, crash } = exit;
   const how = crash === undefined ? `exited with code ${code}` : `died of ${withoutValues(crash.message)}`;
-  const printed = crash === undefined ? lastLine : crash.printed;
+  const printed = printedAt(exit);
   const quote = printed === undefined || printed === silentExit(code) ? "" : ` (${withoutValues(parseLogLine(printed).text)})`;
   if (verdict === undefined) remark("exit", `${who} ${how}${quote}`);
   else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);

@@ -4,7 +4,7 @@
  */
 
 import { shortened } from "../../text/data.ts";
-import { reasonAmong } from "../../text/log-lines.ts";
+import { parseLogLine, reasonAmong } from "../../text/log-lines.ts";
 import type { Mask } from "../../text/secrets.ts";
 import type { Crash } from "./crash.ts";
 import type { Exit } from "./process.ts";
@@ -13,10 +13,14 @@ import type { Exit } from "./process.ts";
 export interface PrintedLine {
   readonly masked: string;
   readonly unmasked: string;
+  /** Whether it was printed in one piece with the line before it. */
+  readonly isContinuation?: boolean;
 }
 
+type Form = "masked" | "unmasked";
+
 /** One form of each line. */
-export const formOf = (lines: readonly PrintedLine[], form: keyof PrintedLine): string[] => lines.map((line) => line[form]);
+export const formOf = (lines: readonly PrintedLine[], form: Form): string[] => lines.map((line) => line[form]);
 
 /** What `read` finds in the unmasked lines, in the words of the masked ones. */
 export function findIn(lines: readonly PrintedLine[], read: (lines: string[]) => string | undefined): string | undefined {
@@ -25,7 +29,7 @@ export function findIn(lines: readonly PrintedLine[], read: (lines: string[]) =>
 }
 
 /** The crash that `read` finds in the unmasked form, with the texts of the masked one. */
-export function readCrash(mask: Mask | undefined, read: (form: keyof PrintedLine) => Crash | undefined): Crash | undefined {
+export function readCrash(mask: Mask | undefined, read: (form: Form) => Crash | undefined): Crash | undefined {
   const unmasked = read("unmasked");
   if (unmasked === undefined || mask === undefined) return unmasked;
   const { message, printed, functionName } = read("masked") ?? maskedCrash(unmasked, mask);
@@ -40,9 +44,37 @@ export function maskedCrash(crash: Crash, mask: Mask): Crash {
   return { ...crash, ...texts, unmasked: crash };
 }
 
+const maxMessage = { lines: 8, length: 600 } as const;
+
+/** If the last line only continues a warning or an error: all of that message, on one line. */
+function lastMessageIn(lines: readonly PrintedLine[]): string | undefined {
+  const last = lines.slice(-maxMessage.lines).filter(({ masked }) => masked.trim() !== "");
+  const start = last.findLastIndex(
+    ({ masked, isContinuation }) => isContinuation !== true || parseLogLine(masked).level !== undefined,
+  );
+  if (start < 0 || start === last.length - 1) return undefined;
+  const [first, ...others] = formOf(last.slice(start), "masked");
+  const { level, text } = parseLogLine(first!);
+  if (level !== "error" && level !== "warning") return undefined;
+  return shortened([text, ...others.map((line) => line.trim())].join(" "), maxMessage.length);
+}
+
 /** The line that says why a process has ended. `choose` finds it. */
-export function lastLineIn(lines: readonly PrintedLine[], choose = reasonAmong): Pick<Exit, "lastLine" | "unmaskedLastLine"> {
+export function lastLineIn(
+  lines: readonly PrintedLine[],
+  choose = reasonAmong,
+): Pick<Exit, "lastLine" | "unmaskedLastLine" | "lastMessage"> {
   const [masked, unmasked] = [choose(formOf(lines, "masked")), choose(formOf(lines, "unmasked"))];
-  const lastLine = masked && shortened(masked, 300);
-  return masked === unmasked ? { lastLine } : { lastLine, unmaskedLastLine: unmasked && shortened(unmasked, 300) };
+  const isLast = masked === lines.findLast((line) => line.masked.trim() !== "")?.masked;
+  const lastMessage = isLast ? lastMessageIn(lines) : undefined;
+  return {
+    lastLine: masked && shortened(masked, 300),
+    ...(masked !== unmasked && { unmaskedLastLine: unmasked && shortened(unmasked, 300) }),
+    ...(lastMessage !== undefined && { lastMessage }),
+  };
+}
+
+/** What reports quote of an exit: the text of a failed assertion, or the last message. */
+export function printedAt({ crash, lastLine, lastMessage }: Exit): string | undefined {
+  return crash === undefined ? (lastMessage ?? lastLine) : crash.printed;
 }

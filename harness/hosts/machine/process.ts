@@ -73,6 +73,8 @@ export interface Exit {
   readonly lastLine?: string | undefined;
   /** The same with the app's secrets, if it has any. It may be compared, but never shown. */
   readonly unmaskedLastLine?: string | undefined;
+  /** The whole message, if `lastLine` is only its end. Reports show it, but baselines and `expectedExits` use the line. */
+  readonly lastMessage?: string | undefined;
   /** Whether the process gave up after a fault had failed one of its file calls. */
   readonly followsDiskError?: boolean;
   /** That call, if it was this very process that made it or if it has not crashed: "fsync failed with EIO". */

@@ -3,6 +3,7 @@
 import type { Invariant, NodeId } from "../../protocol.ts";
 import { formatUs } from "../../text/units.ts";
 import { causeOf, silentExit } from "./crash.ts";
+import { printedAt } from "./printed.ts";
 import type { Exit } from "./process.ts";
 
 /** The fact that a machine states when its process has died at several starts in a row. */
@@ -55,10 +56,10 @@ const startedAfterMs = 5_000;
 
 /** `exit`: how the last of `times` processes in a row has ended. `hasFailedBefore`: it is not the only recent failure. */
 export function failedRecovery(exit: KnownExit, times: number, hasFailedBefore = false): RecoveryFailure {
-  const { code, crash, lastLine, hasListened, uptimeMs = 0 } = exit;
+  const { code, crash, hasListened, uptimeMs = 0 } = exit;
   const hasStarted = hasListened === true && uptimeMs >= startedAfterMs;
-  const printed = crash === undefined ? lastLine : crash.printed;
-  const ending = crash?.message ?? `code ${code}`;
+  const printed = printedAt(exit);
+  const ending = crash?.description ?? crash?.message ?? `code ${code}`;
   const error = printed === undefined || printed === silentExit(code) ? ending : `${ending}: ${printed}`;
   const verb = crash === undefined ? "exited" : "crashed";
   let how = hasStarted ? verb : `${verb} on startup`;

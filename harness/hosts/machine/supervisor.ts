@@ -98,12 +98,18 @@ export function isChanging({ id, ctx: { roster, spares } }: ProcessHost): boolea
 
 /** Ends the run with the violation `handler-threw`. */
 export function reportCrash(ctx: MachineContext, crash: Crash, who: string = ctx.id): void {
-  const { message, printed, sourceLine } = crash;
+  const { message, description, printed, sourceLine } = crash;
   const error = shortened(message, 300);
   ctx.breach({
-    sentence: `${who} died of ${error}${printed === undefined ? "" : `: ${printed}`}`,
+    sentence: `${who} died of ${description ?? error}${printed === undefined ? "" : `: ${printed}`}`,
     code: "handler-threw",
-    data: { node: ctx.id, handler: "message", error, ...(!ctx.legacy.unjudgedExits && { cause: causeOf({ crash }) }) },
+    data: {
+      node: ctx.id,
+      handler: "message",
+      error,
+      ...(description !== undefined && { description }),
+      ...(!ctx.legacy.unjudgedExits && { cause: causeOf({ crash }) }),
+    },
     ...(sourceLine !== undefined && { where: sourceLine }),
   });
 }

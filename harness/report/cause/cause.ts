@@ -14,8 +14,10 @@ import { goroutineStory } from "./goroutines.ts";
 import { headline } from "./headline.ts";
 import type { Cause } from "./model.ts";
 import { findDeparture } from "./right-code.ts";
+import { inspectionOf } from "./servers/inspection.ts";
 import { roomIn } from "./servers/room.ts";
 import { serverSteps } from "./servers/steps.ts";
+import { listAbridger } from "./servers/values.ts";
 import { sliceSteps } from "./slice/index.ts";
 import { stallOf } from "./stall/index.ts";
 import { missingStateSentence } from "./state-changes.ts";
@@ -23,22 +25,26 @@ import type { CauseStep } from "./step.ts";
 import { versionsSentence, withVersionSteps } from "./versions.ts";
 
 /**
- * Explains the violation of a run, or returns undefined if it has none. `wording` describes operations and messages. For a
+ * Explains the violation of a run, or returns undefined if it has none. `givenWords` describes operations and messages. For a
  * mutant, `correctRun` is the run of the same plan and seed with the correct code. `isMinimal`: shrinking has shown that every
  * fault of the run is needed. `isShrunk`: it has at least begun.
  */
 export function causeOf(
   run: TracedRun,
-  wording: Words,
+  givenWords: Words,
   correctRun?: TracedRun,
   isMinimal = false,
   isShrunk = false,
 ): Cause | undefined {
-  const summary = headline(run, wording);
-  if (summary === undefined) return undefined;
+  if (run.violation === undefined) return undefined;
+  const hasServers = run.story === "servers";
+  const abridge = hasServers ? listAbridger(run) : (text: string) => text;
+  const wording: Words = hasServers
+    ? { ...givenWords, describe: (...args) => abridge(givenWords.describe(...args)) }
+    : givenWords;
+  const summary = headline(run, wording)!;
   const { operations, culprit } = summary;
   const stall = stallOf(run, operations);
-  const hasServers = run.story === "servers";
   const goroutines = goroutineStory(run, stall?.suspect);
   const sections = [...goroutines.sections, ...(stall?.sections ?? [])];
   const words = operationWords(run, wording);
@@ -56,7 +62,7 @@ export function causeOf(
   const nearest = remarks.filter(Boolean).join(" ") || undefined;
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
-  const sentence = summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence;
+  const sentence = abridge(summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence);
   const findings = goroutines.sentence ?? stall?.sentence ?? "";
   const cause: Cause = {
     headline: findings === "" ? sentence : `${sentence.replace(/\.?$/, ".")} ${findings}`,
@@ -77,6 +83,7 @@ export function causeOf(
   return {
     ...cause,
     output: room.output,
+    inspection: inspectionOf(run, finding),
     steps: complete(serverSteps(run, words, chosen, { ...finding, ...room, isMinimal, isShrunk })),
   };
 }

@@ -17,12 +17,15 @@ function shownNodes({ goroutines = [], violation }: TracedRun, suspect: string |
   const isSilent = (node: string): boolean =>
     !hasDeadlock && (suspect === undefined ? violation?.check === "liveness" : node === suspect);
   const named = violation?.code === "cannot-start" || violation?.check === "liveness" ? violation.data?.["node"] : undefined;
-  return goroutines
+  const suspects = goroutines
     .filter(({ node, cycle, hasDied }) => cycle.length > 0 || hasDied || node === named || isSilent(node))
     .toSorted(
       (a, b) => Number(b.cycle.length > 0) - Number(a.cycle.length > 0) || Number(b.node === named) - Number(a.node === named),
-    )
-    .slice(0, max.nodes);
+    );
+  // A node that waits for a response is only half of the story.
+  const awaited = suspects.slice(0, 1).flatMap(({ groups }) => groups.flatMap(({ awaitedPeers = [] }) => awaitedPeers));
+  const peers = hasDeadlock ? [] : goroutines.filter(({ node }) => awaited.includes(node));
+  return [...new Set([...suspects.slice(0, 1), ...peers, ...suspects])].slice(0, max.nodes);
 }
 
 function nameOf({ stack: [frame], threads }: GoroutineGroup): string {
@@ -52,9 +55,10 @@ function holdersText({ holders = [], holds }: GoroutineGroup, index: number): st
 }
 
 function describeGroup(group: GoroutineGroup, index: number): string {
-  const { stack } = group;
+  const { stack, awaitedPeers } = group;
   const callers = stack.slice(1, max.frames).map((frame) => `, called by ${nameOf({ ...group, stack: [frame] })}`);
-  return `[${index + 1}] ${waitOf(group)}${callers.join("")}${holdersText(group, index)}`;
+  const peers = awaitedPeers === undefined ? "" : `; waiting for data from ${awaitedPeers.join(" and ")}`;
+  return `[${index + 1}] ${waitOf(group)}${callers.join("")}${holdersText(group, index)}${peers}`;
 }
 
 function describeCycle({ node, groups, cycle }: NodeGoroutines): string {

@@ -68,7 +68,9 @@ describe("a client that is never answered", () => {
       phase: "begin",
       what: "gone: n1",
     } as const;
-    expect(headlineAfter("too slow", "info", {}, [...run.trace, gone])).toContain('all faults had ended except "gone: n1";');
+    expect(headlineAfter("too slow", "info", {}, [...run.trace, gone])).toMatch(
+      /^c1 got no successful response for 3 s, with only "gone: n1" still in effect; /,
+    );
   });
 
   it("gets no error detail for a request that timed out", () => {

@@ -6,6 +6,8 @@ import { isOfApp } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
+import { withLastingFaults } from "./lasting-faults.ts";
+import { isSearchFault } from "./unnamed.ts";
 
 export interface Headline {
   readonly sentence: string;
@@ -21,6 +23,11 @@ const maxNamed = 4;
 
 /** Undefined when nothing was violated. An invariant's own sentence names its nodes and values already. */
 export function headline(run: TracedRun, words: Words): Headline | undefined {
+  const found = plainHeadline(run, words);
+  return found && { ...found, sentence: withLastingFaults(run, found.sentence) };
+}
+
+function plainHeadline(run: TracedRun, words: Words): Headline | undefined {
   const { violation } = run;
   if (violation === undefined) return undefined;
   const own = { sentence: visible(violation.sentence), operations: [] };
@@ -191,10 +198,8 @@ function openOperations({ history }: TracedRun): readonly RecordedOperation[] {
 
 /** Why clients could expect a response. */
 function calmOf({ trace }: TracedRun): string {
-  const faults = trace.flatMap((record) => (record.kind === "fault" ? record : []));
-  if (faults.length === 0) return "there was no fault";
-  const lasting = faults.filter(({ fault, phase }) => fault === "gone" && phase === "begin").map(({ what }) => what);
-  return lasting.length === 0 ? "all faults had ended" : `all faults had ended except "${lasting.join('" and "')}"`;
+  const hasFault = trace.some((record) => record.kind === "fault" && !isSearchFault(record));
+  return hasFault ? "all faults had ended" : "there was no fault";
 }
 
 function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined {

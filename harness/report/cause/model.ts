@@ -5,6 +5,22 @@ import type { Departure } from "./right-code.ts";
 import type { Section } from "./stall/index.ts";
 import type { CauseStep } from "./step.ts";
 
+/** A node whose process is running at a moment. */
+export interface Stop {
+  readonly node: string;
+  readonly atUs: number;
+  /** "just before it responded to c1" */
+  readonly when: string;
+}
+
+/** Where to look inside a failure. */
+export interface Inspection {
+  /** Undefined if the node that matters has no process at any useful moment. */
+  readonly stop: Stop | undefined;
+  /** Undefined if the disks are unlikely to matter. */
+  readonly disksAtUs: number | undefined;
+}
+
 export interface Cause extends Advice {
   readonly headline: string;
   readonly steps: readonly CauseStep[];
@@ -18,4 +34,6 @@ export interface Cause extends Advice {
   readonly nearest?: string;
   /** Only for Linux servers: as much of the last output of the nodes that failed as the story has room for. */
   readonly output?: readonly string[];
+  /** Only for executables and containers. */
+  readonly inspection?: Inspection | undefined;
 }

@@ -3,7 +3,7 @@
 import type { TracedRun } from "../../run/run.ts";
 import { cut, visible } from "../words/text.ts";
 
-const max = { lines: 14, length: 200, nodes: 2 } as const;
+const max = { lines: 14, crashLines: 17, length: 200, nodes: 2 } as const;
 
 const pythonStart = "Traceback (most recent call last):";
 const isIndented = (line: string): boolean => /^\s/.test(line);
@@ -34,7 +34,7 @@ function traceAt(lines: readonly string[], at: number): string[] {
     at,
     endOf(lines, start, (line) => /^\s+(?:at |\.\.\. \d)/.test(line) || isCause(line)),
   );
-  if (all.length <= max.lines) return all;
+  if (all.length <= (lines[at]!.startsWith("Crash") ? max.crashLines : max.lines)) return all;
   const cause = all.findLastIndex(isCause);
   if (cause < max.lines / 2) return [...all.slice(0, max.lines), "  ..."];
   return [...all.slice(0, max.lines / 2), "  ...", ...all.slice(cause, cause + max.lines / 2)];

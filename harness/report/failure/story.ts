@@ -8,6 +8,7 @@ import { adviceLines, adviceOf } from "../words/findings.ts";
 import { count } from "../words/text.ts";
 import { fileWidth, wrapped } from "../words/wrap.ts";
 import { allStatementLines, conflictLines, ignoreLines } from "./conflict.ts";
+import { inspectionLines } from "./inspection.ts";
 import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { outlineOf } from "./outline.ts";
@@ -88,6 +89,6 @@ export const storyFile: RunFile = {
       "",
       ...(reported.failure?.fromTest === undefined ? [] : allStatementLines(reported.run, fileWidth)),
     ];
-    return [...story, ...analysisLines(reported), ...more, ""].join("\n");
+    return [...story, ...analysisLines(reported), ...more, ...inspectionLines(reported, setting), ""].join("\n");
   },
 };

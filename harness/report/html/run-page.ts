@@ -6,6 +6,7 @@ import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { causeFor } from "../cause/index.ts";
+import { inspectionCommands } from "../failure/inspection.ts";
 import { curve, noReturnSentence } from "../failure/lost.ts";
 import { outlineOf } from "../failure/outline.ts";
 import { partOf } from "../missing.ts";
@@ -129,7 +130,11 @@ function describeMinimality(failure: Failure): string {
   return endedEarly(failure) ? ": not minimal, because the shrinking budget ran out" : "";
 }
 
-function commands(reported: ReportedRun, { out }: Setting): { what: string; command: string }[] {
+function commands(reported: ReportedRun, setting: Setting): { what: string; command: string }[] {
+  return [...replayCommands(reported, setting), ...inspectionCommands(reported, setting)];
+}
+
+function replayCommands(reported: ReportedRun, { out }: Setting): { what: string; command: string }[] {
   if (reported.failure?.fromTest !== undefined) return [{ what: "try this race again", command: replayOf(reported, out) }];
   const what =
     reported.origin.live === true ? "try this plan again: runs on real processes do not repeat exactly" : "replay this run";

@@ -6,6 +6,7 @@ import type { TracedRun } from "../../run/run.ts";
 import { formatUs } from "../../text/units.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
+import { inspectionLines } from "../failure/inspection.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
@@ -239,7 +240,8 @@ export function campaignLines(
   for (const failure of campaign.failures) {
     const own = reported.get(failure)!;
     const about = [...(verbose ? [`as found  ${paint("dim", asFound(own))}`] : []), ...aboutLines(failure, own, setting)];
-    const whole = [...violationLines(campaign, failure, own, setting), "", ...about];
+    const inspection = inspectionLines(own, setting, (setting.width ?? usualWidth) - indent, paint);
+    const whole = [...violationLines(campaign, failure, own, setting), "", ...about, ...inspection];
     lines.push("", ...whole.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)));
   }
   if (campaign.failures.length > 0) lines.push("");

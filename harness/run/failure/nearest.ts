@@ -3,7 +3,7 @@
 import type { Prepared } from "../prepared.ts";
 import type { NearestRun, TracedRun } from "../run.ts";
 import { runOnce, runTraced, tracedOf } from "../simulate.ts";
-import { type Candidate, preparedFor } from "./shrink/search.ts";
+import { type Candidate, preparedFor, sameKind } from "./shrink/search.ts";
 
 /** Of each kind of change, so that a run that was not shrunk costs no more than a few others. */
 const maxTried = 3;
@@ -37,7 +37,22 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
     const other = preparedFor(prepared, candidate);
     // A shrunk plan nearly always passes after the first change, so that run is traced at once.
     const tried = (i === 0 ? runTraced : runOnce)(other, candidate.networkSeed);
-    if (tried.verdict === "valid") return { ...run, nearest: { change, run: tracedOf(other, tried) } };
+    if (tried.verdict !== "valid" || (change.kind === "apart" && failsWithAllProbes(prepared, run, alone))) continue;
+    return { ...run, nearest: { change, run: tracedOf(other, tried) } };
   }
   return run;
+}
+
+/** Each client sends final probes, so a single client sends fewer requests. If those of the others bring the failure back, it is no race. */
+function failsWithAllProbes(prepared: Prepared, { history, violation }: TracedRun, alone: Candidate): boolean {
+  const client = alone.scenario.clients[0]!;
+  const probes = history.filter(
+    (one) => one.id.startsWith("probe-") && one.client !== client && one.invokedAtUs <= violation!.atUs,
+  );
+  if (probes.length === 0) return false;
+  const { operations } = alone.plan;
+  const atUs = operations.at(-1)?.atUs ?? 0;
+  const added = probes.map(({ id, input }) => ({ id: `copy-of-${id}`, client, atUs, op: input }));
+  const candidate = { ...alone, plan: { ...alone.plan, operations: [...operations, ...added] } };
+  return sameKind(runOnce(preparedFor(prepared, candidate), candidate.networkSeed).violation, violation);
 }

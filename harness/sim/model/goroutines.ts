@@ -20,6 +20,8 @@ export interface GoroutineGroup {
   readonly stack: readonly GoFrame[];
   /** Only if they wait for a lock: the indexes of the groups that hold it. */
   readonly holders?: readonly number[];
+  /** Only for threads: the other servers to which they have sent something, and from which they now read without a timeout. */
+  readonly awaitedPeers?: readonly NodeId[];
   /** "read": those hold it for reading. "queue": they only wait to write, which in Go blocks new readers and writers. */
   readonly holds?: "read" | "queue";
 }

@@ -6,8 +6,10 @@ export interface StackFrame {
   readonly name: string;
   /** "wal/wal.go:212", if the program has line numbers. */
   readonly line?: string;
-  /** It belongs to the language's standard library, such as `os.Rename` or libc's `write`. */
+  /** It is not in the program's own source, as `os.Rename` or libc's `write`. */
   readonly isLibrary?: true;
+  /** It is in a library, but not in the language's runtime or standard library. The bug may well be there. */
+  readonly isDependency?: true;
 }
 
 /** Where a program made a system call, from the innermost function outwards. */

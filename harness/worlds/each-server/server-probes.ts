@@ -66,11 +66,11 @@ export class ServerProbes implements Round {
     if (found === undefined) return { unanswered: [] };
     const { id, op, client, timedOut } = found.one.failures.get(found.kind)!;
     const { size, counts } = this.setup.healthy!.responses!;
-    const count = counts[abilitiesFor(found.kind)[timedOut ? 0 : 1]];
+    const count = counts[abilitiesFor(found.kind)[timedOut ? 0 : 1]] ?? 0;
     const asking = this.setup.workload.describe(op as Op, undefined);
     return {
       unanswered: [{ client: client.id, asking, server: found.one.server, sinceUs: this.startUs }],
-      failedProbe: { id, forUs: this.options.patienceUs, healthy: count === size ? `all ${size}` : `${count} of ${size}` },
+      failedProbe: { id, forUs: this.options.patienceUs, healthy: { count, size } },
     };
   }
 

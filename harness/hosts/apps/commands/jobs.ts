@@ -10,6 +10,7 @@ import { remark } from "../../machine/activity.ts";
 import { causeOf } from "../../machine/crash.ts";
 import { judgeCommandExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
+import { printedAt } from "../../machine/printed.ts";
 import { describeExit } from "../../machine/process.ts";
 
 /** The timer by which a node learns of work that concerns commands. */
@@ -167,7 +168,7 @@ export class Jobs {
 
 function reportFailure({ command }: Job, { ctx, id: node }: Machine, exit: SpawnedExit): void {
   const { crash, peerError } = exit;
-  const printed = crash === undefined ? exit.lastLine : crash.printed;
+  const printed = printedAt(exit);
   const quote = printed === undefined ? "" : `: ${printed}`;
   const hint = peerError?.isLastEvent === true ? `; ${peerError.what} just before, which a command must handle` : "";
   ctx.breach({

@@ -56,6 +56,8 @@ export interface MappedCode {
   readonly bias: number;
   /** Whether it is the process's executable or a library of the project, and no interpreter. */
   readonly isProgram: boolean;
+  /** Whether it is an interpreter, or runs in one. */
+  readonly isInterpreter: boolean;
 }
 
 const interpreters =
@@ -78,6 +80,7 @@ export function codeIn(process: LinuxProcess, region: Region | undefined): Mappe
   );
   if (file === undefined || segment === undefined) return undefined;
   const bias = region.start - region.offset + segment.offset - segment.address;
+  const isInterpreter = interpreters.test(path) || interpreters.test(process.executable);
   const isProgram = (path === process.executable || path.startsWith(`${home}/`)) && !interpreters.test(path);
-  return { file, path, bias, isProgram };
+  return { file, path, bias, isProgram, isInterpreter };
 }

@@ -21,7 +21,7 @@ const accidents = [SIGSEGV, SIGBUS, SIGFPE, SIGSYS];
 const crashes = [...accidents, SIGABRT, SIGILL, SIGTRAP];
 /** The exit code of a Rust program whose main thread has panicked. */
 const panicCode = 101;
-const maxLoggedFrames = 12;
+const maxLoggedFrames = 16;
 /** A crash handler may print a long report between a failed assertion and the end of the process. */
 const maxNamedPlaces = 100;
 /** A line names its place within so many characters. */
@@ -37,11 +37,30 @@ type Calls = ReturnType<FailedCalls["explain"]>;
 export const nameOfSignal = (signal: number): string =>
   Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `signal ${signal}`;
 
-/** The program's own frames, each after the library function that it has called. All frames if it has none. */
+const isOutsideRuntime = ({ isLibrary, isDependency }: StackFrame): boolean => isLibrary !== true || isDependency === true;
+
+/**
+ * The frames outside the language's runtime, each after the runtime's function that it has called; all frames if there are none. Of too many,
+ * those of libraries that have called the program are left out first.
+ */
 function tellingFrames(stack: CallStack): CallStack {
-  const isOwn = (index: number): boolean => index < stack.length && stack[index]!.isLibrary !== true;
-  const own = stack.filter((_, i) => isOwn(i) || isOwn(i + 1));
-  return own.length > 0 ? own : stack;
+  const withCallees = (isShown: (frame: StackFrame, index: number) => boolean): CallStack =>
+    stack.filter((frame, i) => isShown(frame, i) || (i + 1 < stack.length && isShown(stack[i + 1]!, i + 1)));
+  const frames = withCallees(isOutsideRuntime);
+  if (frames.length === 0) return stack;
+  const firstOwn = stack.findIndex(({ isLibrary }) => isLibrary !== true);
+  if (frames.length <= maxLoggedFrames || firstOwn < 0) return frames;
+  return withCallees((frame, i) => frame.isLibrary !== true || (i < firstOwn && isOutsideRuntime(frame)));
+}
+
+/** The lines of a stack trace. A long one keeps its innermost frames, and the program's first own one. */
+function stackLines(stack: CallStack): string[] {
+  const frames = tellingFrames(stack);
+  const lineOf = (frame: StackFrame): string => `  at ${describeFrame(frame)}`;
+  const firstOwn = frames.findIndex(({ isLibrary }) => isLibrary !== true);
+  if (firstOwn < maxLoggedFrames) return frames.slice(0, maxLoggedFrames).map(lineOf);
+  const inner = frames.slice(0, maxLoggedFrames - 2);
+  return [...inner.map(lineOf), `  ... ${firstOwn - inner.length} more`, lineOf(frames[firstOwn]!)];
 }
 
 interface Panic {
@@ -175,13 +194,16 @@ export class Crashes {
     const about = assertion && this.lineAbout(assertion);
     const quote = (line: string): string => shortened(parseLogLine(line).text, 200);
     const message = `${nameOfSignal(signal)} in ${frame.name}`;
-    this.log(thread, about === undefined ? message : `${message}: ${quote(about.masked)}`, stack);
+    const innermost = assertion ?? stack.find(isOutsideRuntime) ?? frame;
+    const caller = frame.isLibrary === true ? "" : `, reached from ${frame.name}`;
+    const inLibrary = innermost === frame ? undefined : `${nameOfSignal(signal)} in ${innermost.name}${caller}`;
+    this.log(thread, about === undefined ? (inLibrary ?? message) : `${message}: ${quote(about.masked)}`, stack);
     const stated = isAccidental
       ? undefined
       : this.lastWordsOf(thread.process).findLast((line) => assertionMessage.test(line.unmasked));
     const isAssertion = stated !== undefined || stack.some(({ name }) => name === "__assert_fail");
     const line = about ?? stated;
-    const crash = { message, sourceLine: frame.line, isAccidental, isAssertion };
+    const crash = { message, description: inLibrary, sourceLine: frame.line, isAccidental, isAssertion };
     return readCrash(this.kernel.host.mask, (form) => ({ ...crash, printed: line && quote(line[form]) }));
   }
 
@@ -220,6 +242,6 @@ export class Crashes {
   private log(thread: Thread, message: string, stack: CallStack): void {
     const { host } = this.kernel;
     host.log(`Crash in thread ${this.kernel.part(ThreadDelays).labelOf(thread)}: ${message}`);
-    for (const frame of tellingFrames(stack).slice(0, maxLoggedFrames)) host.log(`  at ${describeFrame(frame)}`);
+    for (const line of stackLines(stack)) host.log(line);
   }
 }

@@ -1,6 +1,7 @@
 /** The stacks of crashes and of waiting threads, and core files, which the real gdb must agree with. */
 
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { unsupportedPlatform } from "../limits.ts";
@@ -8,6 +9,7 @@ import type { Thread } from "../tasks/tasks.ts";
 import { compiledPrograms } from "../testing/compiled.ts";
 import { hasPrograms } from "../testing/id-servers.ts";
 import { writeCoreFile } from "./core-file.ts";
+import { Crashes } from "./crash.ts";
 import { stackOf } from "./stacks.ts";
 import { waitingThreads } from "./waiting-threads.ts";
 
@@ -47,6 +49,29 @@ int main(int argc, char **argv) { serve(argc); }`;
     const { lines } = run([build("check.c", text, "-g")]);
     expect(lines.find((line) => line.startsWith("Crash"))).toMatch(/: SIGABRT in serve: check\.c:5 'count > 1' is false$/);
     expect(lines.at(-1)).toBe("exit 134: SIGABRT in serve");
+  });
+
+  it.skipIf(!canRun("gdb"))("has the frames that gdb shows of a library without debug information", () => {
+    const library = join(folder, "library.c");
+    const functions = ["static void rollback(void) { *(volatile int *)0 = 1; }", "static void on_append(void) { rollback(); }"];
+    writeFileSync(library, [...functions, "void run_loop(void) { on_append(); }"].join("\n"));
+    execFileSync("gcc", ["-c", library, "-o", `${library}.o`]);
+    const program = build("caller.c", "void run_loop(void);\nint main(void) { run_loop(); }", `-g ${library}.o`);
+    const core = join(folder, "library.core");
+    let isWatched = false;
+    const { lines } = run([program], {
+      onCall({ kernel }) {
+        if (!isWatched) kernel.part(Crashes).onCrash = (thread) => void writeCoreFile(core, thread);
+        isWatched = true;
+      },
+    });
+    const said = execFileSync("gdb", ["-nx", "-batch", "-ex", "bt", program, core], { encoding: "utf8", stdio: "pipe" });
+    const inGdb = [...new Set(said.match(/(?<=^#\d+ +0x\w+ in )\w+/gm))];
+    expect(inGdb).toEqual(["rollback", "on_append", "run_loop", "main"]);
+    expect(lines.flatMap((line) => /^ {2}at (\w+)/.exec(line)?.[1] ?? [])).toEqual(inGdb);
+    expect(lines[0]).toMatch(/: SIGSEGV in rollback, reached from main$/);
+    // Baselines store this.
+    expect(lines.at(-1)).toBe("exit 139: SIGSEGV in main");
   });
 
   it("has names without debug information, and offsets without symbols", () => {

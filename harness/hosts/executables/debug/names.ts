@@ -10,6 +10,16 @@ const foreignFolders =
 /** Whether it is in the source of the program itself. */
 export const isOwnFrame = ({ file }: SourceFrame): boolean => file !== "" && !foreignFolders.test(file);
 
+const runtimeFiles = /\/(?:ld|lib(?:c|m|dl|rt|pthread|gcc_s|stdc\+\+|c\+\+(?:abi)?|unwind))[-.][^/]*$/;
+const runtimeSources = /^\/rustc?\/|^library\/|\/include\/c\+\+\/|\/sysdeps\/|\/lib\/(?:gcc|clang|rustlib)\//;
+/** For a runtime that is linked statically. Names that begin with an underscore are reserved for it. */
+const runtimeNames = /^(?:std|core|alloc|panic_\w+)::|^_|^(?:abort|raise|gsignal|pthread_kill|start_thread|clone3?|rust_\w+)$/;
+
+/** Whether a function belongs to the standard library of C, C++ or Rust. `path`: that of its executable or shared library. */
+export function isOfRuntime(path: string, name: string, sourceFile: string): boolean {
+  return runtimeFiles.test(path) || runtimeSources.test(sourceFile) || runtimeNames.test(name);
+}
+
 /** "src/store/log.rs:88" or "log.c:88", wherever the program was built. */
 export function lineOf({ file, line }: SourceFrame): string {
   return `${/^(?:.*\/)?(src\/.+)$/.exec(file)?.[1] ?? basename(file)}:${line}`;

@@ -8,7 +8,7 @@ import type { Thread } from "../tasks/tasks.ts";
 import { BinutilsError, demangle, type SourceFrame, sourceFramesAt } from "./binutils.ts";
 import { type CodeFile, codeIn, type MappedCode } from "./code-files.ts";
 import { withTrueFile } from "./first-files.ts";
-import { isOwnFrame, lineOf, plainName } from "./names.ts";
+import { isOfRuntime, isOwnFrame, lineOf, plainName } from "./names.ts";
 import { unwind } from "./unwind.ts";
 
 /** Passes on warnings for the user. A part of the kernel. */
@@ -47,7 +47,7 @@ function lookUp({ file, isProgram }: MappedCode, addresses: readonly number[]): 
   for (const [i, address] of wanted.entries()) frames.set(address, withTrueFile(file.elf, address, found[i]!));
 }
 
-function framesAt({ file, path, isProgram }: MappedCode, address: number): StackFrame[] {
+function framesAt({ file, path, isProgram, isInterpreter }: MappedCode, address: number): StackFrame[] {
   const frames = known.get(file)?.get(address);
   if (frames === undefined) {
     const name = file.functionAt(address)?.name ?? `${basename(path)}+0x${address.toString(16)}`;
@@ -57,7 +57,9 @@ function framesAt({ file, path, isProgram }: MappedCode, address: number): Stack
     const name = plainName(frame.name);
     if (isOwnFrame(frame)) return { name, line: lineOf(frame) };
     const isLibrary = !isProgram || file.hasDebugInfo || /^(?:std|core|alloc|__\w+)::|^_/.test(name);
-    return { name, ...(isLibrary && { isLibrary }) };
+    if (!isLibrary) return { name };
+    const isDependency = !isInterpreter && !isOfRuntime(path, name, frame.file);
+    return { name, isLibrary, ...(isDependency && { isDependency }) };
   });
 }
 

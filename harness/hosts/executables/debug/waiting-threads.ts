@@ -1,7 +1,9 @@
 /** Lists where the threads of a machine wait at the end of a run, and finds a cycle of pthread mutexes. */
 
+import type { NodeId } from "../../../protocol.ts";
 import { findCycle, type GoroutineGroup, type WaitingGoroutines } from "../../../sim/model/goroutines.ts";
 import { FUTEX_PRIVATE_FLAG, FUTEX_WAIT, FUTEX_WAITERS } from "../../linux/abi/process.ts";
+import { FailedCalls } from "../../linux/exits/failed-calls.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
 import type { ProcessTable, Thread } from "../tasks/tasks.ts";
 import { stackOf } from "./stacks.ts";
@@ -23,6 +25,13 @@ function holderOf(thread: Thread): Thread | undefined {
   const state = bytes.readUInt32LE(mutex.state);
   if (state !== contended && (state & FUTEX_WAITERS) === 0) return undefined;
   return process.table.threads.find(({ tid }) => tid === bytes.readInt32LE(mutex.owner));
+}
+
+/** The server for whose response this thread waits without a timeout. */
+function awaitedPeerOf(thread: Thread): NodeId | undefined {
+  const { call, blocked, kernel } = thread;
+  if (call === undefined || blocked === undefined || blocked.untilMs !== undefined) return undefined;
+  return kernel.part(FailedCalls).awaitedPeer(thread, call.entry.name, call.args[0]);
 }
 
 interface Waiter extends Pick<GoroutineGroup, "waits" | "stack"> {
@@ -69,7 +78,15 @@ export function waitingThreads({ threads, kernel }: ProcessTable, isForStory: bo
     const { thread, waits, stack } = members[0]!;
     const holder = shown.findIndex((group) => group.some((one) => one.thread === holders.get(thread)?.[0]));
     const names = [...new Set(members.map((one) => kernel.part(ThreadDelays).labelOf(one.thread)))];
-    return { count: members.length, waits, stack, threads: names, ...(holder >= 0 && { holders: [holder] }) };
+    const awaitedPeers = [...new Set(members.flatMap((one) => awaitedPeerOf(one.thread) ?? []))];
+    return {
+      count: members.length,
+      waits,
+      stack,
+      threads: names,
+      ...(holder >= 0 && { holders: [holder] }),
+      ...(awaitedPeers.length > 0 && { awaitedPeers }),
+    };
   });
   return { groups, cycle: cycle.map((_, i) => i), omitted: waiters.length - shown.flat().length };
 }

@@ -1,6 +1,7 @@
 /** Remembers the system calls that have failed because of the disk or of another server. They may explain why a process stops. */
 
 import { getSystemErrorName } from "node:util";
+import type { NodeId } from "../../../protocol.ts";
 import { DiskErrors } from "../../machine/disk/disk-errors.ts";
 import type { Exit, PeerError } from "../../machine/process.ts";
 import { isDiskError } from "../dispatch.ts";
@@ -79,6 +80,12 @@ export class FailedCalls {
     // Runtimes implement the timeout of a socket by polling it alone.
     else if (name === "poll" && result === 0 && args[1] === 1 && args[2] > 0)
       this.onSocketCall(task, name, task.memory.read(args[0], 4).readInt32LE(), -errorNumber("EAGAIN"));
+  }
+
+  /** The server whose response this call of the thread would read. Undefined for any other call. */
+  awaitedPeer(task: Task, name: string, fd: number): NodeId | undefined {
+    const socket = receivingCalls.has(name) ? task.descriptors.find(fd) : undefined;
+    return socket instanceof TcpSocket && this.awaitingResponse.has(socket) ? socket.remote?.node : undefined;
   }
 
   /** The thread waits for new work, so it has dealt with any loss. */

@@ -19,6 +19,8 @@ export interface Focus {
   readonly moments: readonly Moment[];
   /** The server that gave the wrong response, or that the violation names. */
   readonly suspect: string | undefined;
+  /** The server that gave the wrong response, if there is one. */
+  readonly responder: string | undefined;
   /** The suspect, and the servers that served or stored the other named operations. */
   readonly nodes: ReadonlySet<string>;
   /** The numbers that the violation is about, such as a revision. */
@@ -74,13 +76,15 @@ export function focusOf(run: TracedRun, { named, wrong, silent }: Finding): Focu
   });
   const firstUs = Math.min(toUs, ...moments.map(({ fromUs }) => fromUs));
   const earlier = isStall ? [] : named.filter((one) => one !== wrong);
-  const suspect = typeof data?.["node"] === "string" ? data["node"] : (silent ?? (wrong && responseTo(run, wrong)?.node));
+  const responder = wrong && responseTo(run, wrong)?.node;
+  const suspect = typeof data?.["node"] === "string" ? data["node"] : (silent ?? responder);
   const holders = earlier.flatMap((one) => [responseTo(run, one) ?? [], fileWritesIn(recordsUntilResponse(run, one))].flat());
   return {
     fromUs: earlier.length === 0 ? Math.min(firstUs * (1 - lastShare), evidence.fromUs) : firstUs,
     toUs,
     moments: moments.length === 0 ? [{ fromUs: toUs, toUs }] : moments,
     suspect,
+    responder,
     nodes: new Set([...(suspect === undefined ? [] : [suspect]), ...holders.map(({ node }) => node)]),
     numbers: numbersAmong(evidence.values),
   };

@@ -22,6 +22,9 @@ export interface Line extends LogLine {
 const restart = { us: 300_000, lines: 40 } as const;
 const stackTraceLine = /^\s|^\S*$|^\S+\(.*\)$|^goroutine \d|^created by /;
 
+/** The machine logs this at each start. Passing runs count only the lines of programs, so it would seem to be rare. */
+const openedPort = /^listens on (?:UDP )?port \d+/;
+
 const known = new WeakMap<TracedRun["trace"], readonly Line[]>();
 
 /** The lines until the violation, without stack traces and without what the machine logs for a fault. */
@@ -43,7 +46,7 @@ function readLines({ trace, goals, history, violation }: TracedRun): Line[] {
     if (kind === "crash") restarts.set(node, { crash: record, atUs, lines: 0 });
     const last = restarts.get(node);
     if (kind === "restart" && last !== undefined) last.atUs = atUs;
-    if (kind !== "log" || clients.has(node) || isLoggedForFault(trace, record)) continue;
+    if (kind !== "log" || clients.has(node) || isLoggedForFault(trace, record) || openedPort.test(record.message)) continue;
     const next = trace[record.n];
     const fact = next?.kind === "fact" && next.cause === record.cause && goals.includes(next.name) ? next.name : undefined;
     if (fact === undefined && stackTraceLine.test(record.message)) continue;

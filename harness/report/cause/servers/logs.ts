@@ -22,7 +22,7 @@ const weights = { error: 3, rare: 2.5, warning: 2, decrease: 2, value: 1.5, unkn
 const minRuns = 3;
 /** The shares of passing runs up to which a line is rare, and from which it is routine. A run may end before its restart is complete. */
 const shares = { rare: 0.1, routine: 0.9 } as const;
-const max = { length: 165, counterLength: 125, lines: 20, unknownLines: 3 } as const;
+const max = { length: 165, counterLength: 125, lines: 20, unknownLines: 3, responderLines: 2 } as const;
 
 const isProblem = ({ level }: Line): boolean => level === "error" || level === "warning";
 
@@ -79,8 +79,12 @@ function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonl
   return candidates.sort((a, b) => a.length - b.length)[0] ?? [];
 }
 
-/** `same`: all lines of its pattern. */
-function repeatsOf({ record, text }: Line, same: readonly Line[], isFlooded: boolean): string {
+/** What seedquake logs for a test command. A pattern leaves out its path and its exit code, which are all that such lines say. */
+const commandEvent = /^starts \S+$|^\S+ (?:exits with code|dies of) /;
+
+/** `ofPattern`: all lines of its pattern. */
+function repeatsOf({ record, text }: Line, ofPattern: readonly Line[], isFlooded: boolean): string {
+  const same = commandEvent.test(text) ? ofPattern.filter((line) => line.text === text) : ofPattern;
   const total = `${isFlooded ? "at least " : ""}${same.length}`;
   const others = [...new Set(same.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
   const times = same.every((line) => line.text === text) ? `${total} times` : `one of ${total} such lines`;
@@ -97,10 +101,12 @@ function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {
 function rankFacts(lines: readonly Line[], focus: Focus): Line[] {
   const scored = [...groupBy(lines, ({ fact }) => fact).values()].flatMap((same) => {
     const before = same.findLast(({ record }) => record.atUs < focus.fromUs);
+    // A deposed leader that still responds may have been elected long before.
+    const ofResponder = same.findLast(({ record }) => record.node === focus.responder);
     const scoreOf = (line: Line): number =>
       nearness(focus, line.record.atUs) + Number(line.record.node === focus.suspect) + Number(line !== before);
     return same
-      .filter((line) => line === before || line.record.atUs >= focus.fromUs)
+      .filter((line) => line === before || line === ofResponder || line.record.atUs >= focus.fromUs)
       .sort((a, b) => scoreOf(b) - scoreOf(a))
       .slice(0, max.lines)
       .map((line, i) => ({ line, score: scoreOf(line) - i }));
@@ -109,7 +115,7 @@ function rankFacts(lines: readonly Line[], focus: Focus): Line[] {
 }
 
 export interface RankedLogs {
-  /** The most telling first, one of each pattern. */
+  /** One of each pattern: those of the server that gave the wrong response, and then the most telling first. */
   readonly logs: readonly CauseStep[];
   readonly facts: readonly CauseStep[];
   /** From 0 to 1: how much the lines of a node say when it has come back from this crash. */
@@ -132,19 +138,26 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
   const withState = [...byPattern.values()].filter(([first]) => !isProblem(first!) && first!.text.length <= max.counterLength);
   const decreased = decreasedCounters(run.trace, isFlooded ? [] : withState);
   const printed = output.join("\n");
-  const ranked = [...byPattern.values()]
-    .flatMap((same) => bestOf(same, focus, weightOf, decreased) ?? [])
-    .sort(byEvidence)
-    .filter(({ line }) => !printed.includes(visible(line.record.message)));
+  const isUnprinted = ({ record }: Line): boolean => !printed.includes(visible(record.message));
+  const rank = (isWanted: (line: Line) => boolean): WeighedLine[] =>
+    [...byPattern.values()]
+      .flatMap((same) => bestOf(same.filter(isWanted), focus, weightOf, decreased) ?? [])
+      .sort(byEvidence)
+      .filter(({ line }) => isUnprinted(line));
+  const ranked = rank(() => true);
   const unknown = ranked.filter(({ weight, line }) => weight === weights.unknown && line.record.atUs >= focus.fromUs);
   const telling = ranked.filter(({ weight }) => weight > weights.unknown);
   const shown = [...telling, ...unknown].slice(0, Math.max(telling.length, max.unknownLines));
+  const isOfResponder = ({ record }: Line): boolean => record.node === focus.responder;
+  const lastOfResponder = all.findLast((line) => isOfResponder(line) && line.fact === undefined && weightOf(line) !== undefined);
+  const ofResponder = responderLines(rank(isOfResponder), lastOfResponder).filter(isUnprinted);
+  const others = shown.map(({ line }) => line).filter((line) => !ofResponder.some(({ pattern }) => pattern === line.pattern));
   const remarkOn = (line: Line): string =>
     decreased.has(line)
       ? ` (it logged ${decreased.get(line)} before its restart)`
       : repeatsOf(line, byPattern.get(line.pattern)!, isFlooded);
   return {
-    logs: shown.slice(0, max.lines).map(({ line }) => stepOf(line, remarkOn(line))),
+    logs: [...ofResponder, ...others].slice(0, max.lines).map((line) => stepOf(line, remarkOn(line))),
     facts: rankFacts(facts.length > 0 ? facts : takeoverLines(byPattern), focus).map((line) => stepOf(line)),
     complaintAfter: (crash) =>
       namesLoss(printed, crash) ? 1 : Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
@@ -155,6 +168,12 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
       return first === undefined || printed.includes(visible(first.record.message)) ? undefined : stepOf(first);
     },
   };
+}
+
+/** The best evidence of the server that gave the wrong response, or else what it printed last. */
+function responderLines(ranked: readonly WeighedLine[], last: Line | undefined): Line[] {
+  const telling = ranked.filter(({ weight }) => weight > weights.unknown).map(({ line }) => line);
+  return telling.length > 0 || last === undefined ? telling.slice(0, max.responderLines) : [last];
 }
 
 /** Whether the last output of a failed server names a file that this crash has damaged. */

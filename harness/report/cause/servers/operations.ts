@@ -8,6 +8,7 @@ import type { CauseStep } from "../step.ts";
 import { type Clue, stepAt } from "./clue.ts";
 import { endOf, type Focus, nearness, numbersIn } from "./focus.ts";
 import { responseTo, servedText } from "./responses.ts";
+import { maxListed, writersOf } from "./values.ts";
 
 const maxPreceding = 3;
 const longest = 95;
@@ -118,4 +119,18 @@ export function rankStallOperations(run: TracedRun, words: OperationWords, { mom
     ...(success === undefined ? [] : clueOf(run, words, success, "; the clients that wait have no later success")),
     ...firsts.flatMap((one) => clueOf(run, words, one)),
   ];
+}
+
+/** The writes of the values that these steps show, as far as they are not among them. */
+export function missingWrites(run: TracedRun, words: OperationWords, steps: readonly CauseStep[]): CauseStep[] {
+  const records = steps.filter(({ weight }) => weight === "operation").map(({ n }) => run.trace[n - 1]!);
+  const idsOf = (kinds: readonly string[]): Set<string> =>
+    new Set(records.flatMap((record) => (kinds.includes(record.kind) && "op" in record ? record.op : [])));
+  const [shown, returned] = [idsOf(["invoke", "return"]), idsOf(["return"])];
+  const readers = run.history.filter(({ id }) => returned.has(id)).reverse();
+  return writersOf(run, readers)
+    .filter(({ id }) => !shown.has(id))
+    .slice(0, maxListed)
+    .flatMap((one) => clueOf(run, words, one))
+    .map(({ step }) => step);
 }

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { ServerTotals } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import { hashText } from "../../../sim/core/chance.ts";
@@ -495,4 +495,97 @@ it("says that the operations of a headline are not all that the expected respons
     });
   expect(textWith([1, 2, 3]).replace(/\s+/g, " ")).toContain("At least 1 other operation had also been acknowledged.");
   expect(textWith([0, 1, 2, 3])).not.toContain("least");
+});
+
+const write = (op: string, value: number) => [
+  { ...invoke(op, "add"), input: { f: "add", value } },
+  respond,
+  ...receive(op, value),
+];
+const lostWrite = (core: number[], value: number) => ({
+  judgements: [{ check: "watches", evidence: { core, anomalies: [{ values: [value] }] } }],
+  plan: { operations: Array(99).fill({ op: {} }), faults: [] },
+});
+
+it("shows the write of each value in a short list", () => {
+  const records = [...many(5, (i) => write(`o${i}`, 10 + i)), ...operation("r", "read", [10, 13])];
+  expect(storyText(records, [], lostWrite([4, 5], 14)).match(/add -> \d+/g)).toEqual(["add -> 10", "add -> 13", "add -> 14"]);
+});
+
+it("abridges a long list to the values that matter, and to those that nobody wrote", () => {
+  const records = [...many(9, (i) => write(`o${i}`, i)), ...operation("r", "read", "[0,1,2,3,4,77,5,6,7,8]")];
+  expect(storyText(records, [], lostWrite([3, 9], 3))).toContain(
+    "read -> [3 other values, 3, 1 other value, 77, 4 other values]",
+  );
+});
+
+it("quotes the server that gave the wrong response, although others have printed worse", () => {
+  const noise = many(30, (i) => [log(`[ERR] ${"x".repeat(i + 1)}y failed`, "kv2")]);
+  const text = storyText([...operation("o1", "put"), log("[WRN] lease is old"), ...noise, ...operation("o2", "get")]);
+  expect(text).toMatch(/kv1 +warns: lease is old/);
+});
+
+it("counts only equal events of test commands", () => {
+  const ends = ["tests/a exits with code 0", "tests/a exits with code 0", "tests/check exits with code 1"].map((line) =>
+    log(line),
+  );
+  expect(storyText([begin("f", "pause"), ...ends])).toContain("tests/check exits with code 1\n");
+});
+
+it("shows the threads of the server for whose response a stuck one waits", () => {
+  const waiting = (node: string, awaitedPeers?: string[]) => {
+    const group = { count: 1, threads: ["main"], waits: "in read", stack: [{ name: `serve_${node}`, line: "" }], awaitedPeers };
+    return { node, groups: [group], cycle: [], omitted: 0 };
+  };
+  const text = storyText([invoke("o1", "get"), { ...respond, node: "c1", to: "kv1" }], [], {
+    violation: { check: "liveness", atUs: 50_000, sentence: "" },
+    goroutines: [waiting("kv1", ["kv3"]), waiting("kv2"), waiting("kv3", ["kv1"])],
+  });
+  expect(text.match(/serve_\w+; waiting for data from \w+/g)).toEqual([
+    "serve_kv1; waiting for data from kv3",
+    "serve_kv3; waiting for data from kv1",
+  ]);
+});
+
+describe("the commands at the end", () => {
+  const started = { kind: "start", node: "kv1" };
+  const request = { kind: "deliver", node: "kv1", from: "c1", tcp: "data", channel: "message", message: {} };
+  const dies = { kind: "fact", node: "kv1", name: "dies of SIGABRT", data: {} };
+  const state = (n: number, process: string) => ({ n, node: "kv1", changed: { process } });
+  const endingOf = (records: readonly Fields[], fields: Fields): string[] =>
+    storyText(records, [], { executableNodes: ["kv1"], states: [state(1, "up")], ...fields })
+      .trimEnd()
+      .split("\n\n")
+      .at(-1)!
+      .split("\n")
+      .map((line) => line.replace(/^ +npx seedquake replay .*?--seed 1 /, ""));
+  const read = [started, invoke("o1", "get"), request, respond, ...receive("o1")];
+
+  it("stop a server before it receives the request to which it responds wrongly", () => {
+    expect(endingOf(read, {})).toEqual([
+      "To debug kv1 just before it received the request of c1, open a shell on it, or capture the packets:",
+      "--until 19.999ms --gdb kv1",
+      "--until 19.999ms --exec kv1",
+      "--pcap run.pcapng",
+    ]);
+  });
+
+  it("stop a server before the data on which it crashes", () => {
+    const violation = { check: "contract", atUs: 30_000, sentence: "", data: { node: "kv1" } };
+    const ending = endingOf([started, request, request, dies], { violation, states: [state(1, "up"), state(3, "down")] });
+    expect(ending).toContain("--until 19.999ms --gdb kv1");
+  });
+
+  it("offer no process of a server that dies as it starts", () => {
+    const violation = { check: "starts", code: "cannot-start", atUs: 40_000, sentence: "", data: { node: "kv1" } };
+    const records = [started, ...crash("cut"), { ...dies, atUs: 30_000 }];
+    expect(endingOf(records, { violation, states: [state(1, "up"), state(4, "down")] }).slice(1)).toEqual([
+      "--until 39.999ms --save-disks disks/",
+      "--pcap run.pcapng",
+    ]);
+  });
+
+  it("are absent without executables", () => {
+    expect(storyText(read)).not.toContain("--pcap");
+  });
 });

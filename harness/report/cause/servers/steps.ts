@@ -7,7 +7,7 @@ import { evidenceOf } from "../../../run/evidence.ts";
 import { faultCount } from "../../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { OperationWords } from "../../words/events.ts";
-import { count } from "../../words/text.ts";
+import { count, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import type { Clue } from "./clue.ts";
@@ -16,6 +16,7 @@ import { type FaultClue, rankFaults } from "./faults.ts";
 import { type Finding, focusOf } from "./focus.ts";
 import { rankLogLines } from "./logs.ts";
 import {
+  missingWrites,
   rankMaintenance,
   rankOtherOperations,
   rankPrecedingOperations,
@@ -113,6 +114,13 @@ function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], sho
   return [{ n, atUs, who: "", text, changes: [], weight: "fault" }];
 }
 
+/** The record of a crash names the program's own function, although it may have happened in a library. */
+function withCrashDescription({ violation }: TracedRun, step: CauseStep): CauseStep {
+  const { error, description } = violation!.data ?? {};
+  const isViolation = step.atUs === violation!.atUs && step.text === `dies of ${error}`;
+  return isViolation && typeof description === "string" ? { ...step, text: `dies of ${visible(description)}` } : step;
+}
+
 /** Only where the finding itself does not name the operation that gives the right response. */
 function precedingSteps(run: TracedRun, words: OperationWords, { named, wrong }: Finding): CauseStep[] {
   const isUnexplained = named.length === 1 || run.violation!.family === "linearizable";
@@ -147,7 +155,7 @@ export function serverSteps(
     // The headline of a stall describes the operations that were open at the end.
     operations: given.filter(({ weight }) => weight === "operation").slice(0, isStall ? 1 : all),
     acts: firstOfEach(
-      given.filter(({ weight }) => weight !== "operation"),
+      given.filter(({ weight }) => weight !== "operation").map((step) => withCrashDescription(run, step)),
       ({ who, text }) => `${who} ${text}`,
     ),
     preceding: precedingSteps(run, words, options),
@@ -183,6 +191,7 @@ export function serverSteps(
   const problems = ranked.crashes.filter(({ n }) => shown.has(n)).flatMap(({ n }) => firstProblemAfter(run.trace[n - 1]!) ?? []);
   const beyondRoom = [...(options.isShrunk ? ofEachFault : []), ...(areLogsCrowdedOut ? problems.slice(0, minLogs) : [])];
   for (const step of beyondRoom) if (!shown.has(step.n)) shown.set(step.n, step);
+  for (const step of missingWrites(run, words, [...shown.values()])) shown.set(step.n, step);
   return withOmitted(shown);
 }
 

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { lastLineIn, printedAt } from "./printed.ts";
+
+/** Each text is one write. */
+function exitAfter(...texts: string[]) {
+  const lines = texts.flatMap((text) =>
+    text.split("\n").map((line, i) => ({ masked: line, unmasked: line, isContinuation: i > 0 })),
+  );
+  return { code: 1, ...lastLineIn(lines) };
+}
+
+const warning = '7:M 01 Jan 2026 00:00:01.250 # Unrecoverable error: corrupted cluster config file "a1 :0 master';
+
+it("quotes the whole of a message of several lines, and keeps its last line for baselines", () => {
+  const exit = exitAfter(`7:M 01 Jan 2026 00:00:01.250 * Starting\n${warning}\n".`);
+  expect(printedAt(exit)).toBe('Unrecoverable error: corrupted cluster config file "a1 :0 master ".');
+  expect(exit.lastLine).toBe('".');
+});
+
+it("joins no lines that were printed separately, or that follow mere information", () => {
+  expect(printedAt(exitAfter(warning, "bind failed"))).toBe("bind failed");
+  expect(printedAt(exitAfter("[INFO] starting\nbind failed"))).toBe("bind failed");
+});

@@ -1,0 +1,92 @@
+/** Chooses the node and the moment at which a debugger or a shell shows most of a failure. Both need a process that is running then. */
+
+import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { RecordOf } from "../../words/events.ts";
+import type { Inspection, Stop } from "../model.ts";
+import { type Finding, focusOf } from "./focus.ts";
+import { recordsUntilResponse, responseTo } from "./responses.ts";
+
+/** A message that arrived longer before a failure is seldom what the node was acting on. */
+const maxReactionUs = 100_000;
+
+const isData = (record: TraceRecord): record is RecordOf<"deliver"> =>
+  record.kind === "deliver" && (record.tcp ?? "data") === "data";
+
+const isProcessEnd = (record: TraceRecord): boolean =>
+  record.kind === "crash" || (record.kind === "fact" && /^(?:exits with code|dies of) /.test(record.name));
+
+/** Whether the node has a process, and is not paused, after all events up to this time. */
+function isRunning({ trace, states }: TracedRun, { node, atUs }: Stop): boolean {
+  const state = states.findLast((one) => one.node === node && "process" in one.changed && trace[one.n - 1]!.atUs <= atUs);
+  if (state?.changed["process"] !== "up") return false;
+  const own = trace.filter((record) => record.node === node && record.atUs <= atUs);
+  if (own.some(({ kind, n }) => kind === "crash" && n >= state.n)) return false;
+  return own.findLast(({ kind }) => kind === "pause" || kind === "resume" || kind === "restart")?.kind !== "pause";
+}
+
+/** The records of a node before `last`, since its process began. */
+function recordsOfProcess({ trace }: TracedRun, last: TraceRecord): TraceRecord[] {
+  const own = trace.slice(0, last.n - 1).filter(({ node }) => node === last.node);
+  return own.slice(own.findLastIndex(isProcessEnd) + 1);
+}
+
+const before = ({ node, atUs }: TraceRecord, event: string): Stop => ({ node, atUs: atUs - 1, when: `just before ${event}` });
+
+function stopsAtResponse(run: TracedRun, operation: RecordedOperation | undefined): Stop[] {
+  const response = operation && responseTo(run, operation);
+  if (operation === undefined || response === undefined) return [];
+  const { client } = operation;
+  const ofProcess = new Set(recordsOfProcess(run, response));
+  const request = recordsUntilResponse(run, operation).find((one) => ofProcess.has(one) && isData(one) && one.from === client);
+  const last = before(response, `it responded to ${client}`);
+  return request === undefined ? [last] : [before(request, `it received the request of ${client}`), last];
+}
+
+/** `failure`: the record of a node's exit, or of the last thing that it did before the violation. */
+function stopsAtFailure(run: TracedRun, failure: TraceRecord): Stop[] {
+  const earlier = recordsOfProcess(run, failure);
+  const event = isProcessEnd(failure) ? "its process ended" : "the violation";
+  const input = earlier.findLast(isData);
+  const stops: Stop[] = [];
+  if (input !== undefined && failure.atUs - input.atUs <= maxReactionUs)
+    stops.push(before(input, `it received data from ${input.from}, the last before ${event}`));
+  if (isProcessEnd(failure)) stops.push(before(failure, event));
+  return stops;
+}
+
+/** The record at which the node that the violation names has failed. Undefined for a node that is only stuck. */
+function failureOf({ trace, violation }: TracedRun, node: string): TraceRecord | undefined {
+  const { atUs, code, check } = violation!;
+  if (check === "liveness" || check === "deadlock") return undefined;
+  const own = trace.filter((record) => record.node === node && record.atUs <= atUs && record.kind !== "violation");
+  const end = own.findLast(isProcessEnd);
+  if (end?.kind === "fact" && (end.atUs === atUs || code === "cannot-start")) return end;
+  const last = own.at(-1);
+  return last?.atUs === atUs && code !== "cannot-start" ? last : undefined;
+}
+
+/** Undefined unless the run has executables and repeats. */
+export function inspectionOf(run: TracedRun, finding: Finding): Inspection | undefined {
+  const { executableNodes = [], trace, violation } = run;
+  if (executableNodes.length === 0) return undefined;
+  const { suspect } = focusOf(run, finding);
+  const isStall = violation!.check === "liveness";
+  const lastNamed = finding.named.toSorted((a, b) => a.returnedAtUs - b.returnedAtUs).at(-1);
+  const failure = suspect === undefined ? undefined : failureOf(run, suspect);
+  const endUs = Math.max(0, violation!.atUs - 1);
+  const stops = [
+    ...(isStall ? [] : stopsAtResponse(run, finding.wrong ?? lastNamed)),
+    ...(failure === undefined ? [] : stopsAtFailure(run, failure)),
+    // Another node would mislead, if the one that has failed cannot be stopped.
+    ...(suspect === undefined ? executableNodes : [suspect]).map((node) => ({
+      node,
+      atUs: endUs,
+      when: "just before the violation",
+    })),
+  ];
+  const stop = stops.find((one) => executableNodes.includes(one.node) && isRunning(run, one));
+  const hasDiskFault = trace.some(({ kind, atUs }) => (kind === "crash" || kind === "disk") && atUs <= violation!.atUs);
+  const needsDisks = hasDiskFault || stop === undefined;
+  return { stop, disksAtUs: needsDisks ? (stop?.atUs ?? endUs) : undefined };
+}

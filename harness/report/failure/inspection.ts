@@ -1,0 +1,41 @@
+/** The commands that end a story: they replay the failure with a debugger or a shell, or save its disks or packets. */
+
+import { causeFor } from "../cause/index.ts";
+import { type ReportedRun, replayOf } from "../reported-run.ts";
+import { noPaint, type Paint, type Setting } from "../reporter.ts";
+import { argument } from "../words/names.ts";
+import { ms, visible } from "../words/text.ts";
+import { fileWidth, wrapped } from "../words/wrap.ts";
+
+export interface InspectionCommand {
+  /** "debug n1 just before it responded to c1" */
+  readonly what: string;
+  readonly command: string;
+}
+
+/** Empty unless the failure has Linux servers or containers. */
+export function inspectionCommands(reported: ReportedRun, setting: Setting): InspectionCommand[] {
+  const inspection = causeFor(reported, setting)?.inspection;
+  if (inspection === undefined) return [];
+  const { stop, disksAtUs } = inspection;
+  const replay = replayOf(reported, setting.out);
+  const until = (atUs: number): string => `${replay} --until ${ms(atUs)}ms`;
+  const commands: InspectionCommand[] = [];
+  if (stop !== undefined) {
+    const { node, atUs, when } = stop;
+    commands.push({ what: `debug ${visible(node)} ${when}`, command: `${until(atUs)} --gdb ${argument(node)}` });
+    commands.push({ what: "open a shell on it", command: `${until(atUs)} --exec ${argument(node)}` });
+  }
+  if (disksAtUs !== undefined) commands.push({ what: "save the disks", command: `${until(disksAtUs)} --save-disks disks/` });
+  commands.push({ what: "capture the packets", command: `${replay} --pcap run.pcapng` });
+  return commands;
+}
+
+/** An empty line, a sentence, and the commands in its order, each on a line that can be pasted. */
+export function inspectionLines(reported: ReportedRun, setting: Setting, width = fileWidth, paint: Paint = noPaint): string[] {
+  const commands = inspectionCommands(reported, setting);
+  if (commands.length === 0) return [];
+  const purposes = commands.map(({ what }) => what);
+  const sentence = `To ${[purposes.slice(0, -1).join(", "), purposes.at(-1)].filter(Boolean).join(", or ")}:`;
+  return ["", ...wrapped(sentence, "", "", width), ...commands.map(({ command }) => `  ${paint("cyan", command)}`)];
+}
