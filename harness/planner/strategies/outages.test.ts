@@ -10,6 +10,9 @@ import { runTraced } from "../../run/simulate.ts";
 import { type Catalogue, loadScenarios } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import type { Plan } from "../../worlds/scenario.ts";
+import { Chance } from "../common/chance.ts";
+import type { PlanContext } from "../common/context.ts";
+import { extendOutage } from "./outages.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const path = join(import.meta.dirname, "..", "..", "..", "scenarios", "raft-harsh.yaml");
@@ -17,18 +20,27 @@ const harsh = prepare(loadScenarios(readFileSync(path, "utf8"), "raft-harsh.yaml
 const plans = Array.from({ length: 60 }, (_, i) => ({ seed: i + 1, plan: harsh.plan(i + 1) }));
 
 describe("the default strategy", () => {
-  it("lets an outage outlast the longest election time-out in some runs, and heals afterwards", () => {
+  it("lets an outage outlast the longest election time-out in some runs", () => {
     const long = plans.flatMap(({ plan }) =>
       plan.faults.filter(({ forUs }) => (forUs ?? 0) >= 1_000_000 && (forUs ?? 0) <= 2_000_000),
     );
     expect(long.length).toBeGreaterThan(0);
-    for (const { plan } of plans) {
-      for (const { atUs, forUs, moment } of plan.faults) {
-        // The usual length of a plan is 10 s; what ends later was planned so.
-        if (moment === undefined && plan.healAtUs > 10_000_000)
-          expect(atUs + (forUs ?? 0)).toBeLessThanOrEqual(plan.healAtUs + 10_000_000);
-      }
-    }
+  });
+
+  it("postpones the heal until an extended outage has ended", () => {
+    const scenario = { ...harsh.scenario, longestOutageUs: 8_000_000 };
+    const context = {
+      scenario,
+      traits: (fault: string) => harsh.faults.get(fault)!.traits ?? {},
+      counts: () => ({ longestTimerUs: 0 }),
+    };
+    const { plan } = plans.find((one) => one.plan.faults.some(({ fault }) => fault === "partition"))!;
+    // Each extended outage lasts at least a second, so it outlasts this plan.
+    const short = { ...plan, healAtUs: 500_000 };
+    const extended = extendOutage(context as unknown as PlanContext, short, new Chance("outages", 0, 1));
+    const outage = extended.faults.find((fault) => !short.faults.includes(fault))!;
+    expect(outage.forUs).toBeGreaterThanOrEqual(1_000_000);
+    expect(extended.healAtUs).toBe(outage.atUs + outage.forUs!);
   });
 
   it("makes wall clocks jump only for a protocol that states that it ignores them", () => {
