@@ -180,15 +180,15 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
   const { world = prepared.world.runs, history, trace, samples = [], states = [] } = recording;
   const { story } = prepared.world.policy;
   const unnamedFaults = plan.faults.map(({ id }) => id).filter((id) => isGeneratedId(id, prepared));
-  const { repeats, executableRoles = [] } = prepared.world;
-  const executableNodes = prepared.scenario.servers.filter(({ role }) => executableRoles.includes(role)).map(({ id }) => id);
+  const { repeats, inspectableRoles = [] } = prepared.world;
+  const inspectableNodes = prepared.scenario.servers.filter(({ role }) => inspectableRoles.includes(role)).map(({ id }) => id);
   const assessment = prepared.assess?.(recording);
   const observed = assessment && { observed: observedOf(assessment, recording) };
   return {
     ...run,
     world,
     unnamedFaults,
-    ...(repeats && executableNodes.length > 0 && { executableNodes }),
+    ...(repeats && inspectableNodes.length > 0 && { inspectableNodes }),
     plan,
     history,
     story,

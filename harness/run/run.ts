@@ -110,7 +110,7 @@ export interface TracedRun extends Run {
   /** The ids of the faults that have no name from the user, such as "kill-1.3". */
   readonly unnamedFaults?: readonly string[];
   /** The servers that are executables or containers, if the run repeats. A replay can stop them for a debugger or a shell. */
-  readonly executableNodes?: readonly string[];
+  readonly inspectableNodes?: readonly string[];
   readonly plan: Plan;
   readonly history: readonly RecordedOperation[];
   readonly trace: readonly TraceRecord[];

@@ -37,6 +37,8 @@ export interface World {
   readonly goRoles?: readonly string[];
   /** The roles that are executables, whose threads can be delayed. */
   readonly executableRoles?: readonly string[];
+  /** The roles whose servers a replay can stop for a debugger or a shell. */
+  readonly inspectableRoles?: readonly string[];
   /** By role: the names of its nodes, where a compose file fixes them. */
   readonly nodeNames?: ReadonlyMap<string, readonly string[]>;
   /** See `unharmed` of Cluster in faults/fault.ts. */

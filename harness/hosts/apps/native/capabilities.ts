@@ -19,6 +19,7 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     settleUs: 20_000_000,
     ...(!hasNodeRoles && { diskModel: "ext4" }),
     executableRoles: roles.flatMap(({ go, name }) => (go ? [] : name)),
+    inspectableRoles: roles.flatMap(({ go, isTester, name }) => (go || isTester ? [] : name)),
     policy: { ...policy, hasGoroutines: roles.some(({ go }) => go), sharesBoots: !app.nativePrograms.some(({ go }) => go) },
     nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
     unharmed: app.composition?.unharmed,

@@ -68,24 +68,21 @@ function failureOf({ trace, violation }: TracedRun, node: string): TraceRecord |
 
 /** Undefined unless the run has executables and repeats. */
 export function inspectionOf(run: TracedRun, finding: Finding): Inspection | undefined {
-  const { executableNodes = [], trace, violation } = run;
-  if (executableNodes.length === 0) return undefined;
+  const { inspectableNodes = [], trace, violation } = run;
+  if (inspectableNodes.length === 0) return undefined;
   const { suspect } = focusOf(run, finding);
   const isStall = violation!.check === "liveness";
   const lastNamed = finding.named.toSorted((a, b) => a.returnedAtUs - b.returnedAtUs).at(-1);
   const failure = suspect === undefined ? undefined : failureOf(run, suspect);
   const endUs = Math.max(0, violation!.atUs - 1);
+  // If the server that has failed is not running, another one would mislead.
+  const nodes = inspectableNodes.includes(suspect!) ? [suspect!] : inspectableNodes;
   const stops = [
     ...(isStall ? [] : stopsAtResponse(run, finding.wrong ?? lastNamed)),
     ...(failure === undefined ? [] : stopsAtFailure(run, failure)),
-    // Another node would mislead, if the one that has failed cannot be stopped.
-    ...(suspect === undefined ? executableNodes : [suspect]).map((node) => ({
-      node,
-      atUs: endUs,
-      when: "just before the violation",
-    })),
+    ...nodes.map((node) => ({ node, atUs: endUs, when: "just before the violation" })),
   ];
-  const stop = stops.find((one) => executableNodes.includes(one.node) && isRunning(run, one));
+  const stop = stops.find((one) => inspectableNodes.includes(one.node) && isRunning(run, one));
   const hasDiskFault = trace.some(({ kind, atUs }) => (kind === "crash" || kind === "disk") && atUs <= violation!.atUs);
   const needsDisks = hasDiskFault || stop === undefined;
   return { stop, disksAtUs: needsDisks ? (stop?.atUs ?? endUs) : undefined };

@@ -553,7 +553,7 @@ describe("the commands at the end", () => {
   const dies = { kind: "fact", node: "kv1", name: "dies of SIGABRT", data: {} };
   const state = (n: number, process: string) => ({ n, node: "kv1", changed: { process } });
   const endingOf = (records: readonly Fields[], fields: Fields): string[] =>
-    storyText(records, [], { executableNodes: ["kv1"], states: [state(1, "up")], ...fields })
+    storyText(records, [], { inspectableNodes: ["kv1"], states: [state(1, "up")], ...fields })
       .trimEnd()
       .split("\n\n")
       .at(-1)!
