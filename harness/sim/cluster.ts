@@ -170,6 +170,26 @@ export class Cluster extends FaultableCluster {
     this.parts.transport.onTransmit = listener;
   }
 
+  /** Calls `listener` after the last event of each time, with the next time in µs. Add it before the boot. */
+  beforeAdvance(listener: (toUs: number) => void): void {
+    const earlier = this.loop.beforeAdvance;
+    this.loop.beforeAdvance = (toUs) => {
+      earlier?.(toUs);
+      listener(toUs);
+    };
+  }
+
+  /** From now on no fault begins or ends, and no operation begins. With `goOn` the nodes continue, even if the run had ended. */
+  abandonPlan(): void {
+    this.parts.watches.clear();
+    this.steps.clear();
+    this.dropBacklog();
+    this.loop.dropCalls();
+    this.onReturn = () => {};
+    this.onTransmit = undefined;
+    this.loop.stop = undefined;
+  }
+
   /** When the next event is due, in µs; Infinity if there is none. */
   get nextEventUs(): number {
     return this.loop.queue.firstTime;

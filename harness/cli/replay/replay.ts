@@ -42,11 +42,12 @@ import { saveRegression } from "../run/save.ts";
 import { setting } from "../setting.ts";
 import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { type InspectFlags, inspectingFlagOf, inspectOptions, needsLinuxServers } from "./inspect/flags.ts";
 import { loadLive, replayLive, usualTries } from "./live.ts";
 import { verdictLine, violationLines } from "./output.ts";
 import { replayUntil } from "./until.ts";
 
-interface ReplayFlags {
+interface ReplayFlags extends InspectFlags {
   readonly seed?: number;
   readonly case?: string;
   readonly strategy?: StrategyName;
@@ -57,7 +58,6 @@ interface ReplayFlags {
   readonly explain?: boolean;
   readonly logLevel?: LogLevel;
   readonly timeline?: boolean;
-  readonly until?: string;
   readonly inspectBrk?: string | true;
   readonly save?: string;
   readonly live?: boolean;
@@ -65,10 +65,11 @@ interface ReplayFlags {
 }
 
 export const add: Add = (cli, end) => {
-  cli
+  const command = cli
     .command("replay")
     .description("repeat one run and show what happened")
     .argument("<scenario>", `${scenarioDoc}; or the race.json of a finding of \`race\``)
+    .argument("[command...]", "with --exec, after --: the command and its arguments (default: a shell)")
     .addOption(new Option("--seed <n>", "the seed (a counterexample carries its own)").argParser(count(0)))
     .addOption(caseOption())
     .addOption(strategyOption())
@@ -90,8 +91,10 @@ export const add: Add = (cli, end) => {
     )
     .option(
       "--inspect-brk [target]",
-      "with --until: wait for a debugger at that moment; the target is the inspector's address, a Go node for Delve, or an executable's node for gdb",
-    )
+      "with --until: wait for a debugger at that moment; the target is the inspector's address, a Go node for Delve, or an executable's node for core files",
+    );
+  for (const option of inspectOptions()) command.addOption(option);
+  command
     .addHelpText(
       "after",
       `
@@ -102,9 +105,13 @@ Examples:
   seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3 --log-level warn
   seedquake replay reports/raft-harsh-408/counterexample.yaml --until 386.2ms
   seedquake replay reports/raft-harsh-408/counterexample.yaml --until 812 --inspect-brk
+  seedquake replay reports/store-1/counterexample.yaml --until 812ms --exec db2 -- redis-cli info replication
+  seedquake replay reports/store-1/counterexample.yaml --until 812ms --gdb db2
   seedquake replay reports/mutants-raft-vote-not-persisted-408/counterexample.yaml`,
     )
-    .action(async (file: string, flags: ReplayFlags) => end(await replay(file, withReportsFolder(flags))));
+    .action(async (file: string, argv: string[], flags: ReplayFlags) =>
+      end(await replay(file, withReportsFolder({ ...flags, argv }))),
+    );
 };
 
 /** Whether the violation can be analysed: only in an explicit scenario, and only when the run is deterministic. */
@@ -192,7 +199,9 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 }
 
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
+  const inspects = inspectingFlagOf(flags);
   const raceFile = findRaceFile(what);
+  if (raceFile !== undefined && inspects !== undefined) throw needsLinuxServers(what, inspects);
   if (raceFile !== undefined) return (await import("../race/replay-race.ts")).replayRace(raceFile, flags);
   const {
     file,
@@ -200,7 +209,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     scenario: written,
   } = flags.live === true
     ? await loadLive(what, flags.case)
-    : await loadNamed(what, flags.case, false, flags.until !== undefined);
+    : await loadNamed(what, flags.case, false, (flags.until ?? inspects) !== undefined);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   // A missing secret is reported here, as a worker would report it as an internal error.
   withSecrets(scenario, catalogue);
@@ -213,6 +222,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   if (scenario.explicit !== undefined && flags.seed !== undefined && flags.seed !== seed) {
     throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
   }
+  if (inspects !== undefined) return (await import("./inspect/index.ts")).inspect(scenario, seed, catalogue, flags);
   const workers = { workers: 1, registry, own: catalogue.own };
   if (scenario.live === true && scenario.workload.name === "api")
     return replayLive(scenario, seed, catalogue, { ...flags, live: true });

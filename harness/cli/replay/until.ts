@@ -10,47 +10,16 @@ import type { Heartbeat, RunWatcher } from "../../run/simulate.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { didYouMean } from "../../text/suggest.ts";
-import { formatUs, parseDuration } from "../../text/units.ts";
+import { formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { setting } from "../setting.ts";
 import { complain, exit, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { watchHandlers } from "./breakpoints.ts";
 import type { NativeStop } from "./delve.ts";
+import { type Moment, momentOf } from "./moment.ts";
 
 const addressForm = /^(?:(.+):)?(\d+)$/;
-
-/** The moment to stop at. */
-interface Moment {
-  readonly atUs: number;
-  /** The number of the last trace record before it. */
-  readonly last: number;
-  /** The node of the record, if the moment was given as one. */
-  readonly node?: string;
-}
-
-/** "812" is a record's number; "812ms" is a virtual time. */
-function momentOf(text: string, { trace, virtualUs }: TracedRun): Moment {
-  if (/^\d+$/.test(text)) {
-    const record = trace.find(({ n }) => n === Number(text));
-    if (record === undefined)
-      throw new UsageError(
-        `--until ${text}: expected a record from 1 to ${trace.at(-1)?.n ?? 0}, the last one of this run`,
-        "until",
-      );
-    return { atUs: record.atUs, last: record.n, node: record.node };
-  }
-  const us = parseDuration(text);
-  if (us === undefined)
-    throw new UsageError(
-      `--until ${text}: expected the number of a record in trace.jsonl, such as 812, or a time, such as 812ms`,
-      "option-value",
-    );
-  if (us > virtualUs)
-    throw new UsageError(`--until ${text}: expected a time before ${formatUs(virtualUs)}, when the run ends`, "until");
-  const first = trace.findIndex(({ atUs }) => atUs > us);
-  return { atUs: us, last: first === -1 ? (trace.at(-1)?.n ?? 0) : (trace[first - 1]?.n ?? 0) };
-}
 
 /** `whole`: the run to its end. For a debugger it is made again in this thread. */
 export async function replayUntil(
@@ -118,7 +87,8 @@ async function prepareNativeStop(
   const { servers } = scenarioOfSeed(scenario, whole.seed);
   const executables = servers.flatMap(({ id, role }) => (executableRoles.includes(role) ? id : []));
   const named = target === true ? moment.node : target;
-  if (named !== undefined && executables.includes(named)) return (await import("./gdb.ts")).prepareGdb(named, moment.atUs);
+  if (named !== undefined && executables.includes(named))
+    return (await import("./core-files.ts")).prepareCoreFiles(named, moment.atUs);
   if (goPrograms !== undefined) return (await import("./delve.ts")).prepareDelve(scenario, whole, catalogue, moment, target);
   if (target === true || executables.length === 0) return undefined;
   throw new UsageError(

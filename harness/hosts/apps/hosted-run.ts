@@ -42,6 +42,7 @@ import { LegacyRecovery } from "./lifetime/legacy/recovery.ts";
 import { Lives } from "./lifetime/lives.ts";
 import { Recovery } from "./lifetime/recovery.ts";
 import { describeServers } from "./lifetime/servers.ts";
+import { runInspector } from "./open-run.ts";
 import { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import { withServerWords } from "./server-faults.ts";
@@ -125,16 +126,26 @@ export class HostedRun {
     if (setup.old !== undefined) releaseOf(setup.old).define();
     const simulate = (): Recording => {
       const run = this.createSimulation();
-      return run.perform(() => this.runPhases(run));
+      return run.perform(() => this.runInspected(run));
     };
     // The race finder compares an app with itself, so a call that is refused in every ordering cannot cause a finding.
     const limited = setup.workload.usesInstruments === true ? simulate : () => withHostLimit(simulate);
     return this.complete(withInputs(this.hosting?.root, limited));
   }
 
-  private runPhases(run: Simulation): Recording {
+  private runInspected(run: Simulation): Recording {
     const { cluster } = run;
     this.begin(cluster);
+    const inspector = this.options.trace === true ? runInspector : undefined;
+    const open = { cluster, machines: this.app?.readiness.machines ?? new Map() };
+    inspector?.begin(open);
+    const recording = this.runPhases(run);
+    inspector?.end(open, recording.digest);
+    return recording;
+  }
+
+  private runPhases(run: Simulation): Recording {
+    const { cluster } = run;
     run.boot();
     this.awaitReadiness(cluster);
     this.mark("ready", cluster);

@@ -150,12 +150,13 @@ export class ExecutableProcess implements Process {
   }
 
   /** Starts a further program by default with the environment, directory and user of the first. Call it inside a handler of the machine. */
-  spawn(options: SpawnOptions): Pick<Spawned, "kill" | "openRequest"> {
+  spawn(options: SpawnOptions): Pick<Spawned, "kill" | "openRequest" | "waits"> {
     return this.guarded(() => {
       const descriptors = new Descriptors();
       const output = new WatchedOutput(this.table);
       output.isQuiet = options.isQuiet === true;
-      new StandardStreams(descriptors, output, false);
+      if (options.streams === undefined) new StandardStreams(descriptors, output, false);
+      for (const stream of options.streams ?? []) descriptors.add(stream);
       const process = this.createProcess(descriptors);
       const spawned = new Spawned(process, output, options);
       this.spawned.set(process, spawned);

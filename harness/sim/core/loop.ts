@@ -16,6 +16,8 @@ export class EventLoop {
   readonly budgets: Budgets;
   readonly queue = new EventQueue<ScheduledEvent>();
   private order = 0;
+  /** Counts the calls of `dropCalls`. An action has it in the place of a hash. */
+  private callGeneration = 0;
   private readonly handlers: ((event: ScheduledEvent) => void)[] = [];
 
   constructor(budgets: Budgets) {
@@ -24,7 +26,8 @@ export class EventLoop {
       throw new Error(`no part handles events of kind ${kind}`);
     };
     for (let kind = 0; kind <= eventKind.order; kind++) this.handlers.push(unhandled);
-    this.on(eventKind.call, ({ subject }) => {
+    this.on(eventKind.call, ({ subject, hash }) => {
+      if (hash !== this.callGeneration) return;
       this.events++;
       (subject as () => void)();
     });
@@ -52,9 +55,14 @@ export class EventLoop {
       from: undefined,
       channel: 0,
       subject: action,
-      hash: 0,
+      hash: this.callGeneration,
       cause: 0,
     });
+  }
+
+  /** Ignores the actions that have been scheduled so far. */
+  dropCalls(): void {
+    this.callGeneration++;
   }
 
   /** Handles all events up to and including a moment, and moves time there. Ends early when the run is over. */

@@ -4,7 +4,9 @@ import { createHash } from "node:crypto";
 import { SI_USER, SIGKILL } from "../../linux/abi/signals.ts";
 import type { Credentials } from "../../linux/container.ts";
 import { FailedCalls, type Transfer } from "../../linux/exits/failed-calls.ts";
+import type { OpenFile } from "../../linux/open-file.ts";
 import type { Output } from "../../linux/output.ts";
+import type { Blocked } from "../../linux/task.ts";
 import type { Exit } from "../../machine/process.ts";
 import { sendSignal } from "./signals.ts";
 import { type LinuxProcess, supervisorPid } from "./tasks.ts";
@@ -23,6 +25,8 @@ export interface SpawnOptions {
   readonly credentials?: Credentials;
   /** Whether its output stays out of the run's log. */
   readonly isQuiet?: boolean;
+  /** Its first three descriptors. By default it reads /dev/null, and prints into the run's log. */
+  readonly streams?: readonly OpenFile[];
   /** Decides its random bytes and those of its children, which then depend neither on the time nor on other processes. */
   readonly randomKey?: string;
   /** Not called if it ends together with the machine's first process. A program that cannot be executed exits with 126 or 127. */
@@ -54,6 +58,13 @@ export class Spawned {
     const transfers = [...table.processes.values()].flatMap((one) => (one.sessionId === pid && lastTransfers.get(one)) || []);
     const last = transfers.sort((a, b) => a.atMs - b.atMs).at(-1);
     return last?.isSend === true && last.socket.references > 0 ? last : undefined;
+  }
+
+  /** What the threads of its session wait for. Undefined if one of them can go on. */
+  get waits(): Blocked[] | undefined {
+    const { table, pid } = this.process;
+    const waits = table.threads.filter(({ process }) => process.sessionId === pid).map(({ blocked }) => blocked);
+    return waits.every((wait): wait is Blocked => wait?.isOver() === false) ? waits : undefined;
   }
 
   /** Sends SIGKILL to every process of its session. */

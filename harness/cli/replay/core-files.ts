@@ -14,10 +14,10 @@ import { UsageError } from "../usage.ts";
 import type { NativeStop } from "./delve.ts";
 
 /**
- * The threads of a simulated process are saved registers, so gdb cannot attach to it. A node that is down at the moment is saved after
+ * A node that is down at the moment is saved after
  * its next start. The first crash or panic after that gets a core file too.
  */
-export function prepareGdb(node: string, momentUs: number): NativeStop {
+export function prepareCoreFiles(node: string, momentUs: number): NativeStop {
   const commands: string[] = [];
   let folder: string | undefined;
   let hasCrashed = false;

@@ -1,0 +1,45 @@
+/** The options of `replay` that look inside a run of Linux servers. */
+
+import { Option } from "commander";
+import { UsageError } from "../../usage.ts";
+
+export interface InspectFlags {
+  readonly until?: string;
+  readonly exec?: string;
+  /** The arguments after the scenario. */
+  readonly argv?: readonly string[];
+}
+
+/** The options that make a report or another kind of run. */
+const others = ["live", "runs", "inspectBrk", "timeline", "logLevel", "save", "explain", "futures"];
+
+export function inspectOptions(): Option[] {
+  const options = [new Option("--exec <node>", "with --until: run a command or a shell on a node at that moment")];
+  return options.map((option) => option.conflicts(others));
+}
+
+/** The first of these options that is given, such as "--exec". @throws UsageError if they do not fit together */
+export function inspectingFlagOf(flags: InspectFlags): string | undefined {
+  const { argv = [], exec, until } = flags;
+  if (argv.length > 0 && exec === undefined)
+    throw new UsageError(
+      `expected one scenario, found ${argv[0]} as well; to run a command on a node, write --until <moment> --exec <node> -- <command>`,
+      "option-value",
+    );
+  if (exec !== undefined && until === undefined) throw needsMoment("--exec");
+  return inspectOptions().find((option) => Reflect.get(flags, option.attributeName()) !== undefined)?.long;
+}
+
+function needsMoment(flag: string): UsageError {
+  return new UsageError(
+    `${flag}: expected --until <moment> as well, found none; add a time of the story, such as --until 812ms`,
+    "until",
+  );
+}
+
+export function needsLinuxServers(file: string, flag: string): UsageError {
+  return new UsageError(
+    `${file}: ${flag} expected a simulated app with executables or containers, found none; use --until with --inspect-brk instead`,
+    "selection",
+  );
+}

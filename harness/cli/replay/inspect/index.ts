@@ -1,0 +1,104 @@
+/** Makes a run for the tools that look inside it. */
+
+import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
+import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { prepare } from "../../../run/prepare.ts";
+import type { Prepared } from "../../../run/prepared.ts";
+import { scenarioOfSeed } from "../../../run/seeds.ts";
+import { runTraced } from "../../../run/simulate.ts";
+import { type Catalogue, protocolOf, worldOf } from "../../../scenario/catalogue.ts";
+import { didYouMean } from "../../../text/suggest.ts";
+import type { Scenario } from "../../../worlds/scenario.ts";
+import { requireRepeating } from "../../open-scenario.ts";
+import { exit } from "../../terminal.ts";
+import { UsageError } from "../../usage.ts";
+import { momentOf } from "../moment.ts";
+import { execTool } from "./exec.ts";
+import { type InspectFlags, inspectingFlagOf, needsLinuxServers } from "./flags.ts";
+import type { Tool } from "./tool.ts";
+
+/** Thrown out of a run that is not needed any more. */
+const done = Symbol("done");
+
+/** What the first run has shown. */
+interface Preview {
+  /** How many traced runs come before the one that is reported. A stall is confirmed with further runs. */
+  readonly index: number;
+  readonly digest: string;
+  /** The moment of --until. */
+  readonly atUs: number | undefined;
+}
+
+/** Returns the exit code. @throws UsageError */
+export async function inspect(scenario: Scenario, seed: number, catalogue: Catalogue, flags: InspectFlags): Promise<number> {
+  const flag = inspectingFlagOf(flags)!;
+  requireRepeating(scenario, flag);
+  const { executableRoles = [] } = worldOf(protocolOf(scenario, catalogue));
+  const { servers } = scenarioOfSeed(scenario, seed);
+  const nodes = servers.filter(({ role }) => executableRoles.includes(role)).map(({ id }) => id);
+  if (nodes.length === 0) throw needsLinuxServers(scenario.file, flag);
+  const tools: Tool[] = [];
+  try {
+    // They reach the moment in this order, and the command comes last because it changes the run.
+    if (flags.exec !== undefined) tools.push(execTool(nodeOf("--exec", flags.exec, nodes), flags.argv ?? []));
+
+    const prepared = prepare(scenario, catalogue);
+    const preview = await inMacrotask(() => previewRun(prepared, seed, flags.until, tools));
+    const digest = await inMacrotask(() => showRun(prepared, seed, preview, tools));
+    const isSame = digest === undefined ? undefined : digest === preview.digest;
+    const codes = tools.map((tool) => tool.finish?.(isSame));
+    return codes.findLast((code) => code !== undefined) ?? exit.asExpected;
+  } finally {
+    for (const tool of tools) await tool.close?.();
+  }
+}
+
+function nodeOf(flag: string, name: string, nodes: readonly string[]): string {
+  if (nodes.includes(name)) return name;
+  throw new UsageError(
+    `${flag}: expected a node that is an executable or a container, found ${name}; ${didYouMean(name, nodes)}`,
+    "option-value",
+  );
+}
+
+function previewRun(prepared: Prepared, seed: number, until: string | undefined, tools: readonly Tool[]): Preview {
+  const digests: string[] = [];
+  const begin = (run: OpenRun): void => {
+    for (const tool of tools) tool.preview?.(run);
+  };
+  const whole = inspectRuns({ begin, end: (_run, digest) => digests.push(digest) }, () => runTraced(prepared, seed));
+  const atUs = until === undefined ? undefined : momentOf(until, whole).atUs;
+  return { index: digests.indexOf(whole.digest), digest: whole.digest, atUs };
+}
+
+/** Returns the digest, or undefined if the run has ended at the moment. */
+function showRun(prepared: Prepared, seed: number, { index, atUs }: Preview, tools: readonly Tool[]): string | undefined {
+  let current = -1;
+  let hasReached = false;
+  let result: string | undefined;
+  function advance(run: OpenRun, toUs: number): void {
+    if (hasReached || atUs === undefined || toUs <= atUs) return;
+    hasReached = true;
+    for (const tool of tools) tool.atMoment?.(run, atUs);
+    if (!tools.some(({ continuesRun }) => continuesRun === true)) throw done;
+  }
+  function begin(run: OpenRun): void {
+    current++;
+    if (current !== index) return;
+    for (const tool of tools) tool.begin?.(run);
+    run.cluster.beforeAdvance((toUs) => advance(run, toUs));
+  }
+  function end(run: OpenRun, digest: string): void {
+    if (current !== index) return;
+    advance(run, Number.POSITIVE_INFINITY);
+    result = digest;
+    throw done;
+  }
+  try {
+    inspectRuns({ begin, end }, () => runTraced(prepared, seed));
+  } catch (error) {
+    if (error === done) return result;
+    throw error;
+  }
+  throw new Error("the run that was to be inspected was not made again");
+}

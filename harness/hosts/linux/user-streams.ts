@@ -1,0 +1,71 @@
+/** The standard streams of a command that a user runs on a machine. */
+
+import { O_WRONLY, S_IFIFO } from "./abi/files.ts";
+import { fail } from "./failure.ts";
+import { maxDataBytes } from "./limits.ts";
+import { OpenFile, type Status } from "./open-file.ts";
+import { Pipe, PipeEnd } from "./pipes.ts";
+
+/** Passes bytes on unchanged. */
+export class UserOutput extends OpenFile {
+  private readonly onBytes: (bytes: Buffer) => boolean;
+
+  /** `onBytes` returns false if nobody reads them any more. */
+  constructor(onBytes: (bytes: Buffer) => boolean) {
+    super();
+    this.onBytes = onBytes;
+  }
+
+  override get isReadable(): boolean {
+    return false;
+  }
+  override get writableBytes(): number {
+    return maxDataBytes;
+  }
+  override get flags(): number {
+    return O_WRONLY;
+  }
+  override read(): Buffer {
+    return fail("EBADF");
+  }
+  override write(bytes: Buffer): number {
+    return this.onBytes(bytes) ? bytes.length : fail("EPIPE");
+  }
+  status(): Status {
+    return { mode: S_IFIFO | 0o600 };
+  }
+}
+
+/** The reading end of a pipe, which can tell whether a program waits for it. */
+export class UserInput extends PipeEnd {
+  private readonly writer: PipeEnd;
+  private wasChecked = false;
+
+  constructor() {
+    super(new Pipe(Number.POSITIVE_INFINITY), "reader");
+    this.writer = new PipeEnd(this.pipe, "writer");
+  }
+
+  override get isReadable(): boolean {
+    this.wasChecked = true;
+    return super.isReadable;
+  }
+  override get events(): number {
+    this.wasChecked = true;
+    return super.events;
+  }
+
+  /** Whether it is empty, and is watched by epoll or checked by one of these waits. */
+  isAwaitedBy(waits: readonly { isOver(): boolean }[]): boolean {
+    if (this.references === 0 || this.isReadable) return false;
+    this.wasChecked = false;
+    for (const wait of waits) wait.isOver();
+    return this.wasChecked || this.watchers.size > 0;
+  }
+
+  /** No bytes end the input. */
+  add(bytes: Buffer): void {
+    if (bytes.length === 0) this.writer.close();
+    else if (this.pipe.readers.isOpen) this.pipe.write(bytes);
+  }
+}
