@@ -5,5 +5,5 @@ workload: { register: { operations: 12, within: 3s, mix: { read: 1, write: 1 } }
 faults:
   - { kill: db1, at: 500ms..1s, back-after: 2s }
 check: [linearizable]
-runs: 20
 expect: { violation: linearizable, within: 20 runs }
+runs: 20

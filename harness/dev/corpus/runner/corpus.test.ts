@@ -117,15 +117,12 @@ describe("results", () => {
     expect(withTables(page, bugs, readResults(join(corpusFolder, "results.jsonl")))).toBe(page);
   });
 
-  it("show the latest search for each bug, and count those of an earlier edition", () => {
+  it("show the latest search for each bug, with a row only if it is of this edition", () => {
     const page = "<!-- results: begin -->\n<!-- results: end -->";
     const old = [resultOf("torn-commit", "edition 1", 0), resultOf("raft-late-sync", "edition 1", 0)];
     const text = withTables(page, bugs, [...old, resultOf("torn-commit", `edition ${edition}`, 8)]);
     expect(text).toContain("found 1 of 1 bugs that were used for tuning, and **0 of 1** that were set aside");
-    expect(text).toContain("The other 1 used an earlier search");
-    expect(text.match(/^\| `.*/gm)).toEqual([
-      "| `raft-late-sync` (set aside) | **missed** | 0 of 100, 60 s | 1 |",
-      `| \`torn-commit\` | run 1, 5 s | 8 of 100, 60 s | ${edition} |`,
-    ]);
+    expect(text).toMatch(/are of edition 1, an earlier search:\*\*\s+- Found: none.\s+- Missed: `raft-late-sync` \(set aside\)/);
+    expect(text.match(/^\| `.*/gm)).toEqual(["| `torn-commit` | run 1, 5 s | 8 of 100, 60 s |"]);
   });
 });

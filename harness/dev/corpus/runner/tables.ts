@@ -137,9 +137,21 @@ export function comparisonTable(bugs: readonly Bug[], results: readonly Result[]
   ].join("\n");
 }
 
-function describeFound(results: readonly Result[]): string {
-  const found = results.filter((result) => result.found.length > 0);
-  return `${found.length} of ${results.length}`;
+interface Search {
+  readonly bug: Bug;
+  readonly result: Result;
+}
+
+function latestSearches(bugs: readonly Bug[], results: readonly Result[], release: Release): Search[] {
+  return bugs.flatMap((bug) => {
+    const result = results.findLast((one) => one.bug === bug.name && one.release === release);
+    return result === undefined ? [] : [{ bug, result }];
+  });
+}
+
+function describeFound(searches: readonly Search[]): string {
+  const found = searches.filter(({ result }) => result.found.length > 0);
+  return `${found.length} of ${searches.length}`;
 }
 
 function describeCorrected(results: readonly Result[]): string {
@@ -150,29 +162,34 @@ function describeCorrected(results: readonly Result[]): string {
   return `With ${labels}, the corrected releases of ${countOf(results.length, "bug")} had ${countOf(violations, "violation")} in ${countOf(runs, "run")}.`;
 }
 
-/** How many of the results are of this version's search. Their label says so. */
-function describeEditions(results: readonly Result[]): string {
-  const current = results.filter(({ label }) => label === `edition ${edition}`);
-  const text = `Of these searches, ${current.length} used this version's [edition](../reference/glossary.md), which is ${edition}.`;
-  const earlier = results.length - current.length;
-  return earlier === 0 ? text : `${text} **The other ${earlier} used an earlier search.**`;
+/** Names the bugs whose latest search used an earlier edition. Their times and rates no longer hold. */
+function describeEarlier(searches: readonly Search[]): string[] {
+  if (searches.length === 0) return [];
+  const namesOf = (some: readonly Search[]): string => some.map(({ bug }) => nameOf(bug)).join(", ") || "none";
+  const labels = [...new Set(searches.map(({ result }) => result.label))].join(" and ");
+  return [
+    "",
+    `**The results for the other ${countOf(searches.length, "bug")} are of ${labels}, an earlier search:**`,
+    "",
+    `- Found: ${namesOf(searches.filter(({ result }) => result.found.length > 0))}.`,
+    `- Missed: ${namesOf(searches.filter(({ result }) => result.found.length === 0))}.`,
+  ];
 }
 
-/** Fills the page between its markers with the totals, and the latest search for each bug. */
+/** Fills the page between its markers, from the latest search for each bug. Only those of this edition get a row. */
 export function withTables(page: string, bugs: readonly Bug[], results: readonly Result[]): string {
-  const latestOf = (some: readonly Bug[], release: Release = "faulty"): Result[] =>
-    some.flatMap(({ name }) => results.findLast((one) => one.bug === name && one.release === release) ?? []);
-  const tuning = latestOf(bugs.filter((bug) => !bug.setAside));
-  const setAside = latestOf(bugs.filter((bug) => bug.setAside));
-  const rows = bugs.flatMap((bug) =>
-    latestOf([bug]).map((one) => [nameOf(bug), describeFirst(one), describeCounts(one), one.label.replace("edition ", "")]),
-  );
+  const searches = latestSearches(bugs, results, "faulty");
+  const isCurrent = ({ result }: Search): boolean => result.label === `edition ${edition}`;
+  const tuning = describeFound(searches.filter(({ bug }) => !bug.setAside));
+  const setAside = describeFound(searches.filter(({ bug }) => bug.setAside));
+  const rows = searches.filter(isCurrent).map(({ bug, result }) => [nameOf(bug), describeFirst(result), describeCounts(result)]);
   const lines = [
-    `The latest searches found ${describeFound(tuning)} bugs that were used for tuning, and **${describeFound(setAside)}** that were set aside.`,
-    describeEditions(latestOf(bugs)),
-    describeCorrected(latestOf(bugs, "corrected")),
+    `The latest searches found ${tuning} bugs that were used for tuning, and **${setAside}** that were set aside.`,
+    describeCorrected(latestSearches(bugs, results, "corrected").map(({ result }) => result)),
+    `This version's search is edition ${edition}, and gives these results:`,
     "",
-    table(["bug", "first found", "failing runs", "edition"], rows),
+    table(["bug", "first found", "failing runs"], rows),
+    ...describeEarlier(searches.filter((search) => !isCurrent(search))),
   ];
   return page.replace(/(?<=<!-- results: begin -->\n).*(?=<!-- results: end -->)/s, () => `${lines.join("\n")}\n`);
 }
