@@ -13,6 +13,7 @@ import type { Arguments, Blocked, Handler } from "../linux/task.ts";
 import { printing } from "../machine/printing.ts";
 import { executableCalls } from "./calls/table.ts";
 import { yieldTurn } from "./calls/thread-calls.ts";
+import { tracing } from "./debug/tracer.ts";
 import { Breakpoints, delayedSignal } from "./delays/breakpoints.ts";
 import { LockPoints } from "./delays/lock-points.ts";
 import { ThreadDelays } from "./delays/thread-delays.ts";
@@ -24,7 +25,7 @@ import { BusyWaits } from "./processor/busy-waits.ts";
 import { emulateInstruction } from "./processor/emulate.ts";
 import { stopAtSpinLoop } from "./processor/spin-loop.ts";
 import { pseudoSignals, registers, tickMs } from "./stub/protocol.ts";
-import type { Report, Turn } from "./stub/stub.ts";
+import { isAfterStep, type Report, type Turn } from "./stub/stub.ts";
 import { endProcess } from "./tasks/exit.ts";
 import { stackBacking } from "./tasks/loader.ts";
 import { enterHandler } from "./tasks/signal-frame.ts";
@@ -53,8 +54,6 @@ const measureEveryTicks = 25;
 const maxUnsearchedTicks = 16;
 const shortLoopBytes = 256;
 const syscallBytes = 2;
-/** TRAP_TRACE: the si_code after a single step. */
-const stepCode = 2;
 
 /** These depend on the libraries and on the allocator, so no other thread runs at them unless a fault delays this one. */
 const memoryCallNames = new Set(["brk", "mmap", "munmap", "mprotect", "madvise", "mremap"]);
@@ -158,7 +157,7 @@ export class Runner {
   }
 
   private resume(thread: Thread, isOneInstruction: boolean): Report {
-    const report = thread.memory.stub.resume(isOneInstruction);
+    const report = tracing.tracer?.resume(thread, isOneInstruction) ?? thread.memory.stub.resume(isOneInstruction);
     this.reportedNs = report.nowNs;
     thread.rip = report.rip;
     thread.rsp = report.rsp;
@@ -182,7 +181,7 @@ export class Runner {
     let interruption: Report | undefined;
     const step = (): boolean => {
       const report = this.resume(thread, true);
-      const isStep = report.signal === pseudoSignals.stepped || (report.signal === SIGTRAP && report.number === stepCode);
+      const isStep = isAfterStep(report);
       // A loop with such a call is not endless.
       if (!isStep && report.signal !== pseudoSignals.skippedYield) interruption = report;
       return isStep;
@@ -340,6 +339,7 @@ export class Runner {
 
   private deliver(thread: Thread, signal: SignalInfo): boolean {
     const effect = effectOf(thread.process, signal.number);
+    tracing.tracer?.onSignal(thread, signal.number);
     if (effect === "stop") stopProcess(thread.process, signal.number);
     if (effect === "terminate") endProcess(thread, signal.number);
     if (effect !== "handle") return false;
@@ -367,7 +367,10 @@ export class Runner {
     // A fault can be neither blocked nor ignored.
     if (effectOf(process, signal) === "handle" && (thread.mask & bitOf(signal)) === 0n)
       this.deliver(thread, { number: signal, code, address });
-    else endProcess(thread, signal);
+    else {
+      tracing.tracer?.onSignal(thread, signal);
+      endProcess(thread, signal);
+    }
     return true;
   }
 }

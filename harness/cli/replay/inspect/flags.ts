@@ -6,6 +6,7 @@ import { UsageError } from "../../usage.ts";
 export interface InspectFlags {
   readonly until?: string;
   readonly exec?: string;
+  readonly gdb?: string;
   /** The arguments after the scenario. */
   readonly argv?: readonly string[];
 }
@@ -14,7 +15,12 @@ export interface InspectFlags {
 const others = ["live", "runs", "inspectBrk", "timeline", "logLevel", "save", "explain", "futures"];
 
 export function inspectOptions(): Option[] {
-  const options = [new Option("--exec <node>", "with --until: run a command or a shell on a node at that moment")];
+  const options = [
+    new Option("--exec <node>", "with --until: run a command or a shell on a node at that moment"),
+    new Option("--gdb <node>", "let GDB debug a node from that moment or from its start, as node[/program][:port]").conflicts(
+      "exec",
+    ),
+  ];
   return options.map((option) => option.conflicts(others));
 }
 
@@ -23,8 +29,8 @@ export function inspectingFlagOf(flags: InspectFlags): string | undefined {
   const { argv = [], exec, until } = flags;
   if (argv.length > 0 && exec === undefined)
     throw new UsageError(
-      `expected one scenario, found ${argv[0]} as well; to run a command on a node, write --until <moment> --exec <node> -- <command>`,
-      "option-value",
+      `expected one scenario, found ${argv[0]} as well; quote names that contain spaces, or add --exec <node> to run a command`,
+      "command-line",
     );
   if (exec !== undefined && until === undefined) throw needsMoment("--exec");
   return inspectOptions().find((option) => Reflect.get(flags, option.attributeName()) !== undefined)?.long;

@@ -15,6 +15,7 @@ import { UsageError } from "../../usage.ts";
 import { momentOf } from "../moment.ts";
 import { execTool } from "./exec.ts";
 import { type InspectFlags, inspectingFlagOf, needsLinuxServers } from "./flags.ts";
+import { gdbTargetOf, gdbTool } from "./gdb.ts";
 import type { Tool } from "./tool.ts";
 
 /** Thrown out of a run that is not needed any more. */
@@ -40,6 +41,11 @@ export async function inspect(scenario: Scenario, seed: number, catalogue: Catal
   const tools: Tool[] = [];
   try {
     // They reach the moment in this order, and the command comes last because it changes the run.
+    if (flags.gdb !== undefined) {
+      const target = gdbTargetOf(flags.gdb);
+      nodeOf("--gdb", target.node, nodes);
+      tools.push(await gdbTool(target, flags.until !== undefined));
+    }
     if (flags.exec !== undefined) tools.push(execTool(nodeOf("--exec", flags.exec, nodes), flags.argv ?? []));
 
     const prepared = prepare(scenario, catalogue);

@@ -84,3 +84,14 @@ export function codeIn(process: LinuxProcess, region: Region | undefined): Mappe
   const isProgram = (path === process.executable || path.startsWith(`${home}/`)) && !interpreters.test(path);
   return { file, path, bias, isProgram, isInterpreter };
 }
+
+/** The executable of a process. */
+export function programOf(process: LinuxProcess): MappedCode {
+  const { all } = process.space.regions;
+  const named = all.filter(({ backing }) => backing?.name === process.executable);
+  for (const region of [...named, ...all]) {
+    const code = codeIn(process, region);
+    if (code !== undefined) return code;
+  }
+  throw new Error(`the process ${process.pid} has no code`);
+}

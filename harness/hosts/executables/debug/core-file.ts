@@ -6,16 +6,16 @@ import { PROT_EXEC, PROT_WRITE } from "../../linux/abi/memory.ts";
 import { integers, words } from "../../linux/abi/structures.ts";
 import { home } from "../../machine/machine.ts";
 import { EM_X86_64, headerBytes, PF_R, PF_W, PF_X, PT_LOAD, PT_PHDR, segmentHeaderBytes } from "../elf/elf.ts";
-import { pageEnd } from "../memory/layout.ts";
+import { layout, pageEnd } from "../memory/layout.ts";
 import type { Region } from "../memory/regions.ts";
 import { registerBytes, registerNames } from "../stub/protocol.ts";
 import type { LinuxProcess, Thread } from "../tasks/tasks.ts";
-import { codeIn, type MappedCode } from "./code-files.ts";
+import { codeIn, programOf } from "./code-files.ts";
 import { contextOf } from "./unwind.ts";
 
 const [ET_CORE, PT_NOTE] = [4, 4];
 const noteTypes = { NT_PRSTATUS: 1, NT_FPREGSET: 2, NT_PRPSINFO: 3, NT_AUXV: 6, NT_FILE: 0x46494c45 } as const;
-const auxiliaryKeys = { AT_NULL: 0, AT_PHDR: 3, AT_PHENT: 4, AT_PHNUM: 5, AT_ENTRY: 9 } as const;
+const auxiliaryKeys = { AT_NULL: 0, AT_PHDR: 3, AT_PHENT: 4, AT_PHNUM: 5, AT_BASE: 7, AT_ENTRY: 9 } as const;
 /** Offsets in struct elf_prstatus and struct elf_prpsinfo. */
 const threadStatus = { tid: 32, registers: 112, bytes: 336 } as const;
 const processInfo = { pid: 24, name: 40, commandLine: 56, bytes: 136 } as const;
@@ -43,16 +43,22 @@ function threadNotes(thread: Thread): Buffer[] {
   return [note(noteTypes.NT_PRSTATUS, status), note(noteTypes.NT_FPREGSET, fp)];
 }
 
-function processNotes(process: LinuxProcess, { file: { elf }, bias }: MappedCode): Buffer[] {
+/** The entries from which gdb learns where the executable and its loader are. */
+export function auxiliaryVectorOf(process: LinuxProcess): Buffer {
+  const { file, bias } = programOf(process);
+  const { elf } = file;
+  const { AT_NULL, AT_PHDR, AT_PHENT, AT_PHNUM, AT_BASE, AT_ENTRY } = auxiliaryKeys;
+  const table = elf.segments.find(({ type }) => type === PT_PHDR)?.address ?? elf.addressOf(elf.segmentTableOffset) ?? 0;
+  const segments = [AT_PHDR, bias + table, AT_PHENT, segmentHeaderBytes, AT_PHNUM, elf.segments.length];
+  const loader = elf.interpreter === undefined ? 0 : layout.interpreter;
+  return words(...segments, AT_BASE, loader, AT_ENTRY, bias + elf.entry, AT_NULL, 0);
+}
+
+function processNotes(process: LinuxProcess): Buffer[] {
   const info = Buffer.alloc(processInfo.bytes);
   info.writeInt32LE(process.pid, processInfo.pid);
   info.write(process.executable.replace(/^.*\//, ""), processInfo.name, processInfo.commandLine - processInfo.name - 1);
   info.write(process.argv.join(" "), processInfo.commandLine, processInfo.bytes - processInfo.commandLine - 1);
-
-  const { AT_NULL, AT_PHDR, AT_PHENT, AT_PHNUM, AT_ENTRY } = auxiliaryKeys;
-  const table = elf.segments.find(({ type }) => type === PT_PHDR)?.address ?? elf.addressOf(elf.segmentTableOffset) ?? 0;
-  const segments = [AT_PHDR, bias + table, AT_PHENT, segmentHeaderBytes, AT_PHNUM, elf.segments.length];
-  const vector = words(...segments, AT_ENTRY, bias + elf.entry, AT_NULL, 0);
 
   const mapped = process.space.regions.all.filter((region) => realPathOf(region) !== undefined);
   const files = Buffer.concat([
@@ -60,7 +66,7 @@ function processNotes(process: LinuxProcess, { file: { elf }, bias }: MappedCode
     ...mapped.map(({ start, end, offset }) => words(start, end, offset / PAGE_SIZE)),
     ...mapped.map((region) => Buffer.from(`${realPathOf(region)}\0`)),
   ]);
-  return [note(noteTypes.NT_PRPSINFO, info), note(noteTypes.NT_AUXV, vector), note(noteTypes.NT_FILE, files)];
+  return [note(noteTypes.NT_PRPSINFO, info), note(noteTypes.NT_AUXV, auxiliaryVectorOf(process)), note(noteTypes.NT_FILE, files)];
 }
 
 const realPathOf = ({ backing }: Region): string | undefined => backing?.contents?.realPath;
@@ -103,9 +109,9 @@ export interface CoreFile {
 export function writeCoreFile(path: string, first: Thread): CoreFile {
   const { process } = first;
   const code = process.space.regions.all.flatMap((region) => codeIn(process, region) ?? []);
-  const program = code.find((one) => one.path === process.executable) ?? code[0]!;
+  const program = programOf(process);
   const threads = [first, ...process.threads.filter((thread) => thread !== first)];
-  const notes = Buffer.concat([...threads.flatMap(threadNotes), ...processNotes(process, program)]);
+  const notes = Buffer.concat([...threads.flatMap(threadNotes), ...processNotes(process)]);
   // gdb reads code from its file, where it has none of the simulator's changes.
   const regions = process.space.regions.all.filter(
     (region) => region.protection !== 0 && ((region.protection & PROT_EXEC) === 0 || realPathOf(region) === undefined),

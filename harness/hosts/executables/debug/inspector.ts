@@ -20,6 +20,10 @@ export class Inspector {
     this.table = table;
   }
 
+  get threads(): readonly Thread[] {
+    return this.table.threads;
+  }
+
   /** The first thread of each process. */
   get mainThreads(): Thread[] {
     return [...this.table.processes.values()].flatMap(({ threads }) => threads.slice(0, 1));

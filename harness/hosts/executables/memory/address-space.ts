@@ -63,6 +63,8 @@ export class AddressSpace implements Memory {
   /** Its real memory, and its CPU time when that was measured. */
   residentBytes = 0;
   measuredAtTicks = 0;
+  /** Called before its mappings or its code change, and before it is copied. A debugger then removes its breakpoints. */
+  beforeChange: (() => void) | undefined;
   private readonly kernel: Kernel;
   private readonly usedSlots = new Set<number>();
   private nextAddress: number = layout.mappings.start;
@@ -148,6 +150,7 @@ export class AddressSpace implements Memory {
 
   /** Replaces what was there. */
   map(region: Region): void {
+    this.beforeChange?.();
     const { stub } = this;
     const { start, isShared, offset, backing } = region;
     const length = region.end - start;
@@ -165,12 +168,14 @@ export class AddressSpace implements Memory {
   }
 
   unmap(start: number, end: number): void {
+    this.beforeChange?.();
     this.stub.call("munmap", start, end - start);
     this.release(this.regions.remove(start, end));
   }
 
   /** Changes the regions in a range that is mapped. */
   change(start: number, end: number, changes: Partial<Pick<Region, "protection" | "isLeftOutOfFork">>): void {
+    this.beforeChange?.();
     for (const old of this.regions.within(start, end)) {
       const region = { ...old, ...changes };
       this.regions.set(region);
@@ -181,6 +186,7 @@ export class AddressSpace implements Memory {
 
   /** Moves a region, which may grow by that. Returns false if the real kernel refuses. */
   move(old: Region, start: number, length: number): boolean {
+    this.beforeChange?.();
     const flags = start === old.start ? 0 : MREMAP_MAYMOVE | MREMAP_FIXED;
     // Pages that differ in their real protection cannot be moved at once.
     this.applyProtection(old);
@@ -217,6 +223,7 @@ export class AddressSpace implements Memory {
   /** Writes the same bytes to several addresses of one private region, in ascending order, whatever its protection. */
   overwrite(addresses: readonly number[], bytes: Buffer): void {
     if (addresses.length === 0) return;
+    this.beforeChange?.();
     const [start, end] = [pageStart(addresses[0]!), pageStart(addresses.at(-1)! + bytes.length - 1) + PAGE_SIZE];
     this.stub.call("mprotect", start, end - start, PROT_READ | PROT_WRITE);
     for (const address of addresses) this.stub.write(address, bytes);
@@ -260,6 +267,7 @@ export class AddressSpace implements Memory {
 
   /** A copy for a child, in which the registers of the loaded thread are loaded but have no slot yet. */
   fork(): AddressSpace {
+    this.beforeChange?.();
     const child = new AddressSpace(this.kernel, this.stub.fork(), new Regions(this.regions.all));
     child.heapEnd = this.heapEnd;
     child.loader = this.loader;

@@ -3,6 +3,7 @@
 import { statSync } from "node:fs";
 import { systemCalls } from "../../linux/abi/amd64.ts";
 import { O_RDONLY, O_RDWR } from "../../linux/abi/files.ts";
+import { SIGTRAP } from "../../linux/abi/signals.ts";
 import { wordIn } from "../../linux/abi/structures.ts";
 import { activity } from "../../machine/activity.ts";
 import { type Channel, CommandQueue, operations, responses, StubError } from "./channel.ts";
@@ -12,6 +13,7 @@ import {
   fpBytes,
   maxReportBytes,
   nextDescriptor,
+  pseudoSignals,
   redZoneBytes,
   registerBytes,
   reportLayout,
@@ -35,6 +37,14 @@ export interface Report {
   readonly ticks: number;
   /** The address of the last PAUSE of the turn, if that was in the caller of the present function; otherwise 0. */
   readonly pause: number;
+}
+
+/** TRAP_TRACE: the si_code after a single step. */
+const stepCode = 2;
+
+/** Whether the report only says that one instruction has run. */
+export function isAfterStep({ signal, number }: Report): boolean {
+  return signal === pseudoSignals.stepped || (signal === SIGTRAP && number === stepCode);
 }
 
 /** See `commands.beginTurn`. */

@@ -1,0 +1,119 @@
+/** replay --gdb: serves GDB's remote protocol for one program of one node. */
+
+import { DebuggedNode, NodePrograms } from "../../../hosts/apps/debugged-node.ts";
+import type { OpenRun } from "../../../hosts/apps/open-run.ts";
+import { Connection, loopback } from "../../../hosts/executables/gdb/connection.ts";
+import { Session } from "../../../hosts/executables/gdb/session.ts";
+import { argument } from "../../../report/words/names.ts";
+import { didYouMean } from "../../../text/suggest.ts";
+import { formatUs } from "../../../text/units.ts";
+import { complain, exit, out, paint } from "../../terminal.ts";
+import { UsageError } from "../../usage.ts";
+import type { Tool } from "./tool.ts";
+
+const defaultPort = 2345;
+
+export interface GdbTarget {
+  readonly node: string;
+  /** The name of an executable. Default: the one that serves the clients. */
+  readonly program: string | undefined;
+  /** 0 for any free one. */
+  readonly port: number;
+}
+
+/** Reads NODE[/PROGRAM][:PORT]. @throws UsageError */
+export function gdbTargetOf(text: string): GdbTarget {
+  const [, node, program, port = defaultPort] = /^([^/:]+)(?:\/([^/:]+))?(?::(\d+))?$/.exec(text) ?? [];
+  if (node !== undefined && Number(port) <= 65_535) return { node, program, port: Number(port) };
+  throw new UsageError(`--gdb: expected a node, as in db2, db2:2346 or db2/postgres, found ${text}`, "option-value");
+}
+
+async function listen({ node, port }: GdbTarget): Promise<Connection> {
+  try {
+    return await Connection.listen(port);
+  } catch (error) {
+    throw new UsageError(
+      `--gdb: cannot listen on ${loopback}:${port} (${(error as NodeJS.ErrnoException).code}); name another port, as in --gdb ${node}:${port + 1}`,
+      "option-value",
+    );
+  }
+}
+
+function programAmong(programs: NodePrograms, { node, program = programs.main }: GdbTarget): string {
+  if (program === undefined)
+    throw new UsageError(`--gdb: expected a node that starts in this run, but ${node} does not`, "until");
+  if (programs.all.has(program)) return program;
+  throw new UsageError(
+    `--gdb: expected a program that ${node} runs, found ${program}; ${didYouMean(program, [...programs.all])}`,
+    "option-value",
+  );
+}
+
+/** `waitsForMoment`: whether it attaches at the moment of --until, and not at the start. @throws UsageError */
+export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promise<Tool> {
+  const { node } = target;
+  const connection = await listen(target);
+  const programs = new NodePrograms();
+  let session: Session | undefined;
+  let debugged: DebuggedNode | undefined;
+  let momentUs = 0;
+  let changedAt: string | undefined;
+
+  function begin(run: OpenRun): void {
+    const program = programAmong(programs, target);
+    const describeTime = (): string => formatUs(Math.max(momentUs, run.cluster.nowUs));
+    function onChange(): void {
+      changedAt = describeTime();
+      complain(`the debugger has changed memory or registers at ${changedAt}, so the run has diverged from the replay`);
+    }
+    function onFirstStop(path: string | undefined): void {
+      const words = [
+        "gdb",
+        ...(path === undefined ? [] : [argument(path)]),
+        `-ex 'target remote ${loopback}:${connection.port}'`,
+      ];
+      const others = [...programs.all].filter((name) => name !== program);
+      const choice =
+        others.length === 0 ? "" : `\n${node} also runs ${others.join(", ")}; select one as in --gdb ${node}/${others.at(-1)}`;
+      complain(
+        `waiting for GDB at ${describeTime()}, in ${program} on ${node}; attach it in another terminal:\n  ${words.join(" ")}${choice}`,
+        "waiting-for-debugger",
+      );
+    }
+    session = new Session(connection, { describeTime, onChange });
+    debugged = new DebuggedNode(run, { node, program, session, onFirstStop });
+    if (!waitsForMoment) debugged.attach();
+  }
+
+  function finish(isSame = false): number {
+    if (!debugged!.hasStopped)
+      throw new UsageError(
+        `--until: ${node} did not run ${programAmong(programs, target)} from that moment to the end of the run; choose an earlier one`,
+        "until",
+      );
+    const digest = isSame ? "the same digest" : "another digest";
+    const sentence =
+      changedAt === undefined
+        ? `the run has ended with ${digest}`
+        : `the run has diverged at ${changedAt}, where the debugger changed it, and has ended with ${digest}`;
+    session!.print(`[${sentence}]`);
+    session!.end();
+    out(isSame && changedAt === undefined ? paint("green", sentence) : sentence);
+    return isSame || changedAt !== undefined ? exit.asExpected : exit.ours;
+  }
+
+  return {
+    continuesRun: true,
+    preview: (run) => programs.watch(run, node),
+    begin,
+    atMoment(_run, atUs) {
+      momentUs = atUs;
+      debugged!.attach();
+    },
+    finish,
+    close() {
+      debugged?.detach();
+      return connection.close();
+    },
+  };
+}
