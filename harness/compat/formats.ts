@@ -106,8 +106,6 @@ const lastFormatWith = {
   noAsynchronousIo: 6,
   /** A PAUSE traps even in a loop that calls `sched_yield`, and each such call ends a turn. */
   trappedPauses: 6,
-  /** An entry point is rehearsed until it listens, even if it has many threads long before that. */
-  longRehearsals: 6,
   /**
    * In a container, each name has one address, which all containers see at all times. It has the name server and the limit on descriptors
    * of a plain executable, it has no /proc/self/cgroup, and an empty `command` discards that of the image.

@@ -28,8 +28,6 @@ import { clusterAround } from "../executables/setup.ts";
 const minCalls = 5_000;
 /** After so many calls with an open port, a child of the script is taken for the server itself. */
 const maxServingCalls = 10_000;
-/** After so many calls with several threads, the first process is taken for the server too. */
-const maxThreadedCalls = 5_000;
 const longestUs = 30_000_000;
 
 /** Plain data. */
@@ -85,7 +83,6 @@ class Rehearsal {
   readonly unsupported = new Set<string>();
   private calls = 0;
   private servingCalls = 0;
-  private threadedCalls = 0;
   private first: { readonly process: LinuxProcess; readonly streams: readonly (OpenFile | undefined)[] } | undefined;
   private argv: readonly string[] | undefined;
 
@@ -99,8 +96,6 @@ class Rehearsal {
     this.first ??= { process, streams: descriptors.numbers.map((fd) => descriptors.find(fd)) };
     if (process !== this.first.process) return;
     if (kernel.listeners.has(process)) this.isOver = true;
-    if (process.threads.length > 1 && ++this.threadedCalls > maxThreadedCalls && !kernel.legacy.longRehearsals)
-      this.isOver = true;
     const hasExecuted = process.argv !== this.argv;
     this.argv = process.argv;
     if (this.isOver || !hasExecuted || this.calls < minCalls) return;
