@@ -16,7 +16,7 @@ const seedsPerBlock = 60;
 export const minBoot = { workUs: 750_000, share: 0.25 } as const;
 
 /** From this much work on, in µs, further boots would take as long as all runs of a short campaign. So many seeds in a row then have the same. */
-const longBoot = { workUs: 20_000_000, seeds: 10 } as const;
+const longBoot = { workUs: 5_000_000, seeds: 10 } as const;
 
 /** Whether seeds take several boots in turn, or keep to one for a while. */
 export type BootSharing = "in turn" | "in a row";
