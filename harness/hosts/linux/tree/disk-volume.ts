@@ -2,7 +2,7 @@
 
 import { FileSystem } from "../../machine/disk/file-system.ts";
 import { Files } from "../../machine/disk/files.ts";
-import { makeImage } from "../../machine/disk/image.ts";
+import { type Entry, makeImage } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import { EXT4_SUPER_MAGIC, O_EXCL, O_PATH, S_IFIFO, S_IFSOCK, TMPFS_MAGIC } from "../abi/files.ts";
 import type { ContainerMount } from "../container.ts";
@@ -59,12 +59,22 @@ export class DiskVolume implements Volume, Disk {
   lookup(_task: Task, path: string): Node | undefined {
     const { files } = this.fileSystem;
     const entry = files.find(files.split(path), false);
-    if (entry === undefined) return undefined;
+    return entry && this.nodeOf(entry, path, path === "/");
+  }
+
+  /** `isSafePath`: whether the directories above it all belong to the image, so that reading them again could not fail. */
+  private nodeOf(entry: Entry, path: string, isSafePath: boolean): Node {
+    const { files } = this.fileSystem;
     const type = typeOfEntry(entry);
+    const child: Node["child"] = (name, childPath) => {
+      const found = files.findIn(entry, name);
+      return found && this.nodeOf(found, childPath, true);
+    };
     const status = () => statusOnDisk(this, path, this.fileSystem.statusOf(entry));
     return {
       type,
       target: entry.to,
+      child: isSafePath && files.isImageDirectory(entry) ? child : undefined,
       status,
       open: (_opener, flags) => {
         const isPathOnly = (flags & O_PATH) !== 0;

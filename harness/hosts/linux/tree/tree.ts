@@ -19,6 +19,8 @@ export interface Resolved {
   readonly volume: Volume;
   /** Undefined if the directory exists, and has no such name. */
   readonly node: Node | undefined;
+  /** False if no volume is mounted below it. */
+  readonly mayHaveMounts?: boolean;
 }
 
 export interface Existing extends Resolved {
@@ -155,9 +157,15 @@ export class Tree {
   protected lookup(task: Task, parent: Resolved, name: string): Resolved {
     if (isNameTooLong(name)) fail("ENAMETOOLONG");
     const path = childOf(parent.path, name);
-    const volume = this.mounts.get(path) ?? parent.volume;
-    const node = this.implied.has(path) ? this.lookupImplied(task, volume, path) : volume.lookup(task, path);
-    return { path, volume, node };
+    const isNearMounts = parent.mayHaveMounts !== false;
+    const mounted = isNearMounts ? this.mounts.get(path) : undefined;
+    const volume = mounted ?? parent.volume;
+    const mayHaveMounts = isNearMounts && this.implied.has(path);
+    const child = mounted === undefined ? parent.node?.child : undefined;
+    let node: Node | undefined;
+    if (child !== undefined) node = child(name, path) ?? (mayHaveMounts ? directoryNode(path) : undefined);
+    else node = mayHaveMounts ? this.lookupImplied(task, volume, path) : volume.lookup(task, path);
+    return { path, volume, node, mayHaveMounts };
   }
 
   /** Linux keeps the directories above a mount point in memory, so a read error of the disk hides no other volume. */

@@ -16,6 +16,8 @@ export interface Node {
   readonly file?: OpenFile;
   /** Set for a file that takes writes, although it is on no disk. */
   readonly isWritable?: boolean;
+  /** For a directory of this volume: finds a name in it faster than `lookup` of the volume, with the same effects. */
+  readonly child?: ((name: string, path: string) => Node | undefined) | undefined;
   status(): Status;
   /** `flags`: those of open(2). */
   open(task: Task, flags: number): OpenFile;

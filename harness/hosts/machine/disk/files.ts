@@ -197,9 +197,7 @@ export class Files {
   find(names: readonly string[], follow = true, depth = 0): Entry | undefined {
     let at: Entry = root;
     for (const [i, name] of names.entries()) {
-      if (at.kind !== "directory") throw new FileError("ENOTDIR");
-      const own = this.names(at);
-      const next = Object.hasOwn(own, name) ? own[name] : undefined;
+      const next = this.findIn(at, name);
       if (next === undefined) return undefined;
       if (next.kind === "link" && (follow || i < names.length - 1)) {
         if (depth > 16) throw new FileError("ELOOP");
@@ -207,9 +205,22 @@ export class Files {
         return this.find([...this.split(to), ...names.slice(i + 1)], follow, depth + 1);
       }
       at = next;
-      if (this.steps !== undefined && next.kind === "file") this.lastNames.set(next.id, name);
     }
     return at;
+  }
+
+  /** The entry with this name in a directory, if there is one. @throws FileError ENOTDIR */
+  findIn(directory: Entry, name: string): Entry | undefined {
+    if (directory.kind !== "directory") throw new FileError("ENOTDIR");
+    const own = this.names(directory);
+    const entry = Object.hasOwn(own, name) ? own[name] : undefined;
+    if (this.steps !== undefined && entry?.kind === "file") this.lastNames.set(entry.id, name);
+    return entry;
+  }
+
+  /** Whether it is a directory of a container image. No fault makes reading its names fail. */
+  isImageDirectory({ id, kind }: Entry): boolean {
+    return kind === "directory" && this.image.stored?.names(id) !== undefined;
   }
 
   /** @throws FileError ENOENT */
