@@ -16,7 +16,9 @@ const nopPrefix = Buffer.of(0x66);
  * A thread that has waited in such a loop for so many turns goes through its next rounds at once. Most loops then end in a sleep, and need no
  * more turns.
  */
-const longWait = { turns: 14, skippedYields: 256 } as const;
+const longWait = { turns: 6, skippedYields: 256 } as const;
+/** Its first rest is as long as after so many yields: 32 µs. A shorter one would end before another thread has had anything to hand over. */
+const minYields = 10;
 
 export class BusyWaits {
   private readonly kernel: Kernel;
@@ -39,7 +41,7 @@ export class BusyWaits {
     if (this.loops.get(memory)?.has(caller) === true) {
       loop.turns++;
       // This stands for the turn that its PAUSE would have ended.
-      thread.yields++;
+      thread.yields = Math.max(minYields, thread.yields + 1);
       return;
     }
     loop.rounds = pause === loop.pause ? loop.rounds + 1 : 1;
