@@ -24,7 +24,7 @@ import { PageCache } from "./memory/page-cache.ts";
 import { BusyWaits } from "./processor/busy-waits.ts";
 import { emulateInstruction } from "./processor/emulate.ts";
 import { stopAtSpinLoop } from "./processor/spin-loop.ts";
-import { pseudoSignals, registers, tickMs } from "./stub/protocol.ts";
+import { pseudoSignals, registers, spinsPerTurn, tickMs } from "./stub/protocol.ts";
 import { isAfterStep, type Report, type Turn } from "./stub/stub.ts";
 import { endProcess } from "./tasks/exit.ts";
 import { stackBacking } from "./tasks/loader.ts";
@@ -37,21 +37,20 @@ import type { Call, Thread } from "./tasks/tasks.ts";
 const stepNs = 997;
 /** A thread that never waits pays this many times more at most, so that polling does not take real time without end. */
 const maxSlowdown = 100;
-/** After so many readings of the clock, or locks of a mutex, another thread may run. */
+/** After so many readings of the clock, another thread may run. */
 const clockReadingsPerTurn = 100;
 /**
  * The entropy source of Go's FIPS mode, which images turn on, fails if 41 intervals in a row are equal. So the first turns of a thread that
  * only reads the clock are short, and each has another step.
  */
 const jitter = { turns: 256, readingsPerTurn: 32 };
-const spinsPerTurn = 2_000;
 /** As on Linux, a wait lasts at least this long unless something ends it. */
 const timerSlackMs = 0.05;
 /** How many calls in a row may be free. */
 const maxFreeCalls = 5_000;
 const measureEveryTicks = 25;
 /** After so many ticks without a system call, any thread is searched for a spin loop. */
-const maxUnsearchedTicks = 16;
+const maxUnsearchedTicks = 64;
 const shortLoopBytes = 256;
 const syscallBytes = 2;
 
@@ -293,7 +292,8 @@ export class Runner {
   }
 
   private isWaitOver(thread: Thread, blocked: Blocked): boolean {
-    return this.kernel.clock.hasReached(thread.wakeMs) || blocked.isOver();
+    // Most threads wait on a futex, and are asked at every switch.
+    return this.kernel.clock.hasReached(thread.wakeMs) || (thread.futex === undefined && blocked.isOver());
   }
 
   private endWait(thread: Thread, blocked: Blocked): void {

@@ -62,6 +62,21 @@ function describeXsave(part: number): Registers {
   return part === 2 ? [256, 576, 0, 0] : [0, 0, 0, 0];
 }
 
+/** The leaves that the C library reads at every start, several of them dozens of times, in the form of `commands.setCpuid`. */
+export function usualLeaves(cpus: number): number[][] {
+  const plain = [0, 1, 2, 0x8000_0000, 0x8000_0001, 0x8000_0007, lastExtendedLeaf];
+  const subleafCounts = [
+    [4, caches.length + 1],
+    [7, 2],
+    [0xb, 3],
+    [0xd, 8],
+  ] as const;
+  const leaves = plain.map((leaf) => [leaf, 0, 0, ...cpuid(leaf, 0, cpus)]);
+  for (const [leaf, count] of subleafCounts)
+    for (let subleaf = 0; subleaf < count; subleaf++) leaves.push([leaf, subleaf, 0xffff_ffff, ...cpuid(leaf, subleaf, cpus)]);
+  return leaves;
+}
+
 /** What CPUID returns for the values of EAX and ECX, on a machine with this many processors. */
 export function cpuid(leaf: number, subleaf: number, cpus: number): Registers {
   switch (leaf) {

@@ -32,6 +32,8 @@ export const commands = {
   resume: 12,
   /** (count) So many calls of sched_yield in this turn return at once. */
   skipYields: 13,
+  /** (count, `spinsPerTurn`) With at most 32 leaves as data. Each is seven 32-bit numbers: EAX, ECX, the bits of ECX that matter, and the four results. */
+  setCpuid: 14,
 } as const;
 
 export const commandBytes = 64;
@@ -69,6 +71,8 @@ export const redZoneBytes = 128;
 
 /** In the place of a signal: one instruction is done, the program has computed for a whole tick, its turn is over, or one instruction has skipped a sched_yield. */
 export const pseudoSignals = { stepped: 0, busy: 27, yielded: 65, skippedYield: 66 } as const;
+/** After so many locks of a mutex, another thread may run. */
+export const spinsPerTurn = 2_000;
 /** A tick is this much CPU time. */
 export const tickMs = 10;
 

@@ -19,6 +19,7 @@ import {
   reportLayout,
   reportLength,
   type StubAddresses,
+  spinsPerTurn,
 } from "./protocol.ts";
 
 /** Why the program has stopped. */
@@ -162,6 +163,12 @@ export class Stub {
   putContext(context: Buffer): void {
     this.send(commands.putContext);
     this.queue.addData(context);
+  }
+
+  /** Lets it answer CPUID by itself. See `commands.setCpuid`. */
+  setCpuid(leaves: readonly (readonly number[])[]): void {
+    this.send(commands.setCpuid, leaves.length, spinsPerTurn);
+    this.queue.addData(new Uint8Array(Uint32Array.from(leaves.flat()).buffer));
   }
 
   beginTurn({ tid, nowNs, limitNs, stepNs, epochSeconds, wallAheadNs, spins, skippedYields }: Turn): void {

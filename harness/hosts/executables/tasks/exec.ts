@@ -13,6 +13,7 @@ import { Contexts } from "../aio/contexts.ts";
 import { Elf, isElf } from "../elf/elf.ts";
 import { backingOfFile, contentsOfFile } from "../memory/backings.ts";
 import { layout } from "../memory/layout.ts";
+import { usualLeaves } from "../processor/cpuid.ts";
 import { commands } from "../stub/protocol.ts";
 import { removeThread } from "./exit.ts";
 import { wakeAfterExit } from "./futex.ts";
@@ -76,6 +77,7 @@ function replaceProgram(thread: Thread, launch: Launch): void {
   thread.slot = process.space.takeSlot();
   process.space.loadedSlot = thread.slot;
   process.space.stub.send(commands.setFs, 0);
+  process.space.stub.setCpuid(usualLeaves(kernel.cpus));
 
   process.descriptors.closeOnExec();
   process.actions = process.actions.map((action) =>

@@ -8,13 +8,14 @@
 typedef long word;
 
 enum { COMMANDS = 3, REPORTS = 4 };
-enum { BEGIN_TURN, CALL, TRY_CALL, SET_REGISTER, SAVE, LOAD, SET_FS, WRITE, READ, GET_CONTEXT, PUT_CONTEXT, FORK, RESUME, SKIP_YIELDS };
+enum { BEGIN_TURN, CALL, TRY_CALL, SET_REGISTER, SAVE, LOAD, SET_FS, WRITE, READ, GET_CONTEXT, PUT_CONTEXT, FORK, RESUME, SKIP_YIELDS,
+       SET_CPUID };
 enum { R8, R9, R10, R11, R12, R13, R14, R15, RDI, RSI, RBP, RBX, RDX, RAX, RCX, RSP, RIP, EFLAGS, SEGMENTS, ERROR };
 enum { SIGILL = 4, SIGTRAP = 5, SIGBUS = 7, SIGFPE = 8, SIGSEGV = 11, SIGPIPE = 13, SIGPROF = 27, SIGSYS = 31 };
 enum { SI_KERNEL = 0x80, EINTR = 4, WNOHANG = 1, TRAP_FLAG = 0x100, AUDIT_ARCH_X86_64 = 0xc000003e };
 // Reported in the place of a signal: the thread has used up its clock readings or its spins; or a single step has skipped a sched_yield.
 enum { YIELD = 65, SKIPPED_YIELD = 66 };
-enum { MAX_THREADS = 4096, SLOT_BYTES = 4096, STACK_WINDOW = 512, BUFFER_WINDOW = 8192, PATH_WINDOW = 256, HOOKS = 4 };
+enum { MAX_THREADS = 4096, SLOT_BYTES = 4096, STACK_WINDOW = 512, BUFFER_WINDOW = 8192, PATH_WINDOW = 256, HOOKS = 4, LEAVES = 32 };
 // The XSAVE area up to the end of AVX, which every processor lays out alike, and the part that only the kernel may fill.
 enum { FP_BYTES = 832, FP_KERNEL_START = 464, FP_HEADER = 512, FP_AVX = 576 };
 enum { TICK_US = 10000, PAUSE_COST = 32 };
@@ -27,10 +28,15 @@ struct report {
   word stack_length, buffer_address, buffer_length;
   char data[STACK_WINDOW + BUFFER_WINDOW];
 };
+struct leaf { unsigned leaf, subleaf, subleaf_mask, eax, ebx, ecx, edx; };
 struct slot { word r[SEGMENTS]; char fp[SLOT_BYTES - 8 * SEGMENTS]; };
 
 // What the last BEGIN_TURN has set. The times are in ns.
 static word tid, now, limit, step, wall, is_stepping, yields_left;
+static word first_now;
+// What SET_CPUID has set.
+static word leaf_count, all_spins;
+static struct leaf leaves[LEAVES];
 // The address and the stack pointer of the last PAUSE in this turn.
 static word pause_rip, pause_rsp;
 __attribute__((used)) static word spins_left, hook_targets[HOOKS];
@@ -185,14 +191,22 @@ static void obey(struct context *c) {
     switch (o.kind) {
       case BEGIN_TURN:
         tid = o.a;
-        now = o.b;
+        now = first_now = o.b;
         limit = o.c;
         step = o.d;
         wall = o.e * 1000000000 + o.f;
         spins_left = o.g;
         yields_left = pause_rip = 0;
         break;
-      case SKIP_YIELDS: yields_left = o.a; break;
+      case SKIP_YIELDS:
+        yields_left = o.a;
+        first_now = -1;
+        break;
+      case SET_CPUID:
+        leaf_count = o.a;
+        all_spins = o.b;
+        receive(leaves, o.a * sizeof leaves[0]);
+        break;
       case RESUME:
         is_stepping = o.a;
         if (is_stepping) c->r[EFLAGS] |= TRAP_FLAG;
@@ -254,11 +268,27 @@ static word read_seconds(word *seconds) {
 
 // Traps
 
-// Handles RDTSC and RDTSCP, which count at 1 GHz, and PAUSE, which the simulator has replaced by INT 0x90. Returns the signal to
-// report, or 0 if the program goes on.
+// The simulator begins a new turn after a CPUID, so it gets those for which that makes a difference, and the leaves that are not here.
+static int emulate_cpuid(word *r) {
+  if (now != first_now || spins_left != all_spins) return SIGSEGV;
+  for (struct leaf *one = leaves; one < leaves + leaf_count; one++) {
+    if (one->leaf != (unsigned)r[RAX] || one->subleaf != (r[RCX] & one->subleaf_mask)) continue;
+    r[RAX] = one->eax;
+    r[RBX] = one->ebx;
+    r[RCX] = one->ecx;
+    r[RDX] = one->edx;
+    r[RIP] += 2;
+    return 0;
+  }
+  return SIGSEGV;
+}
+
+// Handles RDTSC and RDTSCP, which count at 1 GHz, and PAUSE and CPUID, whose first byte the simulator has replaced by INT. Returns the
+// signal to report, or 0 if the program goes on.
 static int emulate(word *r) {
   unsigned char code[3] = {0};
   copy(code, (void *)r[RIP], sizeof code);
+  if (code[0] == 0xcd && code[1] == 0xa2) return emulate_cpuid(r);
   if (code[0] == 0xcd && code[1] == 0x90) {
     pause_rip = r[RIP];
     pause_rsp = r[RSP];
@@ -284,7 +314,11 @@ static void add_windows(word *r) {
       address = r[RSI];
       length = r[RDX] < 0 || r[RDX] > BUFFER_WINDOW ? 0 : r[RDX];
       break;
-    case __NR_futex: case __NR_poll: case __NR_ppoll: case __NR_open: case __NR_stat: case __NR_lstat: case __NR_access: case __NR_readlink:
+    case __NR_futex:
+      address = r[RDI];
+      length = 4;
+      break;
+    case __NR_poll: case __NR_ppoll: case __NR_open: case __NR_stat: case __NR_lstat: case __NR_access: case __NR_readlink:
       address = r[RDI];
       length = PATH_WINDOW;
       break;
@@ -294,7 +328,9 @@ static void add_windows(word *r) {
       break;
   }
   // The 128 bytes below the stack pointer may be in use too.
-  report.stack_length = STACK_WINDOW - copy(report.data, (char *)r[RSP] - 128, STACK_WINDOW);
+  word stack = r[RSP] - 128, needs_stack = r[RAX] == __NR_sched_yield;
+  for (int i = 0; i < 6; i++) needs_stack |= (unsigned long)(report.args[i] - stack) < STACK_WINDOW;
+  if (needs_stack) report.stack_length = STACK_WINDOW - copy(report.data, (char *)stack, STACK_WINDOW);
   report.buffer_address = address;
   report.buffer_length = address == 0 ? 0 : length - copy(report.data + report.stack_length, (char *)address, length);
 }
