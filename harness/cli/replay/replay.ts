@@ -203,9 +203,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const raceFile = findRaceFile(what);
   if (raceFile !== undefined && inspects !== undefined) throw needsLinuxServers(what, inspects);
   if (raceFile !== undefined) return (await import("../race/replay-race.ts")).replayRace(raceFile, flags);
-  const stopsOrInspects = flags.until !== undefined || inspects !== undefined;
-  const loaded =
-    flags.live === true ? await loadLive(what, flags.case) : await loadNamed(what, flags.case, false, stopsOrInspects);
+  const inspectsRun = flags.until !== undefined || inspects !== undefined;
+  const loaded = flags.live === true ? await loadLive(what, flags.case) : await loadNamed(what, flags.case, false, inspectsRun);
   const { file, catalogue, scenario: written } = loaded;
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   // A missing secret is reported here, as a worker would report it as an internal error.
