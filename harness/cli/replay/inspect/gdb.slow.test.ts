@@ -137,9 +137,17 @@ describe.skipIf(!canRun("gcc"))("a server in C with a shared library", () => {
   it("says that the run has diverged after a change of memory, and calls functions", async () => {
     use();
     const { shown, said, status } = await debug(replay(), [
-      ...["tbreak next_id", "continue", "set var count = 500", "print twice(21)", "continue"],
+      ...[
+        "tbreak next_id",
+        "continue",
+        "set var count = 500",
+        "print twice(21)",
+        "set remote set-register-packet off",
+        "print twice(4)",
+        "continue",
+      ],
     ]);
-    expect(shown).toContain("$1 = 42");
+    expect(shown).toMatch(/\$1 = 42\n[\s\S]*\$2 = 8\n/);
     expect(said).toMatch(/the run has diverged at [\d.]+ms, where the debugger changed it, and has ended with another digest/);
     expect(status).toBe(0);
   });

@@ -14,7 +14,7 @@ const DT_DEBUG = 21;
 /** Offsets in Elf64_Phdr, struct r_debug and struct link_map. */
 const alignmentAt = 48;
 const firstLinkAt = 8;
-const link = { bias: 0, dynamic: 16, next: 24 } as const;
+const link = { bias: 0, name: 8, dynamic: 16, next: 24 } as const;
 /** Ends the walk through a list that the program has damaged. */
 const maxLibraries = 4_096;
 
@@ -76,9 +76,14 @@ export function librariesOf(process: LinuxProcess): Library[] {
 /** A file that the process has mapped. */
 export function mappedFile(process: LinuxProcess, path: string): Contents | undefined {
   const { regions, loader } = process.space;
-  // GDB takes this path from the program, where it is usually a symbolic link.
+  // GDB takes these paths from the program and from its loader, and they may have symbolic links.
   if (path === programOf(process).file.elf.interpreter) return regions.at(loader.start)?.backing?.contents;
-  return regions.all.find(({ backing }) => backing?.name === path)?.backing?.contents;
+  const wanted = Buffer.from(`${path}\0`);
+  const library = librariesOf(process).find((one) => {
+    const name = readWord(process.space, one.link + link.name);
+    return readMemory(process.space, name, wanted.length).equals(wanted);
+  });
+  return regions.all.find(({ backing }) => backing?.name === (library?.path ?? path))?.backing?.contents;
 }
 
 /** Where a thread has the thread-local variables of the program itself: directly below its control block. Undefined if there are none. */

@@ -8,7 +8,7 @@ import { contextOf } from "../debug/unwind.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import { escaped, maxPacketBytes, textOfHex } from "./packets.ts";
 import { librariesOf, mappedFile, readMemory, threadLocalsOf } from "./program.ts";
-import { encodeRegisters, targetDescription, withRegister } from "./registers.ts";
+import { decodeRegisters, encodeRegisters, targetDescription, withRegisters } from "./registers.ts";
 import type { Traps } from "./traps.ts";
 
 const [ok, failed, unsupported] = ["OK", "E01", ""];
@@ -70,8 +70,12 @@ export class Queries {
     switch (packet[0]) {
       case "g":
         return encodeRegisters(contextOf(thread), thread.fs);
-      case "P":
-        return this.writeRegister(thread, stopped, rest);
+      case "G":
+        return this.writeRegisters(thread, stopped, decodeRegisters(Buffer.from(rest, "hex")));
+      case "P": {
+        const [number = "", value = ""] = rest.split("=");
+        return this.writeRegisters(thread, stopped, new Map([[Number.parseInt(number, 16), Buffer.from(value, "hex")]]));
+      }
       case "m": {
         const [address = 0, length = 0] = numbersIn(rest);
         return (length > 0 && readMemory(thread.memory, address, Math.min(length, maxDataBytes)).toString("hex")) || failed;
@@ -95,6 +99,9 @@ export class Queries {
     const [name, argument = "", operation, , range = ""] = packet.split(":");
     if (name === "qSupported") return features.join(";");
     if (name === "qC") return `QC${hex(this.idOf(stopped.thread))}`;
+    // These two are for a GDB that was built without XML.
+    if (name === "qfThreadInfo") return `m${stopped.threads.map((one) => hex(this.idOf(one))).join(",")}`;
+    if (name === "qsThreadInfo") return "l";
     // GDB then detaches when it quits.
     if (name === "qAttached") return "1";
     if (name === "vCont?") return "vCont;c;C;s;S;r";
@@ -134,10 +141,9 @@ export class Queries {
     return start === undefined ? failed : hex(start + offset);
   }
 
-  private writeRegister(thread: Thread, stopped: Stopped, assignment: string): string {
-    const [number = "", value = ""] = assignment.split("=");
+  private writeRegisters(thread: Thread, stopped: Stopped, values: ReadonlyMap<number, Buffer>): string {
     const context = contextOf(thread);
-    const changed = withRegister(context, Number.parseInt(number, 16), Buffer.from(value, "hex"));
+    const changed = withRegisters(context, values);
     if (changed?.equals(context) === true) return ok;
     if (changed === undefined || thread !== stopped.thread || !stopped.isRunning) return failed;
     thread.memory.stub.putContext(changed);
@@ -187,10 +193,10 @@ function statusOf({ size }: Contents): Buffer {
   return status;
 }
 
-/** The types 0 and 1 are software and hardware breakpoints, and 2 is a watchpoint for writes. */
+/** The type 0 is a breakpoint, and 2 is a watchpoint for writes. */
 function setTrap(traps: Traps, { memory }: Thread, packet: string): string {
   const [type = -1, address = 0, length = 0] = numbersIn(packet.slice(1));
-  if (![0, 1, 2].includes(type)) return unsupported;
+  if (type !== 0 && type !== 2) return unsupported;
   if (packet[0] === "Z") {
     const isSet = type === 2 ? traps.addWatchpoint(memory, address, length) : traps.addBreakpoint(memory, address);
     return isSet ? ok : failed;

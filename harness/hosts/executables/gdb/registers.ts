@@ -76,11 +76,24 @@ export function encodeRegisters(context: Buffer, fs: number): string {
   return Buffer.concat(values).toString("hex");
 }
 
-/** A copy of the context with another value in one register. Those that no context has stay as they are. Undefined for a wrong number or size. */
-export function withRegister(context: Buffer, number: number, value: Buffer): Buffer | undefined {
-  const register = all[number];
-  if (register?.bytes !== value.length) return undefined;
+/** Splits the argument of `G` into the value of each register, by its number. */
+export function decodeRegisters(bytes: Buffer): Map<number, Buffer> {
+  const values = new Map<number, Buffer>();
+  let at = 0;
+  for (const [number, register] of all.entries()) {
+    values.set(number, bytes.subarray(at, at + register.bytes));
+    at += register.bytes;
+  }
+  return values;
+}
+
+/** A copy of the context with these values. Registers that no context has stay as they are. Undefined for a wrong number or size. */
+export function withRegisters(context: Buffer, values: ReadonlyMap<number, Buffer>): Buffer | undefined {
   const changed = Buffer.from(context);
-  if (register.place !== undefined) value.copy(changed, register.place.at, 0, register.place.bytes);
+  for (const [number, value] of values) {
+    const register = all[number];
+    if (register?.bytes !== value.length) return undefined;
+    if (register.place !== undefined) value.copy(changed, register.place.at, 0, register.place.bytes);
+  }
   return changed;
 }

@@ -56,9 +56,10 @@ export class Traps {
     return this.breakpoints.has(address);
   }
 
-  /** Returns false if that memory cannot be watched. */
+  /** Returns false if that memory cannot be watched. A process that has just been restarted may map it later. */
   addWatchpoint(space: AddressSpace, address: number, length: number): boolean {
-    if (length > PAGE_SIZE || watchableProtection(space, address) === undefined) return false;
+    const isMapped = space.regions.at(address) !== undefined;
+    if (length > PAGE_SIZE || (isMapped && watchableProtection(space, address) === undefined)) return false;
     this.watchpoints.push({ address, length });
     return true;
   }
