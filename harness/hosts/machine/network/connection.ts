@@ -54,7 +54,7 @@ const lastProbeMs = 3_200;
 const ackDelayMs = 40;
 /** Linux sizes both buffers as it goes. Together they hold about 3 MiB for a reader that has stopped. */
 const sendBufferBytes = 2 * 2 ** 20;
-const receiveBufferBytes = 2 ** 20;
+export const receiveBufferBytes = 2 ** 20;
 /** While this many segments are unacknowledged, further writes wait and are joined. */
 const maxInFlight = 512;
 /** The most bytes of a segment, and of a read. */

@@ -1,0 +1,139 @@
+/**
+ * The packets of a run, from the trace of its cluster. Each appears when it is sent, even if it is then dropped. So every stream is complete
+ * and in order, as a dissector needs it, and a comment says what the network did.
+ */
+
+import type { Datagram, Segment } from "../../../../hosts/machine/network/segment.ts";
+import type { NodeId } from "../../../../protocol.ts";
+import type { TraceRecord } from "../../../../sim/model/trace.ts";
+import { formatUs } from "../../../../text/units.ts";
+import { addressBytes, portUnreachablePacket, udpPacket } from "./ip.ts";
+import { encodePcapng, type Frame } from "./pcapng.ts";
+import { TcpFlows, type Transmission } from "./tcp-flows.ts";
+
+type Send = Extract<TraceRecord, { kind: "send" }>;
+type Arrival = Extract<TraceRecord, { kind: "deliver" | "drop" }>;
+
+/** A comment needs a packet, so each event is a syslog message. The address is reserved for documentation. */
+const narrator = { address: "192.0.2.1", port: 514 } as const;
+const maxEventLength = 1_000;
+
+const dropReasons = {
+  down: "the receiver is down",
+  cut: "the link is cut",
+  broken: "the connection is broken",
+  full: "the link's queue is full",
+} as const;
+
+export class Capture {
+  /** How many packets `blocks` has produced, without the events. */
+  packets = 0;
+  private readonly trace: readonly TraceRecord[];
+  private readonly addresses = new Map<NodeId, string>();
+  /** By the number of the send's record. */
+  private readonly arrivals = new Map<number, Arrival>();
+  /** The description of each fault, by its id. */
+  private readonly faults = new Map<string, string>();
+  private readonly flows: TcpFlows;
+
+  /** `trace`: as the simulator has recorded it, from a cluster of machines. `addressOf`: a node's IPv4 address. */
+  constructor(trace: readonly TraceRecord[], addressOf: (node: NodeId) => string) {
+    this.trace = trace;
+    for (const record of trace) {
+      if (record.kind === "fault" && record.phase === "begin") this.faults.set(record.id, record.what);
+      if (record.kind === "deliver" || (record.kind === "drop" && !this.arrivals.has(record.cause)))
+        this.arrivals.set(record.cause, record);
+      if (!isPacket(record)) continue;
+      for (const node of [record.node, record.to]) if (!this.addresses.has(node)) this.addresses.set(node, addressOf(node));
+    }
+    this.flows = new TcpFlows(trace.flatMap((record) => this.transmissionOf(record) ?? []));
+  }
+
+  /** The pcapng file, piece by piece. Call it once. */
+  blocks(): Iterable<Buffer> {
+    const names = [...this.addresses].map(([node, address]) => [addressBytes(address), node] as const);
+    return encodePcapng([...names, [addressBytes(narrator.address), "seedquake"]], this.frames());
+  }
+
+  private *frames(): Generator<Frame> {
+    // Wireshark counts times from the first frame.
+    yield eventFrame(0, "the run begins");
+    for (const record of this.trace) {
+      const event = describeEvent(record);
+      if (event !== undefined) yield eventFrame(record.atUs, event);
+      for (const packet of this.packetsOf(record)) {
+        this.packets++;
+        yield { atUs: record.atUs, packet, comments: isPacket(record) ? this.commentsOn(record) : [] };
+      }
+    }
+  }
+
+  private transmissionOf(record: TraceRecord | undefined): Transmission | undefined {
+    if (record === undefined || !isPacket(record) || record.message.kind === "datagram") return undefined;
+    return { n: record.n, from: this.addresses.get(record.node)!, to: this.addresses.get(record.to)!, segment: record.message };
+  }
+
+  private packetsOf(record: TraceRecord): Buffer[] {
+    if (record.kind === "deliver") {
+      const arrived = this.transmissionOf(this.trace[record.cause - 1]);
+      return arrived?.segment.kind === "accept" ? this.flows.completeHandshake(arrived, record.n) : [];
+    }
+    if (!isPacket(record)) return [];
+    if (record.message.kind === "datagram") return [this.datagramPacket(record, record.message)];
+    return this.flows.packetsOf(this.transmissionOf(record)!);
+  }
+
+  private datagramPacket({ node, to: receiver }: Send, datagram: Datagram): Buffer {
+    // In earlier formats, ports grow past 65535.
+    const from = { address: this.addresses.get(node)!, port: datagram.local & 0xffff };
+    const to = { address: this.addresses.get(receiver)!, port: datagram.port & 0xffff };
+    if (datagram.isRefusal === true) return portUnreachablePacket(from, to);
+    return udpPacket(from, to, Buffer.from(datagram.bytes, "latin1"));
+  }
+
+  private commentsOn(send: Send): string[] {
+    const transmission = this.transmissionOf(send);
+    const faults = (send.by ?? []).map((id) => `fault: ${this.faults.get(id) ?? id}`);
+    const comments = [this.fateOf(send), ...faults, transmission && this.flows.commentOn(transmission)];
+    return comments.filter((comment) => comment !== undefined);
+  }
+
+  /** Undefined for a packet that arrives as usual. */
+  private fateOf({ n, fate, by }: Send): string | undefined {
+    if (fate === "cut") return `dropped: ${dropReasons.cut}`;
+    if (fate === "lost") return "dropped: packet loss";
+    const arrival = this.arrivals.get(n);
+    if (arrival === undefined) return "not delivered by the end of the capture";
+    if (arrival.kind === "drop") return `dropped at ${formatUs(arrival.atUs)}: ${dropReasons[arrival.why]}`;
+    if (fate === "doubled") return "duplicated";
+    return by === undefined ? undefined : `delivered at ${formatUs(arrival.atUs)}`;
+  }
+}
+
+function isPacket(record: TraceRecord): record is Send & { readonly message: Segment } {
+  return record.kind === "send" && record.channel === "message";
+}
+
+function describeEvent(record: TraceRecord): string | undefined {
+  switch (record.kind) {
+    case "fault":
+      return `fault ${record.phase}s: ${record.what}`;
+    case "heal":
+      return "all faults end";
+    case "crash":
+      return `${record.node} goes down`;
+    case "restart":
+    case "pause":
+    case "resume":
+      return `${record.node} ${record.kind}s`;
+    case "violation":
+      return `${record.check} is violated: ${record.sentence}`;
+    default:
+      return undefined;
+  }
+}
+
+function eventFrame(atUs: number, text: string): Frame {
+  // The priority is user.notice.
+  return { atUs, packet: udpPacket(narrator, narrator, Buffer.from(`<13>${text.slice(0, maxEventLength)}`)), comments: [text] };
+}
