@@ -3,7 +3,9 @@
 import type { NodeId, Tolerance } from "../protocol.ts";
 import type { ClientOperation } from "./clients/operations.ts";
 import type { Routes } from "./clients/routes.ts";
+import type { DiskContents } from "./contract/machine.ts";
 import { forgetHashes } from "./contract/plain.ts";
+import type { DiskWrite } from "./contract/write-order.ts";
 import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
 import type { Stop } from "./model/budgets.ts";
@@ -49,6 +51,12 @@ export class Cluster extends FaultableCluster {
   /** Makes all that a node has written durable. */
   syncDisk(id: NodeId): void {
     this.find(id).disk.sync(this.nowUs);
+  }
+
+  /** What a node's applied writes have made of its disk, and those of them that are not durable. */
+  diskOf(id: NodeId): { readonly contents: DiskContents; readonly unsynced: readonly DiskWrite[]; readonly hasPower: boolean } {
+    const { disk, up } = this.find(id);
+    return { contents: disk.snapshot(), unsynced: [...disk.pending], hasPower: up };
   }
 
   /** Handles all events up to and including a time. Ends early at a violation or when a budget is used up. */

@@ -137,7 +137,7 @@ export class HostedRun {
     const { cluster } = run;
     this.begin(cluster);
     const inspector = this.options.trace === true ? runInspector : undefined;
-    const open = { cluster, machines: this.app?.readiness.machines ?? new Map() };
+    const open = { cluster, machines: this.app?.readiness.machines ?? new Map(), containers: this.app?.containers };
     inspector?.begin(open);
     const recording = this.runPhases(run);
     inspector?.end(open, recording.digest);

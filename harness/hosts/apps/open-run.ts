@@ -3,12 +3,14 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { Machine } from "../machine/machine.ts";
+import type { ContainerRun } from "./containers/container-run.ts";
 
 /** A run in progress. */
 export interface OpenRun {
   readonly cluster: Cluster;
   /** The latest machine of each server that runs a program. A power cut replaces it. */
   readonly machines: ReadonlyMap<NodeId, Machine>;
+  readonly containers?: ContainerRun | undefined;
 }
 
 /** Any of its methods may throw to abandon the run. */

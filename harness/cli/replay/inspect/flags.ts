@@ -7,6 +7,8 @@ export interface InspectFlags {
   readonly until?: string;
   readonly exec?: string;
   readonly gdb?: string;
+  readonly saveDisks?: string;
+  readonly pcap?: string;
   /** The arguments after the scenario. */
   readonly argv?: readonly string[];
 }
@@ -20,6 +22,11 @@ export function inspectOptions(): Option[] {
     new Option("--gdb <node>", "let GDB debug a node from that moment or from its start, as node[/program][:port]").conflicts(
       "exec",
     ),
+    new Option(
+      "--save-disks <folder>",
+      "with --until: save the files that each node has changed, unmasked, in a new or empty folder",
+    ),
+    new Option("--pcap <file>", "write the TCP and UDP traffic, unmasked, as pcapng for Wireshark"),
   ];
   return options.map((option) => option.conflicts(others));
 }
@@ -33,6 +40,7 @@ export function inspectingFlagOf(flags: InspectFlags): string | undefined {
       "command-line",
     );
   if (exec !== undefined && until === undefined) throw needsMoment("--exec");
+  if (flags.saveDisks !== undefined && until === undefined) throw needsMoment("--save-disks");
   return inspectOptions().find((option) => Reflect.get(flags, option.attributeName()) !== undefined)?.long;
 }
 

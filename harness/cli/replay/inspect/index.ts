@@ -16,6 +16,8 @@ import { momentOf } from "../moment.ts";
 import { execTool } from "./exec.ts";
 import { type InspectFlags, inspectingFlagOf, needsLinuxServers } from "./flags.ts";
 import { gdbTargetOf, gdbTool } from "./gdb.ts";
+import { pcapTool } from "./pcap.ts";
+import { saveDisksTool } from "./save-disks.ts";
 import type { Tool } from "./tool.ts";
 
 /** Thrown out of a run that is not needed any more. */
@@ -34,13 +36,15 @@ interface Preview {
 export async function inspect(scenario: Scenario, seed: number, catalogue: Catalogue, flags: InspectFlags): Promise<number> {
   const flag = inspectingFlagOf(flags)!;
   requireRepeating(scenario, flag);
-  const { executableRoles = [] } = worldOf(protocolOf(scenario, catalogue));
+  const { executableRoles = [], goPrograms } = worldOf(protocolOf(scenario, catalogue));
   const { servers } = scenarioOfSeed(scenario, seed);
   const nodes = servers.filter(({ role }) => executableRoles.includes(role)).map(({ id }) => id);
-  if (nodes.length === 0) throw needsLinuxServers(scenario.file, flag);
+  if (nodes.length === 0 && goPrograms === undefined) throw needsLinuxServers(scenario.file, flag);
   const tools: Tool[] = [];
   try {
     // They reach the moment in this order, and the command comes last because it changes the run.
+    if (flags.saveDisks !== undefined) tools.push(saveDisksTool(flags.saveDisks));
+    if (flags.pcap !== undefined) tools.push(pcapTool(flags.pcap));
     if (flags.gdb !== undefined) {
       const target = gdbTargetOf(flags.gdb);
       nodeOf("--gdb", target.node, nodes);
@@ -97,6 +101,7 @@ function showRun(prepared: Prepared, seed: number, { index, atUs }: Preview, too
   function end(run: OpenRun, digest: string): void {
     if (current !== index) return;
     advance(run, Number.POSITIVE_INFINITY);
+    for (const tool of tools) tool.atEnd?.(run);
     result = digest;
     throw done;
   }

@@ -15,6 +15,8 @@ export interface Tool {
   begin?(run: OpenRun): void;
   /** With --until: called after the last event up to that time, in µs. */
   atMoment?(run: OpenRun, atUs: number): void;
+  /** Called after the last event of the second run, if it gets there. */
+  atEnd?(run: OpenRun): void;
   /** Called after the run, unless that has thrown. `isSame`: whether it had the digest of the first, if it ran to its end. Returns an exit code. */
   finish?(isSame: boolean | undefined): number | undefined;
   /** Called last, also after an error. */

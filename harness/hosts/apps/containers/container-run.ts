@@ -29,6 +29,12 @@ interface Store {
   readonly image: Image;
 }
 
+export interface ForeignMount {
+  readonly target: string;
+  /** The folder of another disk that is mounted there. Absent for a tmpfs. */
+  readonly source?: Store & { readonly path: string };
+}
+
 /** It outlives the node's power cuts. */
 interface NodeState extends Store {
   readonly spec: ContainerSpec;
@@ -60,6 +66,8 @@ export interface RunView {
 const versionOf = ({ image, startup }: ContainerSpec): string => JSON.stringify([image.digest, startup.argv]);
 const awaitsHooks = ({ spec, hooks, done }: NodeState): boolean =>
   done.size === 0 && (hooks === undefined ? spec.startup.postStart.length > 0 : hooks.succeeded < hooks.count);
+const isOwnFolder = ({ home, target }: Mount, node: NodeId): boolean =>
+  home?.isOnDisk === true && home.node === node && home.path === target;
 const forOneDisk = (image: Image): Image => ({ ...image, divergence: new Divergence(image.names.keys()) });
 
 export class ContainerRun {
@@ -161,7 +169,7 @@ export class ContainerRun {
   /** Undefined for a mount that is simply a folder of the node's own disk. */
   sharedMountOf(host: ProcessHost, mount: Mount, isHarmed: boolean): ContainerMount | undefined {
     const { target, home } = mount;
-    if (home === undefined || (home.isOnDisk && home.node === host.id && home.path === target)) return undefined;
+    if (home === undefined || isOwnFolder(mount, host.id)) return undefined;
     const owner = this.nodes.get(home.node)!;
     const diskName = home.isOnDisk ? home.node : `${home.node}:${home.path}`;
     if (!home.isOnDisk && !this.separate.has(diskName))
@@ -176,6 +184,17 @@ export class ContainerRun {
       this.reportUntested(host, mount);
     };
     return { target, files, diskName };
+  }
+
+  /** The mounts of a node that are not simply folders of its own disk. */
+  foreignMountsOf(node: NodeId): ForeignMount[] {
+    return (this.nodes.get(node)?.spec.mounts ?? []).flatMap((mount): ForeignMount[] => {
+      const { target, home, isTmpfs } = mount;
+      if (isTmpfs === true) return [{ target }];
+      if (home === undefined || isOwnFolder(mount, node)) return [];
+      const store = home.isOnDisk ? this.nodes.get(home.node) : this.separate.get(`${home.node}:${home.path}`);
+      return store === undefined ? [] : [{ target, source: { disk: store.disk, image: store.image, path: home.path } }];
+    });
   }
 
   locksBeside(node: NodeId): Locks[] {

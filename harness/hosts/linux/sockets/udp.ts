@@ -1,7 +1,7 @@
 /** UDP sockets, on the machine's simulated UDP. As on Linux, what a machine sends to itself arrives within the call. See udp(7). */
 
 import type { NodeId } from "../../../protocol.ts";
-import { anyAddress, type UdpSocket as Binding, type Endpoint, loopback, maxDatagramBytes } from "../../machine/network/udp.ts";
+import { localDatagrams, anyAddress, type UdpSocket as Binding, type Endpoint, loopback, maxDatagramBytes } from "../../machine/network/udp.ts";
 import { AF_INET, AF_UNSPEC, SO_REUSEADDR, SO_REUSEPORT, SOCK_DGRAM, SOL_SOCKET } from "../abi/sockets.ts";
 import { fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
@@ -165,15 +165,26 @@ export class UdpSocket extends MessageSocket {
       this.stoppedPeer = stoppedPeerOf(bytes, this.kernel);
       if (this.stoppedPeer !== undefined) host.life?.onPeerContact();
       const response = responseTo(bytes, this.kernel);
-      if (response !== undefined) this.deliver(response, to, loopback);
+      localDatagrams.observer?.(this.ownEndpoint(), to, bytes);
+      if (response !== undefined) {
+        localDatagrams.observer?.(to, this.ownEndpoint(), response);
+        this.deliver(response, to, loopback);
+      }
     } else if (isOnLoopback(to.address) || to.address === host.address(host.id)) this.sendLocally(bytes, to, envelope);
     else if (host.udp.send(binding, bytes, to, isSame(this.peer, to)) === "unsupported")
       this.kernel.unsupported("broadcast or multicast");
     return bytes.length;
   }
 
+  /** With the machine's address, since that of loopback would be the same for all. */
+  private ownEndpoint(port = this.local.port): Endpoint {
+    const { host } = this.kernel;
+    return { address: host.address(host.id), port };
+  }
+
   private sendLocally(bytes: Buffer, to: Endpoint, envelope: Envelope | undefined): void {
     const from = { address: sourceFor(this.kernel, this.local.address, to.address), port: this.local.port };
+    localDatagrams.observer?.(this.ownEndpoint(), this.ownEndpoint(to.port), bytes);
     const receiver = this.ports.receiverOf(from, to);
     if (receiver === undefined) this.onRefused(to);
     else receiver.deliver(Buffer.from(bytes), from, to.address, headerOf(this, to.address, envelope));

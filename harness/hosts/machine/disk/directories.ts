@@ -52,6 +52,12 @@ export class Directories {
     return overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id), this.image.divergence);
   }
 
+  /** Those of the image, and of a container's first start. */
+  initialNames({ id }: Entry): Names {
+    const { stored, names, divergence } = this.image;
+    return overlaid({ ...stored?.names(id), ...names.get(id) }, this.overlay?.names.get(id), divergence);
+  }
+
   /** The record after these changes, which the caller must write. */
   changed(directory: Entry, changes: NameChanges): DirectoryRecord {
     const { id } = directory;

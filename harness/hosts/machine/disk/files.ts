@@ -76,7 +76,7 @@ export interface FilesOptions {
 export class Files {
   private readonly disk: Drive;
   private readonly now: () => number;
-  private readonly image: Image;
+  readonly image: Image;
   private readonly directories: Directories;
   private readonly space: Space;
   /** Undefined unless the run is traced. */
@@ -102,7 +102,7 @@ export class Files {
   /** How often each file and directory was changed, and how many of these changes a sync has dealt with. By their names on the disk. */
   private readonly changes = new Map<string, { made: number; synced: number }>();
   /** Files whose cached contents a failed sync has kept from the disk. */
-  private readonly unwritten = new Set<string>();
+  readonly unwritten = new Set<string>();
   /** The slow syncs of a call in the thread pool; undefined outside of one. */
   private slowSyncs: SlowSync[] | undefined;
   /** See FilesOptions. */
@@ -181,6 +181,23 @@ export class Files {
   /** The next change of the directory may change the result. Copy it to keep it. */
   names(directory: Entry): Names {
     return this.directories.names(directory);
+  }
+
+  /** The names that a directory had before the run. */
+  initialNames(directory: Entry): Names {
+    return this.directories.initialNames(directory);
+  }
+
+  /** These files as they are on `disk`, for a reader outside of the run. `hasCache`: with the data that only the page cache holds. */
+  viewOn(disk: Disk, hasCache: boolean): Files {
+    const view = new Files(disk, "/", this.now, this.image, { guest: "viewer" });
+    view.directories.overlay = this.directories.overlay;
+    for (const id of hasCache ? this.unwritten : []) {
+      view.unwritten.add(id);
+      if (this.contents.has(id)) view.contents.set(id, this.contents.get(id)!);
+      if (this.versions.has(id)) view.versions.set(id, this.versions.get(id)!);
+    }
+    return view;
   }
 
   /** Shows the files of another version in the place of the image's. A file that a program has changed stays as it is. */

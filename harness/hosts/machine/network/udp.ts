@@ -20,6 +20,9 @@ export interface Endpoint {
   readonly port: number;
 }
 
+/** A packet capture listens here for the datagrams that never leave a Linux machine, since no trace has them. */
+export const localDatagrams: { observer?: ((from: Endpoint, to: Endpoint, bytes: Buffer) => void) | undefined } = {};
+
 /** What the stack uses of its machine. */
 export interface UdpNetwork {
   readonly id: NodeId;

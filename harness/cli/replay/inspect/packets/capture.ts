@@ -14,6 +14,14 @@ import { TcpFlows, type Transmission } from "./tcp-flows.ts";
 type Send = Extract<TraceRecord, { kind: "send" }>;
 type Arrival = Extract<TraceRecord, { kind: "deliver" | "drop" }>;
 
+/** A datagram that has not left its machine. */
+export interface LocalDatagram {
+  /** How many records the trace had when it was sent. */
+  readonly after: number;
+  readonly atUs: number;
+  readonly packet: Buffer;
+}
+
 /** A comment needs a packet, so each event is a syslog message. The address is reserved for documentation. */
 const narrator = { address: "192.0.2.1", port: 514 } as const;
 const maxEventLength = 1_000;
@@ -29,6 +37,7 @@ export class Capture {
   /** How many packets `blocks` has produced, without the events. */
   packets = 0;
   private readonly trace: readonly TraceRecord[];
+  private readonly local: readonly LocalDatagram[];
   private readonly addresses = new Map<NodeId, string>();
   /** By the number of the send's record. */
   private readonly arrivals = new Map<number, Arrival>();
@@ -37,14 +46,15 @@ export class Capture {
   private readonly flows: TcpFlows;
 
   /** `trace`: as the simulator has recorded it, from a cluster of machines. `addressOf`: a node's IPv4 address. */
-  constructor(trace: readonly TraceRecord[], addressOf: (node: NodeId) => string) {
+  constructor(trace: readonly TraceRecord[], addressOf: (node: NodeId) => string, local: readonly LocalDatagram[] = []) {
     this.trace = trace;
+    this.local = local;
     for (const record of trace) {
+      for (const node of isPacket(record) ? [record.node, record.to] : [record.node])
+        if (node !== "" && !this.addresses.has(node)) this.addresses.set(node, addressOf(node));
       if (record.kind === "fault" && record.phase === "begin") this.faults.set(record.id, record.what);
       if (record.kind === "deliver" || (record.kind === "drop" && !this.arrivals.has(record.cause)))
         this.arrivals.set(record.cause, record);
-      if (!isPacket(record)) continue;
-      for (const node of [record.node, record.to]) if (!this.addresses.has(node)) this.addresses.set(node, addressOf(node));
     }
     this.flows = new TcpFlows(trace.flatMap((record) => this.transmissionOf(record) ?? []));
   }
@@ -58,12 +68,17 @@ export class Capture {
   private *frames(): Generator<Frame> {
     // Wireshark counts times from the first frame.
     yield eventFrame(0, "the run begins");
+    let nextLocal = 0;
     for (const record of this.trace) {
-      const event = describeEvent(record);
+      const event = describeEvent(record, this.faults);
       if (event !== undefined) yield eventFrame(record.atUs, event);
       for (const packet of this.packetsOf(record)) {
         this.packets++;
         yield { atUs: record.atUs, packet, comments: isPacket(record) ? this.commentsOn(record) : [] };
+      }
+      while (this.local[nextLocal]?.after === record.n) {
+        this.packets++;
+        yield { ...this.local[nextLocal++]!, comments: [] };
       }
     }
   }
@@ -84,9 +99,8 @@ export class Capture {
   }
 
   private datagramPacket({ node, to: receiver }: Send, datagram: Datagram): Buffer {
-    // In earlier formats, ports grow past 65535.
-    const from = { address: this.addresses.get(node)!, port: datagram.local & 0xffff };
-    const to = { address: this.addresses.get(receiver)!, port: datagram.port & 0xffff };
+    const from = { address: this.addresses.get(node)!, port: datagram.local };
+    const to = { address: this.addresses.get(receiver)!, port: datagram.port };
     if (datagram.isRefusal === true) return portUnreachablePacket(from, to);
     return udpPacket(from, to, Buffer.from(datagram.bytes, "latin1"));
   }
@@ -114,10 +128,10 @@ function isPacket(record: TraceRecord): record is Send & { readonly message: Seg
   return record.kind === "send" && record.channel === "message";
 }
 
-function describeEvent(record: TraceRecord): string | undefined {
+function describeEvent(record: TraceRecord, faults: ReadonlyMap<string, string>): string | undefined {
   switch (record.kind) {
     case "fault":
-      return `fault ${record.phase}s: ${record.what}`;
+      return `fault ${record.phase}s: ${faults.get(record.id) ?? record.what}`;
     case "heal":
       return "all faults end";
     case "crash":

@@ -1,0 +1,129 @@
+/** Finds what a node has changed on its disk. Its data folder and its volumes count as a whole, since a server's tools need all of their files. */
+
+import type { ForeignMount } from "../../../../hosts/apps/containers/container-run.ts";
+import { dataFolder } from "../../../../hosts/apps/native/node.ts";
+import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/linux/abi/files.ts";
+import { typeOfEntry } from "../../../../hosts/linux/files/disk-file.ts";
+import { type Range, wholeFile } from "../../../../hosts/machine/disk/extents.ts";
+import { Files } from "../../../../hosts/machine/disk/files.ts";
+import type { Entry } from "../../../../hosts/machine/disk/image.ts";
+import type { Disk, Log } from "../../../../protocol.ts";
+import type { DiskContents } from "../../../../sim/contract/machine.ts";
+import type { Saved, SavedFile, SavedFolder } from "./tree.ts";
+
+const pieceBytes = 2 ** 20;
+const specialFiles: Readonly<Record<number, string>> = { [S_IFIFO]: "a FIFO", [S_IFSOCK]: "a socket" };
+
+/** An entry in the tree that a node sees. */
+interface Place {
+  readonly files: Files;
+  readonly disk: Disk;
+  readonly entry: Entry;
+  /** Its path for the node, and its path on that disk. Both are empty for the root. */
+  readonly path: string;
+  readonly pathOnDisk: string;
+  /** Whether it is saved even if it is as in the image. */
+  readonly isNeeded: boolean;
+}
+
+export class DiskChanges {
+  readonly root: SavedFolder;
+  /** The paths that the first disk had, and that are gone. */
+  readonly deleted: string[] = [];
+  /** The paths of the saved files of the node's own disk, by their ids. */
+  readonly paths = new Map<string, string[]>();
+  /** The ids of the files with data that a failed sync has left only in the page cache. */
+  readonly unwritten: ReadonlySet<string>;
+  private readonly own: Files;
+  private readonly mounts: readonly ForeignMount[];
+
+  /** `files`: those of the node's latest machine. */
+  constructor(files: Files, contents: DiskContents, hasPower: boolean, mounts: readonly ForeignMount[] = []) {
+    const disk = readOnlyDisk(contents);
+    this.own = files.viewOn(disk, hasPower);
+    this.unwritten = this.own.unwritten;
+    this.mounts = mounts;
+    this.root = this.folderAt({ files: this.own, disk, entry: this.own.must("/"), path: "", pathOnDisk: "", isNeeded: false });
+  }
+
+  private folderAt(place: Place): SavedFolder {
+    const { files, entry, path, pathOnDisk } = place;
+    const names = files.names(entry);
+    const initial = new Map(Object.entries(files.initialNames(entry)));
+    for (const name of initial.keys()) if (!Object.hasOwn(names, name)) this.deleted.push(`${path}/${name}`);
+    const children = new Map<string, Saved>();
+    for (const [name, child] of Object.entries(names)) {
+      const inner = { ...place, entry: child, path: `${path}/${name}`, pathOnDisk: `${pathOnDisk}/${name}` };
+      // An id is the first path, so a different one means that the entry was moved.
+      const isNew = child.ms !== undefined || child.id !== inner.pathOnDisk || child.mode !== initial.get(name)?.mode;
+      const saved = this.visit(inner, isNew);
+      if (saved !== undefined) children.set(name, saved);
+    }
+    return { kind: "folder", children };
+  }
+
+  /** Undefined if nothing of it is saved. */
+  private visit(place: Place, isNew: boolean): Saved | undefined {
+    const mount = this.mounts.find(({ target }) => target === place.path);
+    if (mount === undefined) return this.save(place, isNew);
+    if (mount.source === undefined) return { kind: "omitted", what: "a tmpfs" };
+    const { disk, image, path } = mount.source;
+    const files = new Files(disk, "/", () => 0, image, { guest: "viewer" });
+    const entry = files.find(files.split(path));
+    return entry && this.save({ ...place, files, disk, entry, pathOnDisk: path }, false);
+  }
+
+  private save(place: Place, isNew: boolean): Saved | undefined {
+    const { files, entry, path } = place;
+    const type = typeOfEntry(entry);
+    const isWanted = isNew || place.isNeeded;
+    if (type === S_IFDIR) {
+      const isUntouched = files.isUntouched(entry);
+      if (!isWanted && isUntouched && !this.mounts.some(({ target }) => target.startsWith(`${path}/`))) return undefined;
+      const isData = files.image.stored?.isInVolume(entry.id) ?? path === dataFolder;
+      const folder = this.folderAt({ ...place, isNeeded: place.isNeeded || (isData && !isUntouched) });
+      return isWanted || folder.children.size > 0 ? folder : undefined;
+    }
+    if (!isWanted && !wasWritten(place)) return undefined;
+    if (type === S_IFLNK) return { kind: "link", to: entry.to! };
+    if (type !== S_IFREG) return { kind: "omitted", what: specialFiles[type] ?? "a device" };
+    if (files === this.own) this.paths.set(entry.id, [...(this.paths.get(entry.id) ?? []), path]);
+    return fileAt(place);
+  }
+}
+
+/** In this run, or in the part of a container's first start that the run has skipped. */
+function wasWritten({ files, disk, entry: { id } }: Place): boolean {
+  const { stored, contents, sparse } = files.image;
+  if (disk.log(id).length > 0 || files.unwritten.has(id)) return true;
+  return stored !== undefined && (contents.has(id) || sparse?.has(id) === true);
+}
+
+function fileAt({ files, entry }: Place): SavedFile {
+  const size = files.size(entry);
+  return {
+    kind: "file",
+    size,
+    isExecutable: (entry.mode & 0o111) !== 0,
+    *pieces() {
+      const ranges: Range[] = files.storedOf(entry) === undefined ? files.dataRanges(entry, wholeFile) : [[0, size]];
+      for (const [from, to] of ranges)
+        for (let at = from; at < to; at += pieceBytes) yield [at, files.readAt(entry, at, Math.min(pieceBytes, to - at))];
+    },
+  };
+}
+
+function readOnlyDisk(contents: DiskContents): Disk {
+  function refuse(): never {
+    throw new Error("a disk that is being saved cannot be changed");
+  }
+  return {
+    read: <T>(name: string) => contents.read(name) as T | undefined,
+    write: refuse,
+    sync: refuse,
+    log<T>(name: string): Log<T> {
+      const entries = contents.log(name) as readonly T[];
+      return { length: entries.length, get: (index) => entries[index], entries: () => [...entries], append: refuse, truncate: refuse };
+    },
+  };
+}

@@ -1,0 +1,102 @@
+/** Reads a capture with a decoder of its own. pcap.slow.test.ts has tshark do that. */
+
+import { linkSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { scratchFolder } from "../testing/scratch.ts";
+import { type Conversation, captureTraffic } from "../testing/traffic.ts";
+import { checkCaptureFile, writeCaptureFile } from "./capture-file.ts";
+import { encodePcapng } from "./pcapng.ts";
+
+function* framesOf(file: Buffer): Generator<{ atUs: number; packet: Buffer; options: string }> {
+  for (let at = 0; at < file.length; ) {
+    const block = file.subarray(at, at + file.readUInt32LE(at + 4));
+    at += block.length;
+    expect([block.length % 4, block.readUInt32LE(block.length - 4)]).toEqual([0, block.length]);
+    if (block.readUInt32LE(0) !== 6) continue;
+    const end = 28 + block.readUInt32LE(20);
+    yield { atUs: block.readUInt32LE(16), packet: block.subarray(28, end), options: block.toString("utf8", end) };
+  }
+}
+
+/** Like a dissector, it knows a connection only by its addresses and ports, and expects new data in order. */
+function conversationsOf(file: Buffer): Conversation[] {
+  const all: Conversation[] = [];
+  const streams = new Map<string, { conversation: Conversation; side: keyof Conversation; first: number }>();
+  for (const { packet } of framesOf(file)) {
+    if (packet[9] !== 6) continue;
+    const [from, to] = [0, 1].map((i) => `${packet.readUInt32BE(12 + 4 * i)}:${packet.readUInt16BE(20 + 2 * i)}`);
+    const [seq, flags, data] = [packet.readUInt32BE(24), packet[33]!, packet.toString("latin1", 40)];
+    const [own, peer] = [streams.get(`${from} ${to}`), streams.get(`${to} ${from}`)];
+    if (flags === 0x02 && own?.first !== seq + 1) {
+      all.push({ request: "", response: "" });
+      streams.set(`${from} ${to}`, { conversation: all.at(-1)!, side: "request", first: seq + 1 });
+    }
+    if (flags === 0x12) streams.set(`${from} ${to}`, { conversation: peer!.conversation, side: "response", first: seq + 1 });
+    if (flags !== 0x18) continue;
+    const { conversation, side, first } = own!;
+    const offset = (seq - first) >>> 0;
+    if (offset === conversation[side].length) conversation[side] += data;
+    expect(conversation[side].slice(offset, offset + data.length)).toBe(data);
+    expect((packet.readUInt32BE(28) - peer!.first) >>> 0).toBeLessThanOrEqual(conversation[peer!.side].length + 1);
+  }
+  return all;
+}
+
+describe("a capture", () => {
+  it.each([1, 2, 3, 4, 5])("has the bytes of each connection in order, at seed %i", (seed) => {
+    const { file, conversations } = captureTraffic(seed);
+    expect(conversationsOf(file)).toEqual(conversations);
+    expect(conversations[0]!.request.length).toBeGreaterThan(150_000);
+  });
+
+  it("begins at time zero, and has comments on faults and on the packets that they drop", () => {
+    const frames = [...framesOf(captureTraffic(1).file)];
+    const timeOf = (comment: RegExp): number | undefined => frames.find(({ options }) => comment.test(options))?.atUs;
+    expect(frames[0]!.atUs).toBe(0);
+    expect(timeOf(/fault begins: n2 cannot reach n1/)).toBe(1_500_000);
+    expect(timeOf(/dropped: the link is cut.*fault: n2 cannot reach n1/s)).toBeGreaterThanOrEqual(1_500_000);
+    expect(timeOf(/dropped at 3.051s: the receiver is down/)).toBe(3_050_000);
+    expect(timeOf(/the real ports are 40000 and 7777/)).toBe(3_100_000);
+  });
+});
+
+describe("the file of a capture", () => {
+  const blocks = (): Buffer[] => [...encodePcapng([], [])];
+
+  it("is private, and replaces an earlier capture without changing its other names", () => {
+    const path = join(scratchFolder(), "run.pcapng");
+    const earlier = Buffer.concat([...blocks(), Buffer.from("earlier")]);
+    writeFileSync(path, earlier, { mode: 0o644 });
+    linkSync(path, `${path}.kept`);
+    writeCaptureFile(path, blocks());
+    expect([readFileSync(path), statSync(path).mode & 0o777]).toEqual([Buffer.concat(blocks()), 0o600]);
+    expect(readFileSync(`${path}.kept`)).toEqual(earlier);
+  });
+
+  it("replaces nothing else", () => {
+    const at = join.bind(undefined, scratchFolder());
+    const foreign = Buffer.from(Buffer.concat(blocks()).toString("latin1").replace("seedquake", "Wireshark"), "latin1");
+    writeFileSync(at("foreign"), foreign);
+    writeFileSync(at("empty"), "");
+    writeCaptureFile(at("ours"), blocks());
+    symlinkSync(at("ours"), at("link"));
+    symlinkSync(at("nothing"), at("dangling"));
+    mkdirSync(at("folder"));
+    const refusals = {
+      foreign: "another file",
+      empty: "another file",
+      link: "a symbolic link",
+      dangling: "a symbolic link",
+      folder: "a folder",
+      "new/": "no file name",
+      "missing/run.pcapng": "ENOENT",
+      "empty/run.pcapng": "ENOTDIR",
+    };
+    for (const [name, found] of Object.entries(refusals)) {
+      expect(() => checkCaptureFile(at(name)), name).toThrow(`found ${found}`);
+      expect(() => writeCaptureFile(at(name), blocks()), name).toThrow(`found ${found}`);
+    }
+    expect(readFileSync(at("foreign"))).toEqual(foreign);
+  });
+});
