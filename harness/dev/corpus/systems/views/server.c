@@ -5,7 +5,7 @@
 
 const bool uses_tcp = true;
 
-enum { NODES = 3, TICK_MS = 120, SUSPECT_MS = 450, LEASE_MS = 350, MARGIN_MS = 20, MAX_WAITING = 64 };
+enum { NODES = 3, TICK_MS = 120, SUSPECT_MS = 450, STUCK_MS = 3000, LEASE_MS = 350, MARGIN_MS = 20, MAX_WAITING = 64 };
 // The kinds of change.
 enum { VIEW = 1, ENTRY, LENGTH };
 
@@ -343,6 +343,11 @@ void on_deadline(void) {
   } else if (now_ms() - s.heard_ms > (is_normal() ? SUSPECT_MS : 2 * TICK_MS)) {
     prepare(SUSPECT)->value = s.view + 1;
     broadcast();
+    // The others may still work in an earlier view. Their leases then make them ignore suspicions, and only gossip moves them on.
+    if (!is_normal() && now_ms() - s.heard_ms > STUCK_MS) {
+      prepare(GOSSIP);
+      broadcast();
+    }
   } else if (++s.ticks % 2 == 0) {
     prepare(GOSSIP);
     broadcast();
