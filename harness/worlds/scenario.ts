@@ -274,6 +274,11 @@ export interface ReactivePlan {
   readonly moveCount: number;
   /** How many writes come before the first outage, so that logs have been compacted. */
   readonly firstWrites: number;
+  /** Whether the first outage cuts the leader off from the other servers, while it gets writes. */
+  readonly beginsWithSplit: boolean;
+  /** The leader of the dry run, and whether some writes did without it. */
+  readonly leader?: NodeId | undefined;
+  readonly hasShards: boolean;
   /** The name of a move that makes up most of the run. */
   readonly repeatedMove?: string | undefined;
   /** The servers that get outages, with the spares, and those that only pass requests on. */

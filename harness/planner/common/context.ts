@@ -41,6 +41,8 @@ export interface Replication {
   readonly proxies: readonly NodeId[];
   /** Whether several servers take part in each write. */
   readonly isReplicated: boolean;
+  /** Whether some writes do without the leader. */
+  readonly hasShards: boolean;
   /** The servers of which one may stay away for good. Empty without `supports: [failover]`. */
   readonly losses: readonly NodeId[];
 }

@@ -1,21 +1,33 @@
 /** Many quick crashes at the steps on disk. The window between two steps lasts microseconds, so a crash at a random time misses it. */
 
+import type { NodeId } from "../../protocol.ts";
 import { atStep, type Draft } from "./draft.ts";
 import { crashCount, maxDowntimeUs } from "./random-crashes.ts";
 
 /** The rest of the run is left for the last crashes to find their steps. */
 const lastPercent = 75;
+/** One run in so many, beginning with the first, cuts the power of all servers at once. */
+const runsPerBlackout = 4;
 
 export function diskCrashes(draft: Draft): void {
   const { chance, app } = draft;
   // Rare steps, such as those of a snapshot, come only after many operations, and those cost less than restarts.
   draft.multiplyOperations(chance.between(2, 4));
-  const victim = chance.pick(app.writers);
+  const blackout = draft.turn % runsPerBlackout === 0 ? blackoutOf(draft) : undefined;
+  const leader = app.writers.find((node) => blackout !== undefined && node === app.replication?.leader);
+  const victim = leader ?? chance.pick(app.writers);
   // Replicas repair what one server loses, so in some runs they crash with it.
-  const nodes = chance.odds(50) ? [victim] : app.roles.find((role) => role.includes(victim))!;
+  const nodes = blackout ?? (chance.odds(67) ? [victim] : app.roles.find((role) => role.includes(victim))!);
   const count = Math.max(3, Math.ceil(crashCount(draft) / nodes.length));
   for (let i = 0; i < count; i++) {
     const fromUs = draft.share((lastPercent * i) / count, (lastPercent * (i + 1)) / count);
-    draft.add(draft.quickCrash(nodes), atStep(victim, fromUs), chance.between(1, maxDowntimeUs));
+    const strike = draft.quickCrash(nodes, blackout && "power-cut");
+    draft.add(strike, atStep(victim, fromUs), chance.between(1, maxDowntimeUs));
   }
+}
+
+/** The servers that lose power together, after which only what was synced is certain to remain. Undefined unless there are several. */
+function blackoutOf({ app }: Draft): NodeId[] | undefined {
+  const nodes = app.writers.filter((node) => app.targets["power-cut"]?.nodes.includes(node));
+  return nodes.length > 1 ? nodes : undefined;
 }

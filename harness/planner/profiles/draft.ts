@@ -93,11 +93,11 @@ export class Draft {
     return undefined;
   }
 
-  /** A kill or a power cut of these servers of one role, after which no client waits for its timeout. */
-  quickCrash(nodes: readonly NodeId[]): Strike | undefined {
+  /** A kill or a power cut of these servers, after which no client waits for its timeout. `word` chooses one of the two. */
+  quickCrash(nodes: readonly NodeId[], word?: string): Strike | undefined {
     const strike = this.aim(
       nodes[0]!,
-      this.items(isCrash).filter(({ fault }) => fault !== "terminate"),
+      this.items(isCrash).filter(({ fault }) => fault !== "terminate" && fault === (word ?? fault)),
     );
     if (strike === undefined) return undefined;
     const resets = strike.item.fault === "power-cut" && this.app.items.some(({ fault }) => fault === "disconnect");

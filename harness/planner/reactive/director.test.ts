@@ -44,6 +44,17 @@ test("it makes the leader change many times in a run", () => {
   expect(failovers).toBeGreaterThan(18);
 });
 
+test("the first run begins by cutting the leader off from its peers, and sends it writes", () => {
+  const { plan, trace } = runTraced(raft("nodes: 5"), 1);
+  const { atUs, params } = plan.faults.find(({ fault }) => fault === "partition")!;
+  const leader = trace.findLast(
+    (record) => record.atUs < atUs && JSON.stringify(record).includes('"AppendEntries"') && record.kind === "send",
+  )!.node;
+  expect(params["links"]).toEqual(expect.arrayContaining([`${leader} -> ${leader === "n1" ? "n2" : "n1"}`]));
+  for (const link of params["links"] as string[]) expect(link).toContain(leader);
+  expect(plan.operations.find((one) => one.atUs > atUs)!.atUs).toBeLessThan(atUs + 10);
+});
+
 test("no outage is longer than longest-outage", () => {
   const longestOf = (prepared: Prepared) =>
     Math.max(
@@ -67,8 +78,8 @@ test("a story can say after which message or response a fault came", () => {
 
 test("a run ends after about sixteen failover times, however long its single moves take", () => {
   const prepared = raft("nodes: 5");
-  for (const seed of seeds(6)) {
-    const { failoverUs } = prepared.plan(seed).reactive!;
-    expect(runTraced(prepared, seed).plan.healAtUs).toBeLessThan(30 * failoverUs);
-  }
+  // The plan has only the first guess of that time, which is too short.
+  const lengths = seeds(6).map((seed) => runTraced(prepared, seed).plan.healAtUs / prepared.plan(seed).reactive!.failoverUs);
+  expect(lengths.reduce((sum, length) => sum + length) / lengths.length).toBeLessThan(23);
+  expect(Math.max(...lengths)).toBeLessThan(35);
 });

@@ -5,7 +5,7 @@ import type { ReactivePlan } from "../../worlds/scenario.ts";
 import type { Director } from "../../worlds/stage.ts";
 import { Chance } from "../common/chance.ts";
 import { loseServer } from "./lose-server.ts";
-import { type Move, moves } from "./moves.ts";
+import { deposeLeader, type Move, moves } from "./moves.ts";
 import { type Outage, outages } from "./outages.ts";
 import { type ClientFacts, Requests } from "./requests.ts";
 import { Scene } from "./scene.ts";
@@ -18,7 +18,7 @@ const shortestMove = 0.5;
 
 export function directorOf(plan: ReactivePlan, facts: ClientFacts): Director {
   return (stage, operations) => {
-    const scene = new Scene(stage, plan, new Requests(stage, facts, operations), new Chance("reactive", plan.seed));
+    const scene = new Scene(stage, plan, new Requests(stage, facts, operations, plan.proxies), new Chance("reactive", plan.seed));
     const server = scene.awaitService();
     for (let left = plan.firstWrites; left > 0 && server !== undefined; left -= 2) scene.askAndWait(server, "write", 2);
     // The usual messages become known.
@@ -71,9 +71,8 @@ function playMoves(scene: Scene): void {
     const share = name === plan.repeatedMove ? repeatedWeight : factor;
     weights.set(move, Math.ceil((100 * share * move.weight) / (move === moves.restart ? plan.restartCost : 1)));
   }
-  // The first outage is that of one server, and lasts for a whole failover.
+  if (scene.members.length > 1) deposeLeader(scene, pickOutage);
   let move: Move = moves.failover;
-  if (scene.members.length > 1) move.play(scene, pickOutage);
   scene.takesOutSeveral = chance.odds(70);
   for (let left = plan.moveCount - 1; left > 0 && !requests.isExhausted && scene.members.length > 1; ) {
     const next = [...weights.keys()].filter((one) => (one.applies?.(scene) ?? true) && (one !== move || !one.isPrelude));

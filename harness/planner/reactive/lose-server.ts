@@ -15,7 +15,8 @@ export function loseServer(scene: Scene, candidates: readonly NodeId[]): void {
   // The cluster is whole again first, and shows who leads it.
   scene.awaitStart(scene.members);
   scene.wait(Math.max(minCatchUpUs, 2 * scene.failoverUs));
-  scene.awaitService();
+  // A cluster that is still recovering may need every server for that.
+  if (scene.awaitService() === undefined) return;
   const members = candidates.filter((node) => stage.standingOf(node) === "member");
   if (members.length === 0) return;
   const lost = members.find((node) => node === requests.leader && chance.odds(75)) ?? chance.pick(members);

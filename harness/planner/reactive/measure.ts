@@ -71,8 +71,10 @@ export function measureReplication(
     entries: [...entries],
     limitUs,
   };
+  const leader = needed ?? slowest?.node ?? ranked[0];
   return {
-    leader: needed ?? slowest?.node ?? ranked[0],
+    leader,
+    hasShards: leader !== undefined && !holdersOfAll.includes(leader),
     failoverUs: needed === undefined && slowest !== undefined ? rounded(slowest.us) : undefined,
     writeUs: rounded(Math.min(...writes.map(({ tookUs }) => tookUs))),
     proxies,

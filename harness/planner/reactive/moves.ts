@@ -22,6 +22,7 @@ type PickOutage = Parameters<Move["play"]>[1];
 
 const maxDepth = 5;
 const requestsInStall = 32;
+const writesInSplit = 3;
 
 export const moves = {
   failover: {
@@ -89,6 +90,23 @@ export const moves = {
     play: stall,
   },
 } as const satisfies Readonly<Record<string, Move>>;
+
+/** The first outage of a run is that of the leader, and lasts for a whole failover. */
+export function deposeLeader(scene: Scene, pickOutage: PickOutage): void {
+  const { plan, members, requests } = scene;
+  const leader =
+    [requests.leader, plan.leader].find((node) => node !== undefined && members.includes(node)) ?? scene.chooseTarget();
+  const fromUs = scene.stage.nowUs;
+  if (plan.beginsWithSplit && scene.allows("partition")) {
+    takeOut(scene, [leader], { word: "partition", links: "both" }, plan.proxies);
+    // Its successor will lack any write that it acknowledges now.
+    for (let left = writesInSplit; left > 0; left--) scene.askAndWait(leader, "write");
+  } else beginOutage(scene, pickOutage, leader);
+  const server = scene.awaitService();
+  // The other shards serve all along, so a response does not show that the failover is over.
+  if (plan.hasShards) scene.wait(Math.max(0, fromUs + plan.failoverUs - scene.stage.nowUs));
+  work(scene, server);
+}
 
 function depthOf({ chance, habit }: Scene): Depth {
   if (habit !== undefined && chance.odds(33)) return habit;

@@ -50,11 +50,15 @@ export function crash(scene: Scene, word: string, node: NodeId): () => void {
   return scene.begin(word, { nodes: [node], disk: "keep", ...(resets && { resetsClients: true }) });
 }
 
-/** Keeps these servers from the others until the outage ends. Clients still reach them, so that they can be misled. */
-export function takeOut(scene: Scene, nodes: readonly NodeId[], { word, links }: Outage): void {
+/** Keeps these servers from the others until the outage ends. Clients still reach them, so that they can be misled, and so do the proxies in `spared`. */
+export function takeOut(
+  scene: Scene,
+  nodes: readonly NodeId[],
+  { word, links }: Pick<Outage, "word" | "links">,
+  spared = scene.chance.odds(70) ? scene.plan.proxies : [],
+): void {
   const { plan, chance } = scene;
   scene.setOut([...scene.out, ...nodes]);
-  const spared = chance.odds(70) ? plan.proxies : [];
   const peers = [...plan.servers, ...plan.proxies].filter((node) => !nodes.includes(node) && !spared.includes(node));
   if (peers.length === 0) return;
   if (links !== undefined) {

@@ -18,10 +18,11 @@ export interface ClientFacts {
 export interface Request {
   readonly id: string;
   readonly kind: RequestKind;
-  /** The server that it was meant for. */
+  /** The server that it was meant for, or the one that has carried it out. */
   readonly server: NodeId;
   readonly sentUs: number;
   readonly sendsBefore: ReadonlyMap<NodeId, number>;
+  readonly sendsOnLinksBefore: ReadonlyMap<string, number>;
 }
 
 export class Requests implements StageListener {
@@ -30,7 +31,7 @@ export class Requests implements StageListener {
   leader: NodeId | undefined;
   /** How many writes have succeeded at another server than the leader. */
   forwards = 0;
-  /** The latest successful request of each kind, with the server that its client has used. */
+  /** The latest successful request of each kind, with the server that its client has used, directly or through a proxy. */
   readonly successes: Partial<Record<RequestKind, Request>> = {};
   /** The names of the workload's writes. */
   readonly writeNames: readonly string[];
@@ -38,13 +39,15 @@ export class Requests implements StageListener {
   preferredWrite: string | undefined;
   private readonly stage: Stage;
   private readonly facts: ClientFacts;
+  private readonly proxies: readonly NodeId[];
   /** By client: the operations that it has not sent, in their order. */
   private readonly unsent: Map<NodeId, PlannedOperation[]>;
   /** How often a request has first gone to the server that it was meant for, and how often to another. */
   private readonly aims = { hit: 0, missed: 0 };
   private readonly open = new Map<NodeId, Request>();
 
-  constructor(stage: Stage, facts: ClientFacts, operations: readonly PlannedOperation[]) {
+  constructor(stage: Stage, facts: ClientFacts, operations: readonly PlannedOperation[], proxies: readonly NodeId[] = []) {
+    this.proxies = proxies;
     this.stage = stage;
     this.facts = facts;
     this.traffic = new Traffic(facts.clients, facts.usesTcp);
@@ -88,6 +91,7 @@ export class Requests implements StageListener {
       server,
       sentUs: this.stage.nowUs,
       sendsBefore: new Map(this.traffic.sends),
+      sendsOnLinksBefore: new Map(this.traffic.sendsOnLinks),
     });
     this.traffic.contacts.delete(client);
     this.stage.offer({ id, client, op, ...(this.facts.usesTcp && { via: server }) });
@@ -97,13 +101,13 @@ export class Requests implements StageListener {
     const { contacts } = this.traffic;
     const aimedAt = contacts.has(from) ? undefined : this.open.get(from)?.server;
     this.traffic.onSend(from, to, message, this.stage.nowUs);
-    if (aimedAt !== undefined && contacts.has(from)) this.aims[to === aimedAt ? "hit" : "missed"]++;
+    if (aimedAt !== undefined && contacts.has(from) && !this.proxies.includes(to)) this.aims[to === aimedAt ? "hit" : "missed"]++;
   }
 
   onReturn({ id, client, outcome }: Parameters<StageListener["onReturn"]>[0]): void {
     const request = this.open.get(client.id);
     if (request?.id !== id) return;
-    const server = this.serverOf(client.id);
+    const server = this.backendOf(client.id, request) ?? this.serverOf(client.id);
     this.open.delete(client.id);
     if (outcome !== "ok" || this.traffic.ignored.includes(server)) return;
     this.successes[request.kind] = { ...request, server };
@@ -126,7 +130,7 @@ export class Requests implements StageListener {
   private findLeader({ sendsBefore }: Request, server: NodeId): void {
     const { sends, ignored } = this.traffic;
     const counts = [...sends].flatMap(([node, count]) =>
-      ignored.includes(node) ? [] : { node, count: count - (sendsBefore.get(node) ?? 0) },
+      ignored.includes(node) || this.proxies.includes(node) ? [] : { node, count: count - (sendsBefore.get(node) ?? 0) },
     );
     const [first, second] = counts.sort((a, b) => b.count - a.count);
     if (first === undefined || first.count === (second?.count ?? 0)) return;
@@ -134,8 +138,21 @@ export class Requests implements StageListener {
     if (first.node !== server) this.forwards++;
   }
 
+  /** A client that waits for a proxy counts as waiting for the server that its request was meant for. */
   private serverOf(client: NodeId): NodeId {
-    return this.traffic.contacts.get(client) ?? this.open.get(client)!.server;
+    const contact = this.traffic.contacts.get(client);
+    return contact === undefined || this.proxies.includes(contact) ? this.open.get(client)!.server : contact;
+  }
+
+  /** The server to which the client's proxy has sent the most during its request. Undefined if the client has used no proxy. */
+  private backendOf(client: NodeId, { sendsOnLinksBefore }: Request): NodeId | undefined {
+    const { contacts, sendsOnLinks, addressedUs } = this.traffic;
+    const proxy = contacts.get(client);
+    if (proxy === undefined || !this.proxies.includes(proxy)) return undefined;
+    const sentTo = (node: NodeId): number =>
+      (sendsOnLinks.get(`${proxy} ${node}`) ?? 0) - (sendsOnLinksBefore.get(`${proxy} ${node}`) ?? 0);
+    const backends = [...addressedUs.keys()].filter((node) => sentTo(node) > 0);
+    return backends.sort((a, b) => sentTo(b) - sentTo(a))[0];
   }
 
   private kindOf(op: Op): RequestKind {

@@ -103,6 +103,14 @@ it("takes no write to another shard for a failover, so that the first runs have 
   expect(said).toContain("1 long-outage");
 });
 
+it("cuts the power of all servers in the first run of disk-crashes, which finds replicas that do not sync", async () => {
+  const scenario = scenarioOf(replicas, "supports: [persistence]", "faults: [tolerated]", "env: { SYNC: never }");
+  const { said, status } = await run(scenario, "--runs", "1", "--strategy", "disk-crashes", "--shrink", "none");
+  expect(status, said).toBe(1);
+  expect(said).toContain("records-kept is violated");
+  expect(read(counterexampleIn(said))).toContain("power-cut: [n1, n2, n3]");
+});
+
 describe("syncs that stall", () => {
   const stall = "faults: [{ slow-sync: n2, extra: 1200ms, at: 0s, for: 1500ms }]";
 

@@ -1,7 +1,7 @@
 // A durable set of records in shards. Any server takes a request, and passes it on to the copies of a shard, of which a majority must respond.
 // The arguments are the shards, each a list of hosts such as "n1,n2,n3". A request is `append N` or `read`.
 // ON_STALL: what a server does after a sync of over a second, `exit` or `segv`. JOIN: it must first be told to `join`, which takes 300 ms.
-// With JOIN=fragile it cannot start if that was interrupted.
+// With JOIN=fragile it cannot start if that was interrupted. With SYNC=never it does not sync records.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <netdb.h>
@@ -45,7 +45,7 @@ static long now_ms(void) {
 static void store(int value) {
   long from_ms = now_ms();
   pwrite(file, &value, sizeof value, count * sizeof value);
-  fsync(file);
+  if (!is("SYNC", "never")) fsync(file);
   records[count++] = value;
   if (now_ms() - from_ms < 1000) return;
   if (is("ON_STALL", "exit")) fputs("the disk is too slow\n", stderr), abort();
