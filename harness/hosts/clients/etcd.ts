@@ -2,6 +2,7 @@
 
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
+import { readyWhen } from "./primaries.ts";
 import { flag, imageName } from "./services.ts";
 import { setWorkloads } from "./stores.ts";
 
@@ -304,7 +305,6 @@ export const etcd: BuiltInClient<object, Gateway> = {
   },
   suggest,
   create(_drivers, target) {
-    let hasFormed = false;
     let watch: Watch | undefined;
     const gateways = new Map<string, Gateway>();
     function follow(op: Operation, { connection, signal }: Context): Promise<unknown> {
@@ -314,13 +314,13 @@ export const etcd: BuiltInClient<object, Gateway> = {
       return watch.open(connection, op["from"], signal);
     }
     return {
-      async ready(asked) {
-        if (hasFormed) {
-          const gateway = await new Gateway(target, asked.servers[0]!).open(asked.signal);
-          await gateway.call("kv/range", { key: gateway.probeKey }, asked.signal);
-        } else await checkCluster(target, asked);
-        hasFormed = true;
-      },
+      ready: readyWhen({
+        form: (asked) => checkCluster(target, asked),
+        async rejoin(server, signal) {
+          const gateway = await new Gateway(target, server).open(signal);
+          await gateway.call("kv/range", { key: gateway.probeKey }, signal);
+        },
+      }),
       connect(server, { signal }) {
         if (!gateways.has(server)) gateways.set(server, new Gateway(target, server));
         return gateways.get(server)!.open(signal);

@@ -8,7 +8,7 @@
 import type { Broker, BrokerMetadata, Logger, SASLOptions } from "kafkajs";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Guarantee, Service, Suggestion, Target } from "./client.ts";
-import { sleep } from "./primaries.ts";
+import { readyWhen } from "./primaries.ts";
 import { imageName } from "./services.ts";
 
 /** The parts of KafkaJS 2.2.4 that its types do not describe. */
@@ -48,8 +48,6 @@ const defaultPort = 9092;
 const usualPorts = [9092, 19092, 29092, 9093, 9094, 39092];
 /** The scenario's own timeout comes first, and closes the connection. */
 const driverTimeoutMs = 30_000;
-/** Each attempt of `ready` costs CPU time in the brokers. */
-const readyPauseMs = 200;
 const maxFetchBytes = 1_048_576;
 
 /**
@@ -121,7 +119,7 @@ class Connections {
     this.pools.delete(broker);
   }
 
-  closeAll(): void {
+  private closeAll(): void {
     for (const broker of this.pools.keys()) this.close(broker);
   }
 }
@@ -459,30 +457,23 @@ export const kafka: BuiltInClient<Drivers, Partition> = {
   guarantee,
   suggest,
   create(drivers, target) {
-    let hasFormed = false;
     let lastingError: LastingError | undefined;
-    async function connect(connections: Connections, host: string, signal: AbortSignal): Promise<Partition> {
-      const cluster = await Cluster.open(connections, { host, port: target.portOf(host) });
+    async function connect(host: string, signal: AbortSignal): Promise<Partition> {
+      const cluster = await Cluster.open(new Connections(drivers, target, signal), { host, port: target.portOf(host) });
       return new Partition(topicOf(target), await cluster.leaderOf(topicOf(target)), signal);
     }
+    async function formUnlessHopeless(asked: Omit<Asked, "session">): Promise<void> {
+      if (lastingError !== undefined) throw lastingError;
+      try {
+        await form(new Connections(drivers, target, asked.signal), target, asked);
+      } catch (error) {
+        if (error instanceof LastingError) lastingError = error;
+        throw error;
+      }
+    }
     return {
-      async ready(asked) {
-        if (lastingError !== undefined) throw lastingError;
-        const connections = new Connections(drivers, target, asked.signal);
-        try {
-          // After a restart, only the restarted server counts, as others may be down.
-          if (hasFormed) await connect(connections, asked.servers[0]!, asked.signal);
-          else await form(connections, target, asked);
-          hasFormed = true;
-        } catch (error) {
-          if (error instanceof LastingError) lastingError = error;
-          await sleep(readyPauseMs);
-          throw error;
-        } finally {
-          connections.closeAll();
-        }
-      },
-      connect: (server, { signal }) => connect(new Connections(drivers, target, signal), server, signal),
+      ready: readyWhen({ form: formUnlessHopeless, rejoin: connect }),
+      connect: (server, { signal }) => connect(server, signal),
       operate: (op, asked) => perform(op, asked, target.options["acks"] === "1" ? 1 : -1),
     };
   },

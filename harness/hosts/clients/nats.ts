@@ -4,7 +4,7 @@ import type * as JetStream from "@nats-io/jetstream";
 import type * as Transport from "@nats-io/transport-node";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
-import { sleep } from "./primaries.ts";
+import { readyWhen } from "./primaries.ts";
 import { flag, imageName, portIn } from "./services.ts";
 import { setWorkloads } from "./stores.ts";
 
@@ -21,8 +21,6 @@ const usualReplicas = 3;
 const driverTimeoutMs = 600_000;
 /** How long a consumer outlives the read that has created it, in ns. */
 const consumerLifetimeNs = 5e9;
-/** An election takes seconds, and each attempt of `ready` costs CPU time in the servers. */
-const readyPauseMs = 200;
 
 /** The stream has checked the expected sequence, and has not stored the message: JSStreamWrongLastSequenceErrF, and its form without a number. */
 const wrongSequenceCodes = [10071, 10164];
@@ -108,10 +106,6 @@ class Stream {
         entries.push({ key: message.subject.slice(prefix.length), sequence: message.seq, value: message.json() });
     }
     throw new Error("the consumer has not delivered the latest message");
-  }
-
-  close(): Promise<void> {
-    return this.connection.close();
   }
 
   private async publish(subject: string, data: string, options: Partial<JetStream.JetStreamPublishOptions>): Promise<number> {
@@ -265,31 +259,19 @@ export const nats: BuiltInClient<Drivers, Stream> = {
   findProblem,
   suggest,
   create(drivers, target) {
-    let hasFormed = false;
-    async function check(server: string, { servers, signal }: Omit<Asked, "session">): Promise<void> {
-      const stream = await open(drivers, target, server, signal);
-      try {
-        if (!hasFormed && server === servers[0]) {
-          const replicas = replicasFor(target, servers.length, stream.isClustered);
-          await stream.create(replicas);
-          await stream.checkReplicas(replicas);
-          await stream.read();
-        } else await stream.mark();
-      } finally {
-        await stream.close();
-      }
+    async function rejoin(server: string, signal: AbortSignal): Promise<void> {
+      await (await open(drivers, target, server, signal)).mark();
+    }
+    async function form({ servers, signal }: Omit<Asked, "session">): Promise<void> {
+      const stream = await open(drivers, target, servers[0]!, signal);
+      const replicas = replicasFor(target, servers.length, stream.isClustered);
+      await stream.create(replicas);
+      await stream.checkReplicas(replicas);
+      await stream.read();
+      for (const server of servers.slice(1)) await rejoin(server, signal);
     }
     return {
-      async ready(asked) {
-        try {
-          // After a restart, only the restarted server counts, as others may be down.
-          for (const server of hasFormed ? asked.servers.slice(0, 1) : asked.servers) await check(server, asked);
-          hasFormed = true;
-        } catch (error) {
-          await sleep(readyPauseMs);
-          throw error;
-        }
-      },
+      ready: readyWhen({ form, rejoin }),
       connect: (server, { signal }) => open(drivers, target, server, signal),
       operate: perform,
     };

@@ -3,7 +3,7 @@
 import type { Cluster, Redis, RedisOptions } from "ioredis";
 import { type Asked, NotDone, type Operation } from "../common/define.ts";
 import type { BuiltInClient, ClientFunctions, Service, Suggestion, Target } from "./client.ts";
-import { sleep } from "./primaries.ts";
+import { readyWhen, sleep } from "./primaries.ts";
 
 type Driver = typeof import("ioredis");
 type Connection = Redis | Cluster;
@@ -37,8 +37,6 @@ const refusal = /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN|READONLY|MASTERDOWN|NOREPLIC
 
 /** A replica tries to connect once a second, so a primary that has had the same replicas for longer has all of them. */
 const settleMs = 1_500;
-/** Each look at the servers opens a connection to every one. */
-const lookEveryMs = 250;
 const catchUpPauseMs = 20;
 /** Another node may have something on that port that never responds. */
 const otherNodeTimeoutMs = 300;
@@ -106,7 +104,6 @@ class Servers {
   private readonly driver: Driver;
   private readonly target: Target;
   private readonly credentials: Pick<RedisOptions, "username" | "password">;
-  private hasFormed = false;
   /** How the servers last described themselves, and since when. */
   private last = { description: "", sinceMs: 0 };
 
@@ -137,20 +134,13 @@ class Servers {
     return this.open({ host: host!, port: Number(port) }, signal);
   }
 
-  async ready({ servers, nodes, signal }: Omit<Asked, "session">): Promise<void> {
-    // After a restart, another server may be down for good.
-    if (this.hasFormed) return this.ping(servers[0]!, signal);
-    try {
-      const description = JSON.stringify(await this.describe(servers, signal));
-      if (description !== this.last.description) this.last = { description, sinceMs: Date.now() };
-      if (Date.now() - this.last.sinceMs < settleMs) throw new Error("the roles of the servers are still changing");
-      const others = nodes().filter((node) => !servers.includes(node));
-      await this.checkOtherReplicas(others, servers[0]!, signal);
-      this.hasFormed = true;
-    } catch (error) {
-      await sleep(lookEveryMs);
-      throw error;
-    }
+  /** @throws until the servers have kept their roles for a while */
+  async form({ servers, nodes, signal }: Omit<Asked, "session">): Promise<void> {
+    const description = JSON.stringify(await this.describe(servers, signal));
+    if (description !== this.last.description) this.last = { description, sinceMs: Date.now() };
+    if (Date.now() - this.last.sinceMs < settleMs) throw new Error("the roles of the servers are still changing");
+    const others = nodes().filter((node) => !servers.includes(node));
+    await this.checkOtherReplicas(others, servers[0]!, signal);
   }
 
   addressOf(server: string): Address {
@@ -162,7 +152,7 @@ class Servers {
     return open(new this.driver.Redis({ ...withoutRetries, ...options, ...address, db }), signal);
   }
 
-  private async ping(server: string, signal: AbortSignal): Promise<void> {
+  async ping(server: string, signal: AbortSignal): Promise<void> {
     if (this.target.scheme === "redis+sentinel") await this.askSentinel(server, signal);
     else await this.ask(this.addressOf(server), signal, (redis) => redis.ping());
   }
@@ -418,7 +408,7 @@ function create({ ioredis }: { readonly ioredis: Driver }, target: Target): Clie
   const servers = new Servers(ioredis, target);
   const keys = target.scheme === "redis+cluster" ? setKeys : setKeys.slice(0, 1);
   return {
-    ready: (asked) => servers.ready(asked),
+    ready: readyWhen({ form: (asked) => servers.form(asked), rejoin: (server, signal) => servers.ping(server, signal) }),
     connect: (server, asked) => servers.connect(server, asked),
     operate(op, { connection, run, servers: all, signal }) {
       const { replica } = op;
