@@ -112,6 +112,7 @@ const failure = z.looseObject({
     .describe(
       "How many runs fail that continue from a moment of this one with other random choices, and the event that changed most",
     ),
+  untraced: z.literal(true).optional().describe("The run was not repeated for its trace, so only a replay shows its story"),
   otherSeeds: z.array(count),
   moreSeeds: count.optional().describe("How many further ones are not named"),
   folder: z.string(),

@@ -86,6 +86,7 @@ function failureFields(failure: Failure, reported: ReportedRun, setting: Setting
     shrinkRuns,
     minimal,
     unconfirmed: failure.unconfirmed,
+    untraced: failure.untraced,
     signature,
     necessity,
     noReturn,

@@ -10,6 +10,7 @@ interface Failure {
   readonly violation: Violation;
   /** Of its report, from the project's folder. */
   readonly folder: string;
+  readonly untraced?: true;
 }
 
 export interface Story {
@@ -38,13 +39,12 @@ export async function runForStory(build: Build, project: Project, { seed, shrink
   if (status === 2 || !existsSync(summary)) throw new Error(output);
   const { campaigns } = JSON.parse(readFileSync(summary, "utf8")) as { campaigns: { failures: Failure[] }[] };
   const failure = campaigns[0]?.failures[0];
-  if (failure !== undefined) await completeStory(build, project, failure);
+  if (failure?.untraced === true) await completeStory(build, project, failure);
   return { output, failure };
 }
 
 /** Without shrinking, a slow run is not repeated for its story. Its replay prints one. */
 async function completeStory(build: Build, project: Project, failure: Failure): Promise<void> {
-  if (!textOf(project, failure).includes("Replay it to see its story")) return;
   const { output } = await replay(build, project, failure);
   writeFileSync(join(project.folder, failure.folder, "story.txt"), output);
 }

@@ -117,19 +117,25 @@ interface ClientFacts {
   countRequests(): number;
 }
 
-const threw = "`ready` last threw: ";
-const timedOut = "no answer within";
+const isDeaf =
+  "is not listening on any port; if that is intended, define `ready` in the app's file to signal when clients may start";
 
-/** Returns a function that gets the reason of each attempt, and throws once `ready` has long repeated one error without sending anything. */
-function watchForSilence(proc: AppProcess, countRequests: () => number): (why: string) => void {
+/** Why the app is not ready yet. */
+interface Obstacle {
+  readonly why: string;
+  /** The text of the error that `ready` has thrown by itself. After a timeout, it may still be waiting for its one request. */
+  readonly thrown?: string;
+}
+
+/** Returns a function that gets the result of each attempt, and throws once `ready` has long repeated one error without sending anything. */
+function watchForSilence(proc: AppProcess, countRequests: () => number): (obstacle: Obstacle) => void {
   let last = { why: "", requests: 0, sinceMs: 0 };
-  return (why) => {
+  return ({ why, thrown }) => {
     const [nowMs, requests] = [proc.host.elapsed(), countRequests()];
     if (why !== last.why || requests !== last.requests) last = { why, requests, sinceMs: nowMs };
-    // After a timeout, `ready` may still be waiting for its one request.
-    if (!why.startsWith(threw) || why.includes(timedOut) || nowMs - last.sinceMs < longestSilenceMs) return;
+    if (thrown === undefined || nowMs - last.sinceMs < longestSilenceMs) return;
     throw new Error(
-      `the app was not ready: for ${longestSilenceMs / 1_000} s, \`ready\` sent nothing and threw the same error, so waiting cannot help: ${why.slice(threw.length)}`,
+      `the app was not ready: for ${longestSilenceMs / 1_000} s, \`ready\` sent nothing and threw the same error, so waiting cannot help: ${thrown}`,
     );
   };
 }
@@ -148,7 +154,7 @@ export async function getReady(
     const late = new Promise<never>((_, fail) =>
       controller.signal.addEventListener("abort", () => fail(controller.signal.reason)),
     );
-    const timer = proc.after(ms, () => controller.abort(new DOMException(`${timedOut} ${ms} ms`, "TimeoutError")));
+    const timer = proc.after(ms, () => controller.abort(new DOMException(`no answer within ${ms} ms`, "TimeoutError")));
     try {
       return await Promise.race([late, work(controller.signal)]);
     } finally {
@@ -156,22 +162,24 @@ export async function getReady(
     }
   };
   let activeAtMs = proc.host.elapsed();
-  const whyNot = async (): Promise<string | undefined> => {
+  const findObstacle = async (): Promise<Obstacle | undefined> => {
     const { containerProblem } = readiness;
-    if (containerProblem !== undefined) return containerProblem;
-    if (app.ready === undefined) {
-      const [deaf] = readiness.deaf;
-      return (
-        deaf &&
-        `${deaf} is not listening on any port; if that is intended, define \`ready\` in the app's file to signal when clients may start`
-      );
-    }
-    if (readiness.deaf.length > 0) activeAtMs = proc.host.elapsed();
+    if (containerProblem !== undefined) return { why: containerProblem };
+    const [deaf] = readiness.deaf;
+    if (app.ready === undefined) return deaf === undefined ? undefined : { why: `${deaf} ${isDeaf}` };
+    if (deaf !== undefined) activeAtMs = proc.host.elapsed();
     const sqlIdleMs = proc.host.elapsed() - activeAtMs;
-    return inTime(timeoutMs, (signal) => app.ready!({ ...asked, signal, sqlIdleMs })).then(
-      (response) => (response === false ? "`ready` last returned false" : undefined),
-      (error: unknown) => threw + explain(error),
-    );
+    let timeout: AbortSignal | undefined;
+    try {
+      const response = await inTime(timeoutMs, (signal) => {
+        timeout = signal;
+        return app.ready!({ ...asked, signal, sqlIdleMs });
+      });
+      return response === false ? { why: "`ready` last returned false" } : undefined;
+    } catch (error) {
+      const thrown = explain(error);
+      return { why: `\`ready\` last threw: ${thrown}`, ...(timeout?.aborted !== true && { thrown }) };
+    }
   };
 
   const first = clients[0]!;
@@ -182,14 +190,15 @@ export async function getReady(
       isActive = true;
     });
     const checkProgress = watchForSilence(proc, countRequests);
-    for (let why = await whyNot(); why !== undefined; why = await whyNot()) {
+    for (let obstacle = await findObstacle(); obstacle !== undefined; obstacle = await findObstacle()) {
+      const { why } = obstacle;
       if (proc.host.elapsed() >= readiness.longestStartMs) {
         const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
         throw new Error(
           `the app was not ready after ${readiness.longestStartMs / 1_000} s: ${reasons.filter(Boolean).join("; ")}`,
         );
       }
-      checkProgress(why);
+      checkProgress(obstacle);
       await sleep(app.ready === undefined ? lookEveryMs : askEveryMs);
       if (isActive) [activeAtMs, isActive] = [proc.host.elapsed(), false];
     }
