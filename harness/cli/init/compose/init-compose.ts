@@ -19,6 +19,7 @@ import { checkText, connectText, driverText, scenarioText } from "./texts.ts";
 const usualNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 const scenarioName = "services.yaml";
 const tester = "seedquake-tester";
+const archiveNote = "note: `init` also reads an archive or an OCI layout named images.tar beside the compose file";
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 const pathFrom = (folder: string, path: string): string => relative(folder, path).replace(/^(?!\.\.\/)/, "./");
@@ -81,6 +82,7 @@ function writeConnect(folder: string, files: readonly string[], setUp: ConnectSe
       `recognized ${chosen.client.name}`,
       writeAndDescribe(scenario, connectText(paths, archive && pathFrom(folder, archive), setUp)),
       ...(imageProblem === undefined ? [] : [`still needed: ${imageProblem}`]),
+      ...(imageProblem === undefined || archive !== undefined ? [] : [archiveNote]),
     ],
     next: ["next", ...[...missing, `npx seedquake run ${argument(scenario)}`].map((step) => `  ${step}`)],
     search: missing.length > 0 || imageProblem !== undefined ? undefined : [join(scenarios, scenarioName), "--runs", "3"],
