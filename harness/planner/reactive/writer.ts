@@ -8,6 +8,8 @@ import type { Request, RequestKind, Requests } from "./requests.ts";
 export const maxWriteUs = 30_000_000;
 /** The pause between two requests doubles, since each may keep its client waiting until the timeout. */
 export const pauseUs = { min: 100_000, max: 4_000_000 } as const;
+/** A server that was cut off gets as long to rejoin as it was away, but at most this long. */
+const maxRejoinUs = 10_000_000;
 /** Enough requests to reach every shard. */
 const series = Array.from({ length: 24 }, (_, i): RequestKind => (i % 2 === 0 ? "read" : "write"));
 
@@ -20,6 +22,8 @@ export class Writer {
   private readonly asked: readonly NodeId[];
   private readonly nodes: readonly NodeId[];
   private turn = 0;
+  /** When the server that was last cut off should have rejoined. Before that, the others may need every one of them. */
+  private rejoinedUs = 0;
 
   /** `asked`: the servers to which clients send. `nodes`: all servers and clients. */
   constructor(stage: Stage, requests: Requests, asked: readonly NodeId[], nodes: readonly NodeId[]) {
@@ -47,16 +51,14 @@ export class Writer {
 
   /** How long it takes until a write succeeds while this server is cut off, in µs. Undefined if none does. */
   timeWithout(node: NodeId, limitUs: number): number | undefined {
-    const fromUs = this.stage.nowUs;
-    return this.without(node, () => this.write(limitUs) && this.stage.nowUs - fromUs);
+    return this.without(node, (fromUs) => this.write(limitUs) && this.stage.nowUs - fromUs);
   }
 
   /** Like `timeWithout`, but until all requests succeed. One write says little, since it may be for another shard. */
   timeUntilAllWithout(node: NodeId, limitUs: number): number | undefined {
     const { stage } = this;
-    const fromUs = stage.nowUs;
-    const leftUs = (): number => fromUs + limitUs - stage.nowUs;
-    return this.without(node, () => {
+    return this.without(node, (fromUs) => {
+      const leftUs = (): number => fromUs + limitUs - stage.nowUs;
       for (let waitUs: number = pauseUs.min; leftUs() > 0; waitUs = Math.min(2 * waitUs, pauseUs.max)) {
         const server = this.write(leftUs())?.server;
         const tookUs = stage.nowUs - fromUs;
@@ -105,14 +107,18 @@ export class Writer {
     return Object.values(requests.successes).find(({ sentUs }) => sentUs >= fromUs);
   }
 
-  private without<Result>(node: NodeId, act: () => Result): Result {
+  private without<Result>(node: NodeId, act: (fromUs: number) => Result): Result {
+    const { stage } = this;
     const { traffic } = this.requests;
+    if (stage.nowUs < this.rejoinedUs) stage.wait(this.rejoinedUs - stage.nowUs);
+    const fromUs = stage.nowUs;
     const groups = [[node], this.nodes.filter((other) => other !== node)];
-    const end = this.stage.begin({ id: "measure", fault: "partition", params: { groups, direction: "both" } });
+    const end = stage.begin({ id: "measure", fault: "partition", params: { groups, direction: "both" } });
     traffic.ignored = [node];
-    const result = act();
+    const result = act(fromUs);
     traffic.ignored = [];
     end();
+    this.rejoinedUs = stage.nowUs + Math.min(maxRejoinUs, stage.nowUs - fromUs);
     return result;
   }
 }
