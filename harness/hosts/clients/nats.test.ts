@@ -83,3 +83,9 @@ it("a single host of a cluster gets a replicated stream", () => {
   expect(replicasFor({ options: {} }, 7, true)).toBe(5);
   expect(replicasFor({ options: { replicas: "2" } }, 1, true)).toBe(2);
 });
+
+it("leaves out a server whose configuration has JetStream only in a comment", () => {
+  const configured = (text: string) => suggest({ command: ["-c", "/nats.conf"], files: { "/nats.conf": text } });
+  expect(configured("port: 4222\n  # routes to the JetStream servers")).toBeUndefined();
+  expect(configured("port: 4222\njetstream {}")).toMatchObject({ scheme: "nats" });
+});

@@ -194,13 +194,15 @@ async function perform(op: Operation, { connection: stream, run }: OperationCont
 /** The blocks of a configuration file that do not concern ordinary clients. The system account cannot use JetStream. */
 const otherBlocks = /(^|\s)"?(cluster|gateway|leafnodes|leaf|websocket|mqtt|tls|\$?SYS|system)"?\s*[:=]?\s*$/i;
 
+const withoutComments = (text: string): string => text.replace(/^\s*(#|\/\/).*/gm, "");
+
 /** Returns a reader of the first value of a key in the configuration file, outside of `otherBlocks`. */
 function configurationOf(service: Service): (key: string) => string | undefined {
   const path = ["--config", "-config", "-c"].map((name) => flag(service, name)).find(Boolean) ?? ".conf";
   const file = Object.entries(service.files ?? {}).find(([name]) => name.endsWith(path.replace(/^\.\//, "")))?.[1] ?? "";
   let text = "";
   let skippedDepth = 0;
-  for (const part of file.replace(/^\s*(#|\/\/).*/gm, "").split(/([{}])/)) {
+  for (const part of withoutComments(file).split(/([{}])/)) {
     if (part === "{" && (skippedDepth > 0 || otherBlocks.test(text))) skippedDepth++;
     else if (part === "}" && skippedDepth > 0) {
       if (--skippedDepth === 0) text += "{}";
@@ -215,7 +217,7 @@ function configurationOf(service: Service): (key: string) => string | undefined 
 
 /** Whether its configuration is known, and does not enable JetStream, as that of a server which only routes messages. */
 function lacksJetStream({ command, files = {} }: Service): boolean {
-  const texts = Object.entries(files).flatMap(([path, text]) => (command.includes(path) ? text : []));
+  const texts = Object.entries(files).flatMap(([path, text]) => (command.includes(path) ? withoutComments(text) : []));
   return texts.length > 0 && ![...command, ...texts].some((text) => /^--?js$|jetstream|\binclude\b/i.test(text));
 }
 
