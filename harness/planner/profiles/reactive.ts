@@ -10,6 +10,8 @@ import type { Draft } from "./draft.ts";
 const moveCounts = { min: 3, max: 12 } as const;
 /** The run is sized to take this much work, in µs, or so many ordinary runs if those take more. */
 const target = { workUs: 1_500_000, runs: 3 } as const;
+/** Where one move takes more work than this, in µs, the first run has only one, and each later run one more. */
+const costlyMoveUs = 4_000_000;
 /** Four times as many are generated, since a slow election takes more. */
 const operationsPerMove = 6;
 const others = { kinds: 4, ofEachKind: 4 } as const;
@@ -28,7 +30,8 @@ export function reactive(draft: Draft): void {
   );
   const moveUs = (failoversPerMove * failoverUs * costs.idleUs) / 1_000_000 + operationsPerMove * costs.operationUs;
   const fitting = Math.floor(Math.max(target.workUs, target.runs * costs.runUs) / Math.max(1, moveUs));
-  const moveCount = Math.max(moveCounts.min, Math.min(moveCounts.max, fitting));
+  const usualCount = Math.max(moveCounts.min, Math.min(moveCounts.max, fitting));
+  const moveCount = moveUs > costlyMoveUs ? Math.min(usualCount, draft.turn + 1) : usualCount;
   // Users size their snapshots and segments by the workload.
   const firstWrites = draft.turn % 2 === 0 ? Math.min(maxFirstWrites, Math.floor(plan.operations.length / 3)) : 0;
   const factor = Math.max(1, (4 * operationsPerMove * moveCount + 2 * firstWrites) / Math.max(1, plan.operations.length));
@@ -63,7 +66,7 @@ export function reactive(draft: Draft): void {
     minStallUs,
     longestOutageUs: scenario.longestOutageUs,
     restartCost: Math.max(1, Math.round(costs.restartUs / Math.max(1, 2 * moveUs))),
-    losses: draft.turn % 3 !== 2 && replication?.losses.length ? replication.losses : undefined,
+    losses: moveCount > 1 && draft.turn % 3 !== 2 && replication?.losses.length ? replication.losses : undefined,
   };
   // The faults that the scenario lists keep their time.
   draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };

@@ -80,7 +80,7 @@ function playMoves(scene: Scene): void {
     scene.endOutage();
     const fromUs = scene.stage.nowUs;
     move.play(scene, pickOutage);
-    if (move.isPrelude !== true)
-      left -= Math.max(shortestMove, (scene.stage.nowUs - fromUs) / (failoversPerMove * scene.failoverUs));
+    const length = (scene.stage.nowUs - fromUs) / (failoversPerMove * scene.failoverUs);
+    if (move.isPrelude !== true || length > 1) left -= Math.max(shortestMove, length);
   }
 }

@@ -10,7 +10,7 @@ import type { Depth, Scene } from "./scene.ts";
 export interface Move {
   readonly description: string;
   readonly weight: number;
-  /** It only prepares the next move, and does not count towards the length of a run. */
+  /** It only prepares the next move, and counts towards the length of a run only if it lasts longer than an ordinary move. */
   readonly isPrelude?: true;
   /** Default: always. */
   applies?(scene: Scene): boolean;
