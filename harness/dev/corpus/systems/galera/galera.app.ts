@@ -1,22 +1,8 @@
 /** Three MariaDB servers with Galera. Its scripts have absolute paths, so they are the ones that Debian has installed. */
 
-import mysql, { type RowDataPacket } from "mysql2/promise";
 import { defineApp } from "seedquake/app";
 
 const logSize = "innodb-log-file-size=4M";
-
-async function query(host: string, sql: string, signal: AbortSignal): Promise<RowDataPacket[]> {
-  const connection = await mysql.createConnection({ host, user: "root", database: "test", connectTimeout: 1_000 });
-  // The query is rejected with the same error.
-  connection.on("error", () => undefined);
-  signal.addEventListener("abort", () => connection.destroy());
-  try {
-    const [rows] = await connection.query<RowDataPacket[]>(sql);
-    return rows;
-  } finally {
-    connection.destroy();
-  }
-}
 
 export default defineApp({
   roles: {
@@ -54,15 +40,5 @@ export default defineApp({
     },
   },
   doesNotTolerate: ["terminate"],
-  async ready({ servers, signal }) {
-    for (const server of servers) await query(server, "create table if not exists records (id int primary key)", signal);
-  },
-  async operate(op, { server, signal }) {
-    if (op.f === "read") {
-      const rows = await query(server, "select id from records", signal);
-      return rows.map((row) => row["id"]);
-    }
-    await query(server, `insert into records values (${Number(op["value"])})`, signal);
-    return undefined;
-  },
+  connect: "mysql://root@db/test",
 });
