@@ -1,5 +1,6 @@
 /** replay --gdb with the real gdb. */
 
+import { execSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
@@ -51,7 +52,7 @@ int main(void) {
   } }`;
 
 describe.skipIf(!canRun("gcc"))("a server in C with a shared library", () => {
-  const { write, build, define, start } = idProject();
+  const { folder, write, build, define, start } = idProject();
   beforeAll(() => {
     write("twice.c", library);
     write("ids.c", server);
@@ -78,25 +79,22 @@ describe.skipIf(!canRun("gcc"))("a server in C with a shared library", () => {
     expect([status, said.includes(sameRun)]).toEqual([0, true]);
   });
 
-  it("keeps the digest when it steps through the clock, locks, system calls and the simulator's own breakpoints", async () => {
+  it("keeps the digest when it steps through the clock, locks and system calls", async () => {
     use({}, "faults: [{ delay-thread: ids, at: 0s, for: 1s }]");
-    const { shown, said } = await debug(replay(), [
-      ...[
-        "break next_id",
-        "continue",
-        "delete",
-        "stepi 3000",
-        "break ids.c:12",
-        "ignore 2 1000",
-        "break ids.c:13",
-        "ignore 3 1000",
-      ],
-      ...["break pthread_mutex_unlock if 0", "continue", "info breakpoints"],
-    ]);
+    const { shown, said } = await debug(replay(), ["tbreak next_id", "continue", "stepi 3000", "continue"]);
+    expect(shown).not.toMatch(/error|cannot/i);
+    expect(said).toContain(sameRun);
+  });
+
+  it("keeps the digest, and misses no hit, where the simulator delays threads at the same instructions", async () => {
+    use({}, 'faults: [{ delay-thread: ids, lines: ["ids.c:11", "ids.c:12"], extra: 5ms, at: 100ms, for: 100ms }]');
+    const listing = execSync("gdb -batch -nx -ex 'disassemble next_id' ids", { cwd: folder, encoding: "utf8" });
+    const offsets = [...listing.matchAll(/<\+(\d+)>:.*(?:mutex_lock|lock xadd)/g)].map(([, offset]) => offset);
+    const counted = offsets.flatMap((offset, i) => [`break *next_id+${offset}`, `ignore ${i + 1} 1000`]);
+    const { shown, said } = await debug(replay(), [...counted, "break twice", "ignore 3 1000", "continue", "info breakpoints"]);
     const hits = [...shown.matchAll(/already hit (\d+) times/g)].map(([, count]) => Number(count));
-    expect(hits).toHaveLength(2);
-    expect(hits[0]).toBeGreaterThan(25);
-    expect(hits[1]).toBe(hits[0]);
+    expect(hits[2]).toBeGreaterThanOrEqual(30);
+    expect(hits).toEqual([hits[2], hits[2], hits[2]]);
     expect(said).toContain(sameRun);
   });
 
