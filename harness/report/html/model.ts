@@ -54,8 +54,33 @@ export interface RunPage {
   readonly correlation?: readonly string[];
   /** The nodes that the protocol's selectors selected, over time. */
   readonly held?: readonly HolderPeriod[];
+  /** For several Linux servers. */
+  readonly cluster?: PageCluster;
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
+}
+
+export interface NodePeriod {
+  readonly node: string;
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly label: string;
+}
+
+/** Who led and who served. */
+export interface PageCluster {
+  readonly servers: readonly string[];
+  /** What `leaders` is known from: the app's declared facts, log lines, or a guess from the traffic between servers. */
+  readonly source: "facts" | "logs" | "traffic";
+  readonly leaders: readonly NodePeriod[];
+  readonly down: readonly NodePeriod[];
+  /** `isNamed`: the violation is about this operation. */
+  readonly responses: readonly {
+    readonly node: string;
+    readonly atUs: number;
+    readonly label: string;
+    readonly isNamed?: boolean;
+  }[];
 }
 
 /** The panels of dashboard.json with their values, and the alerts of the run. */

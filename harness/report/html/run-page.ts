@@ -16,6 +16,7 @@ import { correlationLines, dashboardPart } from "../telemetry/index.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
+import { clusterPart } from "./cluster-part.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";
 import { logsPart } from "./logs-part.ts";
@@ -47,6 +48,8 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { source } = setting;
   const correlation = correlationLines(run, scenario);
   const held = setting.holders?.(scenario, run.trace, run.virtualUs) ?? [];
+  const servers = scenario.servers.map(({ id }) => id);
+  const hasCluster = run.story === "servers" && servers.length > 1;
   return {
     page: "run",
     format: pageFormat,
@@ -81,6 +84,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...part("dashboard", () => dashboardPart(reported)),
     ...(correlation.length === 0 ? {} : { correlation }),
     ...(held.length === 0 ? {} : { held }),
+    ...(hasCluster && part("cluster", () => clusterPart(run, servers, held, words))),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };
 }

@@ -3,10 +3,17 @@
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { acceptanceFacts } from "../../sim/model/membership.ts";
 import type { NodeState } from "../../sim/model/trace.ts";
+import type { RunPage } from "../html/model.ts";
 import type { Span, View } from "./view.ts";
 
 const confirmations: typeof acceptanceFacts = { add: "server-added", remove: "server-removed" };
 const leading = /^(?:leader|primary|master)$/i;
+
+/** For Linux servers these come from their facts, logs or traffic. Otherwise they are those of the protocol's selectors. */
+export function leaderPeriods({ cluster, held = [] }: Pick<RunPage, "cluster" | "held">): readonly HolderPeriod[] {
+  if (cluster === undefined) return held;
+  return cluster.leaders.map((period) => ({ ...period, selector: cluster.source === "logs" ? "leader" : period.label }));
+}
 
 /**
  * A node leads while a field of its state says so, which also shows a deposed leader that does not know it yet. For a system without such a

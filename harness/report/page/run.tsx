@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useCallback, useMemo, useState } from "preact/hooks";
 import type { RunPage, StoryStep } from "../html/model.ts";
 import { causesOf, effectsOf, followOperation } from "./causes.ts";
+import { ClusterSection } from "./cluster.tsx";
 import { DiagramSection } from "./diagram.tsx";
 import { disputedTimes, isDisputedRecord, markDisputed } from "./disputed.ts";
 import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
@@ -18,7 +19,7 @@ import { LogsSection } from "./measures/logs.tsx";
 import { MeasuresSection } from "./measures/measures.tsx";
 import { EventPanel, FlightPanel, StatesPanel } from "./panels.tsx";
 import { RaceSection } from "./race.tsx";
-import { leaderSpans, nonMemberSpans } from "./roles.ts";
+import { leaderPeriods, leaderSpans, nonMemberSpans } from "./roles.ts";
 import { statesOf } from "./states.ts";
 import { StorySection } from "./story.tsx";
 import { readAddress } from "./ui/address.ts";
@@ -43,7 +44,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   const states = useMemo(() => (diagram === undefined ? [] : statesOf(diagram)), [page]);
   const operations = useMemo(() => new Map((history?.operations ?? []).map((operation) => [operation.id, operation])), [page]);
   const roles = useMemo(
-    () => (view === undefined ? [] : [...nonMemberSpans(view), ...leaderSpans(view, states, page.held ?? [])]),
+    () => (view === undefined ? [] : [...nonMemberSpans(view), ...leaderSpans(view, states, leaderPeriods(page))]),
     [view],
   );
   const numbered = useMemo(() => new Set(((cause ?? story)?.steps ?? []).flatMap(({ n, also = [] }) => [n, ...also])), [page]);
@@ -228,6 +229,11 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
             />
           </div>
         </div>
+      )}
+      {page.cluster !== undefined && (
+        <Fold id="cluster" title="Who led and who served" isOpen={true}>
+          <ClusterSection cluster={page.cluster} faults={faults} endUs={endUs} />
+        </Fold>
       )}
       {page.logs !== undefined && (
         <Fold

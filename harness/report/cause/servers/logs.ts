@@ -66,11 +66,15 @@ function hasValue({ text, record }: Line, { numbers, fromUs }: Focus): boolean {
   return false;
 }
 
+const electionLine = /\bbec(?:ame|oming) (?:the )?(?:leader|primary|master)\b/i;
+
 /**
- * Stands in for a declared fact such as `leader`: the rarest pattern that only one server printed at the first start, and that another
- * one printed later.
+ * Stands in for a declared fact such as `leader`: the lines that say so in the usual words, or else the rarest pattern that only one server
+ * printed at the first start, and that another one printed later.
  */
-function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonly Line[] {
+export function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonly Line[] {
+  const elections = [...byPattern.values()].filter(([first]) => electionLine.test(first!.text)).flat();
+  if (elections.length > 0) return elections.sort((a, b) => a.record.n - b.record.n);
   const candidates = [...byPattern.values()].filter((same) => {
     const [first] = same;
     if (!first!.isOfFirstStart || isProblem(first!)) return false;

@@ -1,0 +1,112 @@
+/** Who led a cluster of Linux servers, who responded to its clients, and who was down, for the page of a run. */
+
+import { evidenceOf } from "../../run/evidence.ts";
+import type { HolderPeriod } from "../../run/metrics/holders.ts";
+import type { TracedRun } from "../../run/run.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import { groupBy } from "../cause/group-by.ts";
+import { serverLines } from "../cause/servers/log-lines.ts";
+import { takeoverLines } from "../cause/servers/logs.ts";
+import type { Words } from "../reporter.ts";
+import { operationWords } from "../words/operations.ts";
+import { cut, visible } from "../words/text.ts";
+import type { NodePeriod, PageCluster } from "./model.ts";
+
+const max = { label: 60, responses: 2_000 } as const;
+/** The selectors that guess the leader: that of Linux servers, and that of membership changes. */
+const guesses = ["likely-leader", "likely leader"];
+const leaderName = /leader|primary|master/i;
+
+const isData = (record: TraceRecord): boolean => !("tcp" in record) || record.tcp === "data";
+
+function downPeriods({ trace, states }: TracedRun, node: string, endUs: number): NodePeriod[] {
+  const changes = [
+    ...trace.filter((one) => one.node === node && one.kind === "crash").map(({ n }) => ({ n, isUp: false })),
+    ...states.flatMap((one) =>
+      one.node === node && "process" in one.changed ? { n: one.n, isUp: one.changed["process"] === "up" } : [],
+    ),
+  ].sort((a, b) => a.n - b.n);
+  const timeOf = ({ n }: { n: number }): number => trace[n - 1]?.atUs ?? 0;
+  return changes.flatMap((change, i) => {
+    if (change.isUp || changes[i - 1]?.isUp !== true) return [];
+    const back = changes.slice(i).find(({ isUp }) => isUp);
+    return { node, fromUs: timeOf(change), toUs: back === undefined ? endUs : timeOf(back), label: "down" };
+  });
+}
+
+/** Each lasts until the next such line. */
+function loggedLeaders(run: TracedRun, endUs: number): NodePeriod[] {
+  // Also the lines after the violation. The copy of the trace keeps them out of the story's cached lines.
+  const { violation: _, ...whole } = run;
+  const lines = serverLines({ ...whole, trace: [...run.trace] });
+  const found = takeoverLines(groupBy(lines, ({ pattern }) => pattern));
+  return found.map(({ record, text }, i) => {
+    const toUs = found[i + 1]?.record.atUs ?? endUs;
+    return { node: record.node, fromUs: record.atUs, toUs, label: cut(visible(text), max.label) };
+  });
+}
+
+/** The selector picks some server in any case. Its guess is shown only where that server has sent to several others, and more than any of them. */
+function guessedLeaders({ trace }: TracedRun, servers: readonly string[], held: readonly HolderPeriod[]): NodePeriod[] {
+  const sends = trace
+    .filter((record) => record.kind === "send")
+    .filter((send) => isData(send) && send.node !== send.to && servers.includes(send.node) && servers.includes(send.to));
+  const periods: NodePeriod[] = [];
+  let next = 0;
+  for (const { node, fromUs, toUs } of held.filter(({ selector }) => selector === guesses[0])) {
+    const first = next;
+    while (next < sends.length && sends[next]!.atUs < toUs) next++;
+    const bySender = groupBy(sends.slice(first, next), (send) => send.node);
+    const own = bySender.get(node) ?? [];
+    const sendsMost = [...bySender.values()].every((other) => other === own || other.length < own.length);
+    if (sendsMost && new Set(own.map(({ to }) => to)).size > 1) periods.push({ node, fromUs, toUs, label: "likely leader" });
+  }
+  return periods;
+}
+
+/** From the best evidence that the run has. */
+function leadersOf(run: TracedRun, servers: readonly string[], held: readonly HolderPeriod[], endUs: number) {
+  const declared = held.filter(({ selector }) => !guesses.includes(selector) && leaderName.test(selector));
+  if (declared.length > 0)
+    return { source: "facts", leaders: declared.map(({ selector, ...period }) => ({ ...period, label: selector })) } as const;
+  const logged = loggedLeaders(run, endUs);
+  if (logged.length > 0) return { source: "logs", leaders: logged } as const;
+  return { source: "traffic", leaders: guessedLeaders(run, servers, held) } as const;
+}
+
+/** The successful operations whose client got data from only one server. Of too many, those of the violation and the last ones. */
+function responsesOf(run: TracedRun, words: Words): PageCluster["responses"] {
+  const operations = operationWords(run, words);
+  const named = new Set(run.violation && evidenceOf(run.violation, run).operations.map(({ id }) => id));
+  const senders = new Map<string, Set<string>>();
+  const responses: PageCluster["responses"][number][] = [];
+  for (const record of run.trace) {
+    if (record.kind === "invoke") senders.set(record.node, new Set());
+    if (record.kind === "deliver" && isData(record)) senders.get(record.node)?.add(record.from);
+    if (record.kind !== "return" || record.outcome !== "ok") continue;
+    const cause = run.trace[record.cause - 1];
+    const [only, ...others] = senders.get(record.node) ?? [];
+    const node = cause?.kind === "deliver" && isData(cause) ? cause.from : others.length === 0 ? only : undefined;
+    if (node === undefined) continue;
+    const label = cut(`${record.node}: ${operations.asked(record.op)} ${operations.outcome(record)}`, max.label);
+    responses.push({ node, atUs: record.atUs, label, ...(named.has(record.op) && { isNamed: true }) });
+  }
+  return responses.filter(({ isNamed }, i) => isNamed === true || i >= responses.length - max.responses);
+}
+
+/** `held`: whom the selectors have selected. */
+export function clusterPart(
+  run: TracedRun,
+  servers: readonly string[],
+  held: readonly HolderPeriod[],
+  words: Words,
+): PageCluster {
+  const endUs = run.trace.at(-1)?.atUs ?? run.virtualUs;
+  const down = servers.flatMap((node) => downPeriods(run, node, endUs));
+  const { source, leaders } = leadersOf(run, servers, held, endUs);
+  const untilDown = (period: NodePeriod): NodePeriod => {
+    const stop = down.find(({ node, fromUs }) => node === period.node && fromUs >= period.fromUs);
+    return { ...period, toUs: Math.min(period.toUs, stop?.fromUs ?? endUs) };
+  };
+  return { servers, source, leaders: leaders.map(untilDown), down, responses: responsesOf(run, words) };
+}
