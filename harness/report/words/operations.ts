@@ -16,9 +16,9 @@ export interface ResultWords {
 /** The label of the writes that seedquake itself sends after the heal. Their large values are in no scenario, so they would puzzle a reader. */
 export const finalProbe = "final probe";
 
-/** Whether an operation is one of those writes. Their ids come from worlds/settle.ts. */
+/** Whether an operation is one of those writes. Their ids come from worlds/probes.ts and worlds/each-server/. */
 export function isFinalWrite(id: string, input: Op, { model }: Words): boolean {
-  return /^probe-c\d+-\d+-\d+$/.test(id) && input.f !== "read" && model?.readOnly?.(input, undefined) !== true;
+  return /^probe-c\d+-[a-z\d]+-\d+$/.test(id) && input.f !== "read" && model?.readOnly?.(input, undefined) !== true;
 }
 
 /** Looks operations up by id. Their inputs come from the trace alone. */

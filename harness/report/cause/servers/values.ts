@@ -41,6 +41,7 @@ export function listAbridger(run: TracedRun): (text: string) => string {
       parts.push(JSON.stringify(value));
       omitted = 0;
     }
+    if (omitted === list.length) return `[${count(omitted, "value")}]`;
     return parts.length === list.length ? text : `[${parts.join(", ")}]`;
   };
   return (text) => text.replace(/\[[^[\]{}]+\]/g, abridge);
