@@ -90,6 +90,13 @@ test("large cuts leave at most three of many faults, although most of them lose 
   expect(Math.max(...failures.map(({ after }) => after.operations))).toBeLessThanOrEqual(10);
 });
 
+test("shrinking ends soon after its last gain, although the budget allows far more", () => {
+  for (const { shrinkRuns, minimal, cutShort } of shrunk(3, 1, { shrinkRuns: 4_000 })) {
+    expect(shrinkRuns).toBeLessThan(150);
+    expect({ minimal, cutShort }).toEqual({ minimal: true, cutShort: false });
+  }
+});
+
 test("more workers try more cuts at once, and come to the same result", () => {
   const cuts = [0, 0];
   const [alone, together] = [1, 4].map((workers, i) => shrunk(2, workers, {}, () => void cuts[i]!++));

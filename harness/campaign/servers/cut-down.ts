@@ -48,7 +48,7 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
   charge(first);
   let { best } = first;
   const current = (): Best => ({ prepared, best: best.candidate, run: best.found });
-  let belief = firstBelief(current(), first.lossy);
+  let belief = firstBelief(current(), first.lossy, run.playedPlan !== undefined);
   let pending: { readonly result: Pending<CutResult | undefined>; readonly ifRejected: Belief }[] = [];
   while (!isOver()) {
     const { plan } = best.candidate;

@@ -8,8 +8,9 @@
 
 import type { PlannedFault } from "../../../faults/fault.ts";
 import { Chance } from "../../../planner/common/chance.ts";
+import { type ChainBelief, firstChainBelief, nextChainCut } from "./chain-cuts.ts";
 import { leaps } from "./leaps.ts";
-import type { Best, Candidate } from "./search.ts";
+import { type Best, type Candidate, partsOf } from "./search.ts";
 
 /** What has been learnt so far. */
 export interface Belief {
@@ -20,6 +21,8 @@ export interface Belief {
   readonly rejected: number;
   /** The names of the cuts that were chosen for the best plan. */
   readonly tried: ReadonlySet<string>;
+  /** For a plan of the reactive search, whose own cuts come first. */
+  readonly chain: ChainBelief | undefined;
 }
 
 export interface Cut {
@@ -35,11 +38,13 @@ const recurrence = 0.35;
 /** Keeps a fault that was blamed by chance among those that are tried. */
 const maxNeed = 0.9;
 /** A plan of this size is left to the ordinary steps of shrinking, and so is one after this many rejected cuts. */
-const enough = { faults: 3, operations: 8, rejected: 60 } as const;
+const enough = { faults: 3, operations: 8, rejected: 30 } as const;
+/** A chain that keeps more faults than this may depend on chance after all, and gets the other cuts too. */
+const maxChainFaults = 12;
 const weights = { lostData: 10, stopsNode: 4, other: 2, delay: 1 } as const;
 
-/** `lossy`: the ids of the faults that lost data. */
-export function firstBelief({ best, prepared }: Best, lossy: readonly string[]): Belief {
+/** `lossy`: the ids of the faults that lost data. `isChain`: the reactive search has played the plan. */
+export function firstBelief({ best, prepared }: Best, lossy: readonly string[], isChain: boolean): Belief {
   const weightOf = ({ id, fault, params }: PlannedFault): number => {
     const { stopsNode, destroysState, delaysGoroutines } = prepared.faults.get(fault)?.traits ?? {};
     if (lossy.includes(id) || destroysState === true) return weights.lostData;
@@ -49,12 +54,12 @@ export function firstBelief({ best, prepared }: Best, lossy: readonly string[]):
   const { faults } = best.plan;
   const sum = faults.reduce((total, fault) => total + weightOf(fault), 0);
   const needs = new Map(faults.map((fault) => [fault.id, Math.min(0.6, (usualNeeds * weightOf(fault)) / sum)]));
-  return { needs, count: 0, rejected: 0, tried: new Set() };
+  return { needs, count: 0, rejected: 0, tried: new Set(), chain: isChain ? firstChainBelief(best) : undefined };
 }
 
 /** The belief after a cut has kept the failure. */
-export function afterSuccess({ needs, count }: Belief): Belief {
-  return { needs, count: count + 1, rejected: 0, tried: new Set() };
+export function afterSuccess({ needs, count, chain }: Belief): Belief {
+  return { needs, chain, count: count + 1, rejected: 0, tried: new Set() };
 }
 
 /** Faults without an effect and parts after the violation go with the next cut, which saves a run. */
@@ -95,12 +100,15 @@ function withoutOperations(base: Candidate, { rejected }: Belief, chance: Chance
   return { ...base, plan: { ...base.plan, operations: operations.toSpliced(from, length) } };
 }
 
-const partsOf = ({ plan }: Candidate): number => plan.operations.length + plan.faults.length;
-
 /** The next cut of the search's best plan; undefined when large cuts are no longer worth their runs. */
 export function nextCut(search: Best, belief: Belief): Cut | undefined {
   const base = withoutIrrelevantParts(search);
   const { faults, operations } = base.plan;
+  if (belief.chain !== undefined) {
+    const cut = nextChainCut(base, belief.chain);
+    if (cut !== undefined) return { candidate: cut.candidate, ifRejected: { ...belief, chain: cut.ifRejected } };
+    if (faults.length <= maxChainFaults) return undefined;
+  }
   const [hasManyFaults, hasManyOperations] = [faults.length > enough.faults, operations.length > enough.operations];
   if ((!hasManyFaults && !hasManyOperations) || belief.rejected >= enough.rejected) return undefined;
   const chance = new Chance("cuts", belief.count, base.networkSeed);
@@ -117,6 +125,12 @@ export function nextCut(search: Best, belief: Belief): Cut | undefined {
   const name = [...candidate.plan.faults, ...candidate.plan.operations].map(({ id }) => id).join();
   // Another seed gives a cut that has passed another chance.
   if (belief.tried.has(name)) candidate = { ...candidate, networkSeed: chance.next() };
-  const ifRejected = { needs, count: belief.count + 1, rejected: belief.rejected + 1, tried: new Set([...belief.tried, name]) };
+  const ifRejected = {
+    ...belief,
+    needs,
+    count: belief.count + 1,
+    rejected: belief.rejected + 1,
+    tried: new Set([...belief.tried, name]),
+  };
   return { candidate, ifRejected };
 }

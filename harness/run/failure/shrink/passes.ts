@@ -16,7 +16,7 @@ import {
   removeSingleParts,
 } from "./lists.ts";
 import { removeNoise, replaceNoiseWithFaults } from "./noise.ts";
-import type { Candidate, Search, ShrinkCheckpoint } from "./search.ts";
+import { type Candidate, partsOf, type Search, type ShrinkCheckpoint } from "./search.ts";
 import { mergeFaults, resetOptions, simplerFaults, simplerOperations, triggerFaultsEarlier, widenFaults } from "./simpler.ts";
 import {
   moveFaultsEarlier,
@@ -51,6 +51,9 @@ const [fewestLast, maxLast] = [8, 64] as const;
 const calmEvents = 10_000;
 const maxCalm = 200;
 
+/** For Linux servers, the runs without progress that end the search for other ways to fail, by the plan's size, and that for simpler times. */
+const patience = { many: 30, long: 12, times: 10 } as const;
+
 /** Shares of the budget: for simplifying the remaining parts, and for the final check that none can be removed. */
 const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
 
@@ -59,11 +62,8 @@ const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
  * part, and repeats after each removal. Its budget is reserved. `isPinned`: `pinPlan` has been done.
  */
 export function minimise(search: Search, isPinned = false): void {
-  const whole = search.within(1 / 3, () => descend(search, isPinned));
-  // Nobody reads a story of many parts, so it is worth a longer wait.
-  if (hasMany(search)) search.allowEvents(4);
-  search.reserveBudget(plainShare + endShare, () => tryAlternatives(search, whole));
-  search.reserveBudget(endShare, () => simplifyRun(search));
+  if (search.prepared.world.policy.shrinkWorkUs === undefined) reduce(search, isPinned);
+  else search.reserveBudget(endShare, () => reduceServers(search, isPinned));
   search.allowLongRuns();
   search.allowEvents(2);
   for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
@@ -72,6 +72,29 @@ export function minimise(search: Search, isPinned = false): void {
     removeSingleParts(search, "faults");
     removeSingleParts(search, "operations");
   }
+}
+
+function reduce(search: Search, isPinned: boolean): void {
+  const whole = search.within(1 / 3, () => descend(search, isPinned));
+  // Nobody reads a story of many parts, so it is worth a longer wait.
+  if (hasMany(search)) search.allowEvents(4);
+  search.reserveBudget(plainShare + endShare, () => tryAlternatives(search, whole));
+  search.reserveBudget(endShare, () => simplifyRun(search));
+}
+
+/** The runs of Linux servers are slow, so the steps that rely on luck end when they make no progress. */
+function reduceServers(search: Search, isPinned: boolean): void {
+  // The cuts of a chain have tried each of its parts, and the final check does so again.
+  const lists = isPinned && search.isChain && partsOf(search.best) <= 2 * many ? [] : undefined;
+  const whole = search.within(2 / 3, () => descend(search, isPinned, lists));
+  if (isLong(search))
+    search.whileProgressing(hasMany(search) ? patience.many : patience.long, () => tryAlternatives(search, whole));
+  resetOptions(search);
+  pinCrashes(search);
+  search.whileProgressing(patience.times, () => {
+    removeIdleTime(search);
+    tidyTimes(search);
+  });
 }
 
 /** Writes into the plan what the run has decided, so that the removal of one part moves no other. */
@@ -85,10 +108,10 @@ export function pinPlan(search: Search): void {
 }
 
 /** Shrinks greedily. Returns the checkpoint at which the search for a local minimum began. */
-function descend(search: Search, isPinned: boolean): ShrinkCheckpoint {
+function descend(search: Search, isPinned: boolean, lists?: readonly List[]): ShrinkCheckpoint {
   if (!isPinned) pinPlan(search);
   const { place } = search;
-  toLocalMinimum(search);
+  toLocalMinimum(search, lists);
   return place;
 }
 
@@ -222,10 +245,6 @@ function removeParts(search: Search, order: readonly List[]): void {
     removeServers(search);
     removeNoise(search);
   }
-}
-
-function partsOf({ plan }: Candidate): number {
-  return plan.operations.length + plan.faults.length;
 }
 
 function hasMany({ best }: Search): boolean {

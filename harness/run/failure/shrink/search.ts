@@ -92,6 +92,8 @@ export class Search implements Best {
   /** The last trace of Linux servers, whose runs are too slow to repeat for each step that reads it. */
   private traced: { readonly candidate: Candidate; readonly trace: readonly TraceRecord[] } | undefined;
   private patient = false;
+  /** See `whileProgressing`. */
+  private patience: { readonly runs: number; sinceRun: number; parts: number } | undefined;
   private smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
   /** Whether a phase under `reserveBudget` ran out of budget. A larger budget may find a smaller result. */
   cutShort = false;
@@ -127,6 +129,11 @@ export class Search implements Best {
     return this.candidate;
   }
 
+  /** Whether the reactive search has played the plan: see chain-cuts.ts. */
+  get isChain(): boolean {
+    return this.first.playedPlan !== undefined;
+  }
+
   /** The run of the best candidate. */
   get run(): Run {
     return this.found!;
@@ -138,6 +145,7 @@ export class Search implements Best {
    */
   get over(): boolean {
     if (this.found === undefined) return false;
+    if (this.patience !== undefined && this.runs - this.patience.sinceRun >= this.patience.runs) return true;
     return this.runs >= this.budget || this.work >= this.maxWork || this.watch.interrupted?.() === true;
   }
 
@@ -172,6 +180,11 @@ export class Search implements Best {
     } else if (without?.verdict !== "valid") this.right = undefined;
     this.candidate = candidate;
     this.found = run;
+    const { patience } = this;
+    if (patience !== undefined && partsOf(candidate) < patience.parts) {
+      patience.parts = partsOf(candidate);
+      patience.sinceRun = this.runs;
+    }
     return true;
   }
 
@@ -292,6 +305,13 @@ export class Search implements Best {
     return this.withLimit((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
   }
 
+  /** Runs `way` until so many runs in a row have found no plan with fewer parts. */
+  whileProgressing(runs: number, way: () => void): void {
+    this.patience = { runs, sinceRun: this.runs, parts: partsOf(this.best) };
+    way();
+    this.patience = undefined;
+  }
+
   /** Runs `way` with the remaining budget, but reserves this share of the total for later phases. */
   reserveBudget(share: number, way: () => void): void {
     this.withLimit(
@@ -356,6 +376,10 @@ export class Search implements Best {
     const patience = this.patient ? defaultBudgets.events : this.found.events * longer.times + longer.events;
     return { ...defaultBudgets, events: Math.min(defaultBudgets.events, patience, max) };
   }
+}
+
+export function partsOf({ plan }: Candidate): number {
+  return plan.operations.length + plan.faults.length;
 }
 
 function countIn(servers: Scenario["servers"], role: string): number {
