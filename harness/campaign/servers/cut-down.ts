@@ -6,7 +6,7 @@
 
 import type { FailureTask } from "../../run/failure/failure.ts";
 import type { CutResult } from "../../run/failure/shrink/cut-tasks.ts";
-import { afterSuccess, type Belief, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
+import { type Cut, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
 import type { Best } from "../../run/failure/shrink/search.ts";
 import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { ServerTotals } from "../../run/metrics/servers.ts";
@@ -49,7 +49,7 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
   let { best } = first;
   const current = (): Best => ({ prepared, best: best.candidate, run: best.found });
   let belief = firstBelief(current(), first.lossy, run.playedPlan !== undefined);
-  let pending: { readonly result: Pending<CutResult | undefined>; readonly ifRejected: Belief }[] = [];
+  let pending: (Cut & { readonly result: Pending<CutResult | undefined> })[] = [];
   while (!isOver()) {
     const { plan } = best.candidate;
     dispatch.onCut?.({ seed: run.seed, runs, operations: plan.operations.length, faults: faultCount(plan) });
@@ -57,13 +57,13 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
       const next = nextCut(current(), pending.at(-1)?.ifRejected ?? belief);
       if (next === undefined) break;
       const cut = { candidate: next.candidate, best };
-      pending.push({ result: dispatch.cut({ ...common, cut, maxWorkUs }), ifRejected: next.ifRejected });
+      pending.push({ ...next, result: dispatch.cut({ ...common, cut, maxWorkUs }) });
     }
     const oldest = pending.shift();
     if (oldest === undefined) break;
     const result = yield* wait(oldest.result);
     charge(result);
-    belief = result?.best === undefined ? oldest.ifRejected : afterSuccess(belief);
+    belief = result?.best === undefined ? oldest.ifRejected : oldest.ifAccepted;
     if (result?.best === undefined) continue;
     best = result.best;
     pending = [];

@@ -3,6 +3,7 @@
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
+import { ms } from "../../words/text.ts";
 import type { Inspection, Stop } from "../model.ts";
 import { type Finding, focusOf } from "./focus.ts";
 import { recordsUntilResponse, responseTo } from "./responses.ts";
@@ -55,6 +56,14 @@ function stopsAtFailure(run: TracedRun, failure: TraceRecord): Stop[] {
   return stops;
 }
 
+/** A debugger follows a node into its next process, so the start that fails is reached from the crash before it. */
+function stopsBeforeRestart({ trace, violation }: TracedRun, node: string | undefined): Stop[] {
+  const crashes = trace.filter((record) => record.kind === "crash" && record.node === node && record.atUs <= violation!.atUs);
+  return crashes
+    .reverse()
+    .map((crash) => before(crash, `it went down at ${ms(crash.atUs)} ms (\`break main\` stops at its next start)`));
+}
+
 /** The record at which the node that the violation names has failed. Undefined for a node that is only stuck. */
 function failureOf({ trace, violation }: TracedRun, node: string): TraceRecord | undefined {
   const { atUs, code, check } = violation!;
@@ -71,6 +80,7 @@ export function inspectionOf(run: TracedRun, finding: Finding): Inspection | und
   const { inspectableNodes = [], trace, violation } = run;
   if (inspectableNodes.length === 0) return undefined;
   const { suspect } = focusOf(run, finding);
+  const cannotStart = violation!.code === "cannot-start";
   const isStall = violation!.check === "liveness";
   const lastNamed = finding.named.toSorted((a, b) => a.returnedAtUs - b.returnedAtUs).at(-1);
   const failure = suspect === undefined ? undefined : failureOf(run, suspect);
@@ -81,9 +91,10 @@ export function inspectionOf(run: TracedRun, finding: Finding): Inspection | und
     ...(isStall ? [] : stopsAtResponse(run, finding.wrong ?? lastNamed)),
     ...(failure === undefined ? [] : stopsAtFailure(run, failure)),
     ...nodes.map((node) => ({ node, atUs: endUs, when: "just before the violation" })),
+    ...(cannotStart ? stopsBeforeRestart(run, suspect) : []),
   ];
   const stop = stops.find((one) => inspectableNodes.includes(one.node) && isRunning(run, one));
   const hasDiskFault = trace.some(({ kind, atUs }) => (kind === "crash" || kind === "disk") && atUs <= violation!.atUs);
-  const needsDisks = hasDiskFault || stop === undefined;
-  return { stop, disksAtUs: needsDisks ? (stop?.atUs ?? endUs) : undefined };
+  if (stop === undefined || cannotStart) return { stop, disksAtUs: endUs };
+  return { stop, disksAtUs: hasDiskFault ? stop.atUs : undefined };
 }

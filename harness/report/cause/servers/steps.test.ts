@@ -576,10 +576,12 @@ describe("the commands at the end", () => {
     expect(ending).toContain("--until 19.999ms --gdb kv1");
   });
 
-  it("offer no process of a server that dies as it starts", () => {
+  it("stop a server that dies as it starts before its crash, and save the disk that it finds", () => {
     const violation = { check: "starts", code: "cannot-start", atUs: 40_000, sentence: "", data: { node: "kv1" } };
     const records = [started, ...crash("cut"), { ...dies, atUs: 30_000 }];
-    expect(endingOf(records, { violation, states: [state(1, "up"), state(4, "down")] }).slice(1)).toEqual([
+    expect(endingOf(records, { violation, states: [state(1, "up"), state(4, "down")] }).slice(-4)).toEqual([
+      "--until 19.999ms --gdb kv1",
+      "--until 19.999ms --exec kv1",
       "--until 39.999ms --save-disks disks/",
       "--pcap run.pcapng",
     ]);

@@ -27,6 +27,8 @@ export interface Belief {
 
 export interface Cut {
   readonly candidate: Candidate;
+  /** The belief if it keeps the failure. */
+  readonly ifAccepted: Belief;
   /** The belief if it passes. */
   readonly ifRejected: Belief;
 }
@@ -39,8 +41,8 @@ const recurrence = 0.35;
 const maxNeed = 0.9;
 /** A plan of this size is left to the ordinary steps of shrinking, and so is one after this many rejected cuts. */
 const enough = { faults: 3, operations: 8, rejected: 30 } as const;
-/** A chain that keeps more faults than this may depend on chance after all, and gets the other cuts too. */
-const maxChainFaults = 12;
+/** A chain of more parts that loses the failure in so many cuts in a row depends on timing after all, and gets the other cuts instead. */
+const fragileChain = { parts: 20, rejected: 8 } as const;
 const weights = { lostData: 10, stopsNode: 4, other: 2, delay: 1 } as const;
 
 /** `lossy`: the ids of the faults that lost data. `isChain`: the reactive search has played the plan. */
@@ -58,7 +60,7 @@ export function firstBelief({ best, prepared }: Best, lossy: readonly string[], 
 }
 
 /** The belief after a cut has kept the failure. */
-export function afterSuccess({ needs, count, chain }: Belief): Belief {
+function afterSuccess({ needs, count, chain }: Belief): Belief {
   return { needs, chain, count: count + 1, rejected: 0, tried: new Set() };
 }
 
@@ -105,9 +107,12 @@ export function nextCut(search: Best, belief: Belief): Cut | undefined {
   const base = withoutIrrelevantParts(search);
   const { faults, operations } = base.plan;
   if (belief.chain !== undefined) {
+    if (belief.rejected >= fragileChain.rejected && partsOf(base) > fragileChain.parts)
+      return nextCut(search, { ...belief, chain: undefined, rejected: 0 });
     const cut = nextChainCut(base, belief.chain);
-    if (cut !== undefined) return { candidate: cut.candidate, ifRejected: { ...belief, chain: cut.ifRejected } };
-    if (faults.length <= maxChainFaults) return undefined;
+    if (cut === undefined) return undefined;
+    const ifRejected = { ...belief, chain: cut.ifRejected, rejected: belief.rejected + 1 };
+    return { candidate: cut.candidate, ifAccepted: afterSuccess(belief), ifRejected };
   }
   const [hasManyFaults, hasManyOperations] = [faults.length > enough.faults, operations.length > enough.operations];
   if ((!hasManyFaults && !hasManyOperations) || belief.rejected >= enough.rejected) return undefined;
@@ -132,5 +137,5 @@ export function nextCut(search: Best, belief: Belief): Cut | undefined {
     rejected: belief.rejected + 1,
     tried: new Set([...belief.tried, name]),
   };
-  return { candidate, ifRejected };
+  return { candidate, ifAccepted: afterSuccess(belief), ifRejected };
 }
