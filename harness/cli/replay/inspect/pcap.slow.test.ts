@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
+import { composeProject, script } from "../../../hosts/apps/containers/testing/compose-project.ts";
 import { lacks } from "../../../hosts/live/databases/testing/servers.ts";
 import { project } from "../../../hosts/live/testing/project.ts";
 import { scratchFolder } from "./testing/scratch.ts";
@@ -102,7 +103,7 @@ describe.skipIf(lacks("tshark"))("replay --pcap", () => {
     expect(headOf(await capture("--until", "800ms"))).toEqual(headOf(whole.filter(({ time }) => Number(time) <= 0.8)));
   });
 
-  it.skipIf(lacks("postgres"))("has PostgreSQL's protocol, with that of its replication and its name lookups", async () => {
+  it.skipIf(lacks("postgres"))("has PostgreSQL's protocol, with that of its replication", async () => {
     write(
       "s.yaml",
       `app: ${root}/harness/dev/testing/fixtures/clients/postgres.app.ts`,
@@ -113,6 +114,19 @@ describe.skipIf(lacks("tshark"))("replay --pcap", () => {
     const queries = rowsOf(rows, "pgsql").map(({ from, query }) => `${from} ${query}`);
     expect(queries.filter((query) => /^c\d+ .*insert/i.test(query)).length).toBeGreaterThan(5);
     expect(queries).toContainEqual(expect.stringMatching(/^db2 START_REPLICATION/));
-    expect(rowsOf(rows, "dns").map(({ summary }) => summary)).toContainEqual(expect.stringMatching(/response.*db1 A 10.0.0.1/));
+  });
+});
+
+describe.skipIf(lacks("tshark"))("replay --pcap of containers", () => {
+  const { folder, describe: setUp, seedquake } = composeProject();
+
+  it("has the datagrams that do not leave a node", async () => {
+    const lookUps = "busybox nslookup -type=a other; busybox nslookup -type=a local 127.0.0.1 || true";
+    setUp({ services: { test: script(lookUps, { depends_on: ["other"] }), other: script("sleep 1000") } });
+    const { status, said } = await seedquake("replay s.yaml --seed 1 --pcap run.pcapng");
+    expect(status, said).toBe(0);
+    const packets = dissect(join(folder, "run.pcapng")).map(({ from, to, summary }) => `${from} > ${to}: ${summary}`);
+    expect(packets).toContainEqual(expect.stringMatching(/^127.0.0.11 > test: Standard query response .* other A 10.0.0.\d$/));
+    expect(packets).toContainEqual(expect.stringMatching(/^test > test: Standard query .* local$/));
   });
 });
