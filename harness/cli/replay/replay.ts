@@ -52,7 +52,6 @@ interface ReplayFlags extends InspectFlags {
   readonly case?: string;
   readonly strategy?: StrategyName;
   readonly mutation?: string;
-  readonly out: string;
   /** Alternative continuations on each side of the point of no return. */
   readonly futures?: number;
   readonly explain?: boolean;

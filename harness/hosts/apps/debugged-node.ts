@@ -3,52 +3,14 @@
 import { basename } from "node:path/posix";
 import { formatUs } from "../../text/units.ts";
 import { programOf } from "../executables/debug/code-files.ts";
-import { tracing } from "../executables/debug/tracer.ts";
+import { stopTracing, tracing } from "../executables/debug/tracer.ts";
 import { type Controller, Debuggee, type Resumption, type StopReason } from "../executables/gdb/debuggee.ts";
 import { crashSignals, type Session } from "../executables/gdb/session.ts";
 import type { AddressSpace } from "../executables/memory/address-space.ts";
-import { ExecutableProcess } from "../executables/process.ts";
-import type { LinuxProcess, Thread } from "../executables/tasks/tasks.ts";
-import { TcpSocket } from "../linux/sockets/tcp.ts";
+import type { Thread } from "../executables/tasks/tasks.ts";
+import type { Process } from "../machine/process.ts";
+import { threadsOf } from "./node-programs.ts";
 import type { OpenRun } from "./open-run.ts";
-
-/** Those of all programs of a node. */
-function threadsOf({ cluster, machines }: OpenRun, node: string): readonly Thread[] {
-  const process = machines.get(node)?.process;
-  return process instanceof ExecutableProcess && cluster.isUp(node) ? process.inspector.threads : [];
-}
-
-function hasPort({ descriptors }: LinuxProcess, port: number): boolean {
-  return descriptors.numbers
-    .map((fd) => descriptors.find(fd))
-    .some((file) => file instanceof TcpSocket && file.local.port === port);
-}
-
-/** The programs that a node runs in the course of a run, by the names of their executables. */
-export class NodePrograms {
-  readonly all = new Set<string>();
-  private listener: string | undefined;
-  private first: string | undefined;
-
-  /** Call it before the boot. */
-  watch(run: OpenRun, node: string): void {
-    run.cluster.beforeAdvance(() => {
-      const port = run.machines.get(node)?.port;
-      const processes = [...new Set(threadsOf(run, node).map(({ process }) => process))];
-      for (const process of processes) {
-        this.all.add(basename(process.executable));
-        if (this.listener === undefined && port !== undefined && hasPort(process, port))
-          this.listener = basename(process.executable);
-      }
-      if (processes.length > 0) this.first = basename(processes[0]!.executable);
-    });
-  }
-
-  /** The one that serves the clients, or else that of the first process. */
-  get main(): string | undefined {
-    return this.listener ?? this.first;
-  }
-}
 
 export interface DebuggedNodeOptions {
   readonly node: string;
@@ -69,6 +31,8 @@ export class DebuggedNode implements Controller {
   private readonly files = new WeakMap<AddressSpace, string>();
   private isAttached = false;
   private wasUp = true;
+  /** The machine's process at the last stop. */
+  private server: Process | undefined;
 
   /** Call it before the boot. */
   constructor(run: OpenRun, options: DebuggedNodeOptions) {
@@ -88,11 +52,6 @@ export class DebuggedNode implements Controller {
     this.betweenEvents();
   }
 
-  detach(): void {
-    this.isAttached = false;
-    tracing.tracer = undefined;
-  }
-
   isTraced({ process, kernel, memory }: Thread): boolean {
     const { node, program } = this.options;
     const isOwn = kernel.host === this.run.machines.get(node) && !process.table.hasEnded;
@@ -107,7 +66,7 @@ export class DebuggedNode implements Controller {
 
   stopRequest(): StopReason | undefined {
     if (!this.hasStopped) return { kind: "other" };
-    this.noteState(true);
+    if (this.noteRestart()) return { kind: "other" };
     return this.options.session.wantsStop ? { kind: "interrupt" } : undefined;
   }
 
@@ -115,11 +74,14 @@ export class DebuggedNode implements Controller {
     const { session, onFirstStop } = this.options;
     if (!this.hasStopped) onFirstStop(programOf(thread.process).file.elf.contents.realPath);
     this.hasStopped = true;
+    this.wasUp = true;
+    this.server = this.run.machines.get(this.options.node)?.process;
     const threads = thread.process.table.threads.filter((one) => this.isTraced(one));
     const resumption = session.serve({ thread, threads, isRunning, traps: this.debuggee.traps }, reason);
     if (!session.hasEnded) return resumption;
     this.debuggee.traps.clear();
-    this.detach();
+    this.isAttached = false;
+    stopTracing();
     return {};
   }
 
@@ -127,15 +89,27 @@ export class DebuggedNode implements Controller {
     if (!this.isAttached) return;
     const thread = threadsOf(this.run, this.options.node).find((one) => this.isTraced(one));
     const reason = thread && this.stopRequest();
-    if (thread === undefined) this.noteState(false);
+    if (thread === undefined) this.noteEnd();
     else if (reason !== undefined) this.debuggee.stop(thread, reason, false);
   }
 
-  private noteState(isUp: boolean): void {
+  private noteEnd(): void {
+    if (!this.hasStopped || !this.wasUp) return;
+    this.wasUp = false;
+    this.print("has ended");
+  }
+
+  /** Whether the program runs again for the first time. It then stops, or a `finish` in the old process would run to the end. */
+  private noteRestart(): boolean {
+    const server = this.run.machines.get(this.options.node)?.process;
+    if (server !== this.server) this.noteEnd();
+    if (this.wasUp) return false;
+    this.print("has started again, with the same breakpoints");
+    return true;
+  }
+
+  private print(change: string): void {
     const { node, program, session } = this.options;
-    if (!this.hasStopped || isUp === this.wasUp) return;
-    this.wasUp = isUp;
-    const change = isUp ? "has started again, with the same breakpoints" : "has ended";
     session.print(`[${formatUs(this.run.cluster.nowUs)}: ${program} on ${node} ${change}]`);
   }
 }

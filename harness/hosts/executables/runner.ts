@@ -189,6 +189,7 @@ export class Runner {
     let looksAt = thread.wasSpinning ? 0 : 2;
     let previous: Report | undefined;
     let hasMoved = false;
+    let busyMs = 0;
     for (let busyTicks = 0; ; busyTicks++) {
       // Most spin loops are short, so at first a thread is only looked at if it stays in one place.
       if (busyTicks === looksAt && hasMoved && busyTicks < maxUnsearchedTicks) looksAt *= 2;
@@ -208,7 +209,8 @@ export class Runner {
       hasMoved = previous !== undefined && (previous.rsp !== report.rsp || Math.abs(previous.rip - report.rip) > shortLoopBytes);
       previous = report;
       printing.onProgress();
-      if (busyTicks * tickMs >= maxBusySeconds * 1_000) this.refuse(reasons.stuck(thread.memory.describe(report.rip)));
+      if (busyMs >= maxBusySeconds * 1_000) this.refuse(reasons.stuck(thread.memory.describe(report.rip)));
+      if (report.isFromDebugger !== true) busyMs += tickMs;
     }
   }
 

@@ -1,6 +1,6 @@
 /** The standard streams of a command that a user runs on a machine. */
 
-import { O_WRONLY, S_IFIFO } from "./abi/files.ts";
+import { O_WRONLY, POLLIN, S_IFIFO } from "./abi/files.ts";
 import { fail } from "./failure.ts";
 import { maxDataBytes } from "./limits.ts";
 import { OpenFile, type Status } from "./open-file.ts";
@@ -38,21 +38,27 @@ export class UserOutput extends OpenFile {
 
 /** The reading end of a pipe, which can tell whether a program waits for it. */
 export class UserInput extends PipeEnd {
-  private readonly writer: PipeEnd;
+  /** As after Ctrl-D on a terminal, one read returns nothing, and the next program can read again. */
+  private isAtEnd = false;
   private wasChecked = false;
 
   constructor() {
     super(new Pipe(Number.POSITIVE_INFINITY), "reader");
-    this.writer = new PipeEnd(this.pipe, "writer");
+    new PipeEnd(this.pipe, "writer");
   }
 
   override get isReadable(): boolean {
     this.wasChecked = true;
-    return super.isReadable;
+    return this.isAtEnd || super.isReadable;
   }
   override get events(): number {
     this.wasChecked = true;
-    return super.events;
+    return this.isAtEnd ? POLLIN : super.events;
+  }
+  override read(length: number): Buffer {
+    if (!this.isAtEnd) return super.read(length);
+    this.isAtEnd = false;
+    return Buffer.alloc(0);
   }
 
   /** Whether it is empty, and is watched by epoll or checked by one of these waits. */
@@ -63,9 +69,10 @@ export class UserInput extends PipeEnd {
     return this.wasChecked || this.watchers.size > 0;
   }
 
-  /** No bytes end the input. */
+  /** Call it only while it is empty. No bytes mean the end of the input. */
   add(bytes: Buffer): void {
-    if (bytes.length === 0) this.writer.close();
+    this.isAtEnd = bytes.length === 0;
+    if (this.isAtEnd) this.notify(POLLIN);
     else if (this.pipe.readers.isOpen) this.pipe.write(bytes);
   }
 }

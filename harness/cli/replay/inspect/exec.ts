@@ -40,8 +40,8 @@ function write(fd: number, bytes: Buffer): boolean {
   }
 }
 
-/** Without `argv` it starts a shell. */
-export function execTool(node: string, argv: readonly string[]): Tool {
+/** Without `argv` it starts a shell. `mask` hides the secrets in a message of ours. */
+export function execTool(node: string, argv: readonly string[], mask: (text: string) => string): Tool {
   let code: number = exit.undecided;
   return {
     atMoment(run, atUs) {
@@ -57,7 +57,8 @@ export function execTool(node: string, argv: readonly string[]): Tool {
       const program = argv.length > 0 ? { argv } : { argv: shell, env: { PS1: `${node}$ ` } };
       const ended = runUserCommand(run, atUs, { node, ...program, read, write });
       const problemOfCommand = typeof ended === "string" ? ended : ended.limit && `${program.argv[0]} ${ended.limit}`;
-      if (problemOfCommand !== undefined) complain(`--exec ${node}: at ${formatUs(run.cluster.nowUs)}, ${problemOfCommand}`);
+      if (problemOfCommand !== undefined)
+        complain(`--exec ${node}: at ${formatUs(run.cluster.nowUs)}, ${mask(problemOfCommand)}`);
       if (typeof ended !== "string") code = ended.code;
     },
     finish: () => code,

@@ -4,6 +4,8 @@ import { Option } from "commander";
 import { UsageError } from "../../usage.ts";
 
 export interface InspectFlags {
+  /** The folder of the reports. */
+  readonly out: string;
   readonly until?: string;
   readonly exec?: string;
   readonly gdb?: string;

@@ -116,12 +116,14 @@ describe.skipIf(!canRun("gcc"))("a server in C with a shared library", () => {
     expect(said).toContain(sameRun);
   });
 
-  it.each(["kill", "power-cut"])("keeps its breakpoints through a %s, also in a step", async (fault) => {
+  it.each(["kill", "power-cut"])("keeps its breakpoints through a %s, and stops in the new process", async (fault) => {
     use({}, `faults: [{ ${fault}: ids, at: 100ms, for: 50ms }]`);
     const { shown, said } = await debug(replay("--until", "99.9ms"), [
-      ...["break twice if value == 1", "stepi", "continue", "print count", "delete", "continue"],
+      ...["break twice if value == 1", "continue", "continue", "print count", "delete", "continue"],
     ]);
-    expect(shown).toMatch(/ids on ids has ended[\s\S]*has started again[\s\S]*twice \(value=1\)[\s\S]*\$1 = 1\n/);
+    expect(shown).toMatch(
+      /ids on ids has ended[\s\S]*has started again[\s\S]*in _start [\s\S]*twice \(value=1\)[\s\S]*\$1 = 1\n/,
+    );
     expect(said).toContain(sameRun);
   });
 
@@ -129,6 +131,20 @@ describe.skipIf(!canRun("gcc"))("a server in C with a shared library", () => {
     use({ CRASH: "1" });
     const { shown, said } = await debug(replay(), ["continue", "print id", "continue"]);
     expect(shown).toMatch(/received signal SIGSEGV[\s\S]*next_id \(\) at ids\.c:14\n.*\n\$1 = 4\n/);
+    expect(said).toContain(sameRun);
+  });
+
+  it("stops at a crash in the event in which the program starts", async () => {
+    write("early.c", "int main(void) { return *(volatile int *)0; }");
+    build("gcc -g -static -o early early.c");
+    define({ executable: "./early" });
+    expect((await debug(replay(), ["continue"])).shown).toMatch(/SIGSEGV[\s\S]*main \(\) at early\.c:1/);
+  });
+
+  it("does not diverge for a call that it refuses", async () => {
+    use();
+    const { shown, said } = await debug(replay("--until", "50ms"), ["print twice(2)", "continue"]);
+    expect(shown).toContain("Cannot access memory");
     expect(said).toContain(sameRun);
   });
 

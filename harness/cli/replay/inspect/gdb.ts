@@ -1,7 +1,9 @@
 /** replay --gdb: serves GDB's remote protocol for one program of one node. */
 
-import { DebuggedNode, NodePrograms } from "../../../hosts/apps/debugged-node.ts";
+import { DebuggedNode } from "../../../hosts/apps/debugged-node.ts";
+import { NodePrograms } from "../../../hosts/apps/node-programs.ts";
 import type { OpenRun } from "../../../hosts/apps/open-run.ts";
+import { stopTracing } from "../../../hosts/executables/debug/tracer.ts";
 import { Connection, loopback } from "../../../hosts/executables/gdb/connection.ts";
 import { Session } from "../../../hosts/executables/gdb/session.ts";
 import { argument } from "../../../report/words/names.ts";
@@ -33,7 +35,7 @@ async function listen({ node, port }: GdbTarget): Promise<Connection> {
     return await Connection.listen(port);
   } catch (error) {
     throw new UsageError(
-      `--gdb: cannot listen on ${loopback}:${port} (${(error as NodeJS.ErrnoException).code}); name another port, as in --gdb ${node}:${port + 1}`,
+      `--gdb: cannot listen on ${loopback}:${port} (${(error as NodeJS.ErrnoException).code}); name another port, as in --gdb ${node}:0, which takes a free one`,
       "option-value",
     );
   }
@@ -60,6 +62,7 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
   let changedAt: string | undefined;
 
   function begin(run: OpenRun): void {
+    stopTracing();
     const program = programAmong(programs, target);
     const describeTime = (): string => formatUs(Math.max(momentUs, run.cluster.nowUs));
     function onChange(): void {
@@ -88,7 +91,7 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
   function finish(isSame = false): number {
     if (!debugged!.hasStopped)
       throw new UsageError(
-        `--until: ${node} did not run ${programAmong(programs, target)} from that moment to the end of the run; choose an earlier one`,
+        `--gdb: ${node} did not run ${programAmong(programs, target)} from ${formatUs(momentUs)} to the end of the run; choose an earlier moment`,
         "until",
       );
     const digest = isSame ? "the same digest" : "another digest";
@@ -99,7 +102,9 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
     session!.print(`[${sentence}]`);
     session!.end();
     out(isSame && changedAt === undefined ? paint("green", sentence) : sentence);
-    return isSame || changedAt !== undefined ? exit.asExpected : exit.ours;
+    if (isSame || changedAt !== undefined) return exit.asExpected;
+    complain("internal error in seedquake: the run has a different digest under the debugger", "own-fault");
+    return exit.ours;
   }
 
   return {
@@ -112,7 +117,7 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
     },
     finish,
     close() {
-      debugged?.detach();
+      stopTracing();
       return connection.close();
     },
   };

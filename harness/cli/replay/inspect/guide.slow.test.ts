@@ -45,10 +45,14 @@ it.skipIf(unsupportedPlatform() !== undefined || !hasPrograms("gcc", "gdb", "bus
       .replaceAll("\t", "  ");
     expectShown(guide, "gdb", essentials);
 
+    write("quorum.yaml", read("quorum.yaml").replace(/^expect.*/m, ""));
+    shell("npx seedquake run quorum.yaml --seed 4 --runs 1 --workers 1 --shrink none || true");
     const source = read("server.c").split("\n");
     write("server.c", ...source.with(30, source[31]!).with(31, source[30]!));
-    write("quorum.yaml", read("quorum.yaml").replace(/^expect.*/m, ""));
     shell(lineWith("gcc -g"));
+    const noteOf = (what: string): string => shell(`npx seedquake replay ${what} --until 1s --exec db1 -- true 2>&1`);
+    expect(noteOf("reports/quorum-4")).toMatch(/^note: changed since .*server.*; the saved plan passes/);
+    expect(noteOf("quorum.yaml --seed 4")).toMatch(/^note: this is not the run of .* has no violation/);
     expect(shell("npx seedquake run quorum.yaml --runs 6 --workers 1")).toMatch(/^✓/m);
   },
 );

@@ -1,36 +1,29 @@
 /** Makes a run for the tools that look inside it. */
 
+import { readRecorded } from "../../../campaign/project/load.ts";
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
 import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
-import { prepare } from "../../../run/prepare.ts";
-import type { Prepared } from "../../../run/prepared.ts";
+import { secretsOf } from "../../../run/secrets.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { type Catalogue, protocolOf, worldOf } from "../../../scenario/catalogue.ts";
+import { visible } from "../../../text/data.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
 import { requireRepeating } from "../../open-scenario.ts";
-import { exit } from "../../terminal.ts";
+import { complain, exit } from "../../terminal.ts";
 import { UsageError } from "../../usage.ts";
 import { momentOf } from "../moment.ts";
 import { execTool } from "./exec.ts";
 import { type InspectFlags, inspectingFlagOf, needsLinuxServers } from "./flags.ts";
 import { gdbTargetOf, gdbTool } from "./gdb.ts";
 import { pcapTool } from "./pcap.ts";
+import { type Preview, previewRun } from "./preview.ts";
 import { saveDisksTool } from "./save-disks.ts";
 import type { Tool } from "./tool.ts";
 
 /** Thrown out of a run that is not needed any more. */
 const done = Symbol("done");
-
-/** What the first run has shown. */
-interface Preview {
-  /** How many traced runs come before the one that is reported. A stall is confirmed with further runs. */
-  readonly index: number;
-  readonly digest: string;
-  /** The moment of --until. */
-  readonly atUs: number | undefined;
-}
 
 /** Returns the exit code. @throws UsageError */
 export async function inspect(scenario: Scenario, seed: number, catalogue: Catalogue, flags: InspectFlags): Promise<number> {
@@ -40,6 +33,8 @@ export async function inspect(scenario: Scenario, seed: number, catalogue: Catal
   const { servers } = scenarioOfSeed(scenario, seed);
   const nodes = servers.filter(({ role }) => executableRoles.includes(role)).map(({ id }) => id);
   if (nodes.length === 0 && goPrograms === undefined) throw needsLinuxServers(scenario.file, flag);
+  const secrets = secretsOf(scenario, catalogue);
+  const mask = (text: string): string => visible(secrets.mask(text));
   const tools: Tool[] = [];
   try {
     // They reach the moment in this order, and the command comes last because it changes the run.
@@ -50,12 +45,14 @@ export async function inspect(scenario: Scenario, seed: number, catalogue: Catal
       nodeOf("--gdb", target.node, nodes);
       tools.push(await gdbTool(target, flags.until !== undefined));
     }
-    if (flags.exec !== undefined) tools.push(execTool(nodeOf("--exec", flags.exec, nodes), flags.argv ?? []));
+    if (flags.exec !== undefined) tools.push(execTool(nodeOf("--exec", flags.exec, nodes), flags.argv ?? [], mask));
 
-    const prepared = prepare(scenario, catalogue);
-    const preview = await inMacrotask(() => previewRun(prepared, seed, flags.until, tools));
-    const digest = await inMacrotask(() => showRun(prepared, seed, preview, tools));
-    const isSame = digest === undefined ? undefined : digest === preview.digest;
+    const recorded = readRecorded(scenario.file, scenario, seed, flags.out);
+    const preview = await inMacrotask(() => previewRun(scenario, seed, { catalogue, tools, recorded }));
+    if (preview.note !== undefined) complain(`note: ${mask(preview.note)}`);
+    const atUs = flags.until === undefined ? undefined : momentOf(flags.until, preview.whole).atUs;
+    const digest = await inMacrotask(() => showRun(preview, atUs, tools));
+    const isSame = digest === undefined ? undefined : digest === preview.whole.digest;
     const codes = tools.map((tool) => tool.finish?.(isSame));
     return codes.findLast((code) => code !== undefined) ?? exit.asExpected;
   } finally {
@@ -71,18 +68,8 @@ function nodeOf(flag: string, name: string, nodes: readonly string[]): string {
   );
 }
 
-function previewRun(prepared: Prepared, seed: number, until: string | undefined, tools: readonly Tool[]): Preview {
-  const digests: string[] = [];
-  const begin = (run: OpenRun): void => {
-    for (const tool of tools) tool.preview?.(run);
-  };
-  const whole = inspectRuns({ begin, end: (_run, digest) => digests.push(digest) }, () => runTraced(prepared, seed));
-  const atUs = until === undefined ? undefined : momentOf(until, whole).atUs;
-  return { index: digests.indexOf(whole.digest), digest: whole.digest, atUs };
-}
-
 /** Returns the digest, or undefined if the run has ended at the moment. */
-function showRun(prepared: Prepared, seed: number, { index, atUs }: Preview, tools: readonly Tool[]): string | undefined {
+function showRun({ prepared, whole, index }: Preview, atUs: number | undefined, tools: readonly Tool[]): string | undefined {
   let current = -1;
   let hasReached = false;
   let result: string | undefined;
@@ -106,7 +93,7 @@ function showRun(prepared: Prepared, seed: number, { index, atUs }: Preview, too
     throw done;
   }
   try {
-    inspectRuns({ begin, end }, () => runTraced(prepared, seed));
+    inspectRuns({ begin, end }, () => runTraced(prepared, whole.seed));
   } catch (error) {
     if (error === done) return result;
     throw error;

@@ -12,3 +12,7 @@ export interface Tracer {
 
 /** For the threads of all machines. */
 export const tracing: { tracer?: Tracer | undefined } = {};
+
+export function stopTracing(): void {
+  tracing.tracer = undefined;
+}

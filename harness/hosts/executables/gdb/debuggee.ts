@@ -86,7 +86,7 @@ export class Debuggee implements Tracer {
         if (hasStepped && isStepped) this.stepFrom = undefined;
         if (!hasStepped || isOneInstruction) return report;
       }
-      if (count >= resumesPerTick && !isOneInstruction) return { ...report, signal: pseudoSignals.busy };
+      if (count >= resumesPerTick && !isOneInstruction) return { ...report, signal: pseudoSignals.busy, isFromDebugger: true };
     }
   }
 
@@ -130,6 +130,8 @@ export class Debuggee implements Tracer {
       this.changes.delete(thread);
       return { kind: "watchpoint", address };
     }
+    const requested = this.controller.stopRequest();
+    if (requested !== undefined) return requested;
     const { step, threads } = this.resumption;
     if (step?.thread === thread) {
       const rip = ripOf(thread);
@@ -140,6 +142,6 @@ export class Debuggee implements Tracer {
     // GDB would wait forever for a thread that has ended.
     const awaited = step === undefined ? threads : [step.thread];
     if (awaited?.every((one) => one.hasEnded || !this.controller.isTraced(one)) === true) return { kind: "other" };
-    return this.controller.stopRequest();
+    return undefined;
   }
 }

@@ -5,6 +5,7 @@ import type { Contents } from "../../linux/files/read-only-file.ts";
 import { programOf } from "../debug/code-files.ts";
 import { auxiliaryVectorOf } from "../debug/core-file.ts";
 import { contextOf } from "../debug/unwind.ts";
+import { redZoneBytes } from "../stub/protocol.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import { escaped, maxPacketBytes, textOfHex } from "./packets.ts";
 import { librariesOf, mappedFile, readMemory, threadLocalsOf } from "./program.ts";
@@ -35,6 +36,7 @@ export interface Stopped {
   readonly traps: Traps;
 }
 
+const isRunning = (thread: Thread, stopped: Stopped): boolean => thread === stopped.thread && stopped.isRunning;
 const hex = (value: number): string => value.toString(16);
 const numbersIn = (text: string): number[] => text.split(",").map((part) => Number.parseInt(part, 16));
 const attribute = (text: string): string => text.replace(/[^\w ./+-]/gu, (one) => (one < " " ? "?" : `&#${one.codePointAt(0)};`));
@@ -81,7 +83,7 @@ export class Queries {
         return (length > 0 && readMemory(thread.memory, address, Math.min(length, maxDataBytes)).toString("hex")) || failed;
       }
       case "M":
-        return this.writeMemory(thread, rest);
+        return this.writeMemory(thread, stopped, rest);
       case "H":
         if (rest[0] === "g") this.selectedId = numbersIn(rest.slice(1))[0]!;
         return ok;
@@ -145,18 +147,22 @@ export class Queries {
     const context = contextOf(thread);
     const changed = withRegisters(context, values);
     if (changed?.equals(context) === true) return ok;
-    if (changed === undefined || thread !== stopped.thread || !stopped.isRunning) return failed;
+    if (changed === undefined || !isRunning(thread, stopped)) return failed;
     thread.memory.stub.putContext(changed);
     this.hasChanged = true;
     return ok;
   }
 
-  private writeMemory({ memory }: Thread, request: string): string {
+  private writeMemory(thread: Thread, stopped: Stopped, request: string): string {
+    const { memory } = thread;
     const [range = "", data = ""] = request.split(":");
     const [address = 0] = numbersIn(range);
     const bytes = Buffer.from(data, "hex");
     const region = memory.regions.at(address);
     if (region === undefined || (region.protection & PROT_WRITE) === 0 || address + bytes.length > region.end) return failed;
+    // GDB begins a call by writing below the stack pointer, and could not go on to set the registers.
+    const isBelowStack = region === memory.regions.at(thread.rsp) && address < thread.rsp - redZoneBytes;
+    if (isBelowStack && !isRunning(thread, stopped)) return failed;
     // A store into a mapped file is a write to the disk, which only the program may make.
     if (region.isShared && region.backing?.tracksStores === true) return failed;
     if (memory.stub.read(address, bytes.length).equals(bytes)) return ok;

@@ -38,6 +38,8 @@ export interface Report {
   readonly ticks: number;
   /** The address of the last PAUSE of the turn, if that was in the caller of the present function; otherwise 0. */
   readonly pause: number;
+  /** Set if a debugger has made the report, so that it says nothing about CPU time. */
+  readonly isFromDebugger?: true;
 }
 
 /** TRAP_TRACE: the si_code after a single step. */
