@@ -129,8 +129,8 @@ describe.skipIf(!canRun("gcc"))("a server in C with a shared library", () => {
 
   it("stops at a crash", async () => {
     use({ CRASH: "1" });
-    const { shown, said } = await debug(replay(), ["continue", "print id", "continue"]);
-    expect(shown).toMatch(/received signal SIGSEGV[\s\S]*next_id \(\) at ids\.c:14\n.*\n\$1 = 4\n/);
+    const { shown, said } = await debug(replay(), ["continue", "print id", "print twice(1)", "continue"]);
+    expect(shown).toMatch(/received signal SIGSEGV[\s\S]*next_id \(\) at ids\.c:14\n.*\n\$1 = 4\nCannot access memory/);
     expect(said).toContain(sameRun);
   });
 

@@ -51,6 +51,12 @@ function programAmong(programs: NodePrograms, { node, program = programs.main }:
   );
 }
 
+function describeEnd(isSame: boolean, changedAt: string | undefined): string {
+  if (changedAt === undefined) return `the run has ended with ${isSame ? "the same digest" : "another digest"}`;
+  if (isSame) return `the run has ended with the same digest, although the debugger changed it at ${changedAt}`;
+  return `the run has diverged at ${changedAt}, where the debugger changed it, and has ended with another digest`;
+}
+
 /** `waitsForMoment`: whether it attaches at the moment of --until, and not at the start. @throws UsageError */
 export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promise<Tool> {
   const { node } = target;
@@ -94,11 +100,7 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
         `--gdb: ${node} did not run ${programAmong(programs, target)} from ${formatUs(momentUs)} to the end of the run; choose an earlier moment`,
         "until",
       );
-    const digest = isSame ? "the same digest" : "another digest";
-    const sentence =
-      changedAt === undefined
-        ? `the run has ended with ${digest}`
-        : `the run has diverged at ${changedAt}, where the debugger changed it, and has ended with ${digest}`;
+    const sentence = describeEnd(isSame, changedAt);
     session!.print(`[${sentence}]`);
     session!.end();
     out(isSame && changedAt === undefined ? paint("green", sentence) : sentence);

@@ -33,7 +33,7 @@ export interface Controller {
   isTraced(thread: Thread): boolean;
   /** Why the next thread that runs must stop, if it must. */
   stopRequest(): StopReason | undefined;
-  /** Returns when the debugger resumes. `isRunning`: whether the thread is in the middle of its turn. */
+  /** Returns when the debugger resumes. `isRunning`: whether the thread goes on with its registers as they are. */
   onStop(thread: Thread, reason: StopReason, isRunning: boolean): Resumption;
 }
 
@@ -56,7 +56,7 @@ export class Debuggee implements Tracer {
   stop(thread: Thread, reason: StopReason, isRunning: boolean): void {
     const { table } = thread.process;
     this.traps.liftAll((space) => table.threads.some(({ memory }) => memory === space));
-    this.resumption = this.controller.onStop(thread, reason, isRunning);
+    this.resumption = this.controller.onStop(thread, reason, isRunning && reason.kind !== "signal");
     const { step } = this.resumption;
     this.stepFrom = step && ripOf(step.thread);
     if (isRunning) thread.load();

@@ -31,7 +31,7 @@ export interface Stopped {
   readonly threads: readonly Thread[];
   /** The one that has stopped. */
   readonly thread: Thread;
-  /** Whether that is in the middle of its turn. The registers of any other thread belong to the simulator. */
+  /** Whether that is in the middle of its turn, and gets no signal. The registers of any other thread belong to the simulator. */
   readonly isRunning: boolean;
   readonly traps: Traps;
 }
