@@ -8,6 +8,8 @@ import { crashCount, maxDowntimeUs } from "./random-crashes.ts";
 const lastPercent = 75;
 /** One run in so many, beginning with the first, cuts the power of all servers at once. */
 const runsPerBlackout = 4;
+/** If the restart of all servers takes more work than this, in µs, such a run waits for only one step. */
+const costlyRestartUs = 5_000_000;
 
 export function diskCrashes(draft: Draft): void {
   const { chance, app } = draft;
@@ -18,7 +20,8 @@ export function diskCrashes(draft: Draft): void {
   const victim = leader ?? chance.pick(app.writers);
   // Replicas repair what one server loses, so in some runs they crash with it.
   const nodes = blackout ?? (chance.odds(67) ? [victim] : app.roles.find((role) => role.includes(victim))!);
-  const count = Math.max(3, Math.ceil(crashCount(draft) / nodes.length));
+  const isCostly = blackout !== undefined && nodes.length * app.costs.restartUs > costlyRestartUs;
+  const count = isCostly ? 1 : Math.max(3, Math.ceil(crashCount(draft) / nodes.length));
   for (let i = 0; i < count; i++) {
     const fromUs = draft.share((lastPercent * i) / count, (lastPercent * (i + 1)) / count);
     const strike = draft.quickCrash(nodes, blackout && "power-cut");
