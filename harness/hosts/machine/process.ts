@@ -165,3 +165,8 @@ export function unmaskedTextsOf({ code, crash: shown, lastLine, unmaskedLastLine
 export function describeExit({ code, crash }: Exit): string {
   return crash === undefined ? `exits with code ${code}` : `dies of ${crash.message}`;
 }
+
+/** Whether `describeExit` has made the name of this fact. */
+export function isExitFact(name: string): boolean {
+  return /^(?:exits with code|dies of) /.test(name);
+}

@@ -34,6 +34,29 @@ describe.skipIf(lacks("redis-server"))("the saved disk of Redis", () => {
   });
 });
 
+describe("the saved disk of an executable", () => {
+  const { folder, write, start, read } = project();
+
+  it("has what only its setup has changed, also when that is cached", async () => {
+    for (const name of ["kept", "edited", "removed"]) write(name, "first");
+    write(
+      "s.app.ts",
+      'import { defineApp } from "seedquake/app";',
+      'const setup = { executable: "sh", args: ["-c", "echo later >> /app/edited; rm /app/removed"] };',
+      'const db = { executable: "sleep", args: ["1000"], files: ["kept", "edited", "removed"], setup };',
+      "export default defineApp({ roles: { db }, ready: () => true, operate: () => null });",
+    );
+    write("s.yaml", "app: ./s.app.ts", "workload: { register: { operations: 2, within: 10ms, mix: { read: 1 } } }");
+    for (const to of ["disks", "again"]) {
+      const { status, said } = await start(...save("1ms", to)).ended;
+      expect(status, said).toBe(0);
+      expect(readdirSync(join(folder, to, "db/app"))).toEqual(["edited"]);
+      expect(read(`${to}/db/app/edited`)).toMatch(/^first\s*later\n$/);
+      expect(parse(read(`${to}/manifest.yaml`)).nodes.db.deleted).toEqual(["/app/removed"]);
+    }
+  });
+});
+
 describe("the saved disks of containers", () => {
   const { folder, describe: setUp, start, read } = composeProject();
 

@@ -12,8 +12,11 @@ import type { Cluster } from "../../../sim/index.ts";
 import { saveDisksTool } from "./save-disks.ts";
 import { scratchFolder } from "./testing/scratch.ts";
 
-const first = ["/app/kept", "/app/edited", "/app/removed", "/app/moved", "/data/config"];
-const image = makeImage(usualFolders, first.map((path) => [path, Buffer.from("first")]));
+const first = ["/app/kept", "/app/edited", "/app/removed", "/app/moved", "/app/old/lost", "/data/config"];
+const image = makeImage(
+  usualFolders,
+  first.map((path) => [path, Buffer.from("first")]),
+);
 
 function* work(files: Files): Generator<number> {
   const log = files.create("/data/log", "file", 0o4755);
@@ -31,12 +34,12 @@ function* work(files: Files): Generator<number> {
   files.write(log, 14, Buffer.from(", later"));
 }
 
-function start(): { readonly cluster: Cluster; save(): { files: object; manifest: object } } {
+function start(script = work): { readonly cluster: Cluster; save(): { files: object; manifest: object } } {
   const machines = new Map<string, Machine>();
   const cluster = boot(
     (host, starts) => {
       machines.set(host.id, host as Machine);
-      return starts === 1 ? work(host.files) : undefined;
+      return starts === 1 ? script(host.files) : undefined;
     },
     { image },
   );
@@ -70,6 +73,17 @@ describe("--save-disks", () => {
         notSaved: { "/tmp/fifo": "it is a FIFO" },
       },
     });
+  });
+
+  it("lists the first paths of the deleted files when their folder is replaced", () => {
+    const { cluster, save } = start(function* (files) {
+      files.remove("/app/old/lost");
+      files.move("/app/old", "/tmp/old");
+      files.create("/app/old", "directory", 0o755);
+      yield 10;
+    });
+    runUntil(cluster, 5);
+    expect(save().manifest).toMatchObject({ deleted: ["/app/old/lost"] });
   });
 
   it("writes what a power cut has left, which is what the next start reads", () => {

@@ -74,8 +74,9 @@ export class FirstDisks {
         mask: launch.mask,
       };
       const run = (): SetupResult => withOpenedFiles(commands.volumes, () => runSetup(options));
-      if (this.hasSecrets) return run();
-      return cachedSetup(createHash("sha256").update(key).update(encodeFiles(this.files)).digest("hex"), commands.volumes, run);
+      const cacheKey = (): string => createHash("sha256").update(key).update(encodeFiles(this.files)).digest("hex");
+      const [result, inputs] = this.hasSecrets ? run() : cachedSetup(cacheKey(), commands.volumes, run);
+      return [{ ...result, beforeSetup: image }, inputs];
     });
   }
 

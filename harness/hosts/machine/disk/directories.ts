@@ -52,10 +52,11 @@ export class Directories {
     return overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id), this.image.divergence);
   }
 
-  /** Those of the image, and of a container's first start. */
+  /** Those that were there before a setup or a container's first start, and those that it has left. */
   initialNames({ id }: Entry): Names {
-    const { stored, names, divergence } = this.image;
-    return overlaid({ ...stored?.names(id), ...names.get(id) }, this.overlay?.names.get(id), divergence);
+    const { stored, beforeSetup, names, divergence } = this.image;
+    const all = { ...stored?.names(id), ...beforeSetup?.names.get(id), ...names.get(id) };
+    return overlaid(all, this.overlay?.names.get(id), divergence);
   }
 
   /** The record after these changes, which the caller must write. */

@@ -68,6 +68,8 @@ export interface Image {
   readonly stored?: StoredFiles;
   /** Set together with `stored` in the image of one disk in one run. */
   readonly divergence?: Divergence;
+  /** For the disk that the setup of a Linux server has left: the one on which it began. No run depends on it. */
+  readonly beforeSetup?: Image;
 }
 
 /** The first of the files that encode an image. The others are its `contents`, and then the pieces of its sparse files. */

@@ -4,6 +4,7 @@ import type { ForeignMount } from "../../../../hosts/apps/containers/container-r
 import { dataFolder } from "../../../../hosts/apps/native/node.ts";
 import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/linux/abi/files.ts";
 import { typeOfEntry } from "../../../../hosts/linux/files/disk-file.ts";
+import { Contents } from "../../../../hosts/machine/disk/contents.ts";
 import { type Range, wholeFile } from "../../../../hosts/machine/disk/extents.ts";
 import { Files } from "../../../../hosts/machine/disk/files.ts";
 import type { Entry } from "../../../../hosts/machine/disk/image.ts";
@@ -19,6 +20,8 @@ interface Place {
   readonly files: Files;
   readonly disk: Disk;
   readonly entry: Entry;
+  /** What had its path before the run. */
+  readonly initial: Entry | undefined;
   /** Its path for the node, and its path on that disk. Both are empty for the root. */
   readonly path: string;
   readonly pathOnDisk: string;
@@ -43,19 +46,21 @@ export class DiskChanges {
     this.own = files.viewOn(disk, hasPower);
     this.unwritten = this.own.unwritten;
     this.mounts = mounts;
-    this.root = this.folderAt({ files: this.own, disk, entry: this.own.must("/"), path: "", pathOnDisk: "", isNeeded: false });
+    const entry = this.own.must("/");
+    this.root = this.folderAt({ files: this.own, disk, entry, initial: entry, path: "", pathOnDisk: "", isNeeded: false });
   }
 
   private folderAt(place: Place): SavedFolder {
     const { files, entry, path, pathOnDisk } = place;
     const names = files.names(entry);
-    const initial = new Map(Object.entries(files.initialNames(entry)));
-    for (const name of initial.keys()) if (!Object.hasOwn(names, name)) this.deleted.push(`${path}/${name}`);
+    const initialNames = new Map(place.initial?.kind === "directory" ? Object.entries(files.initialNames(place.initial)) : []);
+    for (const name of initialNames.keys()) if (!Object.hasOwn(names, name)) this.deleted.push(`${path}/${name}`);
     const children = new Map<string, Saved>();
     for (const [name, child] of Object.entries(names)) {
-      const inner = { ...place, entry: child, path: `${path}/${name}`, pathOnDisk: `${pathOnDisk}/${name}` };
+      const initial = initialNames.get(name);
+      const inner = { ...place, entry: child, initial, path: `${path}/${name}`, pathOnDisk: `${pathOnDisk}/${name}` };
       // An id is the first path, so a different one means that the entry was moved.
-      const isNew = child.ms !== undefined || child.id !== inner.pathOnDisk || child.mode !== initial.get(name)?.mode;
+      const isNew = child.ms !== undefined || child.id !== inner.pathOnDisk || child.mode !== initial?.mode;
       const saved = this.visit(inner, isNew);
       if (saved !== undefined) children.set(name, saved);
     }
@@ -70,7 +75,7 @@ export class DiskChanges {
     const { disk, image, path } = mount.source;
     const files = new Files(disk, "/", () => 0, image, { guest: "viewer" });
     const entry = files.find(files.split(path));
-    return entry && this.save({ ...place, files, disk, entry, pathOnDisk: path }, false);
+    return entry && this.save({ ...place, files, disk, entry, initial: entry, pathOnDisk: path }, false);
   }
 
   private save(place: Place, isNew: boolean): Saved | undefined {
@@ -92,11 +97,14 @@ export class DiskChanges {
   }
 }
 
-/** In this run, or in the part of a container's first start that the run has skipped. */
+/** In this run, in a setup, or in the part of a container's first start that the run has skipped. */
 function wasWritten({ files, disk, entry: { id } }: Place): boolean {
-  const { stored, contents, sparse } = files.image;
+  const { stored, contents, sparse, beforeSetup } = files.image;
   if (disk.log(id).length > 0 || files.unwritten.has(id)) return true;
-  return stored !== undefined && (contents.has(id) || sparse?.has(id) === true);
+  const first = contents.get(id) ?? sparse?.get(id);
+  if (first === undefined) return false;
+  if (stored !== undefined) return true;
+  return beforeSetup?.contents.get(id)?.equals(new Contents(first, 0).read(0, Number.POSITIVE_INFINITY)) === false;
 }
 
 function fileAt({ files, entry }: Place): SavedFile {
@@ -123,7 +131,13 @@ function readOnlyDisk(contents: DiskContents): Disk {
     sync: refuse,
     log<T>(name: string): Log<T> {
       const entries = contents.log(name) as readonly T[];
-      return { length: entries.length, get: (index) => entries[index], entries: () => [...entries], append: refuse, truncate: refuse };
+      return {
+        length: entries.length,
+        get: (index) => entries[index],
+        entries: () => [...entries],
+        append: refuse,
+        truncate: refuse,
+      };
     },
   };
 }

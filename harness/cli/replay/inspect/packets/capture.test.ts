@@ -3,8 +3,11 @@
 import { linkSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { describeExit } from "../../../../hosts/machine/process.ts";
+import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { scratchFolder } from "../testing/scratch.ts";
 import { type Conversation, captureTraffic } from "../testing/traffic.ts";
+import { Capture } from "./capture.ts";
 import { checkCaptureFile, writeCaptureFile } from "./capture-file.ts";
 import { encodePcapng } from "./pcapng.ts";
 
@@ -58,6 +61,25 @@ describe("a capture", () => {
     expect(timeOf(/dropped: the link is cut.*fault: n2 cannot reach n1/s)).toBeGreaterThanOrEqual(1_500_000);
     expect(timeOf(/dropped at 3.051s: the receiver is down/)).toBe(3_050_000);
     expect(timeOf(/the real ports are 40000 and 7777/)).toBe(3_100_000);
+  });
+
+  const place = { n: 1, atUs: 5, node: "n1", cause: 0 };
+  function framesAfterStart(record: TraceRecord): { packet: Buffer; options: string }[] {
+    const capture = new Capture([record], (node) => `10.0.0.${node.slice(1)}`);
+    return [...framesOf(Buffer.concat([...capture.blocks()]))].slice(1);
+  }
+
+  it("has the reset of a connection whose SYN a kill has taken back", () => {
+    const message = { kind: "reset", type: "reset", c: 7, n: 0 };
+    const frames = framesAfterStart({ ...place, kind: "send", channel: "message", to: "n2", fate: "sent", message });
+    expect(frames.map(({ packet }) => packet[33])).toEqual([0x14]);
+  });
+
+  it("has the exits of servers, and no other facts", () => {
+    const commentsOf = (name: string): string[] =>
+      framesAfterStart({ ...place, kind: "fact", name, data: undefined }).map(({ options }) => options);
+    expect(commentsOf(describeExit({ code: 3 }))).toEqual([expect.stringContaining("n1 exits with code 3")]);
+    expect(commentsOf("leads")).toEqual([]);
   });
 });
 

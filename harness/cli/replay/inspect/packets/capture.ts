@@ -4,6 +4,7 @@
  */
 
 import type { Datagram, Segment } from "../../../../hosts/machine/network/segment.ts";
+import { isExitFact } from "../../../../hosts/machine/process.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { formatUs } from "../../../../text/units.ts";
@@ -117,7 +118,8 @@ export class Capture {
     if (fate === "cut") return `dropped: ${dropReasons.cut}`;
     if (fate === "lost") return "dropped: packet loss";
     const arrival = this.arrivals.get(n);
-    if (arrival === undefined) return "not delivered by the end of the capture";
+    // The kernel of a paused or busy node may already have acknowledged it.
+    if (arrival === undefined) return "still in transit, or waiting for a paused or busy receiver, when the capture ends";
     if (arrival.kind === "drop") return `dropped at ${formatUs(arrival.atUs)}: ${dropReasons[arrival.why]}`;
     if (fate === "doubled") return "duplicated";
     return by === undefined ? undefined : `delivered at ${formatUs(arrival.atUs)}`;
@@ -136,6 +138,8 @@ function describeEvent(record: TraceRecord, faults: ReadonlyMap<string, string>)
       return "all faults end";
     case "crash":
       return `${record.node} goes down`;
+    case "fact":
+      return isExitFact(record.name) ? `${record.node} ${record.name}` : undefined;
     case "restart":
     case "pause":
     case "resume":

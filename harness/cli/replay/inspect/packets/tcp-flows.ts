@@ -78,10 +78,12 @@ export class TcpFlows {
   private survey(transmission: Transmission): void {
     const { n, from, to, segment } = transmission;
     const key = keyOf(transmission);
-    if (segment.kind === "connect" && !this.flows.has(key)) {
+    if (!this.flows.has(key)) {
+      // A kill may take back a `connect`, and not the reset that follows it. Its ports are then unknown.
+      const { local, port } = segment.kind === "connect" ? segment : { local: 0, port: 0 };
       this.flows.set(key, {
-        client: { address: from, port: segment.local },
-        server: { address: to, port: segment.port },
+        client: { address: from, port: local },
+        server: { address: to, port },
         clientStream: new Stream(segment.c, n),
         serverStreams: [new Stream(segment.c + 2 ** 31, n)],
         last: n,
