@@ -18,7 +18,7 @@ export interface Inspection {
   /** Undefined if the node that matters has no process at any useful moment. */
   readonly stop: Stop | undefined;
   /** Undefined if the disks are unlikely to matter. */
-  readonly disksAtUs: number | undefined;
+  readonly disks: { readonly atUs: number; readonly when?: string } | undefined;
 }
 
 export interface Cause extends Advice {

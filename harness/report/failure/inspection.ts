@@ -17,7 +17,7 @@ export interface InspectionCommand {
 export function inspectionCommands(reported: ReportedRun, setting: Setting): InspectionCommand[] {
   const inspection = causeFor(reported, setting)?.inspection;
   if (inspection === undefined) return [];
-  const { stop, disksAtUs } = inspection;
+  const { stop, disks } = inspection;
   const replay = replayOf(reported, setting.out);
   const until = (atUs: number): string => `${replay} --until ${ms(atUs)}ms`;
   const commands: InspectionCommand[] = [];
@@ -26,7 +26,10 @@ export function inspectionCommands(reported: ReportedRun, setting: Setting): Ins
     commands.push({ what: `debug ${visible(node)} ${when}`, command: `${until(atUs)} --gdb ${argument(node)}` });
     commands.push({ what: "open a shell on it", command: `${until(atUs)} --exec ${argument(node)}` });
   }
-  if (disksAtUs !== undefined) commands.push({ what: "save the disks", command: `${until(disksAtUs)} --save-disks disks/` });
+  if (disks !== undefined) {
+    const what = disks.when === undefined ? "save the disks" : `save the disks ${disks.when}`;
+    commands.push({ what, command: `${until(disks.atUs)} --save-disks disks/` });
+  }
   commands.push({ what: "capture the packets", command: `${replay} --pcap run.pcapng` });
   return commands;
 }

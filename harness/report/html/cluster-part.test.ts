@@ -26,6 +26,11 @@ it("takes the leader from the logs, until another one is elected or it goes down
   expect(down).toEqual([{ node: "b", fromUs: 2, toUs: 3, label: "down" }]);
 });
 
+it("takes no failed election, and no report of another server's, for a server's own", () => {
+  const records = [log("a", "a became leader"), log("b", "peer a became leader"), log("c", "failed before becoming leader"), {}];
+  expect(partOf(records).leaders.map(({ node }) => node)).toEqual(["a"]);
+});
+
 it("does not call a server the likely leader that only responds to another", () => {
   const records = [send("a", "b"), send("a", "c"), send("b", "a"), send("c", "a"), {}];
   const held = ["a", "b", "c"].map((node, i) => ({ selector: "likely-leader", node, fromUs: i === 0 ? 0 : i + 1, toUs: i + 2 }));

@@ -15,6 +15,25 @@ export function causesOf(view: View, n: number): number[] {
 }
 
 /**
+ * The same chain, as the panel lists it. A server may send a response while it handles the request of another client, or on a timer that it
+ * set then. So the causes of a response end before another client's events, and then go to its own request.
+ */
+export function listedCausesOf(view: View, n: number): number[] {
+  const chain = causesOf(view, n);
+  const response = [n, ...chain].map((one) => recordOf(view, one)).find((record) => record?.kind === "return");
+  if (response?.kind !== "return") return chain;
+  const isOtherClient = (node: string): boolean =>
+    node !== response.node && view.lanes[view.laneOf.get(node) ?? -1]?.kind === "client";
+  const end = chain.findIndex((one) => {
+    const record = recordOf(view, one)!;
+    return one < response.n && isOtherClient(record.kind === "deliver" ? record.from : record.node);
+  });
+  if (end < 0) return chain;
+  const request = view.records.find((record) => record.kind === "invoke" && record.op === response.op);
+  return [...new Set([...chain.slice(0, end), ...(request === undefined ? [] : [request.n])])].sort((a, b) => b - a);
+}
+
+/**
  * Everything that a record caused. The chain ends at a timer, without the effects of the timer's handler:
  * otherwise the first heartbeat would have caused the whole run.
  */

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { NodeState } from "../../sim/model/trace.ts";
 import type { SourceFile } from "../html/model.ts";
-import { causesOf, contentOf, effectsOf, recordOf } from "./causes.ts";
+import { contentOf, effectsOf, listedCausesOf, recordOf } from "./causes.ts";
 import { describeRecord, formatLongValue, type Operations } from "./describe.ts";
 import { Contents } from "./diagram.tsx";
 import { isDisputedRecord } from "./disputed.ts";
@@ -37,7 +37,7 @@ export function EventPanel({
       const other = n === undefined ? undefined : recordOf(view, n);
       return other?.kind === "timer" && other.name === "";
     };
-    return causesOf(view, cursor)
+    return listedCausesOf(view, cursor)
       .filter((n, i, all) => !isWait(n) || !isWait(all[i - 1]))
       .slice(0, max);
   }, [view, cursor]);

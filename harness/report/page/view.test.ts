@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { Lane } from "../html/model.ts";
 import { pack, packState, Values } from "../html/pack.ts";
 import { trace, traceOf } from "../testing/sample.ts";
-import { causesOf, effectsOf, followOperation } from "./causes.ts";
+import { causesOf, effectsOf, followOperation, listedCausesOf } from "./causes.ts";
 import { describeRecord } from "./describe.ts";
 import { nothingHidden, shows, toggleItem } from "./filter.ts";
 import { nodesAt, statesOf } from "./states.ts";
@@ -66,6 +66,22 @@ describe("causes and effects", () => {
     expect(causesOf(view, 19)).toEqual([18, 17, 15, 14, 13]);
     expect(effectsOf(view, 13)).toEqual([14, 15, 16, 17, 18, 19]);
     expect(causesOf(view, 1)).toEqual([]);
+  });
+
+  it("of a response are listed without the request of another client", () => {
+    const batched = buildView(
+      traceOf([
+        [1, "c1", { kind: "invoke", op: "read", process: 0, input: { f: "read" } }],
+        [2, "c2", sent("n1")],
+        [3, "n1", got("c2"), 2],
+        [3, "n1", sent("c1"), 3],
+        [4, "c1", got("n1"), 4],
+        [4, "c1", { kind: "return", op: "read", process: 0, outcome: "ok" }, 5],
+      ]),
+    );
+    expect(causesOf(batched, 6)).toEqual([5, 4, 3, 2]);
+    expect(listedCausesOf(batched, 6)).toEqual([5, 4, 1]);
+    expect(listedCausesOf(view, 19)).toEqual(causesOf(view, 19));
   });
 
   it("stop at a timer, or the first heartbeat would cause everything", () => {

@@ -50,7 +50,11 @@ export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues)
 
   const needed = idsOf(plan.operations.length <= fewOperations ? plan.operations : []);
   const owners = new Set([ownersOf(trace).get(handler?.n ?? 0), ...mentioned.map(({ owner }) => owner)]);
-  const candidates = new Set([...(race ?? []), ...clues.named, ...history.filter(({ id }) => owners.has(id) || needed.has(id))]);
+  // A client may send its next request at the instant of the wrong response.
+  const further = history.filter(
+    ({ id, invokedAtUs }) => owners.has(id) || (needed.has(id) && invokedAtUs < run.violation!.atUs),
+  );
+  const candidates = new Set([...(race ?? []), ...clues.named, ...further]);
   const maxOperations = max.operations + (evidenceOf(run.violation!, run).isCycle ? clues.named.length : 0);
   const operations = [...candidates].filter(({ invokedAtUs }) => invokedAtUs <= run.violation!.atUs).slice(0, maxOperations);
   const isDisturbed = ({ outcome, invokedAtUs, returnedAtUs }: RecordedOperation): boolean =>

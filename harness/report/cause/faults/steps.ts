@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
+import { acceptanceFacts } from "../../../sim/model/membership.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
@@ -141,9 +142,28 @@ function beginStep(
     ...describeInputs(fault),
     ...(others === 0 ? [] : [`has ${count(others, "more effect")} than those shown`]),
   ];
-  const times = run.effects[fault.id] ?? 0;
-  if (effectsOf(fault).length === 0 && times > 0) did.push(`takes effect ${times === 1 ? "once" : `${times} times`}`);
+  if (effectsOf(fault).length === 0) did.push(...describeCountedEffects(run, begin));
   return { ...step, text: [`${eventWords(withoutFaultIds(run, begin), operations).text}${lasted}`, ...did].join("; ") };
+}
+
+/** What a fault did that has no records of its own. */
+export function describeCountedEffects(run: TracedRun, begin: RecordOf<"fault">): string[] {
+  const times = run.effects[begin.id] ?? 0;
+  if (times === 0) return [];
+  if (begin.fault === "add-server") return describeChange(run, begin, "add");
+  if (["remove-server", "replace-server", "remove-others"].includes(begin.fault ?? ""))
+    return describeChange(run, begin, "remove");
+  return [`takes effect ${times === 1 ? "once" : `${times} times`}`];
+}
+
+/** The effects of a membership change count its requests, so only a confirmation shows that it has happened. */
+function describeChange({ trace, violation }: TracedRun, begin: RecordOf<"fault">, kind: "add" | "remove"): string[] {
+  const isConfirmed = trace.some(
+    (record) =>
+      record.kind === "fact" && record.name === acceptanceFacts[kind] && record.n > begin.n && record.atUs <= violation!.atUs,
+  );
+  // A confirmation does not name its fault, and may be that of another change.
+  return isConfirmed ? [] : [`no ${kind === "add" ? "addition" : "removal"} is confirmed before the violation`];
 }
 
 const verbs = { lost: "drops", cut: "cuts off", held: "holds back", doubled: "duplicates", sent: "delays" } as const;

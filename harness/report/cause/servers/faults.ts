@@ -6,7 +6,7 @@ import { eventWords, type OperationWords, type RecordOf } from "../../words/even
 import { count, formatRoughDuration, ms, visible } from "../../words/text.ts";
 import { durationText, endOfStop } from "../faults/crash.ts";
 import { effectsOfFaults, type FaultEffects } from "../faults/effects.ts";
-import { brokenPairs, describeInputs, verbOf } from "../faults/steps.ts";
+import { brokenPairs, describeCountedEffects, describeInputs, verbOf } from "../faults/steps.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
@@ -92,8 +92,7 @@ function effectTexts(run: TracedRun, fault: FaultEffects): string[] {
   const texts = describeInputs(fault);
   if (sends.length > 0) texts.push(packetsText(sends));
   if (pairs.length > 0) texts.push(`breaks the connections between ${pairs.join(", and between ")}`);
-  const times = run.effects[fault.id] ?? 0;
-  return texts.length > 0 || times === 0 ? texts : [`takes effect ${times === 1 ? "once" : `${times} times`}`];
+  return texts.length > 0 ? texts : describeCountedEffects(run, fault.begin!);
 }
 
 /** A fault of the network, or another one that leaves no record on a node. */

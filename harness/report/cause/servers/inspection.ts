@@ -5,7 +5,7 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { ms } from "../../words/text.ts";
 import type { Inspection, Stop } from "../model.ts";
-import { type Finding, focusOf } from "./focus.ts";
+import { type Finding, type Focus, focusOf } from "./focus.ts";
 import { recordsUntilResponse, responseTo } from "./responses.ts";
 
 /** A message that arrived longer before a failure is seldom what the node was acting on. */
@@ -34,14 +34,38 @@ function recordsOfProcess({ trace }: TracedRun, last: TraceRecord): TraceRecord[
 
 const before = ({ node, atUs }: TraceRecord, event: string): Stop => ({ node, atUs: atUs - 1, when: `just before ${event}` });
 
-function stopsAtResponse(run: TracedRun, operation: RecordedOperation | undefined): Stop[] {
+function stopsAtResponse(run: TracedRun, operation: RecordedOperation | undefined, noun = "request"): Stop[] {
   const response = operation && responseTo(run, operation);
   if (operation === undefined || response === undefined) return [];
   const { client } = operation;
   const ofProcess = new Set(recordsOfProcess(run, response));
   const request = recordsUntilResponse(run, operation).find((one) => ofProcess.has(one) && isData(one) && one.from === client);
   const last = before(response, `it responded to ${client}`);
-  return request === undefined ? [last] : [before(request, `it received the request of ${client}`), last];
+  return request === undefined ? [last] : [before(request, `it received the ${noun} of ${client}`), last];
+}
+
+/**
+ * A read only reveals that an acknowledged write was lost or duplicated, so it is too late for a debugger. But if a later read returns the
+ * missing value, nothing was lost, and the stale read is the place to look.
+ */
+function stopsAtDamagedWrite(run: TracedRun, { named }: Finding): Stop[] {
+  const { check, atUs } = run.violation!;
+  const { name, values = [] } = run.judgements?.find((one) => one.check === check)?.evidence?.anomalies?.[0] ?? {};
+  if (name !== "lost" && name !== "duplicated") return [];
+  const write = named.find(({ input, outcome }) => outcome === "ok" && "value" in input && values.includes(input["value"]));
+  if (write === undefined) return [];
+  const showsValue = ({ input, output }: RecordedOperation): boolean =>
+    input["key"] === write.input["key"] && Array.isArray(output) && output.includes(write.input["value"]);
+  if (name === "lost" && run.history.some((one) => one.returnedAtUs > atUs && showsValue(one))) return [];
+  return stopsAtResponse(run, write, `${name} write`);
+}
+
+/** The first crash that has lost data since the finding's first operation began. One on a server of the finding is preferred. */
+function lossyCrashOf({ trace }: TracedRun, { fromUs, toUs, nodes }: Focus): TraceRecord | undefined {
+  const crashes = trace.filter(
+    (record) => record.kind === "crash" && (record.losses ?? []).length > 0 && fromUs < record.atUs && record.atUs <= toUs,
+  );
+  return crashes.find(({ node }) => nodes.has(node)) ?? crashes[0];
 }
 
 /** `failure`: the record of a node's exit, or of the last thing that it did before the violation. */
@@ -51,7 +75,7 @@ function stopsAtFailure(run: TracedRun, failure: TraceRecord): Stop[] {
   const input = earlier.findLast(isData);
   const stops: Stop[] = [];
   if (input !== undefined && failure.atUs - input.atUs <= maxReactionUs)
-    stops.push(before(input, `it received data from ${input.from}, the last before ${event}`));
+    stops.push(before(input, `it received data from ${input.from} (the last before ${event})`));
   if (isProcessEnd(failure)) stops.push(before(failure, event));
   return stops;
 }
@@ -79,7 +103,8 @@ function failureOf({ trace, violation }: TracedRun, node: string): TraceRecord |
 export function inspectionOf(run: TracedRun, finding: Finding): Inspection | undefined {
   const { inspectableNodes = [], trace, violation } = run;
   if (inspectableNodes.length === 0) return undefined;
-  const { suspect } = focusOf(run, finding);
+  const focus = focusOf(run, finding);
+  const { suspect } = focus;
   const cannotStart = violation!.code === "cannot-start";
   const isStall = violation!.check === "liveness";
   const lastNamed = finding.named.toSorted((a, b) => a.returnedAtUs - b.returnedAtUs).at(-1);
@@ -93,8 +118,13 @@ export function inspectionOf(run: TracedRun, finding: Finding): Inspection | und
     ...nodes.map((node) => ({ node, atUs: endUs, when: "just before the violation" })),
     ...(cannotStart ? stopsBeforeRestart(run, suspect) : []),
   ];
-  const stop = stops.find((one) => inspectableNodes.includes(one.node) && isRunning(run, one));
+  const isPossible = (one: Stop): boolean => inspectableNodes.includes(one.node) && isRunning(run, one);
+  const lateStop = stops.find(isPossible);
+  const stop = stopsAtDamagedWrite(run, finding).find(isPossible) ?? lateStop;
+  const crash = finding.named.length > 0 && !isStall ? lossyCrashOf(run, focus) : undefined;
+  if (crash !== undefined) return { stop, disks: before(crash, `${crash.node} went down at ${ms(crash.atUs)} ms`) };
   const hasDiskFault = trace.some(({ kind, atUs }) => (kind === "crash" || kind === "disk") && atUs <= violation!.atUs);
-  if (stop === undefined || cannotStart) return { stop, disksAtUs: endUs };
-  return { stop, disksAtUs: hasDiskFault ? stop.atUs : undefined };
+  if (lateStop === undefined || cannotStart) return { stop, disks: { atUs: endUs } };
+  if (!hasDiskFault) return { stop, disks: undefined };
+  return { stop, disks: stop === lateStop ? { atUs: stop.atUs } : { atUs: endUs, when: "just before the violation" } };
 }

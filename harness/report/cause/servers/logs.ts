@@ -67,13 +67,24 @@ function hasValue({ text, record }: Line, { numbers, fromUs }: Focus): boolean {
 }
 
 const electionLine = /\bbec(?:ame|oming) (?:the )?(?:leader|primary|master)\b/i;
+const negation = /\b(?:not|never|cannot|fail\w*|unable|without|before)\b|n't\b/i;
+
+/** Whether a server says that it has won an election, and not that it has lost, or that another of these nodes has won. */
+function isOwnElection({ text, record }: Line, nodes: ReadonlySet<string>): boolean {
+  const index = text.search(electionLine);
+  if (index < 0 || negation.test(text.slice(0, index))) return false;
+  const subject = /([\w.-]+)\W*(?: has)? $/.exec(text.slice(Math.max(0, index - 100), index))?.[1] ?? record.node;
+  return subject === record.node || !nodes.has(subject);
+}
 
 /**
  * Stands in for a declared fact such as `leader`: the lines that say so in the usual words, or else the rarest pattern that only one server
  * printed at the first start, and that another one printed later.
  */
 export function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonly Line[] {
-  const elections = [...byPattern.values()].filter(([first]) => electionLine.test(first!.text)).flat();
+  const lines = [...byPattern.values()].flat();
+  const nodes = new Set(lines.map(({ record }) => record.node));
+  const elections = lines.filter((line) => isOwnElection(line, nodes));
   if (elections.length > 0) return elections.sort((a, b) => a.record.n - b.record.n);
   const candidates = [...byPattern.values()].filter((same) => {
     const [first] = same;
@@ -90,9 +101,16 @@ const commandEvent = /^starts \S+$|^\S+ (?:exits with code|dies of) /;
 function repeatsOf({ record, text }: Line, ofPattern: readonly Line[], isFlooded: boolean): string {
   const same = commandEvent.test(text) ? ofPattern.filter((line) => line.text === text) : ofPattern;
   const total = `${isFlooded ? "at least " : ""}${same.length}`;
-  const others = [...new Set(same.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
-  const times = same.every((line) => line.text === text) ? `${total} times` : `one of ${total} such lines`;
-  return same.length < 2 ? "" : ` (${times}${others.length === 0 ? "" : `, also on ${others.join(", ")}`})`;
+  if (same.length < 2) return "";
+  const otherNodes = (lines: readonly Line[]): string[] =>
+    [...new Set(lines.map((line) => line.record.node))].filter((one) => one !== record.node).sort();
+  const equal = same.filter((line) => line.text === text);
+  const withEqual = otherNodes(equal);
+  const withSimilar = otherNodes(same).filter((one) => !withEqual.includes(one));
+  const parts = [equal.length === same.length ? `${total} times` : `one of ${total} such lines`];
+  if (withEqual.length > 0) parts.push(`also on ${withEqual.join(", ")}`);
+  if (withSimilar.length > 0) parts.push(`with other values on ${withSimilar.join(", ")}`);
+  return ` (${parts.join(", ")})`;
 }
 
 function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {

@@ -17,7 +17,8 @@ const longest = 95;
 function clueOf(run: TracedRun, words: OperationWords, operation: RecordedOperation, remark = ""): Clue[] {
   const own = run.trace.filter((record) => (record.kind === "invoke" || record.kind === "return") && record.op === operation.id);
   const [begin, end] = own.filter(({ atUs }) => atUs <= run.violation!.atUs);
-  if (begin === undefined) return [];
+  // A client may send its next request at the instant of the wrong response.
+  if (begin === undefined || (end === undefined && begin.atUs === run.violation!.atUs)) return [];
   const clueAt = (record: typeof begin, text: string, served = ""): Clue[] => [
     {
       word: operation.input.f,
@@ -56,14 +57,14 @@ export function rankMaintenance(run: TracedRun, words: OperationWords, focus: Fo
   return scored.sort((a, b) => b.score - a.score).flatMap(({ one }) => clueOf(run, words, one));
 }
 
-/** The requests of those operations of the finding during which one of these faults began, or another of them ended. */
+/** The requests of those operations of the finding during which one of these events happened, or another of them ended. */
 export function requestSteps(
   run: TracedRun,
   words: OperationWords,
   { moments }: Focus,
-  faults: readonly CauseStep[],
+  events: readonly CauseStep[],
 ): CauseStep[] {
-  const times = [...faults.map(({ atUs }) => atUs), ...moments.map(({ toUs }) => toUs)];
+  const times = [...events.map(({ atUs }) => atUs), ...moments.map(({ toUs }) => toUs)];
   return moments.flatMap(({ fromUs, toUs, operation }) => {
     if (!times.some((atUs) => fromUs < atUs && atUs < toUs)) return [];
     // No other step has the outcome of an operation with which a stall began.
@@ -128,9 +129,16 @@ export function missingWrites(run: TracedRun, words: OperationWords, steps: read
     new Set(records.flatMap((record) => (kinds.includes(record.kind) && "op" in record ? record.op : [])));
   const [shown, returned] = [idsOf(["invoke", "return"]), idsOf(["return"])];
   const readers = run.history.filter(({ id }) => returned.has(id)).reverse();
-  return writersOf(run, readers)
+  const writes = writersOf(run, readers)
     .filter(({ id }) => !shown.has(id))
     .slice(0, maxListed)
-    .flatMap((one) => clueOf(run, words, one))
-    .map(({ step }) => step);
+    .sort((a, b) => a.invokedAtUs - b.invokedAtUs);
+  // Final probes that end with the same error share one step.
+  const alike = groupBy(writes, ({ id, client, input, outcome, reason }) =>
+    outcome !== "ok" && id.startsWith("probe-") ? JSON.stringify([client, input.f, input["key"], outcome, reason]) : id,
+  );
+  return [...alike.values()].flatMap(([first, ...later]) => {
+    const values = later.map(({ input }) => formatData(input["value"])).join(", ");
+    return clueOf(run, words, first!, later.length === 0 ? "" : `; later the same for ${values}`).map(({ step }) => step);
+  });
 }

@@ -7,6 +7,7 @@ import type { Op } from "../../../workloads/workload.ts";
 import { storyFile } from "../../failure/story.ts";
 import { reportedRun } from "../../reported-run.ts";
 import { scenario, setting, words } from "../../testing/sample.ts";
+import { listAbridger } from "./values.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -547,6 +548,59 @@ it("shows the threads of the server for whose response a stuck one waits", () =>
   ]);
 });
 
+it("says that another server logged a line too only if it is equal", () => {
+  const slow = (node: string, ms: number) => log(`[WRN] slow disk ${ms}`, node);
+  const lines = story([begin("f", "pause"), slow("kv2", 7), slow("kv3", 8), slow("kv1", 8), ...operation("o1", "put")]);
+  expect(logsIn(lines)).toEqual(["warns: slow disk 8 (one of 3 such lines, also on kv3, with other values on kv2)"]);
+});
+
+it("does not count the requests of a membership change as its effects", () => {
+  const added = { kind: "fact", node: "kv1", name: "server-added", data: { server: "kv4" } };
+  const records = [begin("a", "add-server"), begin("r", "remove-server"), added, ...operation("o1", "put")];
+  expect(storyText(records, [], { effects: { a: 3, r: 4 } }).match(/\w+-server.*/g)).toEqual([
+    "add-server",
+    "remove-server; no removal is confirmed before the violation",
+  ]);
+});
+
+it.each([
+  ["an election", [log("became leader in term 2", "kv2")]],
+  ["the beginning of an outage", [begin("split", "partition")]],
+])("shows the request of a write that was pending across %s", (_, events) => {
+  const records = [invoke("o1", "put"), ...events, respond, ...receive("o1"), ...operation("o2", "get")];
+  expect(storyText(records).match(/invokes \w+/g)).toEqual(["invokes put"]);
+});
+
+it("has one step for the final probes that timed out", () => {
+  const probe = (value: number) => [
+    { ...invoke(`probe-${value}`, "add"), input: { f: "add", value } },
+    { kind: "return", node: "c1", op: `probe-${value}`, outcome: "info", reason: "timeout" },
+  ];
+  const records = [...write("o1", 1), ...[2, 3, 4].flatMap(probe), ...operation("r", "read", [2, 3, 4])];
+  expect(storyText(records, [], lostWrite([0, 4], 1)).match(/invokes.*/g)).toEqual([
+    "invokes add -> unknown: timeout; later the same for 3, 4",
+  ]);
+});
+
+it.each([
+  ["a final read", { plan: { operations: [], faults: [] } }],
+  ["a planned read", {}],
+])("leaves out %s that begins at the instant of the wrong response", (_, fields) => {
+  const next = [{ ...invoke("r2", "read"), atUs: 30_000 }, respond, ...receive("r2", 1)];
+  const violation = { check: "watches", atUs: 30_000, sentence: "" };
+  const judgements = [{ check: "watches", evidence: { core: [0] } }];
+  const text = storyText([...operation("r1", "read", 0), ...next], [], { violation, judgements, ...fields });
+  expect(text.match(/c1 +.*read.*/g)).toEqual(["c1  read -> 0, from kv1"]);
+});
+
+it("keeps a control character escaped in a list that it abridges", () => {
+  const history = many(9, (value) => [{ client: "c1", outcome: "ok", input: { value } }]);
+  const run = { violation: { check: "liveness" }, history, trace: [] };
+  const abridged = listAbridger(run as unknown as TracedRun)('[0,1,2,3,"\\u009b",4,5,6,7,8]');
+  expect(abridged).toContain("4 other values");
+  expect(abridged).not.toContain("\u009b");
+});
+
 describe("the commands at the end", () => {
   const started = { kind: "start", node: "kv1" };
   const request = { kind: "deliver", node: "kv1", from: "c1", tcp: "data", channel: "message", message: {} };
@@ -585,6 +639,32 @@ describe("the commands at the end", () => {
       "--until 39.999ms --save-disks disks/",
       "--pcap run.pcapng",
     ]);
+  });
+
+  /** The write arrives at 20 ms. With nothing `between`, the read that lacks it arrives at 70 ms. */
+  const endingAfterWrite = (name: string, between: readonly Fields[], later: readonly Fields[] = []): string[] => {
+    const [begun, ...rest] = write("o1", 7);
+    const records = [started, begun!, request, ...rest, ...between, invoke("r1", "read"), request, respond, ...receive("r1", [])];
+    const violation = { check: "watches", atUs: 10_000 * (records.length - 1), sentence: "" };
+    const judgements = [{ check: "watches", evidence: { core: [0, 1], anomalies: [{ name, values: [7] }] } }];
+    return endingOf([...records, ...later], { violation, judgements });
+  };
+
+  it.each(["lost", "duplicated"])("stop a server before it receives the write that is %s", (name) => {
+    const [sentence, command] = endingAfterWrite(name, []);
+    expect(sentence).toContain(`kv1 just before it received the ${name} write of c1`);
+    expect(command).toBe("--until 19.999ms --gdb kv1");
+  });
+
+  it("stop a server before a stale read, if a later read has the missing value", () => {
+    expect(endingAfterWrite("lost", [], operation("r2", "read", [7]))).toContain("--until 69.999ms --gdb kv1");
+  });
+
+  it("save the disks before the crash that has lost data", () => {
+    const losses = [{ path: "/data/wal", what: "lost", record: "/data/wal", bytes: 9 }];
+    expect(endingAfterWrite("lost", [...crash("harmless"), ...crash("cut", { losses })])).toContain(
+      "--until 99.999ms --save-disks disks/",
+    );
   });
 
   it("are absent without executables", () => {

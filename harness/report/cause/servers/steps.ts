@@ -128,6 +128,7 @@ export function serverSteps(
     delays.filter(({ isRelevant }) => isRelevant || (isSmall && faults.length === 0)),
     ({ place }) => place,
   );
+  const disturbances = [...ofKind("crash"), ...ofKind("outage"), ...relevantDelays.slice(0, 1)];
   const hasCrash = ofKind("crash").some(({ isRelevant }) => isRelevant);
   const clients = new Set(run.history.map(({ client }) => client));
   const hasPeers = run.trace.filter(({ kind, node }) => kind === "start" && !clients.has(node)).length > 1;
@@ -142,7 +143,7 @@ export function serverSteps(
     ),
     preceding: precedingSteps(run, words, options),
     stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
-    requests: requestSteps(run, words, focus, stepsOf([...ofKind("crash"), ...relevantDelays.slice(0, 1)])),
+    requests: requestSteps(run, words, focus, [...stepsOf(disturbances), ...facts]),
     others: run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
     needed: isSmall ? stepsOf(faults) : [],
     damage: stepsOf(ofKind("damage")),

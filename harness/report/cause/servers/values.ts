@@ -2,7 +2,7 @@
 
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import { count } from "../../words/text.ts";
+import { count, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 
 /** A list up to this length is shown whole. */
@@ -38,7 +38,7 @@ export function listAbridger(run: TracedRun): (text: string) => string {
       if (!isKept) omitted++;
       if (omitted > 0 && (isKept || i === list.length - 1)) parts.push(count(omitted, "other value"));
       if (!isKept) continue;
-      parts.push(JSON.stringify(value));
+      parts.push(visible(JSON.stringify(value)));
       omitted = 0;
     }
     if (omitted === list.length) return `[${count(omitted, "value")}]`;

@@ -37,19 +37,21 @@ interface Stretch {
 }
 
 const nameOf = ({ list, ids }: Stretch): string => `${list} ${ids.join()}`;
-const gainOf = ({ list, ids, noneNeeded }: Stretch): number => gains[list] * ids.length * noneNeeded;
 
 /** Of equal ones it is the latest, since the run before a cut stays the same. */
 function bestStretch({ plan }: Candidate, { needs, rejected }: ChainBelief): Stretch | undefined {
   let best: Stretch | undefined;
+  let bestGain = 0;
   for (const list of ["faults", "operations"] as const) {
     const all = plan[list].map(({ id }) => id);
     for (let end = all.length; end > 0; end--) {
       let noneNeeded = 1;
       for (let start = end - 1; start >= 0; start--) {
         noneNeeded *= 1 - (needs[list].get(all[start]!) ?? maxFirstNeed);
+        const gain = gains[list] * (end - start) * noneNeeded;
+        if (gain <= bestGain) continue;
         const stretch = { list, ids: all.slice(start, end), noneNeeded };
-        if (gainOf(stretch) > (best === undefined ? 0 : gainOf(best)) && !rejected.has(nameOf(stretch))) best = stretch;
+        if (!rejected.has(nameOf(stretch))) [best, bestGain] = [stretch, gain];
       }
     }
   }
