@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
-import { acceptanceFacts } from "../../../sim/model/membership.ts";
+import type { acceptanceFacts } from "../../../sim/model/membership.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
@@ -19,6 +19,7 @@ import { occasionText } from "./occasion.ts";
 const max = { few: 8, ofMany: 5, effectsAtNodes: 4, names: 3, pairs: 4 } as const;
 /** A shorter fault affects only the messages of one instant. */
 const minDurationUs = 1_001;
+const confirmations: typeof acceptanceFacts = { add: "server-added", remove: "server-removed" };
 
 export interface FaultOptions {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -160,7 +161,7 @@ export function describeCountedEffects(run: TracedRun, begin: RecordOf<"fault">)
 function describeChange({ trace, violation }: TracedRun, begin: RecordOf<"fault">, kind: "add" | "remove"): string[] {
   const isConfirmed = trace.some(
     (record) =>
-      record.kind === "fact" && record.name === acceptanceFacts[kind] && record.n > begin.n && record.atUs <= violation!.atUs,
+      record.kind === "fact" && record.name === confirmations[kind] && record.n > begin.n && record.atUs <= violation!.atUs,
   );
   // A confirmation does not name its fault, and may be that of another change.
   return isConfirmed ? [] : [`no ${kind === "add" ? "addition" : "removal"} is confirmed before the violation`];
