@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import type { FaultBand, NodePeriod, PageCluster } from "../html/model.ts";
 import { cut, ms } from "../words/text.ts";
 import { AsTable, Bands, Times } from "./measures/chart-marks.tsx";
+import { Fold } from "./ui/fold.tsx";
 
 /** In units of the drawing. */
 const size = { width: 1_100, row: 40, bar: 17, character: 7, margin: 8, times: 18 } as const;
@@ -79,7 +80,15 @@ interface Props {
   readonly endUs: number;
 }
 
-export function ClusterSection({ cluster, faults, endUs }: Props): JSX.Element {
+export function ClusterSection(props: Props): JSX.Element {
+  return (
+    <Fold id="cluster" title="Who led and who served" isOpen={true}>
+      <ClusterChart {...props} />
+    </Fold>
+  );
+}
+
+function ClusterChart({ cluster, faults, endUs }: Props): JSX.Element {
   const { servers, source, leaders, down, responses } = cluster;
   const left = size.margin + size.character * Math.max(...servers.map(({ length }) => length + 1));
   const height = servers.length * size.row;

@@ -230,11 +230,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           </div>
         </div>
       )}
-      {page.cluster !== undefined && (
-        <Fold id="cluster" title="Who led and who served" isOpen={true}>
-          <ClusterSection cluster={page.cluster} faults={faults} endUs={endUs} />
-        </Fold>
-      )}
+      {page.cluster !== undefined && <ClusterSection cluster={page.cluster} faults={faults} endUs={endUs} />}
       {page.logs !== undefined && (
         <Fold
           id="logs"
