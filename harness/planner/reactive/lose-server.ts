@@ -15,8 +15,9 @@ export function loseServer(scene: Scene, candidates: readonly NodeId[]): void {
   // The cluster is whole again first, and shows who leads it.
   scene.awaitStart(scene.members);
   scene.wait(Math.max(minCatchUpUs, 2 * scene.failoverUs));
-  // A cluster that is still recovering may need every server for that.
-  if (scene.awaitService() === undefined) return;
+  // A cluster that is still recovering may need every server for that. Without a write to ask with, the wait itself has to do.
+  const canAsk = requests.has("write");
+  if (scene.awaitService() === undefined && canAsk) return;
   const members = candidates.filter((node) => stage.standingOf(node) === "member");
   if (members.length === 0) return;
   const lost = members.find((node) => node === requests.leader && chance.odds(75)) ?? chance.pick(members);
