@@ -109,7 +109,7 @@ Examples:
   seedquake replay reports/mutants-raft-vote-not-persisted-408/counterexample.yaml`,
     )
     .action(async (file: string, argv: string[], flags: ReplayFlags) =>
-      end(await replay(file, withReportsFolder({ ...flags, argv }))),
+      end(await replay(file, withReportsFolder(argv.length === 0 ? flags : { ...flags, argv }))),
     );
 };
 
