@@ -151,6 +151,7 @@ export const codes = [
   "own-file",
   "own-export",
   "own-model",
+  "containers",
 
   // Recorded histories
   "history-format",

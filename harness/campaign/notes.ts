@@ -74,9 +74,9 @@ function remarkNotes(kind: RemarkKind, { remarks = [] }: Results): string[] {
   return texts.map(kind === "exit" ? unplannedExit : warning);
 }
 
-function describeRemark({ text, times, runs, seed }: CountedRemark): string {
+function describeRemark({ text, times, runs, seed, example }: CountedRemark): string {
   if (seed === undefined) return text;
-  return `${text} (${times === runs ? "" : `${times} times `}in ${countOf(runs, "run")}, first at seed ${seed})`;
+  return `${text} (${times === runs ? "" : `${times} times `}in ${countOf(runs, "run")}, first at seed ${seed}${example === undefined ? "" : `: ${example}`})`;
 }
 
 function kindsLeftOut({ workload, servers, policy }: Prepared["scenario"], world: World): string[] {

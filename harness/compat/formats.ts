@@ -113,6 +113,8 @@ const lastFormatWith = {
   plainContainers: 6,
   /** No program has the variable ANTITHESIS_STOP_FAULTS. */
   noQuietPeriods: 6,
+  /** There is no /proc/PID/oom_score_adj. */
+  noOomScore: 6,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

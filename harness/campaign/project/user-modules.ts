@@ -13,6 +13,7 @@ import type { GoBuilds } from "../../hosts/apps/go/prepare.ts";
 import type { PreparedApp } from "../../hosts/apps/prepare.ts";
 import type { App } from "../../hosts/common/define.ts";
 import { markOwnFolder } from "../../hosts/common/real-files.ts";
+import { ImageError } from "../../hosts/images/error.ts";
 import type { ProgramMode } from "../../hosts/maelstrom/prepare.ts";
 import type { Invariant, Selector } from "../../protocol.ts";
 import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../../scenario/index.ts";
@@ -268,7 +269,7 @@ async function prepareApps(
       const exported = Object.values(olds.exported).find((one) => one.name === name);
       if (exported !== undefined) throw oldVersionError(exported, error as Error);
       throw error instanceof BundleError || error instanceof MigrationError
-        ? new UserModuleError(error.message, "own-file")
+        ? new UserModuleError(error.message, error.cause instanceof ImageError ? "containers" : "own-file")
         : error;
     }
   }

@@ -33,6 +33,7 @@ import {
   workloadOf,
 } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
@@ -256,7 +257,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
     const why = (explains && canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : stored) ?? {};
-    for (const line of whyLines(why, traced)) out(line);
+    for (const line of whyLines(why, traced, width)) out(line);
     for (const line of scoreLines(traced.alerts, width, how.paint)) out(line);
     for (const line of correlationLines(traced, scenario)) out(`tracing   ${line}`);
     if (flags.save !== undefined) {
@@ -294,7 +295,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       out(`report    ${page}`);
     }
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
-    for (const { kind, text } of bare.remarks ?? []) out(`${kind === "exit" ? "unplanned exit" : kind}: ${visible(text)}`);
+    for (const remark of bare.remarks ?? []) out(remarkLine(remark));
     if (changed !== undefined) out(`note: ${visible(changed)}`);
     if (traced.digest !== bare.digest) {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
@@ -337,4 +338,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     }
     return bare.verdict === "valid" && isUnsearched !== true ? exit.asExpected : exit.undecided;
   });
+}
+
+function remarkLine({ kind, text, example }: Remark): string {
+  return visible(`${kind === "exit" ? "unplanned exit" : kind}: ${text}${example === undefined ? "" : ` (${example})`}`);
 }

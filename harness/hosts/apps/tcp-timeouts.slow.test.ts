@@ -47,5 +47,5 @@ it.each([
   const scenario = write("ids.yaml", "app: ./ids.app.ts", "workload: { unique-ids: { operations: 40, within: 9s } }", ...lines);
   const { status, said } = await run(scenario, "--runs", "1", "--shrink", "none");
   expect(status, said).toBe(expectedStatus);
-  expect(/connection to back1, which was gone.*about 15 minutes/s.test(said), said).toBe(warns);
+  expect(/a peer that was gone.*about 15 minutes.*front waited for back1/s.test(said), said).toBe(warns);
 });

@@ -21,7 +21,12 @@ export interface WantedImage {
   readonly whose: string;
   /** The command that would give it to the engine. */
   readonly remedy: string;
+  /** A sentence on how to do without it. */
+  readonly alternative?: string;
 }
+
+const withAlternative = (message: string, { alternative }: WantedImage): string =>
+  alternative === undefined ? message : `${message}. ${alternative}`;
 
 /** "redis" and "docker.io/library/redis:latest" are one image. Podman puts "localhost/" before those that it has built. */
 function normalized(name: string): string {
@@ -79,9 +84,9 @@ async function fromArchives(wanted: readonly WantedImage[], paths: readonly stri
     if (candidates.length > 0) return forThisPlatform(one, candidates);
     const tags = new Set(all.flatMap(({ names }) => names).filter((name) => !name.startsWith("sha256:")));
     const remedy = one.name.includes("@") ? "pin it as name:tag@digest, and save it as name:tag" : "save it under that name";
-    throw new ImageError(
-      `expected the image ${one.name} of ${one.whose} in \`images\`, found ${[...tags].map(quoted).join(", ") || "only images without a name"}; ${remedy}`,
-    );
+    const present = [...tags].map(quoted).join(", ") || "only images without a name";
+    const message = `expected the image ${one.name} of ${one.whose} in \`images\`, found ${present}; ${remedy}`;
+    throw new ImageError(withAlternative(message, one));
   });
   let hasGrown = false;
   for (const [archive, images] of listings) {
@@ -122,8 +127,9 @@ async function fromEngine(wanted: WantedImage): Promise<ListedImage> {
   }
   const subject = `the image ${wanted.name} of ${wanted.whose} was not found`;
   const archives = "list an archive of `docker save` or an OCI layout under `images`";
-  if (problems.length === 0) throw new NotInstalledError(`${subject}, as neither Docker nor Podman is installed; ${archives}`);
-  const message = `${subject} (${problems.join("; ")}); run \`${wanted.remedy}\`, or ${archives}`;
+  if (problems.length === 0)
+    throw new NotInstalledError(withAlternative(`${subject}, as neither Docker nor Podman is installed; ${archives}`, wanted));
+  const message = withAlternative(`${subject} (${problems.join("; ")}); run \`${wanted.remedy}\`, or ${archives}`, wanted);
   throw hasFailed ? new ImageError(message) : new NotInstalledError(message);
 }
 

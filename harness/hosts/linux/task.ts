@@ -29,6 +29,8 @@ export interface ProcessState {
   /** The working directory, without symbolic links. */
   directory: string;
   umask: number;
+  /** The value of /proc/PID/oom_score_adj. Default: 0. */
+  oomScoreAdjustment?: number | undefined;
   /** Only in a container. */
   credentials?: Credentials | undefined;
   /** Its source of random bytes, if that is not the kernel's. */

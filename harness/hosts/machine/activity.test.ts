@@ -5,7 +5,7 @@ import { remark, withRemarks } from "./activity.ts";
 
 it("advises to declare an exit only if its run has passed", () => {
   const { remarks } = withRemarks(() => {
-    for (const times of [1, 2]) remark("exit", "db exited", times, "declare it");
+    for (const times of [1, 2]) remark("exit", "db exited", times, { advice: "declare it" });
     return {} as Recording;
   });
   expect(withAdvice(remarks![0]!, true)).toEqual({ kind: "exit", text: "db exited; declare it", times: 3 });

@@ -108,10 +108,11 @@ export function countActivity(isOn: boolean): ActivityCounter | undefined {
 let remarked: Record<RemarkKind, Map<string, Remark>> | undefined;
 
 /** Records a `Remark` for the reports, in a run of any simulated app. It has no effect on the run, and none outside a run. */
-export function remark(kind: RemarkKind, text: string, times = 1, advice?: string): void {
+export function remark(kind: RemarkKind, text: string, times = 1, more: Pick<Remark, "advice" | "example"> = {}): void {
   const known = remarked?.[kind];
   if (known === undefined || (!known.has(text) && known.size >= maxRemarks)) return;
-  known.set(text, { kind, text, times: (known.get(text)?.times ?? 0) + times, ...(advice !== undefined && { advice }) });
+  const earlier = known.get(text);
+  known.set(text, { kind, text, ...more, ...earlier, times: (earlier?.times ?? 0) + times });
 }
 
 /** True inside `withoutActivity`. */

@@ -85,6 +85,6 @@ export function countExit(who: string, exit: Exit, verdict: ExitVerdict | undefi
   else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
   else {
     const advice = "if that is intended, add it to the role's `expectedExits`";
-    remark("exit", `${who} ${how} for no reason that its system calls show${quote}`, 1, advice);
+    remark("exit", `${who} ${how} for no reason that its system calls show${quote}`, 1, { advice });
   }
 }

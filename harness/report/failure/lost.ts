@@ -11,6 +11,8 @@ import { count, cut, ms, visible } from "../words/text.ts";
 
 /** When at least this share of the continuations fails, the run counts as lost. */
 const lostFrom = 0.95;
+/** A summary names so many parts in each of its lists. */
+const maxNamed = 12;
 const longest = { part: 28, what: 52, line: 200 } as const;
 
 /**
@@ -85,15 +87,18 @@ export function needLines(needs: readonly Need[], run: TracedRun): string[] {
   return rows.map(({ part, what, without }) => cut(`${part.padEnd(parts)}  ${what.padEnd(whats)}  ${without}`, longest.line));
 }
 
-/** "9 of 10 parts: fault nap, operation o3, ...; not needed: length of nap". */
+/** "9 of 10 parts: fault nap, operation o3, ...; without effect: length of nap". */
 export function needsInShort(needs: readonly Need[], run: TracedRun): string {
   const nameOf = ({ part, id = "" }: Need): string =>
     isHiddenId(run, id) ? part.replace(id, run.plan.faults.find((fault) => fault.id === id)?.fault ?? "fault") : part;
-  const named = (list: readonly Need[]): string => list.map((need) => visible(nameOf(need))).join(", ");
+  function named(list: readonly Need[]): string {
+    const names = list.slice(0, maxNamed).map((need) => visible(nameOf(need)));
+    return `${names.join(", ")}${list.length > maxNamed ? ` and ${list.length - maxNamed} more` : ""}`;
+  }
   const needed = needs.filter((need) => need.needed);
   const idle = needs.filter((need) => !need.needed);
   const whole = `${needed.length} of ${count(needs.length, "part")}: ${named(needed)}`;
-  return cut(idle.length === 0 ? whole : `${whole}; without effect: ${named(idle)}`, longest.line);
+  return idle.length === 0 ? whole : `${whole}; without effect: ${named(idle)}`;
 }
 
 /** The curve, as a page draws it. */

@@ -129,10 +129,10 @@ function otherSeeds({ otherSeeds: seeds, moreSeeds = 0 }: Failure): string[] {
 }
 
 /** What the failure needs, and the moment that decided it. */
-export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun): string[] {
+export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun, width: number): string[] {
   const lost = noReturnSentence(noReturn, run);
   return [
-    ...(necessity.length === 0 ? [] : [`needs     ${needsInShort(necessity, run)}`]),
+    ...(necessity.length === 0 ? [] : wrapped(needsInShort(necessity, run), "needs     ", " ".repeat(10), width)),
     ...(lost === undefined ? [] : [`decided   ${lost}`]),
   ];
 }

@@ -232,6 +232,7 @@ const campaign = z.looseObject({
         times: count,
         runs: count.describe("0 if it occurred only in a dry run or a search"),
         seed: count.optional().describe("The lowest seed of these runs"),
+        example: z.string().optional().describe("An occurrence at that seed"),
       }),
     )
     .describe("The warnings and unplanned exits of the runs, at most 200 of each kind")

@@ -29,3 +29,12 @@ it("keeps a bounded number of each kind with exact counts, however the runs are 
   expect(remarks).toHaveLength(maxRemarks);
   for (const remark of remarks) expect(remark).toMatchObject({ times: 3, runs: 3, seed: Number(remark.text) });
 });
+
+it("counts remarks with different examples as one, and keeps the first example of the lowest seed", () => {
+  const totals = new RemarkTotals();
+  const stall = (example: string): Remark => ({ kind: "warning", text: "a server stalled", example });
+  totals.add(9, [stall("n1")]);
+  totals.add(4, [stall("n2"), stall("n3")]);
+  totals.add(7, [stall("n4")]);
+  expect(totals.data()).toEqual([{ ...stall("n2"), times: 4, runs: 3, seed: 4 }]);
+});

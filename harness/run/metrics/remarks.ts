@@ -15,20 +15,20 @@ export class RemarkTotals {
   /** Adds the remarks of one run, among which a text may occur several times. */
   add(seed: number, remarks: readonly Remark[]): void {
     const ofRun = new Map<string, CountedRemark>();
-    for (const { kind, text, times = 1 } of remarks) {
-      const remark = { kind, text: shortened(text, maxTextLength) };
-      const total = times + (ofRun.get(keyOf(remark))?.times ?? 0);
-      ofRun.set(keyOf(remark), { ...remark, times: total, ...(total === 0 ? { runs: 0 } : { runs: 1, seed }) });
+    for (const { kind, text, example, times = 1 } of remarks) {
+      const remark = { kind, text: shortened(text, maxTextLength), ...(example !== undefined && { example }) };
+      const known = ofRun.get(keyOf(remark));
+      const total = times + (known?.times ?? 0);
+      ofRun.set(keyOf(remark), { ...(known ?? remark), times: total, ...(total === 0 ? { runs: 0 } : { runs: 1, seed }) });
     }
     this.merge(ofRun.values());
   }
 
   merge(remarks: Iterable<CountedRemark>): void {
     for (const remark of remarks) {
-      const { times, runs, seed } = this.remarks.get(keyOf(remark)) ?? { times: 0, runs: 0, seed: remark.seed };
-      const sum = { times: times + remark.times, runs: runs + remark.runs };
-      const seeds = [seed, remark.seed].filter((one) => one !== undefined);
-      this.remarks.set(keyOf(remark), { ...remark, ...sum, ...(seeds.length > 0 && { seed: Math.min(...seeds) }) });
+      const known = this.remarks.get(keyOf(remark)) ?? { ...remark, times: 0, runs: 0 };
+      const first = (remark.seed ?? Infinity) < (known.seed ?? Infinity) ? remark : known;
+      this.remarks.set(keyOf(remark), { ...first, times: known.times + remark.times, runs: known.runs + remark.runs });
     }
     if (this.remarks.size > 2 * maxRemarks * remarkKinds.length) this.trim();
   }

@@ -11,6 +11,8 @@ export interface Remark {
   readonly text: string;
   /** How often it occurred. Default: 1. It is 0 for a warning from a dry run or a search, which a campaign does not count. */
   readonly times?: number;
+  /** What differs between the occurrences, such as the nodes. A run keeps the first, and a campaign that of its lowest seed. */
+  readonly example?: string;
   /** How to declare that it is intended. `withAdvice` turns it into a part of the text. */
   readonly advice?: string;
 }

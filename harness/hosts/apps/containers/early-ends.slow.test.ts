@@ -34,3 +34,13 @@ it("skips a scenario with `install` if Compose is missing, and refuses one witho
   describe({ services }, scenario);
   expect((await seedquake("run s.yaml --workers 1", { PATH: folder })).status).toBe(2);
 });
+
+it("offers to leave out a service without an image, and then runs without it", async () => {
+  const services = { db: script("true"), web: { build: ".", depends_on: ["db"] } };
+  describe({ services });
+  const { status, said } = await seedquake();
+  expect(said).toMatch(/the image test-web of the service web .*`compose: \{ file: \.{3}, services: .*explain containers/s);
+  expect(status).toBe(2);
+  describe({ services }, { compose: { file: "./compose.yaml", services: ["db"] } });
+  expect((await seedquake()).said).toMatch(/ 1 run .*the roles of the compose file are db 1 scenario/);
+});

@@ -46,11 +46,14 @@ function checkServices(where: string, names: readonly string[], { services }: Pr
 }
 
 function wantedImagesOf(project: Project): WantedImage[] {
+  const alternative =
+    "If the test does not need that service, list those that it needs: `compose: { file: ..., services: [...] }`";
+  const hasSeveral = Object.keys(project.services).length > 1;
   return Object.entries(project.services).map(([name, { platform = "linux/amd64", build }]) => {
     if (!/^(?:linux|(?:linux\/)?(?:amd64|x86_64)(?:\/v[123])?)$/.test(platform))
       throw new ImageError(`the service ${name} has the \`platform\` ${platform}, and only linux/amd64 is simulated`);
     const remedy = `docker compose ${build === undefined ? "pull" : "build"} ${name}`;
-    return { name: imageNameOf(project, name), whose: `the service ${name}`, remedy };
+    return { name: imageNameOf(project, name), whose: `the service ${name}`, remedy, ...(hasSeveral && { alternative }) };
   });
 }
 
@@ -164,6 +167,6 @@ export async function prepareContainers(name: string, app: App, from: string, wi
     const composed = await prepareCompose(app, settings, archives);
     return { ...composed, settings, roles: [...roles, ...composed.roles] };
   } catch (thrown) {
-    throw thrown instanceof ImageError ? new BundleError(`${name}: ${thrown.message}`) : thrown;
+    throw thrown instanceof ImageError ? new BundleError(`${name}: ${thrown.message}`, { cause: thrown }) : thrown;
   }
 }

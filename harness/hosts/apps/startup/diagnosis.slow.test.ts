@@ -43,7 +43,7 @@ it("stops if no operation succeeds without faults, until that is corrected", asy
   defineServer([], "faults: [tolerated]");
   const { said, status } = await campaign();
   expect(said).toMatch(
-    /no operation succeeded, even without faults the last error of c\d: .*from ids: -DENIED ids printed: there is no licence/,
+    /no operation succeeded, even without faults the last error of c\d: .*ids printed: there is no licence .*from ids: -DENIED/,
   );
   expect(said).not.toMatch(/ids \||not tested/);
   expect(status).toBe(3);

@@ -32,17 +32,16 @@ export class Diagnosis {
   explain(recording: Recording, isReady: boolean, mask: Mask = (text) => text): string[] | undefined {
     const problem = problemOf(recording, isReady);
     if (problem === undefined) return undefined;
-    return [mask(problem), ...this.clientLines(recording, mask), ...this.outputLines()];
+    const failed = recording.history.findLast(({ reason }) => reason !== undefined);
+    const errorLines =
+      failed === undefined ? [] : [`the last error of ${failed.client}: ${shortened(mask(failed.reason!), maxErrorLength)}`];
+    // The raw response is the hardest to read, so it comes last.
+    return [mask(problem), ...errorLines, ...this.outputLines(), ...this.responseLines(mask, failed?.client)];
   }
 
-  private clientLines({ history }: Recording, mask: Mask): string[] {
-    const lines: string[] = [];
-    const last = history.findLast(({ reason }) => reason !== undefined);
-    if (last !== undefined) lines.push(`the last error of ${last.client}: ${shortened(mask(last.reason!), maxErrorLength)}`);
-    const client = last?.client ?? [...this.responses.keys()][0] ?? "";
+  private responseLines(mask: Mask, client = [...this.responses.keys()][0] ?? ""): string[] {
     const response = this.responses.get(client)?.describe(mask);
-    if (response !== undefined) lines.push(`the last response that ${client} got, ${response}`);
-    return lines;
+    return response === undefined ? [] : [`the last response that ${client} got, ${response}`];
   }
 
   /** Nodes with the same output share their lines. Silent clients are left out. */

@@ -82,6 +82,7 @@ function forkProcess(parent: LinuxProcess, sharesMemory: boolean): LinuxProcess 
   if (sharesMemory) parent.space.users++;
   const child = new LinuxProcess(table, sharesMemory ? parent.space : parent.space.fork(), parent.descriptors.fork(), parent);
   child.umask = parent.umask;
+  child.oomScoreAdjustment = parent.oomScoreAdjustment;
   child.limits = new Map(parent.limits);
   child.executable = parent.executable;
   child.argv = parent.argv;

@@ -12,6 +12,7 @@ export interface Checkpoint {
   readonly environment: readonly string[];
   readonly directory: string;
   readonly umask: number;
+  readonly oomScoreAdjustment?: number | undefined;
   readonly credentials: Credentials;
   readonly limits: readonly (readonly [number, readonly [number, number]])[];
   readonly maxDescriptors: number;
@@ -21,7 +22,7 @@ export interface Checkpoint {
 /** Undefined if the machine has other processes, or this one has timers or waiting signals. Descriptors are not looked at. */
 export function checkpointOf({ process, name, mask }: Thread): Checkpoint | undefined {
   if (process.table.threads.length > 1 || process.timers.size > 0 || mask !== 0n || !process.pending.isEmpty) return undefined;
-  const { executable, argv, environment, directory, umask } = process;
+  const { executable, argv, environment, directory, umask, oomScoreAdjustment } = process;
   return {
     executable,
     name,
@@ -29,6 +30,7 @@ export function checkpointOf({ process, name, mask }: Thread): Checkpoint | unde
     environment,
     directory,
     umask,
+    oomScoreAdjustment,
     credentials: credentialsOf(process),
     limits: [...process.limits],
     maxDescriptors: process.descriptors.limit,
@@ -41,6 +43,7 @@ export function resume(thread: Thread, checkpoint: Checkpoint): void {
   const { process } = thread;
   process.directory = checkpoint.directory;
   process.umask = checkpoint.umask;
+  process.oomScoreAdjustment = checkpoint.oomScoreAdjustment;
   process.credentials = checkpoint.credentials;
   process.limits = new Map(checkpoint.limits);
   process.descriptors.limit = checkpoint.maxDescriptors;

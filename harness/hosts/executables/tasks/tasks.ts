@@ -192,6 +192,7 @@ export class LinuxProcess implements ProcessState {
   sessionId: number;
   directory: string;
   umask = 0o022;
+  oomScoreAdjustment: number | undefined;
   credentials: ProcessState["credentials"];
   /** Whether it adopts the orphans among its descendants. */
   isSubreaper = false;

@@ -295,6 +295,22 @@ static void threads(void) {
   IN_CHILD(CALL(getrlimit, RLIMIT_NOFILE, &limit), SHOW(limit.rlim_max), CALL(dup, 1), CALL(dup, 1), CALL(dup2, 1, 4));
 }
 
+static void show_oom_score(void) {
+  char text[16] = "";
+  SHOW(read(open("/proc/self/oom_score_adj", O_RDONLY), text, sizeof text - 1));
+  SHOW(atoi(text));
+}
+
+// Any process may raise its score, and its children inherit that.
+static void oom_score(void) {
+  int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_TRUNC);
+  CALL(write, fd, "1000\n", 5);
+  CALL(write, fd, "1001", 4);
+  CALL(write, fd, "-1001", 5);
+  CALL(write, fd, "high", 4);
+  IN_CHILD(show_oom_score());
+}
+
 int main(int argc, char **argv) {
   if (strcmp(argv[1], "describe") == 0) return describe_self(argc, argv);
   if (strcmp(argv[1], "exit") == 0) return 0;
@@ -304,6 +320,7 @@ int main(int argc, char **argv) {
   forking();
   waiting();
   IN_CHILD(groups());
+  IN_CHILD(oom_score());
   futexes();
   mutexes();
   IN_CHILD(busy_threads());

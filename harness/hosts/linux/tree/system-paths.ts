@@ -116,6 +116,17 @@ function describeLimit(name: string, process: ProcessState, resource: number, un
   return `${name.padEnd(26)}${limits.join("")}${unit}`;
 }
 
+const maxOomScoreAdjustment = 1_000;
+
+/** A negative value needs CAP_SYS_RESOURCE, which neither an ordinary user nor a container has. */
+function adjustOomScore(process: ProcessState, bytes: Buffer): void {
+  const text = decodeText(bytes).split("\0")[0]!.trim();
+  const adjustment = Number(text);
+  if (!/^[+-]?\d+$/.test(text) || Math.abs(adjustment) > maxOomScoreAdjustment) fail("EINVAL");
+  if (adjustment < 0) fail("EACCES");
+  process.oomScoreAdjustment = adjustment;
+}
+
 const mounts = lines(() => [
   "/dev/vda / ext4 rw,relatime 0 0",
   "proc /proc proc rw 0 0",
@@ -171,6 +182,13 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
       if (task.process !== process) fail("EINVAL");
       thread.name = decodeText(bytes.subarray(0, maxThreadNameBytes)).split("\0")[0]!;
     },
+  },
+  "/proc/PID/oom_score_adj": {
+    ...lines(
+      (_task, { oomScoreAdjustment = 0 }) => [String(oomScoreAdjustment)],
+      "It takes decimal values from 0 to 1000, which have no effect.",
+    ),
+    write: (_task, process) => (bytes) => adjustOomScore(process, bytes),
   },
   "/proc/PID/wchan": file(() => "0", "It names no function of the kernel."),
   "/proc/PID/maps": file((_task, process) => process.describeMappings(), "It is empty for a Go role."),

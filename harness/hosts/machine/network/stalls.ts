@@ -21,7 +21,7 @@ export class StallWatcher implements TrafficWatcher {
   /** When the first request since the last response arrived. */
   private waitingSinceMs: number | undefined;
   /** It is due with the next response. */
-  private warning: string | undefined;
+  private warning: { readonly text: string; readonly example: string } | undefined;
 
   constructor(ctx: MachineContext) {
     this.ctx = ctx;
@@ -34,7 +34,7 @@ export class StallWatcher implements TrafficWatcher {
 
   onResponse(to: NodeId): void {
     if (!this.counts(to)) return;
-    if (this.warning !== undefined) remark("warning", this.warning);
+    if (this.warning !== undefined) remark("warning", this.warning.text, 1, { example: this.warning.example });
     this.warning = undefined;
     this.waitingSinceMs = undefined;
   }
@@ -44,9 +44,10 @@ export class StallWatcher implements TrafficWatcher {
     if (activity !== undefined && linuxTimeoutMs > defaultTimeoutMs) activity.hasShortenedTimeout = true;
     if (linuxTimeoutMs < minLinuxTimeoutMs || !ctx.isGone(peer)) return;
     if (waitingSinceMs === undefined || ctx.elapsed() - waitingSinceMs < minStallMs) return;
-    this.warning ??=
-      `${ctx.id} sent no response until its TCP connection to ${peer}, which was gone, timed out after ${formatUs(1_000 * defaultTimeoutMs)}. ` +
+    const text =
+      `a server sent no response until its TCP connection to a peer that was gone timed out after ${formatUs(1_000 * defaultTimeoutMs)}. ` +
       `Linux takes about ${Math.round(linuxTimeoutMs / 60_000)} minutes; to test with that, set \`network: { stream-timeout: 15m }\``;
+    this.warning ??= { text, example: `${ctx.id} waited for ${peer}` };
   }
 
   private counts(peer: NodeId): boolean {

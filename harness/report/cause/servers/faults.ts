@@ -13,6 +13,7 @@ import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
 import { type Clue, stepAt } from "./clue.ts";
 import { describeServerCrash } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
+import { withShortLinks } from "./links.ts";
 import { changedPaths, hasGraveLoss } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
@@ -95,18 +96,24 @@ function effectTexts(run: TracedRun, fault: FaultEffects): string[] {
   return texts.length > 0 ? texts : describeCountedEffects(run, fault.begin!);
 }
 
+function serversOf({ trace, history }: TracedRun): string[] {
+  const clients = new Set(history.map(({ client }) => client));
+  return [...new Set(trace.flatMap(({ kind, node }) => (kind === "start" && !clients.has(node) ? node : [])))];
+}
+
 /** A fault of the network, or another one that leaves no record on a node. */
 function periodCandidate(run: TracedRun, fault: FaultEffects, begin: RecordOf<"fault">): Candidate {
   const { id, end, messages, inputs } = fault;
   const endUs = end?.atUs ?? run.violation!.atUs;
   const lasted = end !== undefined && endUs - begin.atUs > 1_000 ? `, for ${formatRoughDuration(endUs - begin.atUs)}` : "";
+  const what = withShortLinks(withoutFaultIds(run, begin).what, serversOf(run));
   // Another fault may lose a message that this one has slowed.
   const isLatency = inputs.length === 0 && messages.some(({ fate }) => fate === "sent");
   return {
     kind: isLatency ? "latency" : "outage",
     word: begin.fault ?? "fault",
     source: id,
-    step: stepAt(begin, [`${periodText(withoutFaultIds(run, begin).what)}${lasted}`, ...effectTexts(run, fault)].join("; ")),
+    step: stepAt(begin, [`${periodText(what)}${lasted}`, ...effectTexts(run, fault)].join("; ")),
     nodes: [...messages.flatMap(({ node, to }) => [node, to]), ...inputs.map(({ node }) => node)],
     // An order, such as SIGTERM, is over when it has been given.
     endUs: messages.length === 0 && inputs.length > 0 ? inputs.at(-1)!.atUs : endUs,

@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import { withShortLinks } from "./links.ts";
+
+/** "ab" is the link a -> b. */
+const list = (links: string): string => `[${links.replace(/(\w)(\w)/g, "$1 -> $2").replace(/(\w) (\w)/g, "$1, $2")}]`;
+
+it.each([
+  ["ab ac ad ba ca da", "a is cut off from the other servers"],
+  ["ba ab ca ac da ad", "a is cut off from the other servers"],
+  ["ab ac ad ax ba ca da xa", "a is cut off from the other servers and x"],
+  ["xa xb xc xd ax bx cx dx", "x is cut off from all servers"],
+  ["ab ac ba ca", "a is cut off from b, c"],
+  ["ac ad bc bd ca da cb db", "a, b are cut off from the other servers"],
+  ["ab ac ad", "a -> the other servers"],
+  ["ba ca da", "the other servers -> a"],
+  ["ab ac ad ba ca", "[a <-> b, a <-> c, a -> d]"],
+  ["ab bc ca", "[a -> b, b -> c, c -> a]"],
+  ["ab ba", "[a -> b, b -> a]"],
+])("describes a partition of the links %s", (links, expected) => {
+  expect(withShortLinks(`partition: ${list(links)}`, [..."abcd"])).toBe(`partition: ${expected}`);
+});
+
+it("says of no other fault that it cuts a node off", () => {
+  expect(withShortLinks(`slow: ${list("ab ac ba ca")}, by: 1s`, [..."abc"])).toBe("slow: a <-> the other servers, by: 1s");
+});
