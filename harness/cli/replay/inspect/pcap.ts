@@ -1,14 +1,14 @@
 /** replay --pcap: writes the TCP and UDP traffic of a run for Wireshark. */
 
 import type { OpenRun } from "../../../hosts/apps/open-run.ts";
+import { localDatagrams } from "../../../hosts/machine/network/udp.ts";
 import { countOf } from "../../../text/count.ts";
 import { visible } from "../../../text/data.ts";
 import { formatUs } from "../../../text/units.ts";
 import { complain } from "../../terminal.ts";
 import { Capture, type LocalDatagram } from "./packets/capture.ts";
-import { udpPacket } from "./packets/ip.ts";
-import { localDatagrams } from "../../../hosts/machine/network/udp.ts";
 import { checkCaptureFile, writeCaptureFile } from "./packets/capture-file.ts";
+import { udpPacket } from "./packets/ip.ts";
 import type { Tool } from "./tool.ts";
 
 /** Its message goes to standard error, since standard output belongs to --exec. @throws UsageError if the file must not be written */

@@ -1,7 +1,14 @@
 /** UDP sockets, on the machine's simulated UDP. As on Linux, what a machine sends to itself arrives within the call. See udp(7). */
 
 import type { NodeId } from "../../../protocol.ts";
-import { localDatagrams, anyAddress, type UdpSocket as Binding, type Endpoint, loopback, maxDatagramBytes } from "../../machine/network/udp.ts";
+import {
+  anyAddress,
+  type UdpSocket as Binding,
+  type Endpoint,
+  localDatagrams,
+  loopback,
+  maxDatagramBytes,
+} from "../../machine/network/udp.ts";
 import { AF_INET, AF_UNSPEC, SO_REUSEADDR, SO_REUSEPORT, SOCK_DGRAM, SOL_SOCKET } from "../abi/sockets.ts";
 import { fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";

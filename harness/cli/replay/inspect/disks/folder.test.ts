@@ -20,7 +20,10 @@ import { OutputFolder, type Written } from "./folder.ts";
 import { manifestName } from "./manifest.ts";
 import type { Saved, SavedFolder } from "./tree.ts";
 
-const folder = (children: Readonly<Record<string, Saved>>): SavedFolder => ({ kind: "folder", children: new Map(Object.entries(children)) });
+const folder = (children: Readonly<Record<string, Saved>>): SavedFolder => ({
+  kind: "folder",
+  children: new Map(Object.entries(children)),
+});
 const link = (to: string): Saved => ({ kind: "link", to });
 const file = (text: string, size = text.length): Saved => ({
   kind: "file",
@@ -94,7 +97,12 @@ describe("the folder for saved disks", () => {
   it("rewrites links to saved files, and lists what it leaves out", () => {
     const path = scratchFolder();
     const long = "x".repeat(300);
-    const data = folder({ same: link("../wal/1"), absolute: link("/wal"), through: link("absolute/../../../wal/1"), out: link("/etc") });
+    const data = folder({
+      same: link("../wal/1"),
+      absolute: link("/wal"),
+      through: link("absolute/../../../wal/1"),
+      out: link("/etc"),
+    });
     const others = { [long]: folder({ inner: file("") }), loop: link("loop"), s: { kind: "omitted", what: "a socket" } } as const;
     const { links, notSaved } = save(path, folder({ data, wal: folder({ 1: file("record") }), ...others }));
     const targets = ["same", "absolute", "through"].map((name) => readlinkSync(join(path, "n1/data", name)));
@@ -119,7 +127,11 @@ describe("the folder for saved disks", () => {
     const escapes = ["..", ".", "", "../victim", "a/b", "\udc2e\udc2e", "..\udc2fvictim", "\udc61", "a\0", "x".repeat(256)];
     const name = fc.oneof({ weight: 2, arbitrary: fc.constantFrom("a", "b", "victim", "\udcff") }, fc.constantFrom(...escapes));
     const steps = fc.array(fc.constantFrom("..", "a", "b", "victim", ".", ""), { maxLength: 4 }).map((names) => names.join("/"));
-    const target = fc.oneof(steps, steps.map((path) => `${scratch}/${path}`), fc.constantFrom("/", "/a", "/b/a"));
+    const target = fc.oneof(
+      steps,
+      steps.map((path) => `${scratch}/${path}`),
+      fc.constantFrom("/", "/a", "/b/a"),
+    );
     const leaf = fc.oneof(fc.constant(file("saved")), target.map(link));
     const folderOf = (entry: fc.Arbitrary<Saved>): fc.Arbitrary<SavedFolder> =>
       fc.array(fc.tuple(name, entry), { maxLength: 5 }).map((children) => ({ kind: "folder", children: new Map(children) }));

@@ -90,7 +90,10 @@ export class OutputFolder {
       return work();
     } catch (error) {
       if (!isSystemError(error)) throw error;
-      throw new UsageError(`--save-disks ${this.given}: expected a folder that can be written, found ${error.message}`, "option-value");
+      throw new UsageError(
+        `--save-disks ${this.given}: expected a folder that can be written, found ${error.message}`,
+        "option-value",
+      );
     }
   }
 
