@@ -20,7 +20,7 @@ plan: []
 inputs:
   processor: "Intel(R) Xeon(R) Processor"
   files:
-    "/app/tmp/w/inspect-s/rel/ids": "a0441338f3bcc6af"
+    "/app/ids": "a0441338f3bcc6af"
     "/etc/ld.so.cache": "054e11cee71ebc73"
     "/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2": "02bcda52c1a5dfc2"
     "/usr/lib/x86_64-linux-gnu/libc.so.6": "6b4a45352fd0c540"
