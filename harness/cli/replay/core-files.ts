@@ -13,10 +13,7 @@ import { out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import type { NativeStop } from "./delve.ts";
 
-/**
- * A node that is down at the moment is saved after
- * its next start. The first crash or panic after that gets a core file too.
- */
+/** A node that is down at the moment is saved after its next start. The first crash or panic after that gets a core file too. */
 export function prepareCoreFiles(node: string, momentUs: number): NativeStop {
   const commands: string[] = [];
   let folder: string | undefined;

@@ -5,7 +5,7 @@ import { formatUs } from "../../text/units.ts";
 import { programOf } from "../executables/debug/code-files.ts";
 import { stopTracing, tracing } from "../executables/debug/tracer.ts";
 import { type Controller, Debuggee, type Resumption, type StopReason } from "../executables/gdb/debuggee.ts";
-import { crashSignals, type Session } from "../executables/gdb/session.ts";
+import type { Session } from "../executables/gdb/session.ts";
 import type { AddressSpace } from "../executables/memory/address-space.ts";
 import type { Thread } from "../executables/tasks/tasks.ts";
 import type { Process } from "../machine/process.ts";
@@ -30,7 +30,7 @@ export class DebuggedNode implements Controller {
   private file: string | undefined;
   private readonly files = new WeakMap<AddressSpace, string>();
   private isAttached = false;
-  private wasUp = true;
+  private wasUp = false;
   /** The machine's process at the last stop. */
   private server: Process | undefined;
 
@@ -43,12 +43,8 @@ export class DebuggedNode implements Controller {
 
   /** Stops the program now, or before its first instruction if it is not running. Call it between events. */
   attach(): void {
-    const { debuggee } = this;
     this.isAttached = true;
-    tracing.tracer = {
-      resume: (thread, isOneInstruction) => debuggee.resume(thread, isOneInstruction),
-      onSignal: (thread, signal) => (crashSignals.has(signal) ? debuggee.onSignal(thread, signal) : undefined),
-    };
+    tracing.tracer = this.debuggee;
     this.betweenEvents();
   }
 
@@ -94,7 +90,7 @@ export class DebuggedNode implements Controller {
   }
 
   private noteEnd(): void {
-    if (!this.hasStopped || !this.wasUp) return;
+    if (!this.wasUp) return;
     this.wasUp = false;
     this.print("has ended");
   }

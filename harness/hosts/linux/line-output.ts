@@ -2,10 +2,8 @@
 
 import { StringDecoder } from "node:string_decoder";
 import type { Mask } from "../../text/secrets.ts";
-import { O_WRONLY, S_IFIFO } from "./abi/files.ts";
-import { fail } from "./failure.ts";
 import { maxDataBytes } from "./limits.ts";
-import { OpenFile, type Status } from "./open-file.ts";
+import { StandardOutput } from "./standard-output.ts";
 
 /** No piece of a secret is longer. */
 const maxSecretLength = 4_096;
@@ -20,7 +18,7 @@ function safeCutOf(text: string, mask: Mask): number {
   return last;
 }
 
-export class LineOutput extends OpenFile {
+export class LineOutput extends StandardOutput {
   /** During `onLine`: whether that line began in the same write that ended the line before it. */
   isContinuation = false;
   private isPartialContinuation = false;
@@ -34,19 +32,6 @@ export class LineOutput extends OpenFile {
     super();
     this.mask = mask;
     this.onLine = onLine;
-  }
-
-  override get isReadable(): boolean {
-    return false;
-  }
-  override get writableBytes(): number {
-    return maxDataBytes;
-  }
-  override get flags(): number {
-    return O_WRONLY;
-  }
-  override read(): Buffer {
-    return fail("EBADF");
   }
 
   /** A line that is longer than one write may be is passed on in parts. */
@@ -69,9 +54,5 @@ export class LineOutput extends OpenFile {
     const partial = this.partial.slice(0, length);
     this.partial = this.partial.slice(length);
     if (partial !== "") this.onLine(partial);
-  }
-
-  status(): Status {
-    return { mode: S_IFIFO | 0o600 };
   }
 }

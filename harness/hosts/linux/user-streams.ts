@@ -1,13 +1,12 @@
 /** The standard streams of a command that a user runs on a machine. */
 
-import { O_WRONLY, POLLIN, S_IFIFO } from "./abi/files.ts";
+import { POLLIN } from "./abi/files.ts";
 import { fail } from "./failure.ts";
-import { maxDataBytes } from "./limits.ts";
-import { OpenFile, type Status } from "./open-file.ts";
 import { Pipe, PipeEnd } from "./pipes.ts";
+import { StandardOutput } from "./standard-output.ts";
 
 /** Passes bytes on unchanged. */
-export class UserOutput extends OpenFile {
+export class UserOutput extends StandardOutput {
   private readonly onBytes: (bytes: Buffer) => boolean;
 
   /** `onBytes` returns false if nobody reads them any more. */
@@ -16,23 +15,8 @@ export class UserOutput extends OpenFile {
     this.onBytes = onBytes;
   }
 
-  override get isReadable(): boolean {
-    return false;
-  }
-  override get writableBytes(): number {
-    return maxDataBytes;
-  }
-  override get flags(): number {
-    return O_WRONLY;
-  }
-  override read(): Buffer {
-    return fail("EBADF");
-  }
   override write(bytes: Buffer): number {
     return this.onBytes(bytes) ? bytes.length : fail("EPIPE");
-  }
-  status(): Status {
-    return { mode: S_IFIFO | 0o600 };
   }
 }
 

@@ -3,7 +3,7 @@
  * anyway, and the scheduler alone chooses which thread runs.
  */
 
-import { SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
+import { SEGV_ACCERR, SI_KERNEL, SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
 import { wordIn } from "../../linux/abi/structures.ts";
 import type { Tracer } from "../debug/tracer.ts";
 import { contextOf } from "../debug/unwind.ts";
@@ -14,6 +14,15 @@ import { Traps } from "./traps.ts";
 
 /** A thread that is stopped so often without a system call counts as busy, so that the runner looks for a spin loop. */
 const resumesPerTick = 500;
+
+/** The signals at which a program stops, with GDB's own numbers for them. */
+export const crashSignals: ReadonlyMap<number, number> = new Map([
+  [SIGILL, 4],
+  [SIGABRT, 6],
+  [SIGFPE, 8],
+  [SIGBUS, 10],
+  [SIGSEGV, 11],
+]);
 
 export type StopReason =
   | { readonly kind: "breakpoint" | "step" | "interrupt" | "other" }
@@ -63,7 +72,7 @@ export class Debuggee implements Tracer {
   }
 
   onSignal(thread: Thread, signal: number): void {
-    if (this.controller.isTraced(thread)) this.stop(thread, { kind: "signal", signal }, true);
+    if (crashSignals.has(signal) && this.controller.isTraced(thread)) this.stop(thread, { kind: "signal", signal }, true);
   }
 
   resume(thread: Thread, isOneInstruction: boolean): Report {

@@ -1,20 +1,10 @@
 /** One session of GDB's remote protocol in all-stop mode: reports stops, and responds to packets until GDB resumes the program. */
 
-import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV } from "../../linux/abi/signals.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import type { Connection } from "./connection.ts";
-import type { Resumption, StopReason } from "./debuggee.ts";
+import { crashSignals, type Resumption, type StopReason } from "./debuggee.ts";
 import { framed, hexOfText, PacketReader, textOfHex } from "./packets.ts";
 import { Queries, type Stopped } from "./queries.ts";
-
-/** The signals at which a program stops, with GDB's own numbers for them. */
-export const crashSignals: ReadonlyMap<number, number> = new Map([
-  [SIGILL, 4],
-  [SIGABRT, 6],
-  [SIGFPE, 8],
-  [SIGBUS, 10],
-  [SIGSEGV, 11],
-]);
 
 export interface SessionOptions {
   /** The virtual time, for `monitor time`. */
