@@ -61,7 +61,7 @@ describe("the saved disks of containers", () => {
   const { folder, describe: setUp, start, read } = composeProject();
 
   it("have their changes and shared volumes, and nothing else of their image", async () => {
-    const shared = { volumes: ["shared:/shared"], tmpfs: ["/scratch"] };
+    const shared = { volumes: ["shared:/shared", "shared:/scratch/inner"], tmpfs: ["/scratch"] };
     const first =
       "echo a > /shared/a; echo b >> /etc/hostname; rm /usr/bin/ls; ln -s /shared/a /near; ln -s /bin/sh /far; sleep 2";
     setUp({
@@ -77,5 +77,6 @@ describe("the saved disks of containers", () => {
     expect(existsSync(join(folder, "disks/other/etc"))).toBe(false);
     const { deleted, notSaved } = parse(read("disks/manifest.yaml")).nodes.test;
     expect([deleted, Object.keys(notSaved).sort()]).toEqual([["/usr/bin/ls"], ["/far", "/scratch"]]);
+    expect(notSaved["/scratch"]).toContain("a tmpfs, with the mounts below it (/scratch/inner)");
   });
 });

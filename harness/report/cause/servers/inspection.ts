@@ -85,7 +85,7 @@ function stopsBeforeRestart({ trace, violation }: TracedRun, node: string | unde
   const crashes = trace.filter((record) => record.kind === "crash" && record.node === node && record.atUs <= violation!.atUs);
   return crashes
     .reverse()
-    .map((crash) => before(crash, `it went down at ${ms(crash.atUs)} ms (\`break main\` stops at its next start)`));
+    .map((crash) => before(crash, `it went down at ${ms(crash.atUs)} ms (GDB stops again at its next start)`));
 }
 
 /** The record at which the node that the violation names has failed. Undefined for a node that is only stuck. */

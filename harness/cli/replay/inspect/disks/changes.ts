@@ -71,11 +71,16 @@ export class DiskChanges {
   private visit(place: Place, isNew: boolean): Saved | undefined {
     const mount = this.mounts.find(({ target }) => target === place.path);
     if (mount === undefined) return this.save(place, isNew);
-    if (mount.source === undefined) return { kind: "omitted", what: "a tmpfs" };
+    if (mount.source === undefined) return { kind: "omitted", what: this.describeTmpfs(place.path) };
     const { disk, image, path } = mount.source;
     const files = new Files(disk, "/", () => 0, image, { guest: "viewer" });
     const entry = files.find(files.split(path));
     return entry && this.save({ ...place, files, disk, entry, initial: entry, pathOnDisk: path }, false);
+  }
+
+  private describeTmpfs(path: string): string {
+    const hidden = this.mounts.map(({ target }) => target).filter((target) => target.startsWith(`${path}/`));
+    return hidden.length === 0 ? "a tmpfs" : `a tmpfs, with the mounts below it (${hidden.join(", ")})`;
   }
 
   private save(place: Place, isNew: boolean): Saved | undefined {
