@@ -67,7 +67,7 @@ Examples:
   seedquake init --app src/server.ts    the same for a Node.js server
   seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
-  seedquake init mine --package seedquake-0.8.0.tgz`,
+  seedquake init mine --package seedquake-0.9.0.tgz`,
     )
     .action(async (folder: string, flags: Flags) => {
       const race = recommendRace(folder);
