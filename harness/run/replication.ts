@@ -28,13 +28,21 @@ export function groupsOf({ scenario, world }: Prepared, healthy: Healthy | undef
   return [...groups.values()];
 }
 
+/** The servers that keep data. A proxy may write a log or its configuration, so mere writes count only if no server syncs. */
+function storesAmong(nodes: readonly NodeId[], { kinds }: DryRunCounts): NodeId[] {
+  const thatDo = (action: "sync" | "write"): NodeId[] =>
+    nodes.filter((node) => kinds.some(({ what, at }) => what === action && at.has(node)));
+  const syncing = thatDo("sync");
+  return syncing.length > 0 ? syncing : thatDo("write");
+}
+
 /** Undefined unless the scenario has several servers and tolerates partitions or a failover. `plan`: that of the dry run. */
 export function measureFailover(
   prepared: Prepared,
   plan: Plan,
   stage: Stage,
   groups: readonly (readonly NodeId[])[],
-  { kinds }: DryRunCounts,
+  counts: DryRunCounts,
 ): Replication | undefined {
   const { scenario, workload } = prepared;
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
@@ -54,7 +62,7 @@ export function measureFailover(
     groups,
     roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
     asked: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
-    writers: groups.flat().filter((node) => kinds.some(({ what, at }) => what === "write" && at.has(node))),
+    stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,
     toleratesFailover,
   });

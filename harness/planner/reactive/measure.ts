@@ -20,7 +20,8 @@ export interface MeasureOptions {
   readonly roles: ReadonlyMap<NodeId, string>;
   /** The servers to which clients send. */
   readonly asked: readonly NodeId[];
-  readonly writers: readonly NodeId[];
+  /** The servers that keep data on disk. */
+  readonly stores: readonly NodeId[];
   readonly longestOutageUs?: number | undefined;
   readonly toleratesFailover: boolean;
 }
@@ -40,10 +41,10 @@ export function measureReplication(
     writes.push(writer.sample());
     if (writer.hasFailed) return undefined;
   }
-  const { groups, writers, roles, longestOutageUs = maxFailoverUs } = options;
+  const { groups, stores, roles, longestOutageUs = maxFailoverUs } = options;
   const limitUs = Math.min(maxFailoverUs, longestOutageUs);
   const isAlone = (node: NodeId): boolean => groups.some((group) => group.length === 1 && group[0] === node);
-  const proxies = [...entries].filter((node) => writers.length > 0 && !writers.includes(node) && isAlone(node));
+  const proxies = [...entries].filter((node) => stores.length > 0 && !stores.includes(node) && isAlone(node));
   const holders = writes.map(({ involved }) => involved.filter((node) => !proxies.includes(node)));
   const holdersOfAll = holders.reduce((all, some) => all.filter((node) => some.includes(node)));
   const ranked = groups

@@ -103,6 +103,15 @@ it("takes no write to another shard for a failover, so that the first runs have 
   expect(said).toContain("1 long-outage");
 });
 
+it("measures a failover behind a proxy that writes a log", async () => {
+  const system = { ...replicas, nodes: { p: 1, n: 3 } };
+  const scenario = scenarioOf(system, "supports: [persistence]", "faults: [tolerated]", "env: { LOG: requests }");
+  const { said, status } = await run(scenario, "--runs", "3");
+  expect(status, said).toBe(0);
+  expect(said).toMatch(/runs by profile: [^:]*reactive/);
+  expect(said).not.toContain("long-outage");
+});
+
 it("cuts the power of all servers in the first run of disk-crashes, which finds replicas that do not sync", async () => {
   const scenario = scenarioOf(replicas, "supports: [persistence]", "faults: [tolerated]", "env: { SYNC: never }");
   const { said, status } = await run(scenario, "--runs", "1", "--strategy", "disk-crashes", "--shrink", "none");

@@ -2,6 +2,7 @@
 // The arguments are the shards, each a list of hosts such as "n1,n2,n3". A request is `append N` or `read`.
 // ON_STALL: what a server does after a sync of over a second, `exit` or `segv`. JOIN: it must first be told to `join`, which takes 300 ms.
 // With JOIN=fragile it cannot start if that was interrupted. With SYNC=never it does not sync records.
+// With LOG=requests it appends each request to a file, which it never syncs.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <netdb.h>
@@ -99,6 +100,11 @@ static void *serve(void *client) {
   char line[64] = "";
   int found[MAX], length = 0, value = 0, is_done = 1;
   read((long)client, line, sizeof line - 1);
+  if (is("LOG", "requests")) {
+    int log = open("/data/requests", O_CREAT | O_WRONLY | O_APPEND, 0644);
+    write(log, line, strlen(line));
+    close(log);
+  }
   if (strcmp(line, "join\n") == 0 && stage != JOINED) enter(JOINING), usleep(300000), enter(JOINED);
   // A record that was not synced may read as 0, so each is stored as one more.
   if (sscanf(line, "append %d", &value) == 1) is_done = ask(shards[(value + value / 1000) % shard_count], value + 1, found, &length);
