@@ -62,6 +62,12 @@ describe("the page of a failure", () => {
     expect(runPage(reported, setting).demands).toMatch(/^There is an ordering/);
   });
 
+  it("shows a warning with its example", () => {
+    const remarks = [{ kind: "warning", text: "a server has waited", example: "n1 for n2" }] as const;
+    const page = runPage({ ...reported, run: { ...reported.run, remarks } }, setting);
+    expect(json(page)).toContain("a server has waited (n1 for n2)");
+  });
+
   it("inserts the violation among the records, with the wrong answer as its cause", () => {
     const { diagram } = runPage(reported, setting);
     const records = unpack(diagram!.trace);

@@ -3,6 +3,7 @@
 import type { Failure } from "../../campaign/campaign.ts";
 import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { causeFor } from "../cause/index.ts";
@@ -121,11 +122,17 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
     ],
     ["seed", String(failure?.seed ?? run.seed)],
     ["digest", run.digest],
-    ...(run.remarks === undefined
-      ? []
-      : [["warnings and exits", [...new Set(run.remarks.map(({ text }) => visible(text)))].join(". ")] as [string, string]]),
+    ...(run.remarks === undefined ? [] : [["warnings and exits", describeRemarks(run.remarks)] as [string, string]]),
     ...(run.notes === undefined ? [] : [["notes", run.notes.map(visible).join(". ")] as [string, string]]),
   ];
+}
+
+/** A remark that recurs is shown once, with its first example. */
+function describeRemarks(remarks: readonly Remark[]): string {
+  const sentences = new Map<string, string>();
+  for (const { text, example } of remarks)
+    if (!sentences.has(text)) sentences.set(text, example === undefined ? text : `${text} (${example})`);
+  return [...sentences.values()].map(visible).join(". ");
 }
 
 function describeMinimality(failure: Failure): string {
