@@ -1,6 +1,6 @@
 /** The tests that CI may skip. Any other skipped test fails the run. */
 
-const outsideData = "needs outside data, which is not in the repository (../shared)";
+const outsideData = "needs outside data, which is not in the repository";
 const unbuilt = "the driver's native part is not on the npm registry, so only seedquake's replacement is run";
 
 /** The reason for each test, by its name, its full name, or the name of its outermost `describe`. */
