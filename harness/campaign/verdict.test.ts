@@ -78,7 +78,9 @@ describe("a campaign", () => {
   it("is unknown when a run could not be judged, and a violation when another one broke", () => {
     const unknown = run(2, { verdict: "unknown", unknown: "the budget ran out" });
     expect([campaign([run(1), unknown]).verdict, exitStatus([campaign([run(1), unknown])])]).toEqual(["unknown", 3]);
-    expect(campaign([run(1), unknown, run(3, violation("x"))]).verdict).toBe("violation");
+    const broken = campaign([run(1), unknown, run(3, violation("x"))]);
+    expect(broken.verdict).toBe("violation");
+    expect(broken.notes?.join()).toContain("1 of 3 runs could not be judged; the first is seed 2: the budget ran out");
   });
 
   it("that expects a violation fails when none is found, or another one", () => {

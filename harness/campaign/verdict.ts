@@ -118,6 +118,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
           ...(unchecked === undefined ? [] : [warning(unchecked)]),
           ...upgradeNotes(scenario, totals),
           ...otherRunNotes(failures),
+          ...(verdict === "violation" && totals.unjudged !== undefined ? [warning(describeUnjudged(totals))] : []),
           ...(results.notes ?? []),
         ],
       },
@@ -137,6 +138,11 @@ export function meetsItsExpectation(prepared: Prepared, totals: CampaignTotals):
   return !enumerates(prepared.scenario) && verdictOf(prepared, totals, { baseSeed: 0, interrupted: false }).code === "green";
 }
 
+/** For a campaign with at least one run that could not be judged. */
+function describeUnjudged({ counts, runs, unjudged }: CampaignTotals): string {
+  return `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged!.seed}: ${unjudged!.sentence}`;
+}
+
 type Verdict = Pick<Campaign, "verdict" | "code" | "reason"> & { readonly cause?: Code | undefined };
 
 function verdictOf(
@@ -145,7 +151,7 @@ function verdictOf(
   { baseSeed, interrupted, asked }: Omit<CampaignEnd, "failures" | "timing">,
 ): Verdict {
   const { scenario } = prepared;
-  const { runs, counts, unjudged } = totals;
+  const { runs, unjudged } = totals;
   const { expect } = scenario;
   const found = [...totals.kinds.values()].map((kind) => kind.first).sort((a, b) => a.seed - b.seed);
   const others = found.filter((run) => !isExpected(scenario, run.violation!));
@@ -189,10 +195,8 @@ function verdictOf(
   }
   const limited = limits.judge(totals.figures);
   if (limited.verdict === "invalid") return { verdict: "violation", code: "limit-exceeded", reason: limited.violation.sentence };
-  if (unjudged !== undefined) {
-    const reason = `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged.seed}: ${unjudged.sentence}`;
-    return { verdict: "unknown", code: "not-judged", cause: unjudged.code, reason };
-  }
+  if (unjudged !== undefined)
+    return { verdict: "unknown", code: "not-judged", cause: unjudged.code, reason: describeUnjudged(totals) };
   const failedPair = totals.coverage?.pairs.find(({ status }) => status === "failed");
   if ((totals.coverage?.findings ?? 0) > 0 && scenario.mutation === undefined) {
     const reason = `the search found a failure${failedPair === undefined ? "" : ` of ${failedPair.first}`} that ${countOf(runs, "run")} did not show again; a network with less latency may show it`;
