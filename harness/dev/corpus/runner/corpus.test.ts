@@ -24,12 +24,15 @@ function resultOf(bug: string, label: string, failing: number, seconds = 60): Re
 }
 
 describe("the entries", () => {
-  it("have scenarios whose app files exist", () => {
+  it("have scenarios whose app files or programs exist", () => {
     for (const bug of bugs) {
       const kinds = (["general", "aimed"] as const).filter((kind) => bug[kind] !== undefined);
       expect(kinds, bug.name).not.toEqual([]);
       const files = [...sourcesOf(bug.system).keys()];
-      for (const kind of kinds) expect(files, bug.name).toContain(normalize(String(scenarioOf(bug, "faulty", kind)["app"])));
+      for (const kind of kinds) {
+        const { app, program } = scenarioOf(bug, "faulty", kind);
+        expect(files, bug.name).toContain(normalize(String(app ?? `${program}/main.go`)));
+      }
     }
   });
 

@@ -101,6 +101,7 @@ export const systems: Readonly<Record<string, System>> = {
   },
   nats,
   "old-nats": { ...nats, replace: { file: "client/main.go", text: "func readUpTo(", by: "func readBatch(" } },
+  "hashicorp-raft": { borrows: ["", "/go.mod", "/go.sum"].map((path) => `scenarios/maelstrom/go${path}`) },
   pysyncobj: { install: fromPypi("pysyncobj") },
   "old-pysyncobj": { install: fromPypi("pysyncobj"), borrows: lines },
   "redis-replicas": { install: installRedis },
