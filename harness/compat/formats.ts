@@ -113,8 +113,10 @@ const lastFormatWith = {
   plainContainers: 6,
   /** No program has the variable ANTITHESIS_STOP_FAULTS. */
   noQuietPeriods: 6,
-  /** There is no /proc/PID/oom_score_adj. */
-  noOomScore: 6,
+  /** There is no /proc/PID/oom_score_adj, and no /proc/sys/kernel/core_pattern. */
+  noCrashSettings: 6,
+  /** A socket of Node.js reports a reset or a close before pending promises have run. */
+  earlySocketEvents: 6,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -2,6 +2,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Legacy } from "../../compat/formats.ts";
 import type { ApiResponse } from "../../races/http.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import type { Store } from "../common/store.ts";
@@ -52,6 +53,8 @@ export interface ProbeHooks {
 export interface Host {
   readonly id: string;
   readonly isClient: boolean;
+  /** Default: the behaviour of the latest format. */
+  readonly legacy?: Legacy;
   /** Only on servers, in runs of the workload `api`. */
   readonly probe?: ProbeHooks | undefined;
   /** In the trace, what happens next follows from this record. */

@@ -1,5 +1,6 @@
 /** Node.js as the process of a simulated machine. */
 
+import type { Legacy } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { Statement } from "../../sim/model/trace.ts";
@@ -67,6 +68,7 @@ export function withNode(id: NodeId, options: NodeMachineOptions): MachineOption
 export class NodeProcess implements Process, Host {
   readonly id: NodeId;
   readonly isClient: boolean;
+  readonly legacy: Legacy;
   readonly probe: ProbeHooks | undefined;
   readonly files: Files;
   readonly tcp: TcpStack;
@@ -84,6 +86,7 @@ export class NodeProcess implements Process, Host {
     this.options = options;
     this.id = machine.id;
     this.isClient = machine.isClient;
+    this.legacy = machine.ctx.legacy;
     this.probe = options.probe;
     this.files = machine.files;
     this.tcp = machine.tcp;

@@ -25,7 +25,7 @@ export interface MissingOptions {
 
 /** Continues a sentence that begins with the name of the node. */
 export function describeMissing(what: string, lastWords: string | undefined): string {
-  const quote = lastWords === undefined ? "" : ` (${shortened(lastWords, 200)})`;
+  const quote = lastWords === undefined || lastWords === "" ? "" : ` (${shortened(lastWords, 200)})`;
   return `has ended after it used ${what}, which the simulated machine does not have${quote}; turn off the feature that needs it, or run the app with --live`;
 }
 

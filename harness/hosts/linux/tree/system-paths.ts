@@ -260,6 +260,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/sys/kernel/hostname": lines(({ kernel }) => [kernel.hostname]),
   "/proc/sys/kernel/osrelease": value(kernelRelease),
   "/proc/sys/kernel/cap_last_cap": value(40),
+  "/proc/sys/kernel/core_pattern": value("core"),
   "/proc/sys/kernel/pid_max": value(2 ** 22),
   "/proc/sys/kernel/ngroups_max": value(65_536),
   "/proc/sys/kernel/random/uuid": lines((task) => [randomUuid(task)], "The bytes follow the seed."),

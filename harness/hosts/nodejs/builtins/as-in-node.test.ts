@@ -48,6 +48,44 @@ it("a slow request is answered with 408, and a quick one with Node's headers in 
     return [responses, server instanceof net.Server, await codeOf(() => net.createServer().listen(70_000))];
   }));
 
+it("the promises that a socket's last data settles run before it closes", () =>
+  expectAsInNode(async ({ require, setTimeout }) => {
+    const net = require<typeof sockets>("node:net");
+    const server = net.createServer((socket) => socket.end("last"));
+    await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
+    const socket = net.connect((server.address() as sockets.AddressInfo).port, "127.0.0.1");
+    const events: string[] = [];
+    const closed = new Promise((done) => socket.on("close", () => done(events.push("close"))));
+    await new Promise((done) => setTimeout(done, 100));
+    await new Promise((done) => socket.on("data", done));
+    for (let i = 0; i < 10; i++) await undefined;
+    events.push("continued");
+    await closed;
+    server.close();
+    return events;
+  }));
+
+it("the promises that a socket's last data settles run before it reports a reset", () =>
+  expectAsInNode(async ({ require, setTimeout }) => {
+    const net = require<typeof sockets>("node:net");
+    const server = net.createServer({ pauseOnConnect: true });
+    await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
+    const client = net.connect((server.address() as sockets.AddressInfo).port, "127.0.0.1");
+    const socket = await new Promise<sockets.Socket>((done) => server.on("connection", done));
+    const events: string[] = [];
+    const failed = new Promise((done) => socket.on("error", () => done(events.push("error"))).on("end", done));
+    client.write("last");
+    await new Promise((done) => setTimeout(done, 50));
+    client.resetAndDestroy();
+    await new Promise((done) => setTimeout(done, 50));
+    await new Promise((done) => socket.on("data", done).resume());
+    for (let i = 0; i < 10; i++) await undefined;
+    events.push("continued");
+    await failed;
+    server.close();
+    return events[0];
+  }));
+
 it("a timer is the `this` of its callback, a Console has its own stream, and the environment holds text", () =>
   expectAsInNode(async ({ require, setTimeout, process }) => {
     let text = "";

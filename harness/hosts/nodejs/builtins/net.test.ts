@@ -48,6 +48,22 @@ describe("a socket", () => {
     expect(lines("client")).toEqual(["getaddrinfo ENOTFOUND", "close after 0 answers"]);
   });
 
+  it.each([
+    { format: 6, events: ["close", "promise"] },
+    { format: 7, events: ["promise", "close"] },
+  ])("closes in the order of format $format", async ({ format, events }) => {
+    const client: Main = ({ require, console }) => {
+      const socket = require<typeof net>("node:net").connect(port, "server");
+      socket.on("close", () => console.log("close"));
+      socket.on("connect", () => {
+        socket.destroy();
+        void Promise.resolve().then(() => console.log("promise"));
+      });
+    };
+    const { lines } = await host({ server: echo, client }, 1_000, undefined, 1, { format });
+    expect(lines("client")).toEqual(events);
+  });
+
   it("ends when the process at the other end is killed", async () => {
     const { printed } = await host({ server: echo, client: talker() }, 2_000, (cluster) => {
       cluster.at(550 * ms, () => cluster.crash("kill", "server", "process"));

@@ -18,6 +18,14 @@ import { callable, like, ownOnDemand, standingFor, withLazy } from "./like.ts";
 import { noteClosed, noteOpened } from "./parsers.ts";
 import { refuse } from "./refused.ts";
 
+/**
+ * Node reports a reset or a close in a later turn of its event loop, so the promises that earlier data has settled run first. A tick that
+ * a microtask queues waits for all other microtasks.
+ */
+function afterMicrotasks(run: () => void): void {
+  queueMicrotask(() => process.nextTick(run));
+}
+
 const loopback = "127.0.0.1";
 const numbers = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
 
@@ -262,7 +270,9 @@ class Socket extends Duplex {
         const refused = this.connecting;
         this.connecting = false;
         this.connection = undefined;
-        this.destroy(refused ? socketError(code, "connect", address, port) : socketError(code, during));
+        const error = refused ? socketError(code, "connect", address, port) : socketError(code, during);
+        if (during === "read" && !this.hasEarlyEvents) afterMicrotasks(() => this.destroy(error));
+        else this.destroy(error);
       },
       drained: () => {
         const { full } = this;
@@ -363,7 +373,8 @@ class Socket extends Duplex {
     }
     full?.(error);
     done(error);
-    process.nextTick(() => {
+    const defer = this.hasEarlyEvents ? process.nextTick : afterMicrotasks;
+    defer(() => {
       this.emit("close", error !== null);
       for (const fail of waiting)
         fail(withCode("ERR_SOCKET_CLOSED_BEFORE_CONNECTION", new Error("Socket closed before the connection was established")));
@@ -374,6 +385,10 @@ class Socket extends Duplex {
     this._server = null;
     server._connections--;
     server._emitCloseIfDrained?.();
+  }
+
+  private get hasEarlyEvents(): boolean {
+    return this[owner].host.legacy?.earlySocketEvents === true;
   }
 
   private touch(): void {
