@@ -49,10 +49,11 @@ function rotationFor(context: PlanContext, app: AppFacts, generate: (seed: numbe
   const rotation = rotationOf(
     new Map(names.map((name, i) => [name, Math.max(1, Math.round((rotationLength * rates[i]!) / total))])),
   );
-  // The first three runs have an outage that is long enough for a failover, and a crash.
+  // The first run has the workload, and the first three have an outage that is long enough for a failover, and a crash.
+  const workload = rotation.findIndex((name) => name !== "forming");
   const outage = app.replication?.failoverUs === undefined ? "long-outage" : "reactive";
   const crash = names.includes("disk-crashes") ? "disk-crashes" : "random-crashes";
-  const firsts = [...new Set([0, rotation.indexOf(outage), rotation.indexOf(crash)])].filter((index) => index >= 0);
+  const firsts = [...new Set([workload, rotation.indexOf(outage), rotation.indexOf(crash)])].filter((index) => index >= 0);
   return [...firsts.map((index) => rotation[index]!), ...rotation.filter((_, index) => !firsts.includes(index))];
 }
 
@@ -64,16 +65,18 @@ function weightOf(name: ProfileName, { needsOverlap }: PlanContext, { replicatio
 
 /** The mean work of a profile's runs, in µs. */
 function workOf(name: ProfileName, context: PlanContext, app: AppFacts, generate: (seed: number) => Plan): number {
-  const { bootUs, idleUs, operationUs, restartUs } = app.costs;
+  const { bootUs, idleUs, operationUs, restartUs, runUs } = app.costs;
   let sumUs = 0;
   for (let turn = 0; turn < sampledPlans; turn++) {
     const draft = new Draft(context, app, generate(turn + 1), { chance: new Chance("work", turn), seed: turn + 1, turn });
     profiles[name]!.build(draft);
-    const { operations, faults, healAtUs } = draft.finish();
+    const { operations, faults, healAtUs, start } = draft.finish();
     const restarts = faults.flatMap(({ fault, params }) =>
       isCrash(context.traits(fault)) ? [params["nodes"]].flat() : [],
     ).length;
-    sumUs += draft.workUs ?? bootUs + operations.length * operationUs + (healAtUs * idleUs) / 1_000_000 + restarts * restartUs;
+    const workUs = bootUs + operations.length * operationUs + (healAtUs * idleUs) / 1_000_000 + restarts * restartUs;
+    // A run without the workload counts as a whole one. Otherwise most seeds would go to it wherever the workload is costly.
+    sumUs += draft.workUs ?? (start === "forming" ? Math.max(workUs, runUs) : workUs);
   }
   return Math.max(1, sumUs / sampledPlans);
 }

@@ -246,10 +246,13 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
   const checkers = historyCheckers(prepared);
   const { stop, history } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
+  const isForming = (plan.start ?? scenario.start) === "forming";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...checkers, responses(scenario.check.includes(responsesCheck))]) {
     const finding = excused(findingOf(checker), recording);
     if (finding.verdict === "invalid") return finding;
+    // Such a run ends before its workload begins, so it is expected to have no responses.
+    if (isForming && finding.verdict === "unknown" && finding.code === "not-answered") continue;
     if (finding.verdict === "unknown" && (unknown === undefined || finding.code === "cannot-host")) unknown = finding;
   }
   const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);

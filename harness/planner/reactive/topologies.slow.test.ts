@@ -33,9 +33,11 @@ interface System {
   readonly host?: string;
   /** Further fields of the app. */
   readonly fields?: string;
+  readonly workload?: string;
 }
 
-function scenarioOf({ nodes, shards, host = "server", fields }: System, ...lines: string[]): string {
+function scenarioOf(system: System, ...lines: string[]): string {
+  const { nodes, shards, host = "server", fields, workload = "records: { operations: 30, within: 2s }" } = system;
   const role = { executable: "./copies", ports: { client: 7000 }, args: shards };
   const roles = Object.fromEntries(Object.entries(nodes).map(([name, count]) => [name, { ...role, nodes: count }]));
   write(
@@ -43,12 +45,12 @@ function scenarioOf({ nodes, shards, host = "server", fields }: System, ...lines
     'import { defineApp } from "seedquake/app";',
     'import { ask } from "./ask.ts";',
     `export default defineApp({ roles: ${JSON.stringify(roles)}, timeoutMs: 600, ${fields ?? ""}`,
-    fields?.startsWith("client")
+    /^(client|operate)/.test(fields ?? "")
       ? ""
       : `operate: (op, { server, signal }) => ask(${host}, op.f === "read" ? "read" : "append " + op.value, signal),`,
     "});",
   );
-  return write("copies.yaml", "app: ./copies.app.ts", "workload: { records: { operations: 30, within: 2s } }", ...lines);
+  return write("copies.yaml", "app: ./copies.app.ts", `workload: { ${workload} }`, ...lines);
 }
 
 const replicas = { nodes: { n: 3 }, shards: ["n1,n2,n3"] };
@@ -157,5 +159,29 @@ describe("crashes while the cluster forms", () => {
   it("do not accuse a correct server", async () => {
     const { said, status } = await run(forming("robust"), "--runs", "6");
     expect(status, said).toBe(0);
+  });
+
+  const tolerated = ["supports: [persistence]", "faults: [tolerated]", "env: { JOIN: robust }"];
+
+  it("get a verdict under a check that has none for a history without responses", { tags: "gate" }, async () => {
+    // Only the dry run has operations, and it is not judged.
+    const operate = 'operate: (op, { server, signal }) => ask(server, "read", signal).then(() => op.value ?? {}),';
+    const system = { ...joining, fields: operate + joining.fields, workload: "kafka: { operations: 30, within: 2s }" };
+    const scenario = scenarioOf(system, ...tolerated, "strategy: forming");
+    const { said, status } = await run(scenario, "--runs", "2");
+    expect(status, said).toBe(0);
+  });
+
+  it("do not take the first run, or most of the others, if the workload is costly", async () => {
+    const system = { ...joining, nodes: { n: 1 }, shards: ["n"], workload: "records: { operations: 300, within: 2s }" };
+    const formingRuns = async (runs: string): Promise<number> => {
+      const { said, status } = await run(scenarioOf(system, ...tolerated), "--runs", runs);
+      expect(status, said).toBe(0);
+      return JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search.profiles.forming ?? 0;
+    };
+    expect(await formingRuns("1")).toBe(0);
+    const count = await formingRuns("8");
+    expect(count).toBeGreaterThan(0);
+    expect(count).toBeLessThan(4);
   });
 });
