@@ -33,7 +33,7 @@ import {
   workloadOf,
 } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
+import { type Remark, withExample } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
@@ -340,6 +340,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   });
 }
 
-function remarkLine({ kind, text, example }: Remark): string {
-  return visible(`${kind === "exit" ? "unplanned exit" : kind}: ${text}${example === undefined ? "" : ` (${example})`}`);
+function remarkLine(remark: Remark): string {
+  const label = remark.kind === "exit" ? "unplanned exit" : remark.kind;
+  return visible(`${label}: ${withExample(remark)}`);
 }

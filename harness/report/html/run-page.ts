@@ -3,7 +3,7 @@
 import type { Failure } from "../../campaign/campaign.ts";
 import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
+import { type Remark, withExample } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { causeFor } from "../cause/index.ts";
@@ -130,8 +130,7 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
 /** A remark that recurs is shown once, with its first example. */
 function describeRemarks(remarks: readonly Remark[]): string {
   const sentences = new Map<string, string>();
-  for (const { text, example } of remarks)
-    if (!sentences.has(text)) sentences.set(text, example === undefined ? text : `${text} (${example})`);
+  for (const remark of remarks) if (!sentences.has(remark.text)) sentences.set(remark.text, withExample(remark));
   return [...sentences.values()].map(visible).join(". ");
 }
 

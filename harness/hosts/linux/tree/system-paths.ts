@@ -28,6 +28,8 @@ export interface SystemPath extends Support {
   readonly device?: Make<DeviceOptions>;
   /** Elsewhere it is absent. */
   readonly isOnlyInContainers?: true;
+  /** It is absent under `legacy.noCrashSettings`. */
+  readonly isCrashSetting?: true;
 }
 
 const file = (text: Make<string>, note?: string): SystemPath => ({ degree: note === undefined ? "full" : "partial", note, text });
@@ -189,6 +191,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
       "It takes decimal values from 0 to 1000, which have no effect.",
     ),
     write: (_task, process) => (bytes) => adjustOomScore(process, bytes),
+    isCrashSetting: true,
   },
   "/proc/PID/wchan": file(() => "0", "It names no function of the kernel."),
   "/proc/PID/maps": file((_task, process) => process.describeMappings(), "It is empty for a Go role."),
@@ -260,7 +263,7 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/sys/kernel/hostname": lines(({ kernel }) => [kernel.hostname]),
   "/proc/sys/kernel/osrelease": value(kernelRelease),
   "/proc/sys/kernel/cap_last_cap": value(40),
-  "/proc/sys/kernel/core_pattern": value("core"),
+  "/proc/sys/kernel/core_pattern": { ...value("core"), isCrashSetting: true },
   "/proc/sys/kernel/pid_max": value(2 ** 22),
   "/proc/sys/kernel/ngroups_max": value(65_536),
   "/proc/sys/kernel/random/uuid": lines((task) => [randomUuid(task)], "The bytes follow the seed."),

@@ -122,7 +122,7 @@ function nodeOf(
 
 function isHidden({ kernel: { container, legacy } }: Task, key: string, entry: SystemPath): boolean {
   if (entry.isOnlyInContainers) return container === undefined || legacy.plainContainers;
-  if (key === "/proc/PID/oom_score_adj" || key === "/proc/sys/kernel/core_pattern") return legacy.noCrashSettings;
+  if (entry.isCrashSetting) return legacy.noCrashSettings;
   return legacy.fewSystemFiles && !earlierSystemFiles.has(key);
 }
 
