@@ -53,6 +53,14 @@ function prepared(rules: string, ...lines: string[]) {
 
 const scoresOf = (...args: Parameters<typeof prepared>) => Object.fromEntries(runOnce(prepared(...args), 1).alerts!.alerts);
 
+it("judges neither alerts nor availability in a run that ends when its cluster has formed", () => {
+  const always = prepared("{ alert: Up, expr: up == 1 }", "alerts: { Up: silent }");
+  const plan = always.plan(1);
+  expect(runOnce(always, 1, { plan })).toMatchObject({ verdict: "invalid", figures: { unavailable: [expect.any(Number)] } });
+  const forming = runOnce(always, 1, { plan: { ...plan, start: "forming" } });
+  expect(forming).toMatchObject({ verdict: "valid", figures: { unavailable: [] } });
+});
+
 describe("the monitor", () => {
   it.each([
     "crash: any, back-after: 20s",

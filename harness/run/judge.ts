@@ -62,6 +62,7 @@ export function judgeRun(
     remarks.push({ kind: "warning", text: `requests waited for the migration's ${lock}` });
   const figures = {
     ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording.firstEffectsUs), endUs),
+    ...(endsBeforeWorkload(prepared, plan) && { unavailable: [] }),
     ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
   };
   const operations = { asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length, ok: 0, fail: 0, info: 0 };
@@ -110,6 +111,11 @@ export function judgeRun(
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
+}
+
+/** Such a run is expected to have no responses, and says nothing about availability. */
+function endsBeforeWorkload({ scenario }: Prepared, plan: Plan): boolean {
+  return (plan.start ?? scenario.start) === "forming";
 }
 
 /** Hangs in different places are different failures. */
@@ -246,13 +252,11 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
   const checkers = historyCheckers(prepared);
   const { stop, history } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
-  const isForming = (plan.start ?? scenario.start) === "forming";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...checkers, responses(scenario.check.includes(responsesCheck))]) {
     const finding = excused(findingOf(checker), recording);
     if (finding.verdict === "invalid") return finding;
-    // Such a run ends before its workload begins, so it is expected to have no responses.
-    if (isForming && finding.verdict === "unknown" && finding.code === "not-answered") continue;
+    if (finding.verdict === "unknown" && finding.code === "not-answered" && endsBeforeWorkload(prepared, plan)) continue;
     if (finding.verdict === "unknown" && (unknown === undefined || finding.code === "cannot-host")) unknown = finding;
   }
   const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);

@@ -204,11 +204,13 @@ export class Simulation {
   record(): PlayedRecording {
     const { setup, monitoring, postponedUs, stage, failovers } = this;
     const plan = this.plan.reactive === undefined || stage === undefined ? this.plan : this.playedPlan(stage);
+    // Alerts may rightly fire while a cluster forms.
+    const judgesAlerts = monitoring !== undefined && setup.scenario.start !== "forming";
     return {
       ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
       ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan }),
       ...(failovers !== undefined && { failovers }),
-      ...(monitoring && { monitored: monitoring.resultOf(plan) }),
+      ...(judgesAlerts && { monitored: monitoring.resultOf(plan) }),
     };
   }
 
