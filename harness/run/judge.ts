@@ -259,17 +259,27 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
     if (finding.verdict === "unknown" && finding.code === "not-answered" && endsBeforeWorkload(prepared, plan)) continue;
     if (finding.verdict === "unknown" && (unknown === undefined || finding.code === "cannot-host")) unknown = finding;
   }
+  // A test command checks while it runs, even if a fault then kills it.
+  const needsSuccess = recording.commands === undefined && plan.operations.length > 0;
+  const lacksSuccess = needsSuccess && history.every(({ outcome }) => outcome !== "ok");
+  // Real processes have no run without faults, which would show whether the clients work at all.
+  if (lacksSuccess && !prepared.world.repeats) unknown ??= withoutSuccess(history.findLast(({ reason }) => reason)?.reason);
   const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);
   // A client that waits for a deadlock is a violation of liveness, which baselines know by that name.
   const stuck = last.verdict === "valid" ? excused(deadlock.judge(recording), recording) : last;
   if (stuck.verdict === "invalid" && recording.deadlock !== undefined)
     return { ...stuck, violation: { ...stuck.violation, cycle: recording.deadlock.lines.join(" ") } };
   if (stuck.verdict !== "valid") return stuck;
-  // A test command checks while it runs, even if a fault then kills it.
-  if (recording.commands !== undefined) return last;
-  if (plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
-    return { verdict: "unknown", sentence: "no operation succeeded in this run, so it is inconclusive", code: "not-answered" };
-  return last;
+  return lacksSuccess ? withoutSuccess() : last;
+}
+
+function withoutSuccess(lastError?: string): Finding {
+  const cause = lastError === undefined ? "" : `; the last error was: ${shortened(lastError.trimEnd(), 200)}`;
+  return {
+    verdict: "unknown",
+    sentence: `no operation succeeded in this run, so it is inconclusive${cause}`,
+    code: "not-answered",
+  };
 }
 
 /** The checks and codes that rest on a deadline. */
