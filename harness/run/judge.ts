@@ -24,7 +24,7 @@ import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
-import { figuresOf } from "./metrics/figures.ts";
+import { type Figures, figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun, Violation } from "./run.ts";
 import { enumerates, rootSeed } from "./seeds.ts";
@@ -57,14 +57,9 @@ export function judgeRun(
     return withServerNamed(found, recording);
   });
   const finding = unlessUnstartable(own, reruns);
-  const { migrationWaits } = recording;
-  for (const { lock } of migrationWaits ?? [])
+  for (const { lock } of recording.migrationWaits ?? [])
     remarks.push({ kind: "warning", text: `requests waited for the migration's ${lock}` });
-  const figures = {
-    ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording.firstEffectsUs), endUs),
-    ...(endsBeforeWorkload(prepared, plan) && { unavailable: [] }),
-    ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
-  };
+  const figures = figuresOfRun(prepared, plan, recording);
   const operations = { asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length, ok: 0, fail: 0, info: 0 };
   for (const { id, outcome } of history) if (!id.startsWith("probe-")) operations[outcome]++;
   const alerts = prepared.assess?.(recording)?.scoresOf(seed);
@@ -110,6 +105,15 @@ export function judgeRun(
     ...(coverage && { coverage }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
+  };
+}
+
+function figuresOfRun(prepared: Prepared, plan: Plan, recording: Recording): Figures {
+  const { history, endUs, migrationWaits, messages = noMessages } = recording;
+  return {
+    ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording.firstEffectsUs), endUs),
+    ...(endsBeforeWorkload(prepared, plan) && { unavailable: [] }),
+    ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
   };
 }
 

@@ -13,6 +13,7 @@ import { runCosts } from "../../report/reporters/costs.ts";
 import { readAnalysis } from "../../report/reporters/summary-schema.ts";
 import { correlationLines, scoreLines } from "../../report/telemetry/index.ts";
 import { shrinkCommand } from "../../report/words/names.ts";
+import { withExample } from "../../report/words/sentences.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
@@ -33,7 +34,7 @@ import {
   workloadOf,
 } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
-import { type Remark, withExample } from "../../sim/model/remarks.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";

@@ -3,7 +3,7 @@
 import type { Failure } from "../../campaign/campaign.ts";
 import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
-import { type Remark, withExample } from "../../sim/model/remarks.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { causeFor } from "../cause/index.ts";
@@ -14,6 +14,7 @@ import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
+import { withExample } from "../words/sentences.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";

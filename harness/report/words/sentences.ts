@@ -2,6 +2,7 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import { describeBaselineEntry, describeRates } from "../baseline.ts";
 import type { Setting } from "../reporter.ts";
 import { count, visible } from "./text.ts";
@@ -96,4 +97,9 @@ export function effective({ effects }: Campaign): { readonly planned: number; re
     planned: items.reduce((sum, item) => sum + item.planned, 0),
     effective: items.reduce((sum, item) => sum + item.effective, 0),
   };
+}
+
+/** The text of a remark, with its example in parentheses. */
+export function withExample({ text, example }: Remark): string {
+  return example === undefined ? text : `${text} (${example})`;
 }

@@ -28,11 +28,6 @@ export interface CountedRemark extends Remark {
 /** The number of different texts of each kind that a run or a campaign keeps. */
 export const maxRemarks = 200;
 
-/** The text of a remark, with its example in parentheses. */
-export function withExample({ text, example }: Remark): string {
-  return example === undefined ? text : `${text} (${example})`;
-}
-
 /** A run that has not passed gets no advice, because what was remarked may be the cause of its failure. */
 export function withAdvice({ advice, ...remark }: Remark, hasPassed: boolean): Remark {
   return advice !== undefined && hasPassed ? { ...remark, text: `${remark.text}; ${advice}` } : remark;
