@@ -86,6 +86,8 @@ describe("a campaign", () => {
   it("that expects a violation fails when none is found, or another one", () => {
     const expects = "expect: { violation: linearizable }\n";
     expect(campaign([run(1), run(2)], expects).verdict).toBe("not found");
+    const unjudged = campaign([run(1, { verdict: "unknown", unknown: "the budget ran out" })], expects);
+    expect([unjudged.verdict, unjudged.notes?.join()]).toEqual(["not found", expect.stringContaining("could not be judged")]);
     const found = campaign([run(1), run(2, violation("linearizable", "linearizable"))], expects);
     expect([found.verdict, exitStatus([found])]).toEqual(["as expected", 0]);
     const other = campaign([run(1, violation("timestamps only grow"))], expects);

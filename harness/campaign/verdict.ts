@@ -23,6 +23,7 @@ import { checkersOf } from "../workloads/checkers.ts";
 import { isExcludedEverywhere } from "../worlds/exclusions.ts";
 import type { FaultItem, Scenario, When } from "../worlds/scenario.ts";
 import type { Campaign, Failure } from "./campaign.ts";
+import { whyWorkloadUntested } from "./findings/forming.ts";
 import { upgradeNotes, whyUpgradeUntested } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { holdsBySilence } from "./never.ts";
@@ -118,7 +119,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
           ...(unchecked === undefined ? [] : [warning(unchecked)]),
           ...upgradeNotes(scenario, totals),
           ...otherRunNotes(failures),
-          ...(verdict === "violation" && totals.unjudged !== undefined ? [warning(describeUnjudged(totals))] : []),
+          ...unjudgedWarnings(verdict, totals),
           ...(results.notes ?? []),
         ],
       },
@@ -136,6 +137,12 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
 export function meetsItsExpectation(prepared: Prepared, totals: CampaignTotals): boolean {
   // An enumeration is a claim about all of its runs.
   return !enumerates(prepared.scenario) && verdictOf(prepared, totals, { baseSeed: 0, interrupted: false }).code === "green";
+}
+
+/** These verdicts take precedence over "unknown", so their reasons do not mention the runs without one. */
+function unjudgedWarnings(verdict: Campaign["verdict"], totals: CampaignTotals): string[] {
+  if (totals.unjudged === undefined) return [];
+  return verdict === "violation" || verdict === "not found" ? [warning(describeUnjudged(totals))] : [];
 }
 
 /** For a campaign with at least one run that could not be judged. */
@@ -249,6 +256,8 @@ function missedGoals({ scenario, world }: Prepared, { goals }: CampaignTotals): 
 /** Why runs without a violation prove too little: too few responses, a goal that was not reached, a fault without effect. */
 function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
   const { scenario } = prepared;
+  const withoutWorkload = whyWorkloadUntested(scenario, totals);
+  if (withoutWorkload !== undefined) return { code: "nothing-checked", reason: withoutWorkload };
   const { asked, ok, fail } = totals.operations;
   const responseRatePpm = ppmOf(ok + fail, asked);
   if (responseRatePpm < scenario.require.answeredPpm && !responsesWithoutExtras(scenario, totals)) {

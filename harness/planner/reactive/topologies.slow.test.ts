@@ -33,6 +33,8 @@ interface System {
   readonly host?: string;
   /** Further fields of the app. */
   readonly fields?: string;
+  /** The field with which the app makes requests, if it is not the usual `operate`. */
+  readonly client?: string;
   readonly workload?: string;
 }
 
@@ -45,9 +47,8 @@ function scenarioOf(system: System, ...lines: string[]): string {
     'import { defineApp } from "seedquake/app";',
     'import { ask } from "./ask.ts";',
     `export default defineApp({ roles: ${JSON.stringify(roles)}, timeoutMs: 600, ${fields ?? ""}`,
-    /^(client|operate)/.test(fields ?? "")
-      ? ""
-      : `operate: (op, { server, signal }) => ask(${host}, op.f === "read" ? "read" : "append " + op.value, signal),`,
+    system.client ??
+      `operate: (op, { server, signal }) => ask(${host}, op.f === "read" ? "read" : "append " + op.value, signal),`,
     "});",
   );
   return write("copies.yaml", "app: ./copies.app.ts", `workload: { ${workload} }`, ...lines);
@@ -92,7 +93,7 @@ describe("a server that stays down", () => {
   });
 
   it.runIf(hasPrograms("bash"))("is left by clients that are executables", async () => {
-    const system = { ...replicas, fields: 'client: { executable: "./copies-client.sh" },' };
+    const system = { ...replicas, client: 'client: { executable: "./copies-client.sh" },' };
     const { said, status } = await run(scenarioOf(system, ...failover), "--runs", "1", ...reactively);
     expect(status, said).toBe(0);
     expect(lossCount()).toBe(1);
@@ -165,11 +166,21 @@ describe("crashes while the cluster forms", () => {
 
   it("get a verdict under a check that has none for a history without responses", { tags: "gate" }, async () => {
     // Only the dry run has operations, and it is not judged.
-    const operate = 'operate: (op, { server, signal }) => ask(server, "read", signal).then(() => op.value ?? {}),';
-    const system = { ...joining, fields: operate + joining.fields, workload: "kafka: { operations: 30, within: 2s }" };
+    const client = 'operate: (op, { server, signal }) => ask(server, "read", signal).then(() => op.value ?? {}),';
+    const system = { ...joining, client, workload: "kafka: { operations: 30, within: 2s }" };
     const scenario = scenarioOf(system, ...tolerated, "strategy: forming");
     const { said, status } = await run(scenario, "--runs", "2");
     expect(status, said).toBe(0);
+  });
+
+  it.each([
+    ["limits: { unavailable: 1ms }", "the limits"],
+    ["observe: { rules: { groups: [{ name: g, rules: [{ alert: Always, expr: vector(1) }] }] } }", "the alerts"],
+    ["require: { answered: 50% }", "the share of responses"],
+  ])("do not pass on their own under `%s`", async (line, demand) => {
+    const { said, status } = await run(scenarioOf(joining, ...tolerated, "strategy: forming", line), "--runs", "1");
+    expect(status, said).toBe(3);
+    expect(said).toContain(`nothing tested ${demand};`);
   });
 
   it("do not take the first run, or most of the others, if the workload is costly", async () => {
