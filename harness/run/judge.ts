@@ -7,7 +7,7 @@ import { observedOf } from "../alerts/monitoring/observed.ts";
 import type { Checker, Evidence, Finding, Judgement } from "../check/checkers/checker.ts";
 import { deadlock } from "../check/checkers/deadlock.ts";
 import { contract, invariants } from "../check/checkers/invariants.ts";
-import { liveness } from "../check/checkers/liveness.ts";
+import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/liveness.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
@@ -254,7 +254,7 @@ function historyCheckers({ checkers, workload, world }: Prepared): readonly Chec
 function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, findingOf: (checker: Checker) => Finding): Finding {
   const { scenario } = prepared;
   const checkers = historyCheckers(prepared);
-  const { stop, history } = recording;
+  const { stop } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...checkers, responses(scenario.check.includes(responsesCheck))]) {
@@ -265,25 +265,17 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
   }
   // A test command checks while it runs, even if a fault then kills it.
   const needsSuccess = recording.commands === undefined && plan.operations.length > 0;
-  const lacksSuccess = needsSuccess && history.every(({ outcome }) => outcome !== "ok");
+  const lacksSuccess = needsSuccess && nothingSucceeded(recording);
+  const hasOtherReason = unknown?.verdict === "unknown" && unknown.code !== "not-answered";
   // Real processes have no run without faults, which would show whether the clients work at all.
-  if (lacksSuccess && !prepared.world.repeats) unknown ??= withoutSuccess(history.findLast(({ reason }) => reason)?.reason);
+  if (lacksSuccess && !prepared.world.repeats && !hasOtherReason) return withoutSuccess(recording);
   const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);
   // A client that waits for a deadlock is a violation of liveness, which baselines know by that name.
   const stuck = last.verdict === "valid" ? excused(deadlock.judge(recording), recording) : last;
   if (stuck.verdict === "invalid" && recording.deadlock !== undefined)
     return { ...stuck, violation: { ...stuck.violation, cycle: recording.deadlock.lines.join(" ") } };
   if (stuck.verdict !== "valid") return stuck;
-  return lacksSuccess ? withoutSuccess() : last;
-}
-
-function withoutSuccess(lastError?: string): Finding {
-  const cause = lastError === undefined ? "" : `; the last error was: ${shortened(lastError.trimEnd(), 200)}`;
-  return {
-    verdict: "unknown",
-    sentence: `no operation succeeded in this run, so it is inconclusive${cause}`,
-    code: "not-answered",
-  };
+  return lacksSuccess ? withoutSuccess(recording) : last;
 }
 
 /** The checks and codes that rest on a deadline. */

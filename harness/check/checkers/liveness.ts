@@ -2,8 +2,8 @@
 
 import { shortened } from "../../text/data.ts";
 import { formatUs } from "../../text/units.ts";
-import { type Checker, valid } from "./checker.ts";
-import type { RecordedOperation, Settled } from "./recording.ts";
+import { type Checker, type Finding, valid } from "./checker.ts";
+import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
@@ -50,6 +50,26 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
   };
 }
 
+/** Whether every operation failed or timed out, including the probes after the faults. */
+export function nothingSucceeded({ history }: Recording): boolean {
+  return history.every(({ outcome }) => outcome !== "ok");
+}
+
+/** The finding for a run in which nothing succeeded, with the last error that a client has reported. */
+export function withoutSuccess({ history }: Recording): Finding {
+  const lastError = history.findLast(({ reason }) => reason)?.reason;
+  const cause = lastError === undefined ? "" : `; ${describeLastError(lastError)}`;
+  return {
+    verdict: "unknown",
+    sentence: `no operation succeeded in this run, so it is inconclusive${cause}`,
+    code: "not-answered",
+  };
+}
+
+function describeLastError(error: string): string {
+  return `the last error was: ${shortened(error.trimEnd(), 200)}`;
+}
+
 /** "both servers do", "1 of 3 servers does". */
 function healthyServers({ count, size }: { count: number; size: number }, singular: string, plural: string): string {
   if (count < size) return `${count} of ${size} servers ${count === 1 ? singular : plural}`;
@@ -62,7 +82,7 @@ function describeFailedProbe({ unanswered, failedProbe }: Settled, history: read
   const { server, asking } = unanswered[0]!;
   const { timedOut, reason = "" } = history.findLast(({ id }) => id === failedProbe.id)!;
   const request = `"${asking}" for ${formatUs(failedProbe.forUs)} after everything had healed`;
-  const error = `the last error was: ${shortened(reason.trimEnd(), 200)}`;
+  const error = describeLastError(reason);
   const { healthy } = failedProbe;
   if (healthy !== undefined && timedOut)
     return `${server} did not respond to ${request}, although ${healthyServers(healthy, "does", "do")} without faults`;

@@ -82,9 +82,10 @@ describe("a module with a server", { timeout: 300_000 }, () => {
     const args = 'files: ["greeting.txt"], args: (node) => ["--listen", node.host + ":" + node.port(), "--dir", node.folder]';
     const started = text.replace("args: (node) => []", args);
     write("scenarios/store.app.ts", started);
-    const unfilled = await run("scenarios/store.yaml", "--runs", "1", "--live");
+    const unfilled = await run("scenarios/store.yaml", "--runs", "5", "--live");
     expect(unfilled.status, unfilled.said).toBe(3);
     expect(unfilled.said).toMatch(/no operation succeeded in this run.*operate is not filled in yet/);
+    expect(unfilled.said).toContain("no operation succeeded in the first 3 runs");
 
     write("scenarios/store.app.ts", started.replace(/\/\/ (const|if) /g, "$1 "));
     const filled = await run("scenarios/store.yaml", "--runs", "1", "--live");

@@ -1,11 +1,12 @@
 /** Explains a certificate that is not yet valid on the simulated date, for which a correct server would otherwise be blamed. */
 
 import { X509Certificate } from "node:crypto";
+import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { wallClockAtStartUs } from "../../../sim/index.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import { home, type MachineOptions } from "../../machine/machine.ts";
-import { nothingSucceeded, recordLimit } from "../../nodejs/diagnostics/limits.ts";
+import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { noticeLater } from "../../nodejs/diagnostics/notices.ts";
 
 const dayMs = 86_400_000;

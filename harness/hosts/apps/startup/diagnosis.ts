@@ -1,11 +1,11 @@
 /** Explains a run of Linux servers that never got ready, or in which no operation succeeded, although no fault had an effect. */
 
+import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { shortened } from "../../../text/data.ts";
 import type { Mask } from "../../../text/secrets.ts";
 import type { Machine } from "../../machine/machine.ts";
-import { nothingSucceeded } from "../../nodejs/diagnostics/limits.ts";
 import { LastLines, LastResponse } from "./last-output.ts";
 
 const maxErrorLength = 400;

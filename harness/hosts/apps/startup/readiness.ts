@@ -3,13 +3,14 @@
  * others.
  */
 
+import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { explain } from "../../common/client-errors.ts";
 import type { App, Asked } from "../../common/define.ts";
 import { watchSql } from "../../databases/sql-activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
-import { nothingSucceeded, recordLimit } from "../../nodejs/diagnostics/limits.ts";
+import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { type ContainerRun, longestStartOfContainersMs } from "../containers/container-run.ts";
 import { Diagnosis } from "./diagnosis.ts";
 import { Restarts } from "./restarts.ts";

@@ -3,6 +3,7 @@
  * in some other way later.
  */
 
+import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { AppProcess } from "../app-process.ts";
 
@@ -24,7 +25,6 @@ interface RunLimits {
 
 let current: RunLimits | undefined;
 
-export const nothingSucceeded = ({ history }: Recording): boolean => history.every(({ outcome }) => outcome !== "ok");
 const absolute = ({ host }: AppProcess, path: string): string => `/${host.files.split(path).join("/")}`;
 
 /**
