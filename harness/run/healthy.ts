@@ -32,7 +32,7 @@ export function healthyOf(prepared: Prepared, record: RecordRun): Healthy | unde
   if (!descriptions.has(key)) {
     const plan = { operations: [], faults: [], healAtUs: 0 };
     const describe = (): Pick<Recording, "healthy"> => ({
-      healthy: record(system, measuredSeed, { plan, untilReady: true, describes: true, reuses: "boot" }).healthy,
+      healthy: record(system, measuredSeed, { plan, purpose: { kind: "describe" }, reuses: "boot" }).healthy,
     });
     const { keepsStartUp } = prepared.world.policy;
     descriptions.set(key, keptOnDisk(system, "healthy", describe, keepsStartUp, ({ healthy }) => healthy !== undefined).healthy);

@@ -13,6 +13,7 @@ import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
 import { givesOrders } from "../planner/strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
+import { isFinalRequest } from "../sim/model/final-requests.ts";
 import { withAdvice } from "../sim/model/remarks.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
@@ -61,7 +62,7 @@ export function judgeRun(
     remarks.push({ kind: "warning", text: `requests waited for the migration's ${lock}` });
   const figures = figuresOfRun(prepared, plan, recording);
   const operations = { asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length, ok: 0, fail: 0, info: 0 };
-  for (const { id, outcome } of history) if (!id.startsWith("probe-")) operations[outcome]++;
+  for (const operation of history) if (!isFinalRequest(operation)) operations[operation.outcome]++;
   const alerts = prepared.assess?.(recording)?.scoresOf(seed);
   const effects: Record<string, number> = {};
   for (const { id } of plan.faults) effects[id] = recording.effects.get(id) ?? 0;
@@ -82,6 +83,7 @@ export function judgeRun(
     ...(hasFaultsAfterRareEvents(prepared.scenario, plan) && { hasAddedFaults: true as const }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true as const }),
     ...(finding.verdict === "invalid" && recording.cutsFirstStart && { cutsFirstStart: true as const }),
+    ...(recording.skipsWorkload && { skipsWorkload: true }),
     ...(recording.mixtures && { mixtures: recording.mixtures }),
     events: recording.events,
     messages: messages.sent,
@@ -112,14 +114,9 @@ function figuresOfRun(prepared: Prepared, plan: Plan, recording: Recording): Fig
   const { history, endUs, migrationWaits, messages = noMessages } = recording;
   return {
     ...figuresOf(history, messages.sent, firstEffects(prepared, plan, recording.firstEffectsUs), endUs),
-    ...(endsBeforeWorkload(prepared, plan) && { unavailable: [] }),
+    ...(recording.skipsWorkload && { unavailable: [] }),
     ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
   };
-}
-
-/** Such a run is expected to have no responses, and says nothing about availability. */
-function endsBeforeWorkload({ scenario }: Prepared, plan: Plan): boolean {
-  return (plan.start ?? scenario.start) === "forming";
 }
 
 /** Hangs in different places are different failures. */
@@ -260,7 +257,7 @@ function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, finding
   for (const checker of [contract, invariants, ...checkers, responses(scenario.check.includes(responsesCheck))]) {
     const finding = excused(findingOf(checker), recording);
     if (finding.verdict === "invalid") return finding;
-    if (finding.verdict === "unknown" && finding.code === "not-answered" && endsBeforeWorkload(prepared, plan)) continue;
+    if (finding.verdict === "unknown" && finding.code === "not-answered" && recording.skipsWorkload) continue;
     if (finding.verdict === "unknown" && (unknown === undefined || finding.code === "cannot-host")) unknown = finding;
   }
   // A test command checks while it runs, even if a fault then kills it.

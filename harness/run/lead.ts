@@ -6,6 +6,7 @@ import type { Measurements, Replication } from "../planner/common/context.ts";
 import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import type { Observer } from "../sim/index.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
+import { isFinalRequest } from "../sim/model/final-requests.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
@@ -43,8 +44,8 @@ export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.workload.runsToEnd === true) return { leadUs: 0, ends: true };
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
-  const options = { plan, untilReady: true, ...(needsDescription(prepared) && { describes: true as const }) };
-  const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { ...options, reuses: "boot" }));
+  const purpose = { kind: needsDescription(prepared) ? "describe" : "start" } as const;
+  const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { plan, purpose, reuses: "boot" }));
   const startUp = keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
   rememberHealthy(prepared, startUp.healthy);
   return startUp;
@@ -52,7 +53,7 @@ export function measureStartUp(prepared: Prepared): StartUp {
 
 /** Starts the app once, to see which test commands it has and how it gets ready. */
 export function makeCommandCatalog(prepared: Prepared): CommandCatalog {
-  const options = { plan: { operations: [], faults: [], healAtUs: 0 }, untilReady: true };
+  const options: RunOptions = { plan: { operations: [], faults: [], healAtUs: 0 }, purpose: { kind: "start" } };
   // Where seeds have clusters of several sizes, the catalog needs all nodes.
   const { fewest: _, ...scenario } = prepared.scenario;
   const make = (): CommandCatalog =>
@@ -83,7 +84,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
     const experiment = (stage: Stage, healthy: Healthy | undefined): void => {
       replication = measureFailover(prepared, plan, stage, groupsOf(prepared, healthy), census.counts());
     };
-    const count = (more: RunOptions): Recording => {
+    const count = (isDescribing: boolean): Recording => {
       let observe: Observer;
       const begin = (): void => {
         census = new Census();
@@ -91,14 +92,15 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
       };
       begin();
       const observer: Observer = (...handled) => observe(...handled);
-      return record(prepared, measuredSeed, { plan, observer, experiment, reuses: "boot", onRestart: begin, ...more });
+      const purpose = { kind: "measure", describes: isDescribing, experiment } as const;
+      return record(prepared, measuredSeed, { plan, observer, purpose, reuses: "boot", onRestart: begin });
     };
-    let recording = count(describes ? { describes } : {});
+    let recording = count(describes);
     const { healthy } = recording;
     if (healthy !== undefined && recording.stop !== undefined) {
       // The system may have failed only because it was left idle for so long.
       rememberHealthy(prepared, healthy);
-      recording = count({});
+      recording = count(false);
     }
     const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
     return {
@@ -121,7 +123,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
 }
 
 function durationsOfCommands({ history, endUs }: Recording): Record<string, number> {
-  const planned = history.filter(({ id }) => !id.startsWith("probe-"));
+  const planned = history.filter((operation) => !isFinalRequest(operation));
   const entries = planned.map((one) => [
     one.input["command"],
     Math.min(one.returnedAtUs, one.infoAtUs ?? endUs) - one.invokedAtUs,

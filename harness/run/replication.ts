@@ -4,6 +4,7 @@ import type { Replication } from "../planner/common/context.ts";
 import type { DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import { measureReplication } from "../planner/reactive/measure.ts";
 import type { NodeId } from "../protocol.ts";
+import { finalRequestId } from "../sim/model/final-requests.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { Stage } from "../worlds/stage.ts";
@@ -54,7 +55,7 @@ export function measureFailover(
     scenario.clients.flatMap((client) => {
       const probes = workload.probes(scenario.workload.settings, client, rounds.first + i);
       const ops = probes.length > 0 ? probes : plan.operations.slice(0, 1).map(({ op }) => op);
-      return ops.map((op, nth) => ({ id: `probe-${client}-failover-${i}-${nth}`, client, atUs: 0, op }));
+      return ops.map((op, nth) => ({ id: finalRequestId(client, "failover", i, nth), client, atUs: 0, op }));
     }),
   ).flat();
   const role = scenario.policy.role ?? scenario.servers[0]!.role;

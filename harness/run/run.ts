@@ -56,6 +56,8 @@ export interface Run {
   readonly precedesMigration?: true;
   /** Only in a run that failed: see `Recording`. */
   readonly cutsFirstStart?: true;
+  /** See `Recording`. */
+  readonly skipsWorkload?: true;
   readonly events: number;
   readonly messages: number;
   readonly post: MessageFates;

@@ -4,6 +4,7 @@ import { linearizability } from "../check/checkers/linearizable.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { directorOf } from "../planner/reactive/director.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
+import { endsWhenReady, makesDescription, purposeOf } from "../worlds/purpose.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { Heartbeat, PlayedRecording, WorldOptions } from "../worlds/world.ts";
 import { clientFactsOf } from "./client-facts.ts";
@@ -49,7 +50,9 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): P
   const ofSeed = scenarioOfSeed(prepared.scenario, seed);
   const scenario = plan.start === undefined ? ofSeed : { ...ofSeed, start: plan.start };
   const sized = scenario === prepared.scenario ? prepared : { ...prepared, scenario };
-  const isCompared = needsDescription(sized) && (options.describes ?? options.untilReady ?? options.script) === undefined;
+  const purpose = purposeOf(scenario, options);
+  const isCompared =
+    needsDescription(sized) && !makesDescription(purpose) && !endsWhenReady(purpose) && options.script === undefined;
   const setup = isCompared ? { ...sized, healthy: healthyOf(sized, record) } : sized;
   const watchers = runWatchers();
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);

@@ -4,6 +4,7 @@ import type { Settled } from "../check/checkers/recording.ts";
 import { legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
+import { finalRequestId, isFinalRequest } from "../sim/model/final-requests.ts";
 import type { Op } from "../workloads/workload.ts";
 import { latePauseUs } from "./probes.ts";
 import type { Setup } from "./world.ts";
@@ -39,12 +40,17 @@ export function makeLastReads(
   const send = (client: NodeId): void => {
     const { round, at, ops, failures } = waiting.get(client)!;
     const op = refusing.has(ops[at]!["replica"]) ? { ...ops[at]!, replica: client } : ops[at]!;
-    cluster.offer(cluster.nowUs + (isLate && failures > 0 ? latePauseUs : 0), client, `probe-${client}-last-${round}-${at}`, op);
+    cluster.offer(
+      cluster.nowUs + (isLate && failures > 0 ? latePauseUs : 0),
+      client,
+      finalRequestId(client, "last", round, at),
+      op,
+    );
   };
   let deadlineUs = endUs;
   cluster.onReturn = ({ client: { id: client }, id, outcome }) => {
     const state = waiting.get(client);
-    if (state === undefined || !id.startsWith("probe-")) return;
+    if (state === undefined || !isFinalRequest({ id })) return;
     if (outcome === "ok") {
       state.at++;
       state.failures = 0;
@@ -74,7 +80,7 @@ export function makeLastReads(
   return [...waiting].map(([client, { at, ops }]) => ({
     client,
     asking: workload.describe(ops[at]!, undefined),
-    sinceUs: cluster.operations.find(({ id }) => id === `probe-${client}-last-0-0`)?.invokedAtUs,
+    sinceUs: cluster.operations.find(({ id }) => id === finalRequestId(client, "last", 0, 0))?.invokedAtUs,
   }));
 }
 

@@ -4,6 +4,7 @@ import type { Settled } from "../check/checkers/recording.ts";
 import { type Legacy, legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
+import { finalRequestId, isFinalRequest } from "../sim/model/final-requests.ts";
 import { type GroupHealth, recoveryLimitUs } from "../sim/model/health.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
 import type { Round, RoundOptions } from "./each-server/directed.ts";
@@ -105,7 +106,7 @@ export class Probes {
     let tookUs = 0;
     cluster.onReturn = (operation) => {
       const progress = waiting.get(operation.client.id);
-      if (progress === undefined || !operation.id.startsWith("probe-")) return;
+      if (progress === undefined || !isFinalRequest(operation)) return;
       this.advance(progress, operation, only);
       if (progress.at < progress.ops.length) return;
       waiting.delete(progress.client);
@@ -126,7 +127,7 @@ export class Probes {
       unanswered: [...waiting.values()].map(({ client, at, ops }) => ({
         client,
         asking: this.setup.workload.describe(ops[at]!, undefined),
-        sinceUs: cluster.operations.find(({ id }) => id === `probe-${client}-${round}-0`)?.invokedAtUs,
+        sinceUs: cluster.operations.find(({ id }) => id === finalRequestId(client, round, 0))?.invokedAtUs,
       })),
     };
   }
@@ -237,7 +238,7 @@ export class Probes {
 
   private offer({ client, round, at, ops, server }: Progress, afterUs = 0): void {
     const { cluster } = this;
-    const id = `probe-${client}-${round}-${at}`;
+    const id = finalRequestId(client, round, at);
     this.freshRound = Math.max(this.freshRound, round + 1);
     if (server !== undefined) cluster.routes.direct(id, server);
     cluster.offer(cluster.nowUs + afterUs, client, id, ops[at]);

@@ -2,6 +2,7 @@
 
 import type { Recording } from "../check/checkers/recording.ts";
 import { policies } from "./policy.ts";
+import { endsWhenReady } from "./purpose.ts";
 import type { Plan } from "./scenario.ts";
 import { Simulation } from "./simulation.ts";
 import type { Setup, World, WorldOptions } from "./world.ts";
@@ -33,7 +34,7 @@ function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions)
   const run = new Simulation(setup, plan, seed, options);
   return run.perform(() => {
     run.boot();
-    if (options.untilReady === true) return run.record();
+    if (endsWhenReady(run.purpose)) return run.record();
     run.start();
     run.runPlan();
     if (run.awaitsHeal) {

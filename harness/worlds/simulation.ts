@@ -17,6 +17,7 @@ import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.t
 import { firstEffects, longestOutageOf } from "./outages.ts";
 import { beginningOf, postponed } from "./postponed.ts";
 import { Probes } from "./probes.ts";
+import { type Purpose, purposeOf } from "./purpose.ts";
 import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
 import type { Plan } from "./scenario.ts";
 import { FaultSchedule, withStartFaults } from "./schedule-faults.ts";
@@ -56,6 +57,7 @@ let lastRun: Cluster | undefined;
 
 export class Simulation {
   readonly cluster: Cluster;
+  readonly purpose: Purpose;
   /** The result of the probes or of the script. Undefined before that, and if the run has ended early. */
   settled: Settlement | undefined;
   /** Whether the plan has run to its end, so that the heal and the probes come next. A script does these itself. */
@@ -83,6 +85,7 @@ export class Simulation {
     this.seed = seed;
     this.options = options;
     this.parts = parts;
+    this.purpose = purposeOf(setup.scenario, options);
     this.monitoring = monitoringOf(setup, () => this.cluster, parts.createMonitor);
     // While the system starts, a plan that will be postponed has no timed fault yet.
     this.firstFaultUs = firstFaultOf(setup, parts.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
@@ -204,12 +207,14 @@ export class Simulation {
   record(): PlayedRecording {
     const { setup, monitoring, postponedUs, stage, failovers } = this;
     const plan = this.plan.reactive === undefined || stage === undefined ? this.plan : this.playedPlan(stage);
+    const skipsWorkload = this.purpose.kind === "form";
     // Alerts may rightly fire while a cluster forms.
-    const judgesAlerts = monitoring !== undefined && setup.scenario.start !== "forming";
+    const judgesAlerts = monitoring !== undefined && !skipsWorkload;
     return {
       ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
       ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan }),
       ...(failovers !== undefined && { failovers }),
+      ...(skipsWorkload && { skipsWorkload }),
       ...(judgesAlerts && { monitored: monitoring.resultOf(plan) }),
     };
   }

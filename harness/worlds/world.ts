@@ -14,8 +14,9 @@ import type { CodeMap } from "../sim/model/servers.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Policy, policies } from "./policy.ts";
+import type { PurposeOptions } from "./purpose.ts";
 import type { Format, OldVersion, Plan, Scenario } from "./scenario.ts";
-import type { Director, Stage } from "./stage.ts";
+import type { Director } from "./stage.ts";
 
 /** See `OldVersion`. */
 export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
@@ -71,7 +72,7 @@ export interface World {
    * another, and a failure is reported with the trace of the very run that failed.
    */
   readonly repeats: boolean;
-  /** Whether its systems need time until clients can use them. Generated plans then begin that much later: see `untilReady`. */
+  /** Whether its systems need time until clients can use them. Generated plans then begin that much later: see the purpose `start`. */
   readonly takesTimeToStart?: boolean;
   /** Its nodes are real processes, in real time. A run of a folder leaves such scenarios out unless it is asked for them. */
   readonly isLive?: true;
@@ -183,16 +184,9 @@ export interface Setup {
 export type Heartbeat = (event: number, node: number, atUs: number) => void;
 
 /** A world outside the simulator needs to follow only `beat`. */
-export interface WorldOptions {
+export interface WorldOptions extends PurposeOptions {
   /** Whether the recording must have its trace, samples and states. */
   readonly trace?: boolean;
-  /** Ends the run when the system is ready for clients, and records that time as `readyAtUs`. */
-  readonly untilReady?: boolean;
-  /**
-   * Records `healthy`. With true, that is done once the system is ready, and before the plan. With a time in µs, the run goes on until then after
-   * its plan, in the place of the probes, and describes the processes and ports that are left.
-   */
-  readonly describes?: true | { readonly atUs: number };
   /** Whether the history so far has a violation that no further response can undo. The run then does not wait for a slow recovery. */
   readonly hasViolation?: ((recording: Recording) => boolean) | undefined;
   /**
@@ -208,8 +202,6 @@ export interface WorldOptions {
   readonly script?: Script;
   /** Chooses the operations and further faults of a plan with `reactive`. */
   readonly director?: Director | undefined;
-  /** Called after the probes of an app, to try faults that the recording does not show. */
-  readonly experiment?: ((stage: Stage, healthy: Healthy | undefined) => void) | undefined;
   /** Whether the instruments record what the project's own code does. */
   readonly measuresCode?: boolean;
   readonly budgets?: Budgets;

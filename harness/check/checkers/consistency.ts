@@ -1,5 +1,6 @@
 /** Makes a checker of a function that looks for anomalies in a history. */
 
+import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Anomaly, ConsistencyResult } from "../anomaly.ts";
 import { checkTransactions } from "../transactions/isolation.ts";
@@ -49,7 +50,7 @@ export function anomalyChecker(
 
 /** Leaves out the probes that follow the last reads, which cannot show them. Operations keep their indexes. */
 function untilLastReads(recording: Recording): Recording {
-  const last = recording.history.findLastIndex(({ id, input }) => input["replica"] !== undefined && id.startsWith("probe-"));
+  const last = recording.history.findLastIndex((one) => one.input["replica"] !== undefined && isFinalRequest(one));
   return last < 0 ? recording : { ...recording, history: recording.history.slice(0, last + 1) };
 }
 

@@ -1,5 +1,6 @@
 /** Liveness: after all faults have healed, every client must get a response again. */
 
+import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import { shortened } from "../../text/data.ts";
 import { formatUs } from "../../text/units.ts";
 import { type Checker, type Finding, valid } from "./checker.ts";
@@ -96,7 +97,7 @@ function describeFailedProbe({ unanswered, failedProbe }: Settled, history: read
 function adviceOnRefusals({ unanswered }: Settled, history: readonly RecordedOperation[]): string | undefined {
   for (const { client, server } of unanswered) {
     // The last probe may still be open.
-    const ended = history.filter((one) => one.client === client && one.id.startsWith("probe-") && one.reason !== undefined);
+    const ended = history.filter((one) => one.client === client && isFinalRequest(one) && one.reason !== undefined);
     if (
       server !== undefined &&
       ended.length > 0 &&

@@ -222,7 +222,7 @@ export interface Recording {
   readonly costs?: Costs;
   /** When all awaited servers listened, if the run waited for the app. */
   readonly listeningAtUs?: number;
-  /** Only with the option `describes`. */
+  /** Only if the purpose of the run is to describe the system. */
   readonly healthy?: Healthy | undefined;
   /** For a server that hangs at the end: the function in which it waits. */
   readonly waitsIn?: string;
@@ -230,6 +230,8 @@ export interface Recording {
   readonly program?: EndedProgram;
   /** Only under the workload `commands`. */
   readonly commands?: CommandResults;
+  /** The run has ended before its workload, as planned. It says nothing about responses, availability or alerts. */
+  readonly skipsWorkload?: true;
   /** When all faults ended. */
   readonly healAtUs: number;
   readonly endUs: number;

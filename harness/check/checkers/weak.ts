@@ -1,5 +1,6 @@
 /** Checkers for consistency models weaker than linearizability, which workloads can offer. */
 
+import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import type { Model } from "../model.ts";
 import { checkSequential, checkStaleness } from "../weak/orders.ts";
 import { checkAgreement } from "../weak/origins.ts";
@@ -60,7 +61,7 @@ function notingUnread(checker: Checker): Checker {
     ...checker,
     judge(recording, ...rest) {
       const finding = checker.judge(recording, ...rest);
-      const reads = recording.history.filter(({ id, input }) => id.startsWith("probe-") && input["replica"] !== undefined);
+      const reads = recording.history.filter((one) => isFinalRequest(one) && one.input["replica"] !== undefined);
       const unread = new Set(reads.map(({ input }) => input["replica"]));
       for (const { input, outcome } of reads) if (outcome === "ok") unread.delete(input["replica"]);
       const notes = [...unread].map(

@@ -14,7 +14,7 @@ import { leadGlobals } from "../nodejs/globals.ts";
 import { AppRun } from "./app-run.ts";
 import { BundledApp } from "./bundled-app.ts";
 import type { HostedApp } from "./hosted-app.ts";
-import type { Hosting } from "./hosted-run.ts";
+import type { Hosting } from "./hosting.ts";
 import { nativeCapabilities } from "./native/capabilities.ts";
 import { Roles } from "./roles/index.ts";
 import { compareReleases } from "./upgrades/release.ts";

@@ -9,12 +9,11 @@ import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/model/goroutines.ts";
 import type { Healthy } from "../../sim/model/health.ts";
-import type { CreateMonitor } from "../../worlds/monitored.ts";
 import { firstEffects } from "../../worlds/outages.ts";
+import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { Setup, System, WorldOptions } from "../../worlds/world.ts";
-import type { Mask } from "../common/env-files.ts";
 import { withSenders } from "../databases/senders.ts";
 import { endBoot } from "../executables/tape/reuse.ts";
 import { listGoroutines } from "../go/goroutines.ts";
@@ -30,61 +29,22 @@ import { withTranscript } from "../nodejs/diagnostics/transcript.ts";
 import { directedStartsOf } from "../nodejs/directed-starts.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
-import type { CommandRun } from "./commands/command-run.ts";
 import { warnOfFailures } from "./containers/client-problems.ts";
-import type { ContainerRun } from "./containers/container-run.ts";
 import { costsOf, type Marks } from "./costs.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { endSharedBoot, listThreads } from "./executables/launch.ts";
 import { runningGoProcesses } from "./go/machines.ts";
-import { awaitLastStarts, type Boot } from "./lifetime/legacy/last-starts.ts";
-import { LegacyRecovery } from "./lifetime/legacy/recovery.ts";
-import { Lives } from "./lifetime/lives.ts";
-import { Recovery } from "./lifetime/recovery.ts";
-import { describeServers } from "./lifetime/servers.ts";
+import type { Hosting, StartedApp } from "./hosting.ts";
+import type { Boot } from "./lifetime/legacy/last-starts.ts";
+import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { Probe } from "./probe/probe.ts";
-import type { ProgramEnds } from "./program-ends.ts";
 import { withServerWords } from "./server-faults.ts";
-import type { Readiness } from "./startup/readiness.ts";
-import { type AppDeployment, withMigrators } from "./upgrades/app-deployment.ts";
+import { withMigrators } from "./upgrades/app-deployment.ts";
 import { releaseOf } from "./upgrades/release.ts";
 
 /** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
 const maxEffects = 500_000;
-
-/** How long the servers are watched to see what lasts: without faults, and after a restart. A chatty cluster reaches the limit of events first. */
-const watchUs = 150_000_000;
-const describingEvents = 2_000;
-const lastEvents = { min: 300, share: 0.1 } as const;
-const lastWatch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY } as const;
-
-/** What one app adds to the world. */
-export interface Hosting {
-  /** Called before the machines of a run are made. Returns what they will report to, and whether the run must wait for them. */
-  readonly begin: (
-    setup: Setup,
-    onBoot: (node: NodeId) => void,
-    probe: Probe | undefined,
-    cluster: Cluster,
-    seed: number,
-  ) => {
-    readonly readiness: Readiness;
-    readonly waits: boolean;
-    readonly deployment?: AppDeployment | undefined;
-    readonly ends?: ProgramEnds;
-    readonly commands?: CommandRun | undefined;
-    readonly containers?: ContainerRun;
-    awaitTest?(): void;
-  };
-  /** The real folder of the project. */
-  readonly root?: string;
-  readonly mask?: Mask | undefined;
-  /** Whether it has Go programs or executables, whose start-up varies by seconds. */
-  readonly hasNativePrograms?: boolean;
-  readonly hasContainers?: boolean;
-  readonly createMonitor?: CreateMonitor;
-}
 
 export class HostedRun {
   /** What may have caused a stall of this run, other than the servers. See `confirmStall`. */
@@ -97,10 +57,10 @@ export class HostedRun {
   private readonly legacy: Legacy;
   private readonly hasServers: boolean;
   private readonly boots: Boot[] = [];
-  private app: ReturnType<Hosting["begin"]> | undefined;
+  private readonly purpose: Purpose;
+  private app: StartedApp | undefined;
   private probe: Probe | undefined;
-  private lives: Lives | undefined;
-  private recovery: Recovery | LegacyRecovery | undefined;
+  private recovery: RunRecovery | undefined;
   private healthy: Healthy | undefined;
   private isDescribing = false;
   private activity: ReturnType<typeof countActivity>;
@@ -117,6 +77,7 @@ export class HostedRun {
     this.seed = seed;
     this.options = options;
     this.hosting = hosting;
+    this.purpose = purposeOf(setup.scenario, options);
     this.legacy = legacyOf(setup.format ?? latestFormat);
     this.hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
   }
@@ -135,7 +96,7 @@ export class HostedRun {
 
   private runInspected(run: Simulation): Recording {
     const { cluster } = run;
-    this.begin(cluster);
+    this.begin(run);
     const inspector = this.options.trace === true ? runInspector : undefined;
     const open = { cluster, machines: this.app?.readiness.machines ?? new Map(), containers: this.app?.containers };
     inspector?.begin(open);
@@ -145,13 +106,39 @@ export class HostedRun {
   }
 
   private runPhases(run: Simulation): Recording {
-    const { cluster } = run;
+    const { purpose } = this;
+    const recovery = this.recovery!;
     run.boot();
-    this.awaitReadiness(cluster);
-    this.mark("ready", cluster);
-    const { describes, untilReady, experiment } = this.options;
-    if (describes === true) this.describe(run);
-    if (untilReady === true) return run.record();
+    this.awaitReadiness(run.cluster);
+    this.mark("ready", run.cluster);
+    switch (purpose.kind) {
+      case "start":
+        return run.record();
+      case "describe":
+        this.describe(run);
+        return run.record();
+      case "test":
+        this.runPlan(run, () => recovery.recover());
+        break;
+      case "form":
+        this.runPlan(run, () => this.finishForming(run.cluster));
+        break;
+      case "control":
+        this.runPlan(run, () => {
+          this.healthy = recovery.describeEnd(purpose.atUs);
+        });
+        break;
+      case "measure":
+        if (purpose.describes) this.describe(run);
+        this.runPlan(run, () => recovery.recover());
+        return this.measure(run, purpose.experiment);
+    }
+    return this.withThreads(run.cluster, this.record(run));
+  }
+
+  /** `afterHeal` is not called in a run that has ended early. */
+  private runPlan(run: Simulation, afterHeal: () => void): void {
+    const { cluster } = run;
     run.start();
     this.mark("begun", cluster);
     run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node) });
@@ -159,9 +146,7 @@ export class HostedRun {
       run.heal();
       this.app?.ends?.awaitEnd();
       run.settleMembership();
-      if (typeof describes === "object") this.describeEnd(cluster, describes.atUs);
-      else if (this.isForming) this.finishForming(cluster);
-      else this.recover(run);
+      afterHeal();
     }
     run.end();
     if (cluster.suppressedFaults > 0 && firstEffects(this.setup, this.plan, cluster.firstEffectsUs).length === 0)
@@ -169,12 +154,20 @@ export class HostedRun {
         "warning",
         "no fault had an effect, because ANTITHESIS_STOP_FAULTS ended or skipped them; ask for fewer or shorter periods",
       );
+    this.mark("ended", cluster);
+  }
+
+  private record(run: Simulation): Recording {
     // A scripted run only serves to judge or plan another.
     const awaitsRequests = run.settled !== undefined && this.options.script === undefined;
-    this.mark("ended", cluster);
-    const recording = awaitsRequests ? withHungRequests(cluster, run.record()) : run.record();
-    if (experiment === undefined || cluster.stop !== undefined || run.settled?.unanswered.length !== 0)
-      return this.withThreads(cluster, recording);
+    return awaitsRequests ? withHungRequests(run.cluster, run.record()) : run.record();
+  }
+
+  /** Only a system that works gets the experiment. */
+  private measure(run: Simulation, experiment: Experiment): Recording {
+    const { cluster } = run;
+    const recording = this.record(run);
+    if (cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return this.withThreads(cluster, recording);
     this.isDescribing = true;
     run.experiment(
       (stage) => experiment(stage, this.healthy),
@@ -188,17 +181,12 @@ export class HostedRun {
       this.marks[name] = { atUs, workUs: this.activity.workAt(events), operations: operations.length };
   }
 
-  private get isForming(): boolean {
-    return this.setup.scenario.start === "forming";
-  }
-
   /** A crash may keep the cluster from forming, which is no violation. But its servers must be able to start. */
   private finishForming(cluster: Cluster): void {
     const { readiness } = this.app!;
     cluster.runWhile(readiness.longestStartMs * 1_000, () => !readiness.areClientsReady);
     this.readyAtUs = cluster.nowUs;
-    this.recovery = new Recovery({ ...this.setup, healthy: undefined }, cluster, () => this.lives!.all);
-    this.recovery.awaitServers(undefined);
+    this.recovery!.awaitStarts();
   }
 
   private createSimulation(): Simulation {
@@ -223,7 +211,8 @@ export class HostedRun {
   }
 
   /** Sets up everything that watches the machines, before they are made. */
-  private begin(cluster: Cluster): void {
+  private begin(run: Simulation): void {
+    const { cluster } = run;
     const { setup, options, hasServers } = this;
     this.stacks = recordStacks(hasServers && options.trace === true && options.sites !== false);
     afterRun(() => recordStacks(false));
@@ -235,14 +224,7 @@ export class HostedRun {
     if (setup.workload.usesInstruments === true) this.probe = this.createProbe(cluster);
     const onBoot = (node: NodeId): void => void this.boots.push({ node, atUs: cluster.nowUs });
     this.app = this.hosting?.begin(setup, onBoot, this.probe, cluster, this.seed);
-    if (this.app === undefined || this.legacy.unjudgedExits) return;
-    const { waits, readiness } = this.app;
-    const lives = new Lives(setup, cluster, () => waits && !readiness.areClientsReady);
-    readiness.onMachine = (machine) => lives.watch(machine);
-    this.lives = lives;
-    this.recovery = this.legacy.undescribedHealth
-      ? new LegacyRecovery(setup, lives)
-      : new Recovery(setup, cluster, () => lives.all);
+    this.recovery = new RunRecovery(setup, run, this.app, this.boots);
   }
 
   private createProbe(cluster: Cluster): Probe {
@@ -260,11 +242,11 @@ export class HostedRun {
   private awaitReadiness(cluster: Cluster): void {
     const { app, activity, plan } = this;
     app?.awaitTest?.();
-    if (app !== undefined && this.isForming) {
+    if (app !== undefined && this.purpose.kind === "form") {
       app.readiness.mayFail = true;
       runUntilReady(cluster, { readiness: app.readiness, waits: false });
     } else if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
-    else if (app !== undefined && (app.waits || this.options.untilReady === true))
+    else if (app !== undefined && (app.waits || endsWhenReady(this.purpose)))
       this.readyAtUs = runUntilReady(cluster, app, () => (this.listeningAtUs ??= cluster.nowUs));
     if (this.readyAtUs !== undefined && activity?.fitsTape === true) this.reusableBootUs = activity.result(cluster.events).workUs;
     if (plan.bootSeed !== undefined) endSharedBoot();
@@ -273,61 +255,16 @@ export class HostedRun {
   }
 
   /** Nothing is described of a system that does not get ready, or that fails without any fault. */
-  private describe(run: Simulation): void {
-    const { cluster } = run;
-    if (this.lives === undefined || cluster.stop !== undefined || (this.app!.waits && this.readyAtUs === undefined)) return;
+  private describe({ cluster }: Simulation): void {
+    if (cluster.stop !== undefined || (this.app?.waits === true && this.readyAtUs === undefined)) return;
     this.isDescribing = true;
-    const watch = { forUs: watchUs, maxEvents: Math.max(describingEvents, cluster.events / 4) };
-    const servers = describeServers(this.setup.scenario, cluster, this.lives.all, watch);
-    this.mark("idle", cluster);
-    const programs = this.lives.all.map(({ id, machine }) => [id, [...new Set(machine.process?.programs?.())].sort()]);
-    const responses = cluster.stop === undefined ? run.describeResponses() : undefined;
-    this.healthy = { ...servers, responses, programs: Object.fromEntries(programs) };
+    this.healthy = this.recovery!.describe(() => this.mark("idle", cluster));
     this.isDescribing = false;
-  }
-
-  private describeEnd(cluster: Cluster, atUs: number): void {
-    cluster.runUntil(atUs - lastWatch.forUs);
-    this.healthy = describeServers(this.setup.scenario, cluster, this.lives!.all, lastWatch);
-  }
-
-  /** Whether clients may wait longer than `settle`. A scenario that states another time than the default has chosen its deadline itself. */
-  private mayRecoverSlowly(cluster: Cluster): boolean {
-    const { settleUs } = this.setup.scenario;
-    const defaultUs = (this.setup.protocol as System).world?.settleUs ?? 0;
-    if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
-    if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
-    return !this.legacy.undescribedHealth && settleUs === defaultUs && cluster.operations.some(({ outcome }) => outcome === "ok");
   }
 
   /** A script must not wait for a node that it has to start itself. */
   private listens(node: NodeId): boolean {
     return this.probe?.directedStarts.has(node) === true || this.app?.readiness.ports.get(node)?.() !== undefined;
-  }
-
-  /** After the heal: the servers listen again, the test commands end, clients get responses, and every server outlives its start. */
-  private recover(run: Simulation): void {
-    const { app, recovery, hasServers, legacy } = this;
-    const { isExcused } = run;
-    const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners());
-    app?.commands?.finish(awaitListeners);
-    awaitListeners();
-    const hasResponded = run.probe({
-      isHosted: true,
-      outagesExtendSettle: hasServers && !legacy.periodicSeeds,
-      mayRecoverSlowly: this.mayRecoverSlowly(run.cluster),
-    });
-    app?.containers?.finishHooks(run.cluster, this.setup.scenario.settleUs, isExcused);
-    if (!hasResponded || isExcused || app === undefined || legacy.uncheckedLastStarts) return;
-    if (recovery === undefined) awaitLastStarts(run.cluster, app.readiness.restarts, this.boots);
-    // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
-    else if (this.setup.workload.runsToEnd === true || app.ends?.isProgram() !== true) {
-      const hasRestarted = this.lives!.all.some(
-        ({ stability, machine }) => stability.starts > 1 && machine.executable !== undefined,
-      );
-      const maxEvents = Math.max(lastEvents.min, run.cluster.events * lastEvents.share);
-      recovery.awaitServers(hasRestarted ? { forUs: watchUs, maxEvents } : undefined);
-    }
   }
 
   private get checksEnd(): boolean {
@@ -338,7 +275,7 @@ export class HostedRun {
   private withThreads(cluster: Cluster, recording: Recording): Recording {
     const { script, trace, lingersUs } = this.options;
     const findsDeadlocks = this.checksEnd && script === undefined && recording.settled !== undefined && !recording.stop;
-    const hanging = this.hangingServer(recording);
+    const hanging = this.recovery!.hangingServer;
     if (trace !== true && !findsDeadlocks && hanging === undefined) return recording;
     if (lingersUs !== undefined) cluster.linger(lingersUs);
     const isListed = (node: NodeId): boolean => cluster.isUp(node) && this.setup.scenario.servers.some(({ id }) => id === node);
@@ -357,20 +294,10 @@ export class HostedRun {
     };
   }
 
-  /** The server that runs but does not serve at the end, where the run shows which one it is. */
-  private hangingServer({ settled }: Recording): NodeId | undefined {
-    const { recovery } = this;
-    if (!this.hasServers || !(recovery instanceof Recovery)) return undefined;
-    if (recovery.blamed !== undefined) return recovery.blamed.isFailing ? undefined : recovery.blamed.id;
-    const { servers } = this.setup.scenario;
-    const [waiting] = settled?.unanswered ?? [];
-    return waiting && (waiting.server ?? (servers.length === 1 ? servers[0]!.id : undefined));
-  }
-
   /** Adds what the machines and the instruments have recorded. */
   private complete(recording: Recording): Recording {
     const { app, activity, probe, hosting, boots, readyAtUs, reusableBootUs } = this;
-    const blamed = this.recovery instanceof Recovery ? this.recovery.blamed : undefined;
+    const blamed = this.recovery?.blamed;
     const hasStalled = blamed !== undefined || (recording.stop === undefined && (recording.settled?.unanswered.length ?? 0) > 0);
     this.doubts.description = blamed?.isDoubtful === true;
     this.doubts.tcpTimeout = hasStalled && activity?.hasShortenedTimeout === true && !this.legacy.undescribedHealth;
@@ -378,10 +305,10 @@ export class HostedRun {
     for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
     const mayEnd = this.checksEnd || this.setup.workload.runsToEnd === true;
     const program = mayEnd ? app?.ends?.resultOf(this.plan, recording.firstEffectsUs) : undefined;
-    const diagnosis =
-      this.hasServers && app?.waits === true && program === undefined && !this.isForming ? app.readiness.diagnosis : undefined;
+    const mustServe = this.hasServers && program === undefined && recording.skipsWorkload !== true;
+    const diagnosis = mustServe && app?.waits === true ? app.readiness.diagnosis : undefined;
     const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask);
-    const costs = this.options.experiment && costsOf(this.marks, this.setup.scenario.servers.length);
+    const costs = this.purpose.kind === "measure" && costsOf(this.marks, this.setup.scenario.servers.length);
     if (brokenSetUp !== undefined) printing.onStage(brokenSetUp[0]!);
     return {
       ...recording,
@@ -423,7 +350,7 @@ function observationsOf({
 /** Returns when that was, or undefined if never. Where the run waits, a client ends it if the app takes too long. */
 function runUntilReady(
   cluster: Cluster,
-  { readiness, waits }: Pick<ReturnType<Hosting["begin"]>, "readiness" | "waits">,
+  { readiness, waits }: Pick<StartedApp, "readiness" | "waits">,
   onListening?: () => void,
 ): number | undefined {
   let shownUp = -1;

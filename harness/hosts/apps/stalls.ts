@@ -34,10 +34,13 @@ function confirm(runOnce: RunOnce, first: ReturnType<RunOnce>, given: Setup, pla
   let setup = given;
   let { recording, doubts } = first;
   // These callbacks have a state, and their runs only plan or explain others.
-  if ((options.observer ?? options.step ?? options.survey ?? options.describes) !== undefined) return recording;
+  if ((options.observer ?? options.step ?? options.survey ?? options.purpose) !== undefined) return recording;
   if (doubts.description && setup.healthy !== undefined) {
     // The description comes from an idle start. What the same operations end in the same time was not ended by a fault.
-    const twinOptions = { describes: { atUs: recording.endUs }, ...(options.beat && { beat: options.beat }) };
+    const twinOptions = {
+      purpose: { kind: "control", atUs: recording.endUs } as const,
+      ...(options.beat && { beat: options.beat }),
+    };
     const twin = runOnce(setup, { ...plan, faults: [] }, twinOptions).recording.healthy;
     const healthy = twin === undefined ? setup.healthy : commonHealth(setup.healthy, twin);
     if (JSON.stringify(healthy) !== JSON.stringify(setup.healthy)) {

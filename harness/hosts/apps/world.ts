@@ -7,7 +7,8 @@ import { reusingProcesses } from "../executables/tape/reuse.ts";
 import { withRemarks } from "../machine/activity.ts";
 import { datagramType } from "../machine/network/segment.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
-import { HostedRun, type Hosting } from "./hosted-run.ts";
+import { HostedRun } from "./hosted-run.ts";
+import type { Hosting } from "./hosting.ts";
 import { confirmStall, type RunOnce } from "./stalls.ts";
 
 const connections = "an app uses connections, which deliver every byte once and in order";

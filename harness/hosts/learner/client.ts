@@ -9,6 +9,7 @@ import { rateLimitWaitsUs } from "../../races/retries.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { rerunsOf } from "../../run/reruns.ts";
 import { record } from "../../run/simulate.ts";
+import { finalRequestId } from "../../sim/model/final-requests.ts";
 import type { Statement, TraceRecord } from "../../sim/model/trace.ts";
 import { tableOfKey } from "../common/activities.ts";
 import type { LiveWorld } from "../live/host.ts";
@@ -185,7 +186,7 @@ export class Client {
     const { driver } = this;
     const [host = "api"] = driver.awaitServers("one");
     const [done] = driver.perform([
-      { id: `probe-learn-${++this.host.requests}`, client: driver.clients[0]!, atUs: driver.nowUs, op: { ...op, host } },
+      { id: finalRequestId("learn", ++this.host.requests), client: driver.clients[0]!, atUs: driver.nowUs, op: { ...op, host } },
     ]);
     return done?.outcome === "ok" ? done.output : undefined;
   }

@@ -46,7 +46,7 @@ export function runLive(
   setup: Setup,
   plan: Plan,
   seed: number,
-  { beat, script, step, describes }: WorldOptions,
+  { beat, script, step, purpose }: WorldOptions,
   staging: Staging,
 ): Recording {
   const { servers, clients, policy, options } = setup.scenario;
@@ -107,7 +107,8 @@ export function runLive(
     remote.versions = run.cluster.versions;
     remote.cluster = run.cluster;
     run.cluster.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
-    const phases = (): Recording => (describes === true ? describe(setup, run, remote) : runPhases(setup, run, remote, probe));
+    const phases = (): Recording =>
+      purpose?.kind === "describe" ? describe(setup, run, remote) : runPhases(setup, run, remote, probe);
     const recording = withRemarks(() => run.perform(phases));
     return {
       ...recording,

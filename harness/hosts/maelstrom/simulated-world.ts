@@ -9,6 +9,7 @@ import { findSitesWith } from "../../sim/contract/sites.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { policies } from "../../worlds/policy.ts";
+import { endsWhenReady } from "../../worlds/purpose.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { System, WorldOptions } from "../../worlds/world.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
@@ -118,7 +119,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
 
 function runPhases(run: Simulation, options: WorldOptions, nodes: ReadonlyMap<string, ProgramNode>): Recording {
   run.boot();
-  if (options.untilReady === true) return run.record();
+  if (endsWhenReady(run.purpose)) return run.record();
   run.start();
   run.runPlan();
   if (run.awaitsHeal) {

@@ -1,5 +1,6 @@
 /** Finds the passing run that is most similar to a failing run of an app. What differs between the two is often the cause. */
 
+import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import type { Prepared } from "../prepared.ts";
 import type { NearestRun, TracedRun } from "../run.ts";
 import { runOnce, runTraced, tracedOf } from "../simulate.ts";
@@ -46,9 +47,7 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
 /** Each client sends final probes, so a single client sends fewer requests. If those of the others bring the failure back, it is no race. */
 function failsWithAllProbes(prepared: Prepared, { history, violation }: TracedRun, alone: Candidate): boolean {
   const client = alone.scenario.clients[0]!;
-  const probes = history.filter(
-    (one) => one.id.startsWith("probe-") && one.client !== client && one.invokedAtUs <= violation!.atUs,
-  );
+  const probes = history.filter((one) => isFinalRequest(one) && one.client !== client && one.invokedAtUs <= violation!.atUs);
   if (probes.length === 0) return false;
   const { operations } = alone.plan;
   const atUs = operations.at(-1)?.atUs ?? 0;

@@ -8,6 +8,7 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { assertionsCheck } from "../../sim/model/assertions.ts";
 import { isDriver, type UnendedCommand } from "../../sim/model/commands.ts";
+import { isFinalRequest } from "../../sim/model/final-requests.ts";
 
 /** What a command does when it runs alone and without faults. */
 type Habit = "ends" | "waits" | "goes on";
@@ -16,7 +17,7 @@ const unendedIn = ({ commands }: Recording): readonly UnendedCommand[] => comman
 
 /** The names of the planned commands that have completed. */
 function completedIn({ history }: Recording): unknown[] {
-  return history.flatMap(({ id, input, outcome }) => (outcome === "ok" && !id.startsWith("probe-") ? [input["command"]] : []));
+  return history.flatMap(({ id, input, outcome }) => (outcome === "ok" && !isFinalRequest({ id }) ? [input["command"]] : []));
 }
 
 function habitOf({ name }: UnendedCommand, reruns: Reruns): Habit {

@@ -3,6 +3,7 @@
 import type { ServerRequests } from "../../check/checkers/recording.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
+import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import type { Scenario } from "../scenario.ts";
 
@@ -17,7 +18,7 @@ export function countRequests({ servers, policy }: Scenario, { operations, route
     if (isMaintenance(operation.op)) continue;
     for (const server of routes.of(operation)?.contacted ?? []) {
       const count = counts.get(server);
-      if (count !== undefined) count[operation.id.startsWith("probe-") ? "final" : "workload"]++;
+      if (count !== undefined) count[isFinalRequest(operation) ? "final" : "workload"]++;
     }
   }
   return Object.fromEntries(counts);

@@ -3,6 +3,7 @@
 import type { Settled } from "../../check/checkers/recording.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
+import { finalRequestId } from "../../sim/model/final-requests.ts";
 import { describeGroup, type GroupHealth, shortfallsOf } from "../../sim/model/health.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Setup } from "../world.ts";
@@ -92,7 +93,7 @@ export class ServerProbes implements Round {
     failures.clear();
     for (const op of this.options.nextOperations(server)) {
       if (kinds?.has(op.f) === false || failures.get(op.f)?.timedOut === true || this.cluster.stop !== undefined) continue;
-      const operation = performAt(this.cluster, server, client, `probe-${client}-${this.options.name}-${this.sent++}`, op);
+      const operation = performAt(this.cluster, server, client, finalRequestId(client, this.options.name, this.sent++), op);
       if (operation === undefined) return;
       const [responds, performs] = abilitiesFor(op.f);
       if (!operation.timedOut) abilities.add(responds);

@@ -12,6 +12,7 @@ import {
   type TestCommand,
   type UnendedCommand,
 } from "../../../sim/model/commands.ts";
+import { finalRequestId } from "../../../sim/model/final-requests.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import { parseDuration } from "../../../text/units.ts";
 import type { CommandOperation } from "../../../workloads/servers/commands.ts";
@@ -222,8 +223,8 @@ export class CommandRun {
     const { cluster } = this.options;
     const { node } = command;
     const op: CommandOperation = { f: "run", command: command.name, node, random: `r${this.randomFor(command.name)}` };
-    cluster.offer(cluster.nowUs, this.setup.scenario.clients[0]!, `probe-${purpose}`, op);
-    const isWaiting = (): boolean => !cluster.operations.some(({ id }) => id === `probe-${purpose}`);
+    cluster.offer(cluster.nowUs, this.setup.scenario.clients[0]!, finalRequestId(purpose), op);
+    const isWaiting = (): boolean => !cluster.operations.some(({ id }) => id === finalRequestId(purpose));
     cluster.runWhile(this.deadlineUs, isWaiting);
     this.awaitJobs();
   }

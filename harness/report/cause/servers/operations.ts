@@ -1,6 +1,7 @@
 /** The operations that a server's story can have besides those of the finding: maintenance, the beginning of a stall, and the rest of a small plan. */
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { isFinalRequest } from "../../../sim/model/final-requests.ts";
 import { eventWords, type OperationWords } from "../../words/events.ts";
 import { cut, formatData, wordsOf } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
@@ -135,7 +136,7 @@ export function missingWrites(run: TracedRun, words: OperationWords, steps: read
     .sort((a, b) => a.invokedAtUs - b.invokedAtUs);
   // Final probes that end with the same error share one step.
   const alike = groupBy(writes, ({ id, client, input, outcome, reason }) =>
-    outcome !== "ok" && id.startsWith("probe-") ? JSON.stringify([client, input.f, input["key"], outcome, reason]) : id,
+    outcome !== "ok" && isFinalRequest({ id }) ? JSON.stringify([client, input.f, input["key"], outcome, reason]) : id,
   );
   return [...alike.values()].flatMap(([first, ...later]) => {
     const values = later.map(({ input }) => formatData(input["value"])).join(", ");

@@ -3,6 +3,7 @@
 import type { Settled } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../../sim/index.ts";
+import { finalRequestId } from "../../../sim/model/final-requests.ts";
 import type { Remark } from "../../../sim/model/remarks.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import type { Op } from "../../../workloads/workload.ts";
@@ -90,7 +91,7 @@ export class ProbeRound implements Round {
 
   private advance(progress: Progress): void {
     for (const op of this.options.nextOperations(progress.server).slice(progress.done)) {
-      const id = `probe-${this.client}-${this.options.name}-${this.sent++}`;
+      const id = finalRequestId(this.client, this.options.name, this.sent++);
       const operation = performAt(this.cluster, progress.server, this.client, id, op);
       if (operation === undefined) return;
       this.attempts.push(attemptOf(operation, progress.server, "final"));

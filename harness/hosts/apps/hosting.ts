@@ -1,0 +1,43 @@
+/** What one app adds to the world of hosted apps. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Cluster } from "../../sim/index.ts";
+import type { CreateMonitor } from "../../worlds/monitored.ts";
+import type { Setup } from "../../worlds/world.ts";
+import type { Mask } from "../common/env-files.ts";
+import type { CommandRun } from "./commands/command-run.ts";
+import type { ContainerRun } from "./containers/container-run.ts";
+import type { Probe } from "./probe/probe.ts";
+import type { ProgramEnds } from "./program-ends.ts";
+import type { Readiness } from "./startup/readiness.ts";
+import type { AppDeployment } from "./upgrades/app-deployment.ts";
+
+/** What the machines of a run report to. */
+export interface StartedApp {
+  readonly readiness: Readiness;
+  /** Whether operations and faults wait until the clients are ready. */
+  readonly waits: boolean;
+  readonly deployment?: AppDeployment | undefined;
+  readonly ends?: ProgramEnds;
+  readonly commands?: CommandRun | undefined;
+  readonly containers?: ContainerRun;
+  awaitTest?(): void;
+}
+
+export interface Hosting {
+  /** Called before the machines of a run are made. */
+  readonly begin: (
+    setup: Setup,
+    onBoot: (node: NodeId) => void,
+    probe: Probe | undefined,
+    cluster: Cluster,
+    seed: number,
+  ) => StartedApp;
+  /** The real folder of the project. */
+  readonly root?: string;
+  readonly mask?: Mask | undefined;
+  /** Whether it has Go programs or executables, whose start-up varies by seconds. */
+  readonly hasNativePrograms?: boolean;
+  readonly hasContainers?: boolean;
+  readonly createMonitor?: CreateMonitor;
+}

@@ -1,0 +1,13 @@
+/** The ids of the operations that seedquake adds to a plan, such as the last reads and the probes. Digests and saved histories contain them. */
+
+const prefix = "probe-";
+
+/** The id of an added operation, such as "probe-c1-0-2". */
+export function finalRequestId(...parts: readonly (string | number)[]): string {
+  return `${prefix}${parts.join("-")}`;
+}
+
+/** Whether the operation is no part of the plan. */
+export function isFinalRequest({ id }: { readonly id: string }): boolean {
+  return id.startsWith(prefix);
+}

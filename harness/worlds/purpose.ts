@@ -1,0 +1,45 @@
+/** Why a run is made. The purpose decides which phases it has. */
+
+import type { Healthy } from "../sim/model/health.ts";
+import type { Scenario } from "./scenario.ts";
+import type { Stage } from "./stage.ts";
+
+/** Tries faults that the recording does not show. `healthy`: the description that the same run has made, if any. */
+export type Experiment = (stage: Stage, healthy: Healthy | undefined) => void;
+
+export type Purpose =
+  /** Runs the plan, heals, and checks the recovery. */
+  | { readonly kind: "test" }
+  /** Begins the faults while the cluster forms. It has no workload, and checks only that the servers can start. */
+  | { readonly kind: "form" }
+  /** Ends when the system is ready for clients, and records that time as `readyAtUs`. */
+  | { readonly kind: "start" }
+  /** Like `start`, but also records `healthy`. */
+  | { readonly kind: "describe" }
+  /** Like `test`, followed by an experiment. With `describes`, it records `healthy` before its plan. */
+  | { readonly kind: "measure"; readonly describes: boolean; readonly experiment: Experiment }
+  /** Goes on after its plan until `atUs`, without final requests, and records the processes and ports that are left as `healthy`. */
+  | { readonly kind: "control"; readonly atUs: number };
+
+export interface PurposeOptions {
+  /** Default: `test`, or `form` if the scenario has that `start`. */
+  readonly purpose?: Purpose | undefined;
+  /** @deprecated Use the purpose `start`. */
+  readonly untilReady?: boolean;
+}
+
+export function purposeOf({ start }: Pick<Scenario, "start">, { purpose, untilReady }: PurposeOptions): Purpose {
+  if (purpose !== undefined) return purpose;
+  if (untilReady === true) return { kind: "start" };
+  return { kind: start === "forming" ? "form" : "test" };
+}
+
+/** Whether the run ends before its plan begins. */
+export function endsWhenReady({ kind }: Purpose): boolean {
+  return kind === "start" || kind === "describe";
+}
+
+/** Whether the run records `healthy`. It is then not compared with a description itself. */
+export function makesDescription(purpose: Purpose): boolean {
+  return purpose.kind === "measure" ? purpose.describes : purpose.kind === "describe" || purpose.kind === "control";
+}
