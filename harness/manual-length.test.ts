@@ -1,4 +1,4 @@
-/** The manual stays short enough to be read in an evening. */
+/** Each page of the manual stays short enough to be read at once. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,21 +6,31 @@ import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 
 const docs = join(import.meta.dirname, "..", "docs");
-const maxWords = 64_000;
+const maxWords = 2_500;
 
 /** Lists for look-up, which grow with the product. */
 const exempt = ["reference/scenarios.md", "reference/errors.md", "reference/system-calls.md"];
 
+/** Pages that are too long already. They should be split, and may not grow past these lengths. */
+const longPages = {
+  "reference/machine.md": 3_935,
+  "reference/app-file.md": 2_950,
+  "reference/report-files.md": 2_950,
+  "guides/containers.md": 2_750,
+  "internals/measurements.md": 2_750,
+};
+
 /** Counts as `wc -w` does. */
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0;
 
-it("the manual has at most 64,000 words", () => {
+it("each page of the manual has at most 2,500 words", () => {
   const pages = globSync("**/*.md", { cwd: docs, ignore: exempt });
   expect(pages).toEqual(expect.arrayContaining(["tutorial.md", "guides/ci.md", "reference/api.md", "internals/architecture.md"]));
 
-  const counts = pages.map((page) => ({ page, words: countWords(readFileSync(join(docs, page), "utf8")) }));
-  const total = counts.reduce((sum, { words }) => sum + words, 0);
-  const longest = counts.sort((a, b) => b.words - a.words).slice(0, 5);
-  const list = longest.map(({ page, words }) => `${page} (${words})`).join(", ");
-  expect(total, `docs/ is too long, so cut what is repeated. The longest pages are ${list}`).toBeLessThanOrEqual(maxWords);
+  const limits = new Map(Object.entries(longPages));
+  const tooLong = pages.flatMap((page) => {
+    const words = countWords(readFileSync(join(docs, page), "utf8"));
+    return words > (limits.get(page) ?? maxWords) ? `${page} has ${words} words` : [];
+  });
+  expect(tooLong, "cut what is repeated, or split the page by topic").toEqual([]);
 });

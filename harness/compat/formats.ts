@@ -4,7 +4,7 @@
  */
 
 /** The format of new counterexamples of apps and programs. */
-export const latestFormat = 7;
+export const latestFormat = 8;
 
 /** Each earlier behaviour, with the last format that has it. */
 const lastFormatWith = {
@@ -117,6 +117,9 @@ const lastFormatWith = {
   noCrashSettings: 6,
   /** A socket of Node.js reports a reset or a close before pending promises have run. */
   earlySocketEvents: 6,
+
+  /** No server is asked for its role, and replication need not recover. */
+  unaskedRoles: 7,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -11,9 +11,9 @@ import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/li
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
+import { isFinalRequest } from "../check/final-requests.ts";
 import { givesOrders } from "../planner/strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
-import { isFinalRequest } from "../sim/model/final-requests.ts";
 import { withAdvice } from "../sim/model/remarks.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
@@ -94,6 +94,8 @@ export function judgeRun(
     ...searchOf(prepared, seed, plan, recording),
     ...(recording.activity && { activity: recording.activity }),
     ...(recording.serverRequests && { serverRequests: recording.serverRequests }),
+    ...(recording.roles && { roles: recording.roles }),
+    ...writesOf(prepared, recording),
     ...(recording.inputs && { inputs: recording.inputs }),
     virtualUs: endUs,
     ...(recording.postponedUs && { postponedUs: recording.postponedUs }),
@@ -117,6 +119,11 @@ function figuresOfRun(prepared: Prepared, plan: Plan, recording: Recording): Fig
     ...(recording.skipsWorkload && { unavailable: [] }),
     ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
   };
+}
+
+function writesOf({ workload, world }: Prepared, { history }: Recording): Pick<Run, "writes"> {
+  const found = world.policy.hasConnections ? workload.findLostWrites?.(history) : undefined;
+  return found === undefined ? {} : { writes: { acknowledged: found.acknowledged.length, lost: found.lost.length } };
 }
 
 /** Hangs in different places are different failures. */

@@ -1,12 +1,12 @@
 /** Delays generated plans by the system's start-up time, so that operations and faults begin when it is ready. */
 
 import type { Recording } from "../check/checkers/recording.ts";
+import { isFinalRequest } from "../check/final-requests.ts";
 import { withEachCommandOnce } from "../planner/commands.ts";
 import type { Measurements, Replication } from "../planner/common/context.ts";
 import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import type { Observer } from "../sim/index.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
-import { isFinalRequest } from "../sim/model/final-requests.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";

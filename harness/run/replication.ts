@@ -1,10 +1,10 @@
 /** Sets up the measurement of a failover at the end of a dry run. */
 
+import { finalRequestId } from "../check/final-requests.ts";
 import type { Replication } from "../planner/common/context.ts";
 import type { DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import { measureReplication } from "../planner/reactive/measure.ts";
 import type { NodeId } from "../protocol.ts";
-import { finalRequestId } from "../sim/model/final-requests.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { Stage } from "../worlds/stage.ts";

@@ -12,12 +12,14 @@ import type {
   WorldKind,
 } from "../check/checkers/recording.ts";
 import type { Coverage } from "../check/coverage.ts";
+import type { WriteCounts } from "../check/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
 import type { NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { RunInputs } from "../sim/model/inputs.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { Remark } from "../sim/model/remarks.ts";
+import type { RoleLog } from "../sim/model/roles.ts";
 import type { ServerActivity } from "../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -74,6 +76,10 @@ export interface Run {
   /** Warnings and unplanned exits; absent if there are none. */
   readonly remarks?: readonly Remark[];
   readonly serverRequests?: ServerRequests;
+  /** Only if the app can ask its servers for their roles. */
+  readonly roles?: RoleLog;
+  /** Only if the workload can count lost writes, and the run has read its data at the end. */
+  readonly writes?: WriteCounts;
   /** Only with executables. */
   readonly inputs?: RunInputs;
   readonly virtualUs: number;

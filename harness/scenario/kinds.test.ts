@@ -72,7 +72,7 @@ const explicit = ["format: 1", "seed: 1", "plan: []"];
 const lines = (...texts: string[]): string => of("all", ...texts);
 
 const keys: Readonly<Record<string, Kind>> = {
-  format: [lines(...explicit), lines("format: 8", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
+  format: [lines(...explicit), lines("format: 9", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
   description: [lines("description: of leaders"), lines("description: 5"), lines("description: [a]"), lines("descripton: a")],
   aliases: [
     lines("aliases: [old-name]"),
@@ -291,10 +291,10 @@ test("every key of a file", () => {
   expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, found the number 8.
+      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, found the number 9.
       3:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
       3:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, found the text "yes".
+      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, found the text "yes".
     description
       3:14: description: expected text, found the number 5.
       3:14: description: expected text, found a list.

@@ -244,8 +244,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "places",
     ).optional(),
     format: doc(
-      z.literal([1, 2, 3, 4, 5, 6, 7]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the current one for apps and Maelstrom nodes, the system must become as healthy as it was without faults.",
+      z.literal([1, 2, 3, 4, 5, 6, 7, 8]),
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, the current one for apps and Maelstrom nodes, replication must recover too, and restarted servers are watched for longer.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     "boot-seed": doc(

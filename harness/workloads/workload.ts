@@ -3,7 +3,7 @@
 import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Checker } from "../check/checkers/checker.ts";
-import type { Op } from "../check/checkers/recording.ts";
+import type { Op, RecordedOperation } from "../check/checkers/recording.ts";
 import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Model } from "../check/model.ts";
@@ -31,6 +31,12 @@ export interface EarlierOperation {
 export interface RunSoFar {
   readonly clients: number;
   readonly operations: readonly Op[];
+}
+
+/** The ids of operations. */
+export interface LostWrites {
+  readonly acknowledged: readonly string[];
+  readonly lost: readonly string[];
 }
 
 /**
@@ -96,6 +102,11 @@ export interface Workload<Settings = unknown> {
   finalReads?(settings: Settings, nth: number, run?: RunSoFar): readonly Op[];
   /** Whether one of the `finalReads` has to be retried although it got this response, such as a transaction that was aborted. */
   retriesFinalRead?(op: Op, result: unknown): boolean;
+  /**
+   * The acknowledged writes of a history, and those of them that its latest reads show to be lost. Undefined if no read shows that. Absent if a
+   * later write can hide a loss, as in a register.
+   */
+  findLostWrites?(history: readonly RecordedOperation[]): LostWrites | undefined;
   /** Judges histories of (op, result); absent when only monitors judge. */
   readonly model?: Model<unknown, Op, unknown>;
   /** Further checkers of its runs, beside the linearizability that a model gives. */

@@ -1,10 +1,10 @@
 /** The last reads of a run: every client reads every server, for the checkers that verify the final state. */
 
 import type { Settled } from "../check/checkers/recording.ts";
+import { finalRequestId, isFinalRequest } from "../check/final-requests.ts";
 import { legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
-import { finalRequestId, isFinalRequest } from "../sim/model/final-requests.ts";
 import type { Op } from "../workloads/workload.ts";
 import { latePauseUs } from "./probes.ts";
 import type { Setup } from "./world.ts";

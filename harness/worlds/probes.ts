@@ -1,10 +1,10 @@
 /** The final reads and the probes, by which clients show after the heal that the system works again. */
 
 import type { Settled } from "../check/checkers/recording.ts";
+import { finalRequestId, isFinalRequest } from "../check/final-requests.ts";
 import { type Legacy, legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
-import { finalRequestId, isFinalRequest } from "../sim/model/final-requests.ts";
 import { type GroupHealth, recoveryLimitUs } from "../sim/model/health.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
 import type { Round, RoundOptions } from "./each-server/directed.ts";

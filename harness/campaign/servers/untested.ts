@@ -5,6 +5,7 @@ import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
+import { untestedLoss } from "./failover-claim.ts";
 
 /** The faults that every server meets in production. */
 const basicFaults = ["kill", "power-cut", "pause", "partition"];
@@ -59,20 +60,6 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   if (unsent <= asked / 2) return [];
   const advice = "give the workload a longer `within`, more `clients`, or the app a shorter `timeoutMs`";
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
-}
-
-function untestedLoss(
-  { faults, servers, toleratesFailover, workload }: Scenario,
-  { failovers = 0, losses = 0 }: SearchFigures,
-): string[] {
-  if (servers.length < 2 || losses > 0) return [];
-  const needs =
-    "that needs a few runs under `faults: [tolerated]`, replicas that take part in each write, and clients that can use another server";
-  const advice = workload.name === "commands" ? "with test commands, list the fault `gone` for a server that may be lost" : needs;
-  if (toleratesFailover === true) return [`a server that stays down (${advice})`];
-  if (!faults.some(({ isOptional }) => isOptional === true)) return [];
-  const seen = failovers > 0 ? "another server has been seen to take over, so add " : "";
-  return [`a server that stays down (${seen}\`supports: [failover]\`)`];
 }
 
 function untestedStart({ faults, start }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {

@@ -1,8 +1,8 @@
 /** Makes a checker of a function that looks for anomalies in a history. */
 
-import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Anomaly, ConsistencyResult } from "../anomaly.ts";
+import { isFinalRequest } from "../final-requests.ts";
 import { checkTransactions } from "../transactions/isolation.ts";
 import { anomalyNames, forbids, isolationLevels } from "../transactions/levels.ts";
 import type { TransactionModel } from "../transactions/steps.ts";

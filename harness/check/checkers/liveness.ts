@@ -1,8 +1,8 @@
 /** Liveness: after all faults have healed, every client must get a response again. */
 
-import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import { shortened } from "../../text/data.ts";
 import { formatUs } from "../../text/units.ts";
+import { isFinalRequest } from "../final-requests.ts";
 import { type Checker, type Finding, valid } from "./checker.ts";
 import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 

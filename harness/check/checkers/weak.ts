@@ -1,6 +1,6 @@
 /** Checkers for consistency models weaker than linearizability, which workloads can offer. */
 
-import { isFinalRequest } from "../../sim/model/final-requests.ts";
+import { isFinalRequest } from "../final-requests.ts";
 import type { Model } from "../model.ts";
 import { checkSequential, checkStaleness } from "../weak/orders.ts";
 import { checkAgreement } from "../weak/origins.ts";

@@ -425,6 +425,7 @@ const appFields = [
   "connect",
   "operate",
   "maintenance",
+  "status",
   "doesNotTolerate",
   "login",
   "accounts",

@@ -3,7 +3,7 @@
  * So the command line can read a client's description without the driver, and only the simulated client process loads that.
  */
 
-import type { Asked, Operation, OperationContext } from "../common/define.ts";
+import type { Asked, Operation, OperationContext, ServerStatus, StatusContext } from "../common/define.ts";
 
 /** A parsed connection string. */
 export interface Target {
@@ -30,6 +30,8 @@ export interface ClientFunctions<Connection = unknown> {
   connect(server: string, asked: Asked): Promise<Connection>;
   /** Never retries a write whose outcome is unknown. */
   operate(op: Operation, asked: OperationContext<unknown, Connection>): Promise<unknown>;
+  /** It is called a few times a second for each server, so it keeps its connection. It writes nothing. */
+  status?(server: string, asked: StatusContext): Promise<ServerStatus | undefined>;
 }
 
 /** What a report says about a client. It contains no password. */

@@ -2,6 +2,7 @@
 
 import { stripVTControlCharacters } from "node:util";
 import type { RunDriver } from "../../check/checkers/reruns.ts";
+import { finalRequestId } from "../../check/final-requests.ts";
 import { isRecord } from "../../races/call.ts";
 import { storeCookies } from "../../races/cookies.ts";
 import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../../races/http.ts";
@@ -9,7 +10,6 @@ import { rateLimitWaitsUs } from "../../races/retries.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { rerunsOf } from "../../run/reruns.ts";
 import { record } from "../../run/simulate.ts";
-import { finalRequestId } from "../../sim/model/final-requests.ts";
 import type { Statement, TraceRecord } from "../../sim/model/trace.ts";
 import { tableOfKey } from "../common/activities.ts";
 import type { LiveWorld } from "../live/host.ts";

@@ -1,6 +1,6 @@
 /** Finds the passing run that is most similar to a failing run of an app. What differs between the two is often the cause. */
 
-import { isFinalRequest } from "../../sim/model/final-requests.ts";
+import { isFinalRequest } from "../../check/final-requests.ts";
 import type { Prepared } from "../prepared.ts";
 import type { NearestRun, TracedRun } from "../run.ts";
 import { runOnce, runTraced, tracedOf } from "../simulate.ts";

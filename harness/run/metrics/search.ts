@@ -1,6 +1,8 @@
 /** Adds up how far the search of an app went: its profiles, its longest outage, and the steps on disk at which it crashed a server. */
 
+import type { Disruption } from "../../check/disruptions.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
+import type { ServerStatus } from "../../sim/model/roles.ts";
 
 export interface SearchFigures {
   /** The number of runs of each profile. */
@@ -13,6 +15,10 @@ export interface SearchFigures {
   /** The number of runs that were a first start, and of those that ended with a server gone. */
   readonly firstStarts?: number;
   readonly losses?: number;
+  /** The standard disruptions, in the order of their table. Absent if no run had any. */
+  readonly disruptions?: readonly Disruption[];
+  /** What the servers have said about themselves before the faults, in the run with the lowest seed. */
+  readonly statuses?: { readonly seed: number; readonly byServer: Readonly<Record<string, ServerStatus>> };
   /** The number of runs of each shared boot, by its seed. */
   readonly sharedBoots?: Readonly<Record<string, number>>;
 }

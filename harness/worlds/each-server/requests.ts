@@ -1,9 +1,9 @@
 /** What a recording says about the servers that the operations of an app's clients have reached. */
 
 import type { ServerRequests } from "../../check/checkers/recording.ts";
+import { isFinalRequest } from "../../check/final-requests.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
-import { isFinalRequest } from "../../sim/model/final-requests.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import type { Scenario } from "../scenario.ts";
 

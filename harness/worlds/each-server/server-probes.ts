@@ -1,9 +1,9 @@
 /** Probes each server, and compares the responses with those of the system without faults. */
 
 import type { Settled } from "../../check/checkers/recording.ts";
+import { finalRequestId } from "../../check/final-requests.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
-import { finalRequestId } from "../../sim/model/final-requests.ts";
 import { describeGroup, type GroupHealth, shortfallsOf } from "../../sim/model/health.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Setup } from "../world.ts";

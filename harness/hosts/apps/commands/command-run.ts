@@ -1,5 +1,6 @@
 /** One run under the workload `commands`: the first command, those of the plan, and one final command, all of the same template. */
 
+import { finalRequestId } from "../../../check/final-requests.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { finish, hashText } from "../../../sim/index.ts";
 import { assertionsCheck } from "../../../sim/model/assertions.ts";
@@ -12,7 +13,6 @@ import {
   type TestCommand,
   type UnendedCommand,
 } from "../../../sim/model/commands.ts";
-import { finalRequestId } from "../../../sim/model/final-requests.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import { parseDuration } from "../../../text/units.ts";
 import type { CommandOperation } from "../../../workloads/servers/commands.ts";

@@ -1,7 +1,7 @@
 /** The operations that a server's story can have besides those of the finding: maintenance, the beginning of a stall, and the rest of a small plan. */
 
+import { isFinalRequest } from "../../../check/final-requests.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import { isFinalRequest } from "../../../sim/model/final-requests.ts";
 import { eventWords, type OperationWords } from "../../words/events.ts";
 import { cut, formatData, wordsOf } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";

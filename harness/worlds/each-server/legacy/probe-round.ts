@@ -1,9 +1,9 @@
 /** The probes of each server in format 6, which judges a server by what the run itself has shown. */
 
 import type { Settled } from "../../../check/checkers/recording.ts";
+import { finalRequestId } from "../../../check/final-requests.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../../sim/index.ts";
-import { finalRequestId } from "../../../sim/model/final-requests.ts";
 import type { Remark } from "../../../sim/model/remarks.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import type { Op } from "../../../workloads/workload.ts";

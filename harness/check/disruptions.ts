@@ -1,0 +1,49 @@
+/** The results of the standard disruptions, which the first runs of Linux servers go through. Plain data; times are in µs. */
+
+import type { NodeId } from "../protocol.ts";
+
+/** In the order of the table. */
+export const disruptionNames = [
+  "cut-off",
+  "pause",
+  "kill",
+  "replica-restart",
+  "rolling-restart",
+  "stop-all",
+  "power-cut",
+  "stays-down",
+  "second-restart",
+] as const;
+export type DisruptionName = (typeof disruptionNames)[number];
+
+/** How the clients' writes fared. `afterUs` is the longest time without successful writes. */
+export type Resumption =
+  | { readonly kind: "uninterrupted" }
+  | { readonly kind: "resumed"; readonly afterUs: number }
+  /** Nothing took over: writes failed until seedquake ended the outage after `outageUs`, which `afterUs` includes. */
+  | { readonly kind: "returned"; readonly afterUs: number; readonly outageUs: number }
+  /** Writes still failed when seedquake stopped waiting. */
+  | { readonly kind: "never"; readonly waitedUs: number }
+  /** `reason` continues "not tested: ". */
+  | { readonly kind: "untested"; readonly reason: string };
+
+export interface WriteCounts {
+  readonly acknowledged: number;
+  readonly lost: number;
+}
+
+/** One row of the table. */
+export interface Disruption {
+  readonly name: DisruptionName;
+  /** "primary is cut off". */
+  readonly label: string;
+  /** The run that has it. Absent if that run was not made. */
+  readonly seed?: number;
+  /** The servers that it struck. */
+  readonly servers: readonly NodeId[];
+  /** Set if they were chosen by their traffic, because they cannot be asked for their roles. */
+  readonly isInferred?: true;
+  readonly resumption: Resumption;
+  /** The writes that were acknowledged during it, and any earlier ones that it lost. Absent if losses cannot be counted. */
+  readonly writes?: WriteCounts;
+}

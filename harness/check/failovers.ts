@@ -1,0 +1,24 @@
+/** Finds the failovers among the roles that servers have reported. */
+
+import type { NodeId } from "../protocol.ts";
+import type { RoleChange, RoleLog } from "../sim/model/roles.ts";
+
+/** The changes by which a server became a primary that was none before. One that returns after a restart has not taken over from anyone. */
+export function failoversIn({ changes }: RoleLog): RoleChange[] {
+  const primaries = new Set<NodeId>();
+  const latest = new Map<NodeId, RoleChange>();
+  /** By server: the last primary that it has followed. */
+  const followed = new Map<NodeId, NodeId>();
+  return changes.filter((change) => {
+    const { node, role, follows } = change;
+    const isFirst = !latest.has(node);
+    latest.set(node, change);
+    if (follows !== undefined) followed.set(node, follows);
+    if (role === "replica") primaries.delete(node);
+    if (role !== "primary" || primaries.has(node)) return false;
+    for (const other of primaries)
+      if (latest.get(other)!.role !== "primary" || other === followed.get(node)) primaries.delete(other);
+    primaries.add(node);
+    return !isFirst;
+  });
+}

@@ -1,0 +1,49 @@
+/** What servers say about themselves when they are asked, and how their roles change during a run. */
+
+import type { NodeId } from "../../protocol.ts";
+
+/**
+ * The part that a server has in storing the test's data.
+ * - "primary": it orders the writes.
+ * - "replica": it follows a primary, and is connected to it.
+ * - "detached": it should have a copy, but neither leads nor follows. It may be a candidate, be loading its data, or have lost its link.
+ * - "peer": it has a copy in a store without a single primary.
+ * - "proxy": another server has responded through it.
+ * - "none": it speaks the protocol but has no copy, as a Sentinel, an arbiter, or a server of another shard.
+ */
+export const serverRoles = ["primary", "replica", "detached", "peer", "proxy", "none"] as const;
+export type ServerRole = (typeof serverRoles)[number];
+
+/** What may have lost a write: another server took over, a process was killed or stopped, or a machine lost power. */
+export type LossCause = "failover" | "restart" | "power-cut";
+
+/** A server's description of itself. Only `role` is required. */
+export interface ServerStatus {
+  readonly role: ServerRole;
+  /** The host name or address of the server that it follows, or tries to. Reports show the name of that node. */
+  readonly follows?: string | undefined;
+  /** "Valkey". */
+  readonly product?: string | undefined;
+  readonly version?: string | undefined;
+  /** What a write to this server has obtained when it is acknowledged: "a copy on 2 replicas (WAIT)". */
+  readonly guarantee?: string | undefined;
+  /** By the cause of a lost write: a sentence about the setting that would have prevented it or made it rarer, if that is not in effect. */
+  readonly advice?: Readonly<Partial<Record<LossCause, string>>> | undefined;
+}
+
+/** From this time on, in µs, a server has reported this role. */
+export interface RoleChange {
+  readonly atUs: number;
+  readonly node: NodeId;
+  /** Undefined if it has stopped responding. */
+  readonly role: ServerRole | undefined;
+  readonly follows?: NodeId | undefined;
+}
+
+/** The roles in one run. Servers are polled, so a change is seen up to a fraction of a second late. Plain data. */
+export interface RoleLog {
+  /** What each server that speaks the protocol has said before the faults. `follows` is the name of a node. */
+  readonly initial: Readonly<Record<NodeId, ServerStatus>>;
+  /** In order, beginning with the first role of each server. */
+  readonly changes: readonly RoleChange[];
+}
