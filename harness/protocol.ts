@@ -306,6 +306,8 @@ export interface FactSource {
   readonly node: NodeId;
   /** True virtual time, which no node can read. */
   readonly atMs: Ms;
+  /** Only for the fact that an app's process has ended by itself: its exit code, and what it has died of if it has crashed. */
+  readonly exit?: { readonly code: number; readonly crash?: string };
 }
 
 /** Who sent a message, to whom, and when. */

@@ -11,12 +11,12 @@ import type { Setup } from "../../worlds/world.ts";
 import { silentExit } from "../machine/crash.ts";
 import { judgeExit } from "../machine/exit-rule.ts";
 import type { Machine, MachineOptions } from "../machine/machine.ts";
-import { describeExit } from "../machine/process.ts";
+import { describeExit, endOf } from "../machine/process.ts";
 import { reportExit, type Supervisor, withoutCalls } from "../machine/supervisor.ts";
 
 /** A program is started again only if a fault has made it exit. */
 const runOnce: Supervisor = (ended, host) => {
-  host.ctx.fact(describeExit(ended));
+  host.ctx.exited(endOf(ended));
   const { code, crash, wasTerminating } = ended;
   const circumstances = { isCalm: true, isTest: true, isTerminating: wasTerminating };
   if (code === 0) return wasTerminating ? "restart" : "finished";

@@ -19,8 +19,6 @@ const restartMs = { min: 500, max: 1_000 };
 /** A real app may load code at its first request, and may hash a password on a busy machine. */
 const minApiTimeoutMs = 10_000;
 
-export const exitFact = (code: number): string => `exits with code ${code}`;
-
 export class ProcessNode implements MachineNode {
   isFinished = false;
   protected readonly ctx: Context;
@@ -120,7 +118,7 @@ export class ProcessNode implements MachineNode {
     const { code } = exit;
     if (state === "down") return;
     this.stopped();
-    this.ctx.fact(exitFact(code), { code, ...(this.isExpected(exit) && { isExpected: true }) });
+    (this.ctx as MachineContext).exited({ code }, { code, ...(this.isExpected(exit) && { isExpected: true }) });
     this.judge(exit, state === "terminating");
     if (state === "terminating") this.terminated();
     else this.quit(exit);

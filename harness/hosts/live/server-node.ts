@@ -10,7 +10,7 @@ import { countExit, type ExitVerdict, judgeExit } from "../machine/exit-rule.ts"
 import type { Exit } from "../machine/process.ts";
 import { starts as simulatedStarts } from "../machine/restart-invariant.ts";
 import { reportCrash } from "../machine/supervisor.ts";
-import { exitFact, ProcessNode } from "./nodes.ts";
+import { ProcessNode } from "./nodes.ts";
 import type { ExitNews } from "./orders.ts";
 
 /** While faults last, a real process may die because another one is down. So only deaths after the heal count, unless its role expects them. */
@@ -28,9 +28,10 @@ export const starts: Invariant = {
       onHeal() {
         deaths = new Map();
       },
-      onFact(name, data, { node }) {
-        const { code, isExpected } = data as { readonly code?: number; readonly isExpected?: true };
-        if (deaths === undefined || !nodes.includes(node) || !code || isExpected || name !== exitFact(code)) return;
+      onFact(_name, data, { node, exit }) {
+        const code = exit?.code;
+        const { isExpected } = data as { readonly isExpected?: true };
+        if (deaths === undefined || !nodes.includes(node) || !code || isExpected) return;
         deaths.set(node, (deaths.get(node) ?? 0) + 1);
         if (deaths.get(node) === maxDeaths)
           fail(

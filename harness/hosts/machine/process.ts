@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
+import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { Crash } from "./crash.ts";
 import type { Files } from "./disk/files.ts";
 import type { Segment } from "./network/segment.ts";
@@ -161,12 +162,12 @@ export function unmaskedTextsOf({ code, crash: shown, lastLine, unmaskedLastLine
   return [describeExit({ code, crash }), crash?.printed, unmaskedLastLine ?? lastLine].filter((text) => text !== undefined);
 }
 
-/** The fact that records an exit, such as "exits with code 1". */
-export function describeExit({ code, crash }: Exit): string {
-  return crash === undefined ? `exits with code ${code}` : `dies of ${crash.message}`;
+/** What the trace records of an exit. */
+export function endOf({ code, crash }: Exit): ProcessEnd {
+  return crash === undefined ? { code } : { code, crash: crash.message };
 }
 
-/** Whether `describeExit` has made the name of this fact. */
-export function isExitFact(name: string): boolean {
-  return /^(?:exits with code|dies of) /.test(name);
+/** "exits with code 1". */
+export function describeExit(exit: Exit): string {
+  return describeEnd(endOf(exit));
 }

@@ -93,8 +93,8 @@ export const starts: Invariant = {
           if (down.has(to)) allowed.set(from, exitsPerOutage);
         },
       },
-      onFact(name, _data, { node }) {
-        if (!/^(?:dies of|exits with code) /.test(name)) return;
+      onFact(_name, _data, { node, exit }) {
+        if (exit === undefined) return;
         const left = allowed.get(node) ?? 0;
         allowed.set(node, Math.max(0, left - 1));
         if (left > 0) excused.add(node);

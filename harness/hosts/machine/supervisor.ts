@@ -4,7 +4,7 @@ import type { MachineContext } from "../../sim/contract/machine.ts";
 import { shortened } from "../../text/data.ts";
 import { type Crash, causeOf } from "./crash.ts";
 import { judgeExit } from "./exit-rule.ts";
-import { describeExit, type Exit, type LifeOfProcess, type ProcessHost } from "./process.ts";
+import { type Exit, endOf, type LifeOfProcess, type ProcessHost } from "./process.ts";
 import { cannotStart, failedStart } from "./restart-invariant.ts";
 
 /** What the machine knows about a process that has ended. */
@@ -54,7 +54,7 @@ export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
   return (ended, host) => {
     const { code, crash, thrown, hasListened, wasTerminating } = ended;
     const { ctx } = host;
-    ctx.fact(describeExit(ended));
+    ctx.exited(endOf(ended));
     const hasGivenUp = code !== 0 && crash?.isAccidental !== true;
     if (hasGivenUp && ended.followsDiskError === true) return "restart";
     // A server that finds its files damaged may stop in any way. One that does so again and again is left down.

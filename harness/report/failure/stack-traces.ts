@@ -65,8 +65,7 @@ export function stackTracesOf({ trace, story, violation }: TracedRun, first: rea
     if (!printed.has(record.node)) printed.set(record.node, { lines: [], ends: new Map() });
     const { lines, ends } = printed.get(record.node)!;
     if (record.kind === "log") for (const line of [String(record.message), ...(record.more ?? [])]) lines.push(line);
-    else if (record.kind === "fact" && /^(?:exits with code|dies of) /.test(record.name))
-      ends.set(lines.length, record.name !== "exits with code 0");
+    else if (record.kind === "fact" && record.exit !== undefined) ends.set(lines.length, record.exit.code !== 0);
     else if (record.kind === "crash" && !ends.has(lines.length)) ends.set(lines.length, false);
   }
   const found = [...printed].flatMap(([node, { lines, ends }]) => {

@@ -45,7 +45,7 @@ export function connectionStates({ trace, history, violation }: TracedRun): Read
 
 function follow(links: Map<number, Link>, record: TraceRecord): void {
   const { node, atUs } = record;
-  if (record.kind === "crash" || (record.kind === "fact" && /^(?:exits with code|dies of) /.test(record.name))) {
+  if (record.kind === "crash" || (record.kind === "fact" && record.exit !== undefined)) {
     // The attempts of a process that never runs again may be why it ended.
     for (const link of links.values()) if (link.attempt.node === node) link.end ??= { atUs, how: "ended with its process" };
   } else if (record.kind === "order" && record.breaks !== undefined) {

@@ -2,6 +2,7 @@
 
 import type { Legacy } from "../../compat/formats.ts";
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
+import type { ProcessEnd } from "../../text/exits.ts";
 import type { NodeDelays } from "../model/delays.ts";
 import type { FileDamage } from "../model/fault-target.ts";
 import type { RosterView } from "../model/membership.ts";
@@ -150,6 +151,8 @@ export interface MachineContext extends Context {
   readonly delays: NodeDelays;
   /** States the fact that an HTTP request, such as "GET /notes", got a response. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
+  /** States the fact that the process has ended by itself. */
+  exited(exit: ProcessEnd, data?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
   exitedWithError(code: number, cause?: string): void;
   /** Whether no fault has begun. */

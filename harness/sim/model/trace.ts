@@ -1,6 +1,7 @@
 /** The trace of a run: one typed record for each thing that happened, with its cause. Kept only on request. */
 
 import type { Labels, NodeId } from "../../protocol.ts";
+import type { ProcessEnd } from "../../text/exits.ts";
 import type { Delay } from "./delays.ts";
 import type { StepPass } from "./disk-steps.ts";
 import type { CallStack, NameChange, PathLoss } from "./servers.ts";
@@ -91,6 +92,15 @@ export interface SqlClauses {
   readonly deletesAll?: boolean;
 }
 
+/** The name of a fact. If seedquake has worded it, the other fields say the same as data. */
+export interface StatedFact {
+  readonly name: string;
+  /** For an app's HTTP response: the method and path. */
+  readonly request?: string;
+  /** The node's process has ended by itself. */
+  readonly exit?: ProcessEnd;
+}
+
 export type TraceRecord = RecordBase &
   /** `version`, here and in a restart: only in a scenario with `old`. */
   (
@@ -142,8 +152,7 @@ export type TraceRecord = RecordBase &
      * and `isPretended` says that a fault made it lie.
      */
     | { readonly kind: "sync"; readonly of?: string; readonly covers?: readonly number[]; readonly isPretended?: true }
-    /** `request`: for an app's HTTP response, the method and path with which `name` begins. */
-    | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
+    | ({ readonly kind: "fact"; readonly data: unknown } & StatedFact)
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }
     /** `more`: the lines that directly follow it, where a Linux server floods its log with lines of the same patterns. */

@@ -2,6 +2,7 @@
 
 import { type Legacy, legacyOf } from "../../compat/formats.ts";
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
+import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 import { effectKind } from "../contract/effects.ts";
 import type { Drive, MachineContext, Route } from "../contract/machine.ts";
@@ -9,7 +10,7 @@ import { below, finish, mix } from "../core/chance.ts";
 import type { NodeDelays } from "../model/delays.ts";
 import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
-import type { Statement } from "../model/trace.ts";
+import type { StatedFact, Statement } from "../model/trace.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import type { StepWatches } from "../trace/step-watches.ts";
 import type { ActiveHandler } from "./active-handler.ts";
@@ -208,11 +209,15 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   }
 
   fact(name: string, data: object = nothing): void {
-    this.state(name, data, 0);
+    this.state({ name }, data);
   }
 
   answered(request: string, status: number, body: object = nothing): void {
-    this.state(`${request} -> ${status}`, body, request.length);
+    this.state({ name: `${request} -> ${status}`, request }, body);
+  }
+
+  exited(exit: ProcessEnd, data: object = nothing): void {
+    this.state({ name: describeEnd(exit), exit }, data);
   }
 
   get isCalm(): boolean {
@@ -300,11 +305,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.handler.effects.add(effectKind.statement, statement, undefined, 0, this.plain(hashed, "a statement", "data"));
   }
 
-  /** `requestLength`: how much of the name is an HTTP request. */
-  private state(name: string, data: object, requestLength: number): void {
+  private state(fact: StatedFact, data: object): void {
     this.check("fact");
-    const hash = this.plain(data, `ctx.fact("${name}")`, "data");
-    this.handler.effects.add(effectKind.fact, name, data, requestLength, hash);
+    const hash = this.plain(data, `ctx.fact("${fact.name}")`, "data");
+    this.handler.effects.add(effectKind.fact, fact, data, 0, hash);
   }
 
   sometimes(goal: string): void {

@@ -10,7 +10,7 @@ import type { EventLoop } from "../core/loop.ts";
 import type { Delay, DelayRule } from "../model/delays.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
 import { acceptanceFacts } from "../model/membership.ts";
-import type { Statement } from "../model/trace.ts";
+import type { StatedFact, Statement } from "../model/trace.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { type MomentWord, momentOf, type Side, type Watches } from "../trace/moments.ts";
@@ -137,7 +137,7 @@ export class EffectRunner {
           deps.crashes.terminated(node, cause);
           break;
         case effectKind.fact:
-          this.stateFact(node, subjects[i] as string, details[i], numbers[i]!, hash, cause, site);
+          this.stateFact(node, subjects[i] as StatedFact, details[i], hash, cause, site);
           if (deps.loop.stop !== undefined) return;
           break;
         case effectKind.statement:
@@ -356,22 +356,12 @@ export class EffectRunner {
     } else recorder.record(node.id, cause, { kind: "truncate", log: write.name, length: write.length }, site);
   }
 
-  private stateFact(
-    node: SimNode,
-    name: string,
-    data: unknown,
-    requestLength: number,
-    hash: number,
-    cause: number,
-    site: string | undefined,
-  ): void {
+  private stateFact(node: SimNode, fact: StatedFact, data: unknown, hash: number, cause: number, site: string | undefined): void {
     const { recorder, monitors, loop } = this.deps;
+    const { name, exit } = fact;
     recorder.addToDigest(digestKind.fact, node.key, mix(hashText(name), hash));
-    if (recorder.tracing) {
-      const request = requestLength === 0 ? {} : { request: name.slice(0, requestLength) };
-      recorder.record(node.id, cause, { kind: "fact", name, data, ...request }, site);
-    }
-    monitors.fact(name, data, () => ({ node: node.id, atMs: loop.nowUs / 1000 }));
+    if (recorder.tracing) recorder.record(node.id, cause, { kind: "fact", ...fact, data }, site);
+    monitors.fact(name, data, () => ({ node: node.id, atMs: loop.nowUs / 1000, ...(exit && { exit }) }));
   }
 
   /** An acceptance is recorded as a fact, so that stories show it and faults can wait for it. */
@@ -380,7 +370,7 @@ export class EffectRunner {
     const change = operator?.changeOf(response.request);
     if (change === undefined) return;
     const { f, server } = change;
-    if (response.kind === "ok") this.stateFact(node, acceptanceFacts[f], { server }, 0, hash, cause, site);
+    if (response.kind === "ok") this.stateFact(node, { name: acceptanceFacts[f] }, { server }, hash, cause, site);
     else {
       const why = response.kind === "fail" ? response.reason : `ask ${response.to ?? "another server"}`;
       this.log(node, `refuses to ${f} ${server}: ${why}`, undefined, hash, cause, site);

@@ -10,6 +10,7 @@ import { violationFromResult } from "../contract/violation.ts";
 import { hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNames, channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
+import type { StatedFact } from "../model/trace.ts";
 import type { ConnectionNews } from "../network/connections.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
@@ -325,9 +326,11 @@ export class HandlerCalls {
   private announceFacts({ id }: SimNode): void {
     const { handler, monitors, loop } = this.deps;
     const { kinds, subjects, details, count } = handler.effects;
-    for (let i = 0; i < count; i++)
-      if (kinds[i] === effectKind.fact)
-        monitors.factAhead(subjects[i] as string, details[i], { node: id, atMs: loop.nowUs / 1000 });
+    for (let i = 0; i < count; i++) {
+      if (kinds[i] !== effectKind.fact) continue;
+      const { name, exit } = subjects[i] as StatedFact;
+      monitors.factAhead(name, details[i], { node: id, atMs: loop.nowUs / 1000, ...(exit && { exit }) });
+    }
   }
 }
 

@@ -5,7 +5,7 @@ import type { NodeResponse } from "../contract/client-context.ts";
 import { effectKind, type SkippedEffect } from "../contract/effects.ts";
 import type { FaultId } from "../model/fault-target.ts";
 import { acceptanceFacts } from "../model/membership.ts";
-import type { Statement } from "../model/trace.ts";
+import type { StatedFact, Statement } from "../model/trace.ts";
 
 /** What happens at a node. "effect" stands for any effect that a crash can fall before. */
 export type MomentWord =
@@ -61,7 +61,7 @@ export function momentOf(
     case effectKind.synced:
       return { what: "sync", name: "" };
     case effectKind.fact:
-      return { what: "fact", name: subject as string };
+      return { what: "fact", name: (subject as StatedFact).name };
     case effectKind.tellOperator:
       return (subject as NodeResponse).kind === "ok"
         ? { what: "fact", name: acceptanceFacts[(detail as MembershipChange).f] }

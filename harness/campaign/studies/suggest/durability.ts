@@ -6,6 +6,7 @@
 import { type PromiseShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
 import type { Invariant, NodeId } from "../../../protocol.ts";
 import { effectKind, type Observer } from "../../../sim/index.ts";
+import type { StatedFact } from "../../../sim/model/trace.ts";
 
 /** Observes the runs of a protocol. A "file" is a record or a log on a server's disk. */
 export class Durability {
@@ -55,7 +56,7 @@ export class Durability {
         } else if (kinds[i] === effectKind.send) {
           hasSent = true;
           for (const name of unsynced) this.unsafeFiles.add(name);
-        } else if (kinds[i] === effectKind.fact && unsynced.size > 0) this.earlyFacts.add(subjects[i] as string);
+        } else if (kinds[i] === effectKind.fact && unsynced.size > 0) this.earlyFacts.add((subjects[i] as StatedFact).name);
       }
       if (written.size > 0) for (const field of Object.keys(states.get(id) ?? {})) this.fieldsOfWriters.add(field);
       for (const field of changed)

@@ -5,7 +5,7 @@ import type { Cluster } from "../../../sim/index.ts";
 import { causeOf } from "../../machine/crash.ts";
 import { type Circumstances, countExit, type ExitVerdict, judgeExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
-import { describeExit, type Exit, type Process } from "../../machine/process.ts";
+import { type Exit, endOf, type Process } from "../../machine/process.ts";
 import { cannotRecover, failedRecovery } from "../../machine/restart-invariant.ts";
 import {
   type AfterExit,
@@ -226,7 +226,7 @@ export class ServerLife implements Life, WatchedServer {
       return undefined;
     }
 
-    ctx.fact(describeExit(ended));
+    ctx.exited(endOf(ended));
     // A longer wait counts as several exits, so that a server has the same time to start however often it tries.
     if (this.run.isAppStarting()) this.earlyExits += this.backoff;
     if (this.isTest) return this.endTest(ended, verdict);

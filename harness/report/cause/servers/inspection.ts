@@ -15,7 +15,7 @@ const isData = (record: TraceRecord): record is RecordOf<"deliver"> =>
   record.kind === "deliver" && (record.tcp ?? "data") === "data";
 
 const isProcessEnd = (record: TraceRecord): boolean =>
-  record.kind === "crash" || (record.kind === "fact" && /^(?:exits with code|dies of) /.test(record.name));
+  record.kind === "crash" || (record.kind === "fact" && record.exit !== undefined);
 
 /** Whether the node has a process, and is not paused, after all events up to this time. */
 function isRunning({ trace, states }: TracedRun, { node, atUs }: Stop): boolean {

@@ -604,7 +604,7 @@ it("keeps a control character escaped in a list that it abridges", () => {
 describe("the commands at the end", () => {
   const started = { kind: "start", node: "kv1" };
   const request = { kind: "deliver", node: "kv1", from: "c1", tcp: "data", channel: "message", message: {} };
-  const dies = { kind: "fact", node: "kv1", name: "dies of SIGABRT", data: {} };
+  const dies = { kind: "fact", node: "kv1", name: "dies of SIGABRT", exit: { code: 134, crash: "SIGABRT" }, data: {} };
   const state = (n: number, process: string) => ({ n, node: "kv1", changed: { process } });
   const endingOf = (records: readonly Fields[], fields: Fields): string[] =>
     storyText(records, [], { inspectableNodes: ["kv1"], states: [state(1, "up")], ...fields })

@@ -6,6 +6,7 @@
 import { evidenceOf } from "../../../run/evidence.ts";
 import { faultCount } from "../../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../../run/run.ts";
+import { describeEnd } from "../../../text/exits.ts";
 import type { OperationWords } from "../../words/events.ts";
 import { count, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
@@ -97,10 +98,12 @@ function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], sho
 }
 
 /** The record of a crash names the program's own function, although it may have happened in a library. */
-function withCrashDescription({ violation }: TracedRun, step: CauseStep): CauseStep {
+function withCrashDescription({ violation, trace }: TracedRun, step: CauseStep): CauseStep {
   const { error, description } = violation!.data ?? {};
-  const isViolation = step.atUs === violation!.atUs && step.text === `dies of ${error}`;
-  return isViolation && typeof description === "string" ? { ...step, text: `dies of ${visible(description)}` } : step;
+  const record = trace[step.n - 1];
+  if (step.atUs !== violation!.atUs || record?.kind !== "fact" || typeof description !== "string") return step;
+  const isViolation = record.exit !== undefined && record.exit.crash === error;
+  return isViolation ? { ...step, text: describeEnd({ ...record.exit, crash: visible(description) }) } : step;
 }
 
 /** Only where the finding itself does not name the operation that gives the right response. */

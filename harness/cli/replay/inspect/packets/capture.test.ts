@@ -3,8 +3,7 @@
 import { linkSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { describeExit } from "../../../../hosts/machine/process.ts";
-import type { TraceRecord } from "../../../../sim/model/trace.ts";
+import type { StatedFact, TraceRecord } from "../../../../sim/model/trace.ts";
 import { scratchFolder } from "../testing/scratch.ts";
 import { type Conversation, captureTraffic } from "../testing/traffic.ts";
 import { Capture } from "./capture.ts";
@@ -76,10 +75,12 @@ describe("a capture", () => {
   });
 
   it("has the exits of servers, and no other facts", () => {
-    const commentsOf = (name: string): string[] =>
-      framesAfterStart({ ...place, kind: "fact", name, data: undefined }).map(({ options }) => options);
-    expect(commentsOf(describeExit({ code: 3 }))).toEqual([expect.stringContaining("n1 exits with code 3")]);
-    expect(commentsOf("leads")).toEqual([]);
+    const commentsOf = (fact: StatedFact): string[] =>
+      framesAfterStart({ ...place, kind: "fact", ...fact, data: undefined }).map(({ options }) => options);
+    expect(commentsOf({ name: "exits with code 3", exit: { code: 3 } })).toEqual([
+      expect.stringContaining("n1 exits with code 3"),
+    ]);
+    expect(commentsOf({ name: "leads" })).toEqual([]);
   });
 });
 

@@ -4,7 +4,6 @@
  */
 
 import type { Datagram, Segment } from "../../../../hosts/machine/network/segment.ts";
-import { isExitFact } from "../../../../hosts/machine/process.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { formatUs } from "../../../../text/units.ts";
@@ -139,7 +138,7 @@ function describeEvent(record: TraceRecord, faults: ReadonlyMap<string, string>)
     case "crash":
       return `${record.node} goes down`;
     case "fact":
-      return isExitFact(record.name) ? `${record.node} ${record.name}` : undefined;
+      return record.exit !== undefined ? `${record.node} ${record.name}` : undefined;
     case "restart":
     case "pause":
     case "resume":
