@@ -11,6 +11,7 @@ import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/li
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
+import { failoversIn } from "../check/failovers.ts";
 import { isFinalRequest } from "../check/final-requests.ts";
 import { givesOrders } from "../planner/strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
@@ -150,11 +151,11 @@ function searchOf(prepared: Prepared, seed: number, plan: Plan, recording: Recor
   if (!world.policy.hasConnections && plan.profile === undefined) return {};
   const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
   if (world.policy.planner !== "profiles" && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
-  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs } = recording;
+  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs, roles } = recording;
   const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
   const boots = plan.bootSeed === undefined ? {} : { sharedBoots: { [plan.bootSeed]: 1 } };
   const counts = {
-    failovers: recording.failovers ?? 0,
+    failovers: roles === undefined ? (recording.failovers ?? 0) : failoversIn(roles).length,
     firstStarts: Number((plan.start ?? startOf(prepared, rootSeed(scenario, seed))) === "first"),
     losses: Number(
       plan.faults.some(({ id, fault }) => prepared.faults.get(fault)?.traits?.removesNodes && firstEffectsUs.has(id)),
@@ -164,6 +165,7 @@ function searchOf(prepared: Prepared, seed: number, plan: Plan, recording: Recor
     search: {
       ...boots,
       ...counts,
+      ...(roles && { statuses: { seed, byServer: roles.initial } }),
       profiles,
       longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs),
       steps,

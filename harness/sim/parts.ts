@@ -71,10 +71,14 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const { servers, mutation, survey, observer } = options;
   const random = { roots: options.roots };
   const loop = new EventLoop(options.budgets ?? defaultBudgets);
-  const recorder = new Recorder(loop, options.trace === true);
+  const recorder = new Recorder(loop, options.trace === true, options.hiddenClient?.id);
   const faultEffects = new FaultEffects(loop);
   const states = recorder.tracing && options.states !== false ? new StateHistory(recorder) : undefined;
-  const nodes = createNodes(servers, options.clients, options.monitoring?.id);
+  const nodes = createNodes(
+    servers,
+    options.clients,
+    [options.monitoring, options.hiddenClient].flatMap((one) => one?.id ?? []),
+  );
   recorder.exporter = options.monitoring?.exporter;
   const watches = new Watches();
   const monitors = createMonitors(options, recorder);
@@ -215,6 +219,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     create(context, node) {
       const { createClient, policy } = options;
       if (!node.isClient) return options.create(context, node.id);
+      if (node.id === options.hiddenClient?.id) return options.hiddenClient.create(context);
       if (node.isMonitor) return options.monitoring!.create(context);
       return createClient === undefined
         ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)

@@ -9,6 +9,7 @@ import type { PlannedFault } from "../faults/fault.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Standing } from "../sim/model/membership.ts";
+import type { Roles } from "../sim/model/roles.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 import type { FaultSchedule } from "./schedule-faults.ts";
 import type { Stage, StageListener } from "./stage.ts";
@@ -16,8 +17,16 @@ import type { Stage, StageListener } from "./stage.ts";
 /** Thrown through the director when the run has ended early. */
 const stopped = Symbol("stopped");
 
+/** What a world knows of its servers beyond the cluster. */
+export interface StageView {
+  /** Default: a server listens whenever it is up. */
+  readonly listens?: (node: NodeId) => boolean;
+  readonly roles?: Roles | undefined;
+}
+
 export class ClusterStage implements Stage {
   listener: StageListener | undefined;
+  readonly roles: Roles | undefined;
   readonly operations: PlannedOperation[] = [];
   readonly faults: PlannedFault[] = [];
   /** Called before each fault is scheduled. */
@@ -31,10 +40,11 @@ export class ClusterStage implements Stage {
   private readonly listens: (node: NodeId) => boolean;
   private isOver: (() => boolean) | undefined;
 
-  constructor(cluster: Cluster, schedule: FaultSchedule, listens: (node: NodeId) => boolean) {
+  constructor(cluster: Cluster, schedule: FaultSchedule, { listens = () => true, roles }: StageView) {
     this.cluster = cluster;
     this.schedule = schedule;
     this.listens = listens;
+    this.roles = roles;
   }
 
   /** Returns when `direct` does, or when the run ends early. */

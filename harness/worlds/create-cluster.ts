@@ -2,7 +2,7 @@
 
 import type { Op } from "../check/checkers/recording.ts";
 import type { ClusterView } from "../protocol.ts";
-import { Cluster, type Roots, roots } from "../sim/index.ts";
+import { type Cluster, type Roots, roots } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { membershipOf } from "./membership.ts";
@@ -27,7 +27,7 @@ export function createCluster(
   options: WorldOptions,
   monitoring: Monitoring | undefined,
   firstFaultUs: () => number,
-  make = (given: ClusterOptions) => new Cluster(given),
+  make: (given: ClusterOptions) => Cluster,
 ): Cluster {
   const { scenario, protocol, mutant } = setup;
   const protocolOptions = plan.options ?? scenario.options;

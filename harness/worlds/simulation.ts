@@ -6,10 +6,10 @@
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import { legacyOf } from "../compat/formats.ts";
-import { type Cluster, setGuards } from "../sim/index.ts";
+import { Cluster, setGuards } from "../sim/index.ts";
 import type { GroupHealth } from "../sim/model/health.ts";
 import type { ClusterOptions } from "../sim/options.ts";
-import { ClusterStage, offerOperation } from "./cluster-stage.ts";
+import { ClusterStage, offerOperation, type StageView } from "./cluster-stage.ts";
 import { createCluster, halted, rootsOf } from "./create-cluster.ts";
 import { withoutExcluded } from "./exclusions.ts";
 import { startOf } from "./first-start.ts";
@@ -32,6 +32,7 @@ import type { PlayedRecording, Setup, WorldOptions } from "./world.ts";
 export interface SimulationParts {
   readonly createCluster?: (options: ClusterOptions) => Cluster;
   readonly createMonitor?: CreateMonitor | undefined;
+  readonly hiddenClient?: ClusterOptions["hiddenClient"];
   /** Given if its nodes are processes. The world then starts each with the version that `cluster.versions` has for it. */
   readonly deployment?: Deployment;
   /** If the start takes until after the plan's first item, the whole plan is postponed. Otherwise only what is overdue begins late. */
@@ -89,7 +90,9 @@ export class Simulation {
     this.monitoring = monitoringOf(setup, () => this.cluster, parts.createMonitor);
     // While the system starts, a plan that will be postponed has no timed fault yet.
     this.firstFaultUs = firstFaultOf(setup, parts.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
-    this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, parts.createCluster);
+    const { createCluster: create = (given) => new Cluster(given), hiddenClient } = parts;
+    const make = (given: ClusterOptions): Cluster => create({ ...given, hiddenClient });
+    this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, make);
     this.faults = new FaultSchedule(setup, this.cluster);
     this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);
   }
@@ -139,18 +142,18 @@ export class Simulation {
     if (this.plan.healAtUs < cluster.nowUs) this.plan = { ...this.plan, healAtUs: cluster.nowUs };
   }
 
-  /** Runs the operations and faults until the heal is due, or plays the workload's script, which may use `forScript`. */
-  runPlan(forScript: Partial<Pick<Direction, "listens" | "instruments">> = {}): void {
+  /** Runs the operations and faults until the heal is due, or plays the workload's script, which may use `view`. */
+  runPlan(view: StageView & Partial<Pick<Direction, "instruments">> = {}): void {
     const { setup, cluster, plan, rollouts } = this;
     const script = this.options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
     const { director } = this.options;
     if ((script ?? director) === undefined) for (const operation of plan.operations) offerOperation(cluster, operation);
     this.faults.addAll(withStartFaults(plan, false));
     if (script !== undefined) {
-      this.settled = this.play(script, forScript);
+      this.settled = this.play(script, view);
       return;
     }
-    if (director !== undefined) this.direct(director, forScript.listens);
+    if (director !== undefined) this.direct(director, view);
     cluster.runUntil(this.plan.healAtUs);
     if (rollouts !== undefined) finishRollouts(rollouts, cluster);
     this.awaitsHeal = cluster.stop === undefined;
@@ -220,16 +223,16 @@ export class Simulation {
   }
 
   /** Lets a search act on the cluster outside the plan. Nothing of that is recorded, so the run only serves to measure the system. */
-  experiment(direct: (stage: Stage) => void, listens: Direction["listens"]): void {
-    const stage = new ClusterStage(this.cluster, new FaultSchedule(this.setup, this.cluster), listens);
+  experiment(direct: (stage: Stage) => void, view: StageView): void {
+    const stage = new ClusterStage(this.cluster, new FaultSchedule(this.setup, this.cluster), view);
     // No fault begins in a cluster that has healed.
     this.cluster.healed = false;
     this.firstFaultUs = Math.min(this.firstFaultUs, this.cluster.nowUs);
     stage.play(() => direct(stage));
   }
 
-  private direct(director: Director, listens: Direction["listens"] = () => true): void {
-    const stage = new ClusterStage(this.cluster, this.faults, listens);
+  private direct(director: Director, view: StageView): void {
+    const stage = new ClusterStage(this.cluster, this.faults, view);
     this.stage = stage;
     stage.onFault = (fault) => {
       this.firstFaultUs = Math.min(this.firstFaultUs, firstFaultOf(this.setup, { ...this.plan, faults: [fault] }));

@@ -4,6 +4,7 @@ import type { PlannedFault } from "../faults/fault.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation } from "../sim/index.ts";
 import type { Standing } from "../sim/model/membership.ts";
+import type { Roles } from "../sim/model/roles.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 
 /** What a search sees of a run. The listeners may only take notes. */
@@ -16,6 +17,8 @@ export interface StageListener {
 export interface Stage {
   readonly nowUs: number;
   listener: StageListener | undefined;
+  /** Given if the servers can be asked for their roles. */
+  readonly roles?: Roles | undefined;
   /** Whether the server runs, and has not been told to stop. */
   isUp(node: NodeId): boolean;
   /** Whether it has also finished its start. */

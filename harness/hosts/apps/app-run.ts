@@ -7,6 +7,7 @@ import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
 import type { CommandSettings } from "../../workloads/servers/commands.ts";
 import { startOf } from "../../worlds/first-start.ts";
 import type { Setup } from "../../worlds/world.ts";
+import { clientOf } from "../clients/index.ts";
 import type { RunInfo } from "../common/define.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
 import { runInfoOf } from "../common/run-info.ts";
@@ -31,6 +32,7 @@ import type { Roles } from "./roles/index.ts";
 import { SpareMachine } from "./spare-machine.ts";
 import { executableOptions } from "./startup/executables.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
+import { StatusRun } from "./status/status-run.ts";
 import { AppDeployment } from "./upgrades/app-deployment.ts";
 import type { RunOptions } from "./upgrades/release.ts";
 
@@ -58,6 +60,7 @@ export class AppRun {
   readonly deployment: AppDeployment | undefined;
   /** Under the workload `commands`. */
   readonly commands: CommandRun | undefined;
+  readonly status: StatusRun;
   private readonly app: BundledApp;
   private readonly roles: Roles;
   private readonly options: AppRunOptions;
@@ -88,6 +91,7 @@ export class AppRun {
     this.clients = { workload: workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
     this.deployment = setup.old && new AppDeployment(setup, cluster);
     this.commands = workload.runsCommands && this.createCommandRun();
+    this.status = this.createStatusRun();
     const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
     cluster.takesRequests = (node) => this.readiness.restarts.isReady(node, wakeClient);
   }
@@ -120,15 +124,7 @@ export class AppRun {
     const policy: ClientPolicy = { ...given, role: given.role ?? app.firstRole };
     if (this.roles.nativeClient !== undefined && this.commands === undefined)
       return this.createNativeClient(ctx, env as Environment, policy);
-    const options: NodeMachineOptions = {
-      ...app.machineOptions,
-      program: app.programOf(app.hosted.client),
-      // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
-      env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables }),
-      ...(app.hasContainers && { onExit: onClientExit }),
-      image: app.emptyDisk,
-      facts: app.definition.facts,
-    };
+    const options = this.clientOptions(env);
     if (this.commands !== undefined) {
       const awaited = isAwaited(app.definition) ? this.readiness : undefined;
       if (awaited === undefined) this.readiness.sessions.set(ctx.id, undefined);
@@ -145,6 +141,33 @@ export class AppRun {
     }
     const readiness = this.waits ? this.readiness : undefined;
     return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi(), this.info);
+  }
+
+  createStatusClient(ctx: Context): Machine {
+    return this.status.createMachine(ctx, this.clientOptions(this.options.setup.scenario.options));
+  }
+
+  private clientOptions(env: Options): NodeMachineOptions {
+    const { app } = this;
+    return {
+      ...app.machineOptions,
+      program: app.programOf(app.hosted.client),
+      // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
+      env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables }),
+      ...(app.hasContainers && { onExit: onClientExit }),
+      image: app.emptyDisk,
+      facts: app.definition.facts,
+    };
+  }
+
+  private createStatusRun(): StatusRun {
+    const { setup, cluster } = this.options;
+    const target = this.app.hosted.connect?.target;
+    const usualPorts = target
+      ? [...Object.values(target.ports), target.port, ...Object.values(clientOf(target.scheme)!.schemes)]
+      : [];
+    const keepsConnection = target !== undefined;
+    return new StatusRun({ setup, cluster, readiness: this.readiness, runInfo: this.info, usualPorts, keepsConnection });
   }
 
   private createCommandRun(): CommandRun {

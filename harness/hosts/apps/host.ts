@@ -52,6 +52,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     root: app.root,
     mask: app.machineOptions.mask,
     hasContainers: app.hasContainers,
+    hasStatus: app.hosted.hasStatus === true || app.hosted.connect !== undefined,
     hasNativePrograms: app.nativePrograms.length > 0,
     createMonitor: (ctx, monitored) => app.discovery.createMonitor(ctx, monitored),
     begin,

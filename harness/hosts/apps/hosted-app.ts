@@ -17,6 +17,8 @@ export interface HostedApp {
   readonly timeoutMs: number;
   /** Whether its file has `operate`. */
   readonly operates: boolean;
+  /** Whether its file has `status`. */
+  readonly hasStatus?: boolean;
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
   readonly nativeClient?: HostedNative;

@@ -40,6 +40,8 @@ import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { Probe } from "./probe/probe.ts";
 import { withServerWords } from "./server-faults.ts";
+import { statusClientId } from "./status/machine.ts";
+import type { StatusRun } from "./status/status-run.ts";
 import { withMigrators } from "./upgrades/app-deployment.ts";
 import { releaseOf } from "./upgrades/release.ts";
 
@@ -118,7 +120,7 @@ export class HostedRun {
         this.describe(run);
         return run.record();
       case "test":
-        this.runPlan(run, () => recovery.recover());
+        this.runPlan(run, () => this.recover(run));
         break;
       case "form":
         this.runPlan(run, () => this.finishForming(run.cluster));
@@ -139,9 +141,10 @@ export class HostedRun {
   /** `afterHeal` is not called in a run that has ended early. */
   private runPlan(run: Simulation, afterHeal: () => void): void {
     const { cluster } = run;
+    if (this.readyAtUs !== undefined || this.app?.waits === false) this.beginPolling(cluster);
     run.start();
     this.mark("begun", cluster);
-    run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node) });
+    run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node), roles: this.status?.roles });
     if (run.awaitsHeal) {
       run.heal();
       this.app?.ends?.awaitEnd();
@@ -157,6 +160,31 @@ export class HostedRun {
     this.mark("ended", cluster);
   }
 
+  /** Undefined unless the servers are asked for their roles in this run. */
+  private get status(): StatusRun | undefined {
+    return this.asksRoles ? this.app?.status : undefined;
+  }
+
+  private get asksRoles(): boolean {
+    const { script, runsToEnd } = this.setup.workload;
+    const hasOwnCourse = (script ?? runsToEnd ?? this.options.script) !== undefined;
+    return this.hosting?.hasStatus === true && !this.legacy.unaskedRoles && !hasOwnCourse && this.purpose.kind !== "form";
+  }
+
+  private beginPolling(cluster: Cluster): void {
+    const healthy = this.healthy ?? this.setup.healthy;
+    if (healthy === undefined || cluster.stop !== undefined) return;
+    this.isDescribing = true;
+    this.status?.begin(healthy.statuses);
+    this.isDescribing = false;
+  }
+
+  private recover(run: Simulation): void {
+    this.recovery!.recover();
+    const hasRecovered = run.cluster.stop === undefined && run.settled?.unanswered.length === 0;
+    if (hasRecovered && !run.isExcused && !run.hasViolation()) this.status?.checkRecovery();
+  }
+
   private record(run: Simulation): Recording {
     // A scripted run only serves to judge or plan another.
     const awaitsRequests = run.settled !== undefined && this.options.script === undefined;
@@ -169,10 +197,10 @@ export class HostedRun {
     const recording = this.record(run);
     if (cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return this.withThreads(cluster, recording);
     this.isDescribing = true;
-    run.experiment(
-      (stage) => experiment(stage, this.healthy),
-      (node) => this.listens(node),
-    );
+    run.experiment((stage) => experiment(stage, this.healthy), {
+      listens: (node) => this.listens(node),
+      roles: this.status?.roles,
+    });
     return recording;
   }
 
@@ -194,7 +222,8 @@ export class HostedRun {
     const { survey: _survey, mutation: _mutation, observer, ...options } = this.options;
     // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
     const isStarting = (): boolean => this.isDescribing || (this.app?.waits === true && this.readyAtUs === undefined);
-    const later: typeof observer = observer && ((...handled) => (isStarting() ? undefined : observer(...handled)));
+    const later: typeof observer =
+      observer && ((...handled) => (isStarting() || handled[0].id === statusClientId ? undefined : observer(...handled)));
     const budgets = { ...(options.budgets ?? defaultBudgets), effects: maxEffects };
     const setup = { ...this.setup, scenario: withMigrators(this.setup.scenario), mutation: undefined };
     return new Simulation(
@@ -206,6 +235,7 @@ export class HostedRun {
         postponesPlan: this.hosting?.hasNativePrograms === true,
         deployment: { migrate: (id, database) => this.app!.deployment!.migrate(id, database) },
         createMonitor: this.hosting?.createMonitor,
+        ...(this.asksRoles && { hiddenClient: { id: statusClientId, create: (ctx) => this.app!.createStatusClient!(ctx) } }),
       },
     );
   }
@@ -258,7 +288,9 @@ export class HostedRun {
   private describe({ cluster }: Simulation): void {
     if (cluster.stop !== undefined || (this.app?.waits === true && this.readyAtUs === undefined)) return;
     this.isDescribing = true;
-    this.healthy = this.recovery!.describe(() => this.mark("idle", cluster));
+    const healthy = this.recovery!.describe(() => this.mark("idle", cluster));
+    const statuses = cluster.stop === undefined ? this.status?.describe() : undefined;
+    this.healthy = healthy && { ...healthy, ...(statuses && { statuses }) };
     this.isDescribing = false;
   }
 
@@ -316,6 +348,7 @@ export class HostedRun {
       ...(program && { program }),
       ...(this.healthy && { healthy: this.healthy }),
       ...(costs && { costs }),
+      ...(this.status?.roles && { roles: this.status.roles.log }),
       ...(this.listeningAtUs !== undefined && { listeningAtUs: this.listeningAtUs }),
       ...(app?.commands && { commands: app.commands.results() }),
       restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),

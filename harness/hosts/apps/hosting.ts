@@ -1,6 +1,6 @@
 /** What one app adds to the world of hosted apps. */
 
-import type { NodeId } from "../../protocol.ts";
+import type { Context, Node, NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { CreateMonitor } from "../../worlds/monitored.ts";
 import type { Setup } from "../../worlds/world.ts";
@@ -10,6 +10,7 @@ import type { ContainerRun } from "./containers/container-run.ts";
 import type { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import type { Readiness } from "./startup/readiness.ts";
+import type { StatusRun } from "./status/status-run.ts";
 import type { AppDeployment } from "./upgrades/app-deployment.ts";
 
 /** What the machines of a run report to. */
@@ -21,6 +22,8 @@ export interface StartedApp {
   readonly ends?: ProgramEnds;
   readonly commands?: CommandRun | undefined;
   readonly containers?: ContainerRun;
+  readonly status?: StatusRun | undefined;
+  createStatusClient?(ctx: Context): Node;
   awaitTest?(): void;
 }
 
@@ -39,5 +42,7 @@ export interface Hosting {
   /** Whether it has Go programs or executables, whose start-up varies by seconds. */
   readonly hasNativePrograms?: boolean;
   readonly hasContainers?: boolean;
+  /** Whether it has `status`, of its own or from a built-in client. */
+  readonly hasStatus?: boolean;
   readonly createMonitor?: CreateMonitor;
 }

@@ -173,6 +173,7 @@ export async function prepareApp(
     timeoutMs: definition.timeoutMs ?? defaultClientMs,
     operates: typeof definition.operate === "function" || definition.client !== undefined,
     ...(definition.client && { nativeClient: await prepareNative("the client", { ...definition.client, cover: false }) }),
+    ...(definition.status && { hasStatus: true }),
     client: client.name,
     compose: containers.compose,
     roles,
@@ -450,7 +451,10 @@ const roleFields = [
 ] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
-function checkFields(name: string, { roles, facts = {}, ready, setup, connect, login, accounts, sign, flows = {} }: App): void {
+function checkFields(
+  name: string,
+  { roles, facts = {}, ready, setup, status, connect, login, accounts, sign, flows = {} }: App,
+): void {
   if (sign !== undefined && typeof sign !== "function")
     throw new BundleError(
       `${name}: expected a function as \`sign\` of the app, found a ${typeof sign}; write sign({ url, body }) { return { "x-signature": ... }; }`,
@@ -477,6 +481,10 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, connect, l
       `${name}: expected a function as \`${field}\` of the app, found ${JSON.stringify(value)}; write async ${field}({ servers, signal }) { ... }`,
     );
   }
+  if (status !== undefined && typeof status !== "function")
+    throw new BundleError(
+      `${name}: expected a function as \`status\` of the app, found ${JSON.stringify(status)}; write async status(server, { port, signal }) { ... }`,
+    );
   if (connect !== undefined && typeof connect !== "function" && typeof connect !== "string")
     throw new BundleError(
       `${name}: expected a function or a connection string as \`connect\` of the app, found ${JSON.stringify(connect)}; write async connect(server, { signal }) { ... }`,

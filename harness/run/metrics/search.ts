@@ -10,7 +10,7 @@ export interface SearchFigures {
   /** The longest time for which a server was down or cut off, in µs. */
   readonly longestOutageUs: number;
   readonly steps: StepCoverage;
-  /** How often reactive runs saw another server take over. This and the next two are absent in older journals. */
+  /** How often another server took over. Without `statuses`, reactive runs infer that from traffic. This and the next two are absent in older journals. */
   readonly failovers?: number;
   /** The number of runs that were a first start, and of those that ended with a server gone. */
   readonly firstStarts?: number;
@@ -38,7 +38,9 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
   const crashed = new Set(union(sum?.steps.crashed, more.steps.crashed));
   const sharedBoots = { ...sum?.sharedBoots };
   for (const [seed, runs] of Object.entries(more.sharedBoots ?? {})) sharedBoots[seed] = (sharedBoots[seed] ?? 0) + runs;
+  const [statuses] = [sum?.statuses ?? [], more.statuses ?? []].flat().sort((a, b) => a.seed - b.seed);
   return {
+    ...(statuses && { statuses }),
     ...(Object.keys(sharedBoots).length > 0 && { sharedBoots }),
     profiles: Object.fromEntries(names.map((name) => [name, (sum?.profiles[name] ?? 0) + (more.profiles[name] ?? 0)])),
     longestOutageUs: Math.max(sum?.longestOutageUs ?? 0, more.longestOutageUs),

@@ -3,6 +3,8 @@
  * since a failover makes servers swap places.
  */
 
+import type { HealthyStatuses } from "./roles.ts";
+
 /** What a server does for good, such as "port 5432" or "performs read". */
 export type Abilities = ReadonlySet<string>;
 
@@ -23,6 +25,8 @@ export interface Healthy {
   readonly responses?: GroupHealth | undefined;
   /** By server: the names of its programs, which tell the planner which servers are of one kind. */
   readonly programs?: Readonly<Record<string, readonly string[]>>;
+  /** Only if the app can ask its servers for their roles. */
+  readonly statuses?: HealthyStatuses | undefined;
   /** How long it took from the boot until all of this held, in µs. */
   readonly startUs: number;
 }

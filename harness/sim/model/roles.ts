@@ -47,3 +47,43 @@ export interface RoleLog {
   /** In order, beginning with the first role of each server. */
   readonly changes: readonly RoleChange[];
 }
+
+/** By server: what it says without faults, and the port on which it was asked. `follows` is the name of a node. */
+export type HealthyStatuses = Readonly<Record<NodeId, ServerStatus & { readonly port: number }>>;
+
+/** The latest that is known of a server's role. Times are in µs. */
+export interface KnownRole extends RoleChange {
+  /** When the latest request for it was sent. */
+  readonly askedUs: number;
+}
+
+/** The roles of a run that is under way. */
+export interface Roles {
+  readonly healthy: HealthyStatuses;
+  of(node: NodeId): KnownRole | undefined;
+}
+
+export type ReplicationProblem =
+  /** `known` is absent if the server has not been asked recently enough. */
+  | { readonly kind: "unattached"; readonly node: NodeId; readonly known: KnownRole | undefined }
+  /** `primaries`: in the order in which they have become one. */
+  | { readonly kind: "primaries"; readonly primaries: readonly NodeId[]; readonly usual: number };
+
+/**
+ * What keeps replication from being as it is without faults: each of `servers` that led or followed then does so again, and there are no more
+ * primaries. Only requests from `sinceUs` on count.
+ */
+export function replicationProblems(roles: Roles, servers: readonly NodeId[], sinceUs: number): ReplicationProblem[] {
+  const { healthy } = roles;
+  const replicating = servers.filter((node) => healthy[node]?.role === "primary" || healthy[node]?.role === "replica");
+  const problems: ReplicationProblem[] = [];
+  for (const node of replicating) {
+    const known = roles.of(node);
+    if (known === undefined || known.askedUs < sinceUs) problems.push({ kind: "unattached", node, known: undefined });
+    else if (known.role === undefined || known.role === "detached") problems.push({ kind: "unattached", node, known });
+  }
+  const usual = Object.values(healthy).filter(({ role }) => role === "primary").length;
+  const primaries = replicating.filter((node) => roles.of(node)?.role === "primary");
+  primaries.sort((a, b) => roles.of(a)!.atUs - roles.of(b)!.atUs);
+  return primaries.length > usual ? [{ kind: "primaries", primaries, usual }, ...problems] : problems;
+}

@@ -112,10 +112,12 @@ export class Transport {
       this.byzantine.intercept(from, to, channel, message, hash, cause, site)
     )
       return;
-    this.messages++;
-    this.onTransmit?.(from.id, to.id, message);
     const { network, streams } = this;
     const { loop, recorder, faultEffects } = this.deps;
+    if (from.id !== recorder.hidden && to.id !== recorder.hidden) {
+      this.messages++;
+      this.onTransmit?.(from.id, to.id, message);
+    }
     const betweenServers = channel === channelNumber.message && !from.isClient && !to.isClient;
     if (streams !== undefined && betweenServers && from !== to) {
       streams.send({ from, to, channel, message, hash, cause, site, forged });

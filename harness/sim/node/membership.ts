@@ -13,11 +13,15 @@ export interface ServerSetup {
 }
 
 /** Servers first, in the order of their declaration. */
-export function createNodes(servers: readonly ServerSetup[], clients: readonly NodeId[], monitor?: NodeId): readonly SimNode[] {
+export function createNodes(
+  servers: readonly ServerSetup[],
+  clients: readonly NodeId[],
+  monitors: readonly NodeId[] = [],
+): readonly SimNode[] {
   return [
     ...servers.map(({ id, role }, i) => new SimNode(id, i, role, false)),
     ...clients.map((id, i) => new SimNode(id, servers.length + i, "client", true)),
-    ...(monitor === undefined ? [] : [new SimNode(monitor, servers.length + clients.length, "monitor", true)]),
+    ...monitors.map((id, i) => new SimNode(id, servers.length + clients.length + i, "monitor", true)),
   ];
 }
 

@@ -53,14 +53,17 @@ export class Recorder {
   readonly samples: Sample[] = [];
   /** Whether a trace is kept. It changes nothing else. */
   readonly tracing: boolean;
+  /** The node whose events and messages the trace leaves out. */
+  readonly hidden: NodeId | undefined;
   private readonly loop: EventLoop;
   private readonly digest = new Digest();
   /** How often each kind of thing happened, by its number in `digestKind`. */
   readonly counts = new Uint32Array(32);
 
-  constructor(loop: EventLoop, tracing: boolean) {
+  constructor(loop: EventLoop, tracing: boolean, hidden?: NodeId) {
     this.loop = loop;
     this.tracing = tracing;
+    this.hidden = hidden;
   }
 
   /** Adds something that happened to the digest. `where` and `contents` are hashes. */
@@ -69,8 +72,9 @@ export class Recorder {
     this.counts[kind]!++;
   }
 
-  /** Adds a record to the trace and returns its number, which others state as their cause. Only to be called while `tracing`. */
+  /** Adds a record to the trace and returns its number, which others state as their cause. Only to be called while `tracing`. A hidden one has 0. */
   record(node: NodeId, cause: number, bare: BareRecord<TraceRecord>, site?: string): number {
+    if (this.hidden !== undefined && [node, Object(bare).from, Object(bare).to].includes(this.hidden)) return 0;
     const n = this.trace.length + 1;
     const common = { n, atUs: this.loop.nowUs, node, cause };
     this.trace.push((site === undefined ? { ...common, ...bare } : { ...common, ...bare, site }) as TraceRecord);

@@ -15,6 +15,7 @@ export class StateHistory {
 
   /** Compares the node's state with the one after its last handler. `inspect` returns it as plain data, or throws. */
   record(node: NodeIdentity, inspect: () => unknown): void {
+    if (node.id === this.recorder.hidden) return;
     const { incarnation } = node;
     const known = this.last.get(node);
     const before = known?.incarnation === incarnation ? known.texts : undefined;

@@ -12,6 +12,7 @@ import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { type ContainerRun, longestStartOfContainersMs } from "../containers/container-run.ts";
+import { sleep, withTimeout } from "../timers.ts";
 import { Diagnosis } from "./diagnosis.ts";
 import { Restarts } from "./restarts.ts";
 
@@ -149,19 +150,6 @@ export async function getReady(
   { timeoutMs, countRequests, ...asked }: Omit<Asked, "signal" | "session"> & ClientFacts,
 ): Promise<void> {
   const { clients, sessions } = readiness;
-  const sleep = (ms: number) => new Promise<void>((done) => proc.after(ms, done));
-  const inTime = async <T>(ms: number, work: (signal: AbortSignal) => T): Promise<Awaited<T>> => {
-    const controller = new AbortController();
-    const late = new Promise<never>((_, fail) =>
-      controller.signal.addEventListener("abort", () => fail(controller.signal.reason)),
-    );
-    const timer = proc.after(ms, () => controller.abort(new DOMException(`no answer within ${ms} ms`, "TimeoutError")));
-    try {
-      return await Promise.race([late, work(controller.signal)]);
-    } finally {
-      timer.cancel();
-    }
-  };
   let activeAtMs = proc.host.elapsed();
   const findObstacle = async (): Promise<Obstacle | undefined> => {
     const { containerProblem } = readiness;
@@ -172,7 +160,7 @@ export async function getReady(
     const sqlIdleMs = proc.host.elapsed() - activeAtMs;
     let timeout: AbortSignal | undefined;
     try {
-      const response = await inTime(timeoutMs, (signal) => {
+      const response = await withTimeout(proc, timeoutMs, (signal) => {
         timeout = signal;
         return app.ready!({ ...asked, signal, sqlIdleMs });
       });
@@ -184,7 +172,7 @@ export async function getReady(
   };
 
   const first = clients[0]!;
-  if (asked.client !== first) while (!sessions.has(first)) await sleep(lookEveryMs);
+  if (asked.client !== first) while (!sessions.has(first)) await sleep(proc, lookEveryMs);
   else {
     let isActive = false;
     const stopWatching = watchSql(() => {
@@ -200,15 +188,15 @@ export async function getReady(
         );
       }
       checkProgress(obstacle);
-      await sleep(app.ready === undefined ? lookEveryMs : askEveryMs);
+      await sleep(proc, app.ready === undefined ? lookEveryMs : askEveryMs);
       if (isActive) [activeAtMs, isActive] = [proc.host.elapsed(), false];
     }
     stopWatching();
   }
-  const session = await inTime(longestStartMs, (signal) => app.setup?.({ ...asked, signal, first: sessions.get(first) })).catch(
-    (error: unknown) => {
-      throw new Error(`the \`setup\` of the client ${asked.client} failed before any fault: ${explain(error)}`, { cause: error });
-    },
-  );
+  const session = await withTimeout(proc, longestStartMs, (signal) =>
+    app.setup?.({ ...asked, signal, first: sessions.get(first) }),
+  ).catch((error: unknown) => {
+    throw new Error(`the \`setup\` of the client ${asked.client} failed before any fault: ${explain(error)}`, { cause: error });
+  });
   sessions.set(asked.client, session);
 }

@@ -1,0 +1,34 @@
+/** Finds the servers that respond to `status`, and the port of each. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { HealthyStatuses } from "../../../sim/model/roles.ts";
+import type { AskStatus } from "./ask.ts";
+
+/** A replica may still be copying its data when the clients are ready. It is asked again this often, with a pause between. */
+const maxRetries = 30;
+
+/** `ports`: by server, those on which it listens, in the order in which they are tried. */
+export async function discover(
+  ask: AskStatus,
+  ports: ReadonlyMap<NodeId, readonly number[]>,
+  pause: () => Promise<void>,
+): Promise<HealthyStatuses> {
+  const findPort = async (server: NodeId): Promise<[NodeId, HealthyStatuses[NodeId]][]> => {
+    for (const port of ports.get(server)!) {
+      const status = await ask({ server, port, needsDetails: true });
+      if (status !== undefined) return [[server, { ...status, port }]];
+    }
+    return [];
+  };
+  const found = new Map((await Promise.all([...ports.keys()].map(findPort))).flat());
+  const isAnyDetached = (): boolean => [...found.values()].some(({ role }) => role === "detached");
+  for (let left = maxRetries; left > 0 && isAnyDetached(); left--) {
+    await pause();
+    // All are asked again, because an election changes several roles.
+    for (const [server, { port }] of found) {
+      const status = await ask({ server, port, needsDetails: true });
+      if (status !== undefined) found.set(server, { ...status, port });
+    }
+  }
+  return Object.fromEntries(found);
+}

@@ -1,0 +1,63 @@
+/** Waits after the heal until every server leads or follows again, and blames one that does not. */
+
+import { failoversIn } from "../../../check/failovers.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { Cluster } from "../../../sim/index.ts";
+import { recoveryLimitUs } from "../../../sim/model/health.ts";
+import { type ReplicationProblem, replicationProblems } from "../../../sim/model/roles.ts";
+import { countOf } from "../../../text/count.ts";
+import { formatUs } from "../../../text/units.ts";
+import type { Setup } from "../../../worlds/world.ts";
+import { remark } from "../../machine/activity.ts";
+import { cannotRecover, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
+import type { RolePoller } from "./poller.ts";
+
+type Polled = Pick<RolePoller, "healthy" | "polled" | "log" | "of" | "hurry">;
+
+/** Returns whether replication has recovered. */
+export function awaitReplication(setup: Setup, cluster: Cluster, roles: Polled): boolean {
+  const mustRecover = (id: NodeId): boolean =>
+    (cluster.operator?.standingOf(id) ?? "member") === "member" && !cluster.isGone(id) && !cluster.damagedServers.has(id);
+  const fromUs = cluster.nowUs;
+  const limitUs = recoveryLimitUs(setup.scenario.settleUs, setup.healthy);
+  const servers = roles.polled.filter(mustRecover);
+  roles.hurry();
+  cluster.runWhile(fromUs + limitUs, () => replicationProblems(roles, servers, fromUs).length > 0);
+  const problems = replicationProblems(roles, servers, fromUs);
+  if (cluster.stop !== undefined) return false;
+  const isExcused = (problem: ReplicationProblem): boolean => {
+    const upstream = problem.kind === "unattached" ? problem.known?.follows : undefined;
+    if (upstream === undefined || roles.healthy[upstream] === undefined || mustRecover(upstream)) return false;
+    // Nothing claims that the replica of a replica finds another source, or that a replica is promoted.
+    const hasLed = roles.log.changes.some(({ node, role }) => node === upstream && role === "primary");
+    return !hasLed || failoversIn(roles.log).length === 0;
+  };
+  const problem = problems.find((one) => !isExcused(one));
+  if (problem === undefined) {
+    if (problems.length > 0) remark("warning", "a replica did not recover, because it follows a server that stays away");
+    return problems.length === 0;
+  }
+  if (setup.invariants.some(({ name }) => name === starts.name)) blame(cluster, roles, problem, limitUs);
+  else remark("warning", "replication did not recover, which passes only because `check` lacks `starts`");
+  return false;
+}
+
+function blame(cluster: Cluster, roles: Polled, problem: ReplicationProblem, waitedUs: number): void {
+  const { node, error, details } = describe(problem, roles);
+  const sentence = `has not rejoined the cluster: ${formatUs(waitedUs)} after the faults have ended, it still ${error}; ${details}`;
+  cluster.stateFact(node, cannotRecover, recoveryFailure(error, { sentence, cause: `${cluster.role(node)} ${error}` }));
+}
+
+/** `error` continues "it still", and is part of a baseline's signature. */
+function describe(problem: ReplicationProblem, { log }: Polled): { node: NodeId; error: string; details: string } {
+  if (problem.kind === "primaries") {
+    const { primaries, usual } = problem;
+    const details = `${primaries.join(" and ")} report that role, and without faults only ${countOf(usual, "server")} ${usual === 1 ? "does" : "do"}`;
+    return { node: primaries.at(-1)!, error: "is one primary too many", details };
+  }
+  const { node, known } = problem;
+  const before = `before the faults, its role was ${log.initial[node]?.role ?? "replica"}`;
+  if (known?.role === undefined) return { node, error: "does not report its role", details: before };
+  const attempt = known.follows === undefined ? "" : `it is set to follow ${known.follows}, but is not replicating; `;
+  return { node, error: "neither leads nor follows", details: `${attempt}${before}` };
+}

@@ -1,0 +1,160 @@
+/** What the hidden client does in each phase of a run: it finds the servers, polls their roles, and checks replication after the heal. */
+
+import type { Context, NodeId } from "../../../protocol.ts";
+import { clientFactsOf } from "../../../run/client-facts.ts";
+import type { Cluster } from "../../../sim/index.ts";
+import type { HealthyStatuses } from "../../../sim/model/roles.ts";
+import { shortened } from "../../../text/data.ts";
+import type { Setup } from "../../../worlds/world.ts";
+import type { Operation, RunInfo } from "../../common/define.ts";
+import { remark } from "../../machine/activity.ts";
+import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
+import type { Readiness } from "../startup/readiness.ts";
+import { sleep } from "../timers.ts";
+import { type AskStatus, statusAsker } from "./ask.ts";
+import { discover } from "./discover.ts";
+import { KeptConnection } from "./kept-connection.ts";
+import { type ClientProcess, StatusMachine, statusClientId } from "./machine.ts";
+import { RolePoller } from "./poller.ts";
+import { awaitReplication } from "./replication.ts";
+
+/** Far beyond the rounds of the final requests, so that no value is written twice. */
+const firstWriteRound = 900;
+/** Only a function of the app that never settles could take longer, since every call has a timeout. In µs. */
+const maxTaskUs = 600_000_000;
+
+export interface StatusRunOptions {
+  readonly setup: Setup;
+  readonly cluster: Cluster;
+  readonly readiness: Readiness;
+  readonly runInfo: RunInfo;
+  /** The ports that are tried first. */
+  readonly usualPorts: readonly number[];
+  /** Whether a connection is kept too. A small server of the user's own may serve only one at a time. */
+  readonly keepsConnection: boolean;
+}
+
+export class StatusRun {
+  /** Undefined until `begin`, and if no server responds to `status`. */
+  roles: RolePoller | undefined;
+  private readonly options: StatusRunOptions;
+  private readonly cluster: Cluster;
+  private machine: StatusMachine | undefined;
+  private kept: KeptConnection | undefined;
+
+  constructor(options: StatusRunOptions) {
+    this.options = options;
+    this.cluster = options.cluster;
+  }
+
+  createMachine(ctx: Context, options: NodeMachineOptions): StatusMachine {
+    this.machine = new StatusMachine(ctx, options);
+    return this.machine;
+  }
+
+  /** Asks every server on each of its ports. Undefined if none responds. */
+  describe(): HealthyStatuses | undefined {
+    const { readiness, usualPorts } = this.options;
+    const ports = new Map<NodeId, number[]>();
+    for (const [id, { tcp, port }] of readiness.machines)
+      ports.set(
+        id,
+        [...new Set([...usualPorts, port ?? 0, ...tcp.ports])].filter((one) => tcp.listens(one)),
+      );
+    const found = this.perform((client) => discover(this.askerOf(client), ports, () => sleep(client.proc, 1_000)));
+    return found !== undefined && Object.keys(found).length > 0 ? found : undefined;
+  }
+
+  /** Before the faults: learns the roles, opens the connection that is kept, and begins to poll. */
+  begin(healthy: HealthyStatuses | undefined): void {
+    const { cluster } = this;
+    this.perform(async (client) => {
+      const ask = this.askerOf(client);
+      this.roles = healthy && this.createPoller(healthy, client);
+      this.kept = this.createKeptConnection(client);
+      await Promise.all([this.roles?.askAll(ask), this.kept?.open()]);
+      void this.roles?.poll(ask);
+    });
+    if (cluster.stop !== undefined) return;
+    if (healthy === undefined) remark("warning", "no server reported its role, so replication is not checked");
+    for (const [node, { role }] of Object.entries(healthy ?? {}))
+      if (role === "detached")
+        remark("warning", `${node} neither leads nor follows even without faults, so it may have no copy of the data`);
+  }
+
+  /** After the clients have recovered. */
+  checkRecovery(): void {
+    const { cluster, roles, kept } = this;
+    if (cluster.firstEffectsUs.size === 0) return;
+    if (roles !== undefined && !awaitReplication(this.options.setup, cluster, roles)) return;
+    roles?.stop();
+    const nextWrite = this.writes();
+    if (kept === undefined || nextWrite === undefined || cluster.isGone(kept.server)) return;
+    const refusal = this.perform(() => kept.findRefusal(nextWrite));
+    if (refusal === undefined) return;
+    const problem = `a connection through ${kept.server} from before the faults stays open, but its writes are refused for good`;
+    const consequence = "New connections work, so a client that reconnects only when its connection is closed does not recover";
+    remark("warning", `${problem} (${shortened(refusal, 160)}). ${consequence}`);
+  }
+
+  /** Runs the cluster until the task has ended in the client's process. Undefined if the run has ended first. */
+  private perform<Result>(task: (client: ClientProcess) => Promise<Result>): Result | undefined {
+    const { cluster } = this;
+    let ended: { readonly result: Result } | undefined;
+    this.machine!.enqueue((client) => {
+      void task(client).then((result) => {
+        ended = { result };
+      });
+    });
+    cluster.wake(statusClientId);
+    cluster.runWhile(cluster.nowUs + maxTaskUs, () => ended === undefined);
+    return ended?.result;
+  }
+
+  private get askedServers(): readonly NodeId[] {
+    const { servers, policy } = this.options.setup.scenario;
+    const role = policy.role ?? servers[0]!.role;
+    return servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : []));
+  }
+
+  private askerOf(client: ClientProcess): AskStatus {
+    return statusAsker(client, this.machine!, this.askedServers, this.options.setup.scenario.policy.timeoutMs);
+  }
+
+  private createPoller(healthy: HealthyStatuses, { proc }: ClientProcess): RolePoller {
+    const { cluster } = this;
+    const stateOf = (node: NodeId): number => Number(cluster.isUp(node)) + Number(cluster.isPaused(node)) * 2;
+    return new RolePoller(healthy, {
+      nowUs: () => cluster.nowUs,
+      state: () => [cluster.firstEffectsUs.size, cluster.healed, ...cluster.servers.map(stateOf)].join(),
+      isGone: (node) => cluster.isGone(node),
+      sleep: (us) => sleep(proc, us / 1_000),
+    });
+  }
+
+  private createKeptConnection(client: ClientProcess): KeptConnection | undefined {
+    const { setup, readiness, runInfo, keepsConnection } = this.options;
+    const { servers, clients, policy } = setup.scenario;
+    if (!keepsConnection || servers.length < 2) return undefined;
+    const machine = this.machine!;
+    const nodes = (role?: string): readonly NodeId[] => machine.ctx.nodes(role);
+    const session = readiness.sessions.get(clients[0]!);
+    return new KeptConnection(client, {
+      server: this.askedServers[0]!,
+      asked: { servers: this.askedServers, client: clients[0]!, nodes, session, run: runInfo },
+      timeoutMs: policy.timeoutMs,
+      countReceived: () => machine.received,
+    });
+  }
+
+  /** Returns a function that makes a new write of the workload. No client reads afterwards, so the history need not have them. */
+  private writes(): (() => Operation) | undefined {
+    const { setup } = this.options;
+    const { clients, workload } = setup.scenario;
+    const { isRead } = clientFactsOf(setup);
+    let round = firstWriteRound;
+    const next = (): Operation | undefined =>
+      setup.workload.probes(workload.settings, clients[0]!, round++).find((op) => !isRead(op));
+    return next() === undefined ? undefined : () => next()!;
+  }
+}
