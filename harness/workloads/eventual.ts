@@ -8,6 +8,7 @@ import { replicaCheckers, replicasAgree } from "../check/checkers/weak.ts";
 import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
 import { checkLostTail } from "../check/weak/lost-tail.ts";
+import { type FindLostWrites, lostFromLogs, lostFromOutput, lostFromQueue, lostFromSet } from "./lost-writes.ts";
 import { simpleWorkload } from "./simple.ts";
 import { generateTimed, probeNumber, type Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
@@ -17,6 +18,7 @@ export function judgedBy(
   doc: string,
   operations: Readonly<Record<string, (n: number) => Op>>,
   checker: (describe: Describe) => Checker | readonly Checker[],
+  findLostWrites?: FindLostWrites,
 ): Workload<Timed> {
   const workload = simpleWorkload({ name, doc, operations });
   const describe: Describe = (op, result) => workload.describe(op, op.f === "dequeue" && result === null ? "nothing" : result);
@@ -24,6 +26,7 @@ export function judgedBy(
     ...workload,
     describe,
     checkers: [checker(describe)].flat(),
+    ...(findLostWrites && { findLostWrites }),
     history: ({ replica: _replica, ...op }, result) => workload.history(op, result),
   };
 }
@@ -35,6 +38,7 @@ export const setFull = judgedBy(
   "Clients `add` a `value` to a set, and `read` all its elements. Reads may lag; judged by `converges`.",
   { add: (value) => ({ f: "add", value }), read },
   (describe) => replicaCheckers("set", describe),
+  lostFromSet("add"),
 );
 
 /** Removals and repeated additions choose among this many of the latest elements, whose messages may still be in transit. */
@@ -77,6 +81,7 @@ export const broadcast = judgedBy(
   "Clients `broadcast` a `value`, and `read` all that a server has received. Reads may lag; judged by `converges`.",
   { broadcast: (value) => ({ f: "broadcast", value }), read },
   (describe) => replicaCheckers("set", describe),
+  lostFromSet("broadcast"),
 );
 
 export const gCounter = judgedBy(
@@ -110,6 +115,7 @@ export const totalQueue = judgedBy(
         return { ...result, anomalies, verdict: anomalies.length > 0 ? "invalid" : "valid" };
       },
     ),
+  lostFromQueue,
 );
 
 const poll = (): Op => ({ f: "poll", offsets: { k1: 0, k2: 0 } });
@@ -135,6 +141,7 @@ export const kafka = judgedBy(
       describe,
       ({ history }) => checkKafka(history.map((one) => ({ ...one, ...asSteps(one.input, one.output) }))),
     ),
+  lostFromLogs,
 );
 
 const keptRecords = judgedBy(
@@ -150,6 +157,7 @@ const keptRecords = judgedBy(
       describe,
       ({ history }) => checkRecords(history),
     ),
+  lostFromSet("append"),
 );
 
 const recordsPrefix = anomalyChecker(
@@ -194,6 +202,7 @@ const emitted = judgedBy(
       (op, result) => (Array.isArray(result) ? `read -> ${result.length} rows` : describe(op, result)),
       ({ history }) => checkRunningSums(history),
     ),
+  lostFromOutput({ write: "emit", field: "value", read: "read", valueIn: (row) => (Array.isArray(row) ? row[1] : undefined) }),
 );
 
 export const events: Workload<Timed> = {

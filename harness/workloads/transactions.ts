@@ -5,6 +5,7 @@ import { z } from "zod";
 import { show } from "../check/anomaly.ts";
 import { isolationCheckers } from "../check/checkers/consistency.ts";
 import type { TransactionModel, TransactionStep } from "../check/transactions/steps.ts";
+import { lostFromLists } from "./lost-writes.ts";
 import { checkTimed, generateTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, PlannedOperation, RunSoFar, Workload } from "./workload.ts";
 
@@ -106,6 +107,7 @@ function transactions(name: TransactionModel, write: string, doc: string): Workl
       { f: "txn", value: Array.from({ length: keys }, (_, i) => ["r", `k${i + 1}`, null]) },
       { f: "txn", value: [[write, `k${(probeNumber(client, round) % keys) + 1}`, maxSteps * probeNumber(client, round)]] },
     ],
+    ...(name === "list-append" && { findLostWrites: lostFromLists }),
     checkers: isolationCheckers(name, describe),
     simpler(op) {
       const steps = stepsOf(op);

@@ -33,7 +33,7 @@ export interface RunSoFar {
   readonly operations: readonly Op[];
 }
 
-/** The ids of operations. */
+/** The ids of operations. A write that no read covers is in neither list, and `acknowledged` includes `lost`. */
 export interface LostWrites {
   readonly acknowledged: readonly string[];
   readonly lost: readonly string[];
@@ -103,8 +103,8 @@ export interface Workload<Settings = unknown> {
   /** Whether one of the `finalReads` has to be retried although it got this response, such as a transaction that was aborted. */
   retriesFinalRead?(op: Op, result: unknown): boolean;
   /**
-   * The acknowledged writes of a history, and those of them that its latest reads show to be lost. Undefined if no read shows that. Absent if a
-   * later write can hide a loss, as in a register.
+   * The acknowledged writes of a history, and those of them that its latest reads show to be lost. Undefined if no read covers a write. Absent
+   * if a later write can hide a loss, as in a register.
    */
   findLostWrites?(history: readonly RecordedOperation[]): LostWrites | undefined;
   /** Judges histories of (op, result); absent when only monitors judge. */

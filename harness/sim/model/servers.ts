@@ -67,6 +67,8 @@ export interface ServerActivity {
   readonly reached?: Readonly<Record<string, string>>;
   /** Whether an executable has had several threads or processes at once. */
   readonly hasThreads?: boolean;
+  /** How long the servers were watched after the final requests, in µs. Absent if none was restarted, or the run ended earlier. */
+  readonly watchedUs?: number;
   /** An estimate of the run's CPU time in µs, from what happened in it. It is the same on every machine. */
   readonly workUs: number;
 }

@@ -3,6 +3,7 @@
 import { Anomalies, type ConsistencyResult, show } from "../../check/anomaly.ts";
 import { anomalyChecker } from "../../check/checkers/consistency.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
+import { lostFromOutput } from "../lost-writes.ts";
 import type { Timed } from "../timed.ts";
 import type { Workload } from "../workload.ts";
 import { inBursts } from "./bursts.ts";
@@ -67,5 +68,6 @@ const demands = "Every job that was accepted is done by the end of the settle ti
 
 export const jobs: Workload<Timed> = {
   ...arbitrary,
+  findLostWrites: lostFromOutput({ write: "submit", field: "job", read: "done", valueIn: (job) => job }),
   checkers: [anomalyChecker({ name: consistency, demands, lastReads: () => [{ f: "done" }] }, arbitrary.describe, checkDoneOnce)],
 };
