@@ -1,5 +1,5 @@
 /**
- * What a built-in client is. Each has one file in this folder, which imports only from this folder, `seedquake/app`, and its driver's types.
+ * What a built-in client is. Its files import only from this folder, `seedquake/app`, Node, and its driver's types.
  * So the command line can read a client's description without the driver, and only the simulated client process loads that.
  */
 
@@ -20,6 +20,8 @@ export interface Target {
   portOf(server: string): number;
 }
 
+export type StatusFunction = (server: string, asked: StatusContext) => Promise<ServerStatus | undefined>;
+
 /** The functions that a client adds to an app, with the meaning that they have in `defineApp`. */
 export interface ClientFunctions<Connection = unknown> {
   /**
@@ -31,7 +33,7 @@ export interface ClientFunctions<Connection = unknown> {
   /** Never retries a write whose outcome is unknown. */
   operate(op: Operation, asked: OperationContext<unknown, Connection>): Promise<unknown>;
   /** It is called a few times a second for each server, so it keeps its connection. It writes nothing. */
-  status?(server: string, asked: StatusContext): Promise<ServerStatus | undefined>;
+  readonly status?: StatusFunction;
 }
 
 /** What a report says about a client. It contains no password. */

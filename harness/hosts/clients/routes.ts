@@ -1,0 +1,108 @@
+/** Finds out what responds on a port: another protocol, the node's own server, or another node's server through a proxy. */
+
+import { connect } from "node:net";
+import type { StatusContext } from "../common/define.ts";
+import type { Target } from "./client.ts";
+import { scoped } from "./primaries.ts";
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** What the responding server knows about itself and the connection. */
+export interface Identity {
+  /** The addresses or names under which it knows itself. */
+  readonly hosts?: readonly (string | undefined)[];
+  /** The port on which it listens. */
+  readonly port?: number | undefined;
+  /** The address from which it sees the connection come. */
+  readonly clientHost?: string | undefined;
+  /** A text that no other server has. */
+  readonly id?: string | undefined;
+}
+
+/** A first exchange without credentials. It keeps them from other programs, and other programs' bytes from the driver's parser. */
+export interface Greeting {
+  /** Empty if the server speaks first. Each character of both texts is one byte. */
+  readonly request: string;
+  matches(response: string): boolean;
+}
+
+export interface Identifiable<Connection> {
+  readonly greeting: Greeting;
+  /** The connection is closed when the signal aborts, and never reconnects. */
+  open(address: Address, signal: AbortSignal): Promise<Connection>;
+  identify(connection: Connection, signal: AbortSignal): Promise<Identity>;
+}
+
+/** How a node is asked. */
+export interface Route {
+  readonly port: number;
+  readonly isProxy: boolean;
+}
+
+/** Another node may have something on that port that never responds. */
+export const otherNodeTimeoutMs = 300;
+
+/** Returns the host of "db:5432", "[::1]:5432" or "http://db:2379". */
+export const hostIn = (address: string | undefined): string | undefined =>
+  address?.replace(/^\w+:\/\/|:\d+\/?$/g, "").replace(/^\[|\]$/g, "");
+
+/** Judges the first bytes that arrive. */
+function speaks({ request, matches }: Greeting, address: Address, signal: AbortSignal): Promise<boolean> {
+  return scoped(signal, (until) => {
+    const socket = connect(address.port, address.host);
+    until.addEventListener("abort", () => socket.destroy());
+    if (request !== "") socket.write(request, "latin1");
+    return new Promise<boolean>((resolve, reject) => {
+      socket.on("data", (bytes) => resolve(matches(bytes.toString("latin1"))));
+      socket.on("error", reject).on("close", () => resolve(false));
+    });
+  });
+}
+
+/** Whether the server with this identity runs on the node through which it has responded. Undefined if nothing shows that. */
+export function runsOn(node: string, { hosts = [], clientHost }: Identity, asked: StatusContext): boolean | undefined {
+  const nodeOf = (host: string | undefined) => (host ? asked.nodeOf(host.replace(/^::ffff:/, "")) : undefined);
+  const own = hosts.map(nodeOf).filter((one) => one !== undefined && one !== asked.client);
+  if (own.length > 0) return own.includes(node);
+  const caller = nodeOf(clientHost);
+  return caller === undefined ? undefined : caller === asked.client;
+}
+
+/** Returns undefined for another protocol, and if two nodes lead to one server and nothing shows which of them has it. */
+export async function findRoute<Connection>(
+  protocol: Identifiable<Connection>,
+  target: Target,
+  server: string,
+  asked: StatusContext,
+): Promise<Route | undefined> {
+  async function identify(address: Address, signal: AbortSignal): Promise<Identity | undefined> {
+    signal.throwIfAborted();
+    const isKnown = asked.servers.includes(address.host) && address.port === target.portOf(address.host);
+    if (!isKnown && !(await speaks(protocol.greeting, address, signal))) return undefined;
+    return scoped(signal, async (until) => protocol.identify(await protocol.open(address, until), until));
+  }
+  const attempt = (address: Address, signal: AbortSignal) => identify(address, signal).catch(() => undefined);
+
+  const { port, signal } = asked;
+  const identity = await identify({ host: server, port }, signal);
+  if (identity === undefined) return undefined;
+  const isOwn = runsOn(server, identity, asked);
+  const ownPort = identity.port ?? port;
+  // A node may have both a proxy and a server. The proxy can lead to another node, now or after a failover.
+  if (ownPort !== port) {
+    const direct = await attempt({ host: server, port: ownPort }, signal);
+    if (direct !== undefined && runsOn(server, direct, asked) === true) return { port: ownPort, isProxy: false };
+  }
+  if (isOwn !== undefined || identity.id === undefined) return { port, isProxy: isOwn === false };
+
+  // A server behind a pooler on its own node sees only the loopback address, also if a proxy is in front of that pooler.
+  const others = asked.nodes().filter((node) => node !== server);
+  const addresses = others.flatMap((host) => [...new Set([ownPort, port])].map((one) => ({ host, port: one })));
+  const found = await Promise.all(addresses.map((address) => attempt(address, AbortSignal.timeout(otherNodeTimeoutMs))));
+  const places = found.flatMap((other, i) => (other?.id === identity.id ? [runsOn(addresses[i]!.host, other!, asked)] : []));
+  if (places.includes(true)) return { port, isProxy: true };
+  return places.includes(undefined) ? undefined : { port, isProxy: false };
+}
