@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Service } from "./client.ts";
-import { errorOf, etcd } from "./etcd.ts";
+import { etcd } from "./etcd.ts";
+import { errorOf } from "./etcd-gateway.ts";
 
 const suggest = (service: Partial<Service>) =>
   etcd.suggest({ name: "etcd1", image: "local", command: [], env: {}, ports: [], ...service });

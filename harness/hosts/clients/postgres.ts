@@ -4,8 +4,10 @@ import type * as Pg from "pg";
 import { NotDone } from "../common/define.ts";
 import { pgDialect } from "../common/sql-lists.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
+import { postgresStatus } from "./postgres-status.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
 import { describeReads, isolationOf, type Result, type SqlServer, sqlFunctions, sqlOptions } from "./sql.ts";
+import { atPort } from "./status.ts";
 import { databaseWorkloads, defaultWorkload, weakerCheck } from "./stores.ts";
 
 interface Drivers {
@@ -163,5 +165,11 @@ export const postgres: BuiltInClient<Drivers, Pg.Client> = {
     documentedLoss: `PostgreSQL can lose commits in a failover unless synchronous_standby_names is set, and in a crash if fsync or synchronous_commit is off. ${weakerCheck}`,
   }),
   suggest,
-  create: (drivers, target) => sqlFunctions(serverOf(drivers, target), target),
+  create: (drivers, target) => ({
+    ...sqlFunctions(serverOf(drivers, target), target),
+    status: postgresStatus(target, synchronousCommit(target), async ({ host, port }, signal) => {
+      const client = await open(drivers, atPort(target, port), host, signal);
+      return async (sql) => (await optional(client, sql))?.rows;
+    }),
+  }),
 };

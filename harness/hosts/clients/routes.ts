@@ -26,14 +26,15 @@ export interface Identity {
 export interface Greeting {
   /** Empty if the server speaks first. Each character of both texts is one byte. */
   readonly request: string;
-  matches(response: string): boolean;
+  /** Gets all that has arrived so far. Returns undefined to wait for more. */
+  matches(response: string): boolean | undefined;
 }
 
 export interface Identifiable<Connection> {
   readonly greeting: Greeting;
   /** The connection is closed when the signal aborts, and never reconnects. */
   open(address: Address, signal: AbortSignal): Promise<Connection>;
-  identify(connection: Connection, signal: AbortSignal): Promise<Identity>;
+  identify(connection: Connection, asked: StatusContext): Promise<Identity>;
 }
 
 /** How a node is asked. */
@@ -45,29 +46,43 @@ export interface Route {
 /** Another node may have something on that port that never responds. */
 export const otherNodeTimeoutMs = 300;
 
+const maxGreetingBytes = 16_384;
+
 /** Returns the host of "db:5432", "[::1]:5432" or "http://db:2379". */
 export const hostIn = (address: string | undefined): string | undefined =>
   address?.replace(/^\w+:\/\/|:\d+\/?$/g, "").replace(/^\[|\]$/g, "");
 
-/** Judges the first bytes that arrive. */
 function speaks({ request, matches }: Greeting, address: Address, signal: AbortSignal): Promise<boolean> {
   return scoped(signal, (until) => {
     const socket = connect(address.port, address.host);
     until.addEventListener("abort", () => socket.destroy());
     if (request !== "") socket.write(request, "latin1");
     return new Promise<boolean>((resolve, reject) => {
-      socket.on("data", (bytes) => resolve(matches(bytes.toString("latin1"))));
+      let response = "";
+      socket.on("data", (bytes) => {
+        response += bytes.toString("latin1");
+        const isMatch = matches(response);
+        if (isMatch !== undefined || response.length > maxGreetingBytes) resolve(isMatch === true);
+      });
       socket.on("error", reject).on("close", () => resolve(false));
     });
   });
 }
 
+/** Returns a greeting that gets this path, and expects the pattern in the response. HTTP/1.0 makes the server close the connection. */
+export function httpGreeting(path: string, pattern: RegExp): Greeting {
+  const matches = (response: string) => (response.startsWith("HTTP/") ? pattern.test(response) || undefined : false);
+  return { request: `GET ${path} HTTP/1.0\r\n\r\n`, matches };
+}
+
 /** Whether the server with this identity runs on the node through which it has responded. Undefined if nothing shows that. */
-export function runsOn(node: string, { hosts = [], clientHost }: Identity, asked: StatusContext): boolean | undefined {
+function runsOn(node: string, { hosts = [], clientHost }: Identity, asked: StatusContext): boolean | undefined {
   const nodeOf = (host: string | undefined) => (host ? asked.nodeOf(host.replace(/^::ffff:/, "")) : undefined);
   const own = hosts.map(nodeOf).filter((one) => one !== undefined && one !== asked.client);
-  if (own.length > 0) return own.includes(node);
   const caller = nodeOf(clientHost);
+  if (own.includes(node)) return true;
+  // A proxy may pass the client's address on, and several nodes may have one host name.
+  if (own.length > 0) return caller === asked.client ? undefined : false;
   return caller === undefined ? undefined : caller === asked.client;
 }
 
@@ -82,7 +97,7 @@ export async function findRoute<Connection>(
     signal.throwIfAborted();
     const isKnown = asked.servers.includes(address.host) && address.port === target.portOf(address.host);
     if (!isKnown && !(await speaks(protocol.greeting, address, signal))) return undefined;
-    return scoped(signal, async (until) => protocol.identify(await protocol.open(address, until), until));
+    return scoped(signal, async (until) => protocol.identify(await protocol.open(address, until), { ...asked, signal: until }));
   }
   const attempt = (address: Address, signal: AbortSignal) => identify(address, signal).catch(() => undefined);
 

@@ -14,6 +14,7 @@ import {
 } from "../common/sql-lists.ts";
 import type { ClientFunctions, Target } from "./client.ts";
 import { findPrimary, from, readyWhen, scoped, sleep } from "./primaries.ts";
+import type { Address } from "./routes.ts";
 import { perform, type Store } from "./stores.ts";
 
 export type Row = Readonly<Record<string, unknown>>;
@@ -23,6 +24,15 @@ export interface Result {
   /** How many rows an update has matched. */
   readonly count: number;
 }
+
+/** Returns the rows of a statement, or undefined if the server refuses it. Throws if the connection has failed. */
+export type Query = (sql: string) => Promise<readonly Row[] | undefined>;
+
+/** The connection is closed when the signal aborts. */
+export type OpenQuery = (address: Address, signal: AbortSignal) => Promise<Query>;
+
+/** Returns a column as text, or undefined if it is null or empty. */
+export const textOf = (value: unknown): string | undefined => String(value ?? "") || undefined;
 
 /** How one protocol differs. */
 export interface SqlServer<Connection extends SqlConnection> {

@@ -89,6 +89,15 @@ export function remembered<Result>(): (key: string, find: () => Promise<Result>)
   };
 }
 
+/** Returns the string with this port for every server. */
+export const atPort = (target: Target, port: number): Target => ({ ...target, portOf: () => port });
+
+/** The address of the first server in the string, which has the test's data or leads to it. */
+export const firstServer = (target: Target, { servers }: StatusContext): Address => ({
+  host: servers[0]!,
+  port: target.portOf(servers[0]!),
+});
+
 /** "1 replica", "2 replicas". */
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
